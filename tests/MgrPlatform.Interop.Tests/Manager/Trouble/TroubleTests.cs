@@ -16,9 +16,12 @@ public sealed class TroubleTests
     private const string Clean = "active+clean";
     private const int ReportsMeanwhile = 3;
 
-    // A short period, so that a test need not wait for reports, and patience with a manager that a test has cut off.
-    private const string Patient = "mgr_stats_period = 1\nmon_mgr_beacon_grace = 600";
+    // A short period, so that a test need not wait for reports.
     private const string Impatient = "mgr_stats_period = 1\nmon_mgr_beacon_grace = 8";
+
+    // Patience with a manager that a test has cut off. ceph-mon subtracts it from the machine's uptime, without a sign: with more than
+    // that it takes every manager for silent.
+    private static string Patient => $"mgr_stats_period = 1\nmon_mgr_beacon_grace = {Math.Min(600, Environment.TickCount64 / 1000)}";
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
