@@ -9,8 +9,8 @@ namespace MgrPlatform.Interop.Tests.Monitors;
 
 /// <summary>
 /// Images, files and objects on three of our monitors with daemons of 16.2.15, while all happens that happens to a cluster in a year. The
-/// gate has a short form of it. In the full matrix it takes half an hour, the autoscaler merges groups by itself, and a thousand epochs pass
-/// before each new disk.
+/// gate has a short form of it. In the full matrix it takes half an hour, the autoscaler merges groups by itself, and a thousand epochs
+/// pass before each new disk.
 /// </summary>
 [Trait("tier", "foreign")]
 public sealed class RealWorkTests(ITestOutputHelper output)
@@ -36,7 +36,7 @@ public sealed class RealWorkTests(ITestOutputHelper output)
 
     [Theory]
     [InlineData(0, 8, 4)]
-    [InlineData(1800, 128, 32, Traits = ["matrix", "full"])]
+    [InlineData(1800, 32, 8, Traits = ["matrix", "full"])]
     public async Task Every_checksum_is_right(int seconds, int groups, int merged)
     {
         var isLong = seconds > 0;
@@ -51,7 +51,9 @@ public sealed class RealWorkTests(ITestOutputHelper output)
         }
 
         await cluster.StartMdsAsync("m");
-        await cluster.AskAsync("config", "set", "global", "osd_pool_default_pg_autoscale_mode", isLong ? "on" : "off");
+        await cluster.AskAsync("config", "set", "global", "osd_pool_default_pg_autoscale_mode", "off");
+        await cluster.AskAsync("config", "set", "mgr", "mgr/pg_autoscaler/sleep_interval", "10", "--force");
+        await cluster.AskAsync("config", "set", "mgr", "target_max_misplaced_ratio", "1");
         var subvolume = await MakePoolsAsync(cluster, groups);
         var stop = Path.Combine(cluster.Folder, "stop");
         var work = cluster.StartPython(
@@ -60,11 +62,7 @@ public sealed class RealWorkTests(ITestOutputHelper output)
         var watch = Stopwatch.StartNew();
         do
         {
-            if (!isLong)
-            {
-                await cluster.AskAsync("osd", "pool", "set", "shrinking", "pg_num", $"{merged}");
-            }
-
+            await ShrinkAsync(cluster, groups, merged, byAutoscaler: isLong);
             await cluster.KillMonitorAsync("a");
             await cluster.UntilQuorumAsync(2);
             await cluster.AskAsync("osd", "down", "all");
@@ -73,13 +71,12 @@ public sealed class RealWorkTests(ITestOutputHelper output)
             await UntilWholeAsync(cluster);
             if (isLong)
             {
-                var many = cluster.StartPython(ManyEpochs, "500");
-                Assert.Equal("done\n", await cluster.OutputOfAsync(many));
+                await AgeAsync(cluster);
             }
 
             osds[^1] = await ReplaceDiskAsync(cluster, osds[^1]);
             await UntilWholeAsync(cluster);
-            await cluster.AskAsync("osd", "pool", "set", "shrinking", "pg_num", $"{groups}");
+            output.WriteLine($"a round of faults is over after {watch.Elapsed.TotalSeconds:0} s");
         }
         while (watch.Elapsed.TotalSeconds < seconds);
 
@@ -102,6 +99,7 @@ public sealed class RealWorkTests(ITestOutputHelper output)
             osd_memory_target = 939524096
             osd_recovery_sleep_hdd = 0
             osd_snap_trim_sleep_hdd = 0
+            osd_beacon_report_interval = 10
             """;
         var text = await File.ReadAllTextAsync(cluster.Conf, Token);
         await File.WriteAllTextAsync(
@@ -132,6 +130,33 @@ public sealed class RealWorkTests(ITestOutputHelper output)
         return (await cluster.AskAsync("fs", "subvolume", "getpath", "cephfs", "v")).Trim();
     }
 
+    // The round before has left it small.
+    private static async Task ShrinkAsync(OurMonitors cluster, int from, int to, bool byAutoscaler)
+    {
+        await SetAsync("pg_autoscale_mode", "off");
+        await SetAsync("pg_num", from);
+        await Eventually.SeeAsync(() => GroupsAsync(cluster), now => now == from, $"{from} groups", Token);
+        await SetAsync("pg_num_min", to);
+        await (byAutoscaler ? SetAsync("pg_autoscale_mode", "on") : SetAsync("pg_num", to));
+
+        Task SetAsync(string name, object value) => cluster.AskAsync("osd", "pool", "set", "shrinking", name, $"{value}");
+    }
+
+    private static async Task<int> GroupsAsync(OurMonitors cluster) =>
+        (await cluster.AskJsonAsync("osd", "pool", "get", "shrinking", "pg_num")).GetProperty("pg_num").GetInt32();
+
+    // A thousand epochs, and the first ones are gone: a new OSD cannot follow the history from its beginning.
+    private static async Task AgeAsync(OurMonitors cluster)
+    {
+        for (var hundred = 0; hundred < 10; hundred++)
+        {
+            Assert.Equal("done\n", await cluster.OutputOfAsync(cluster.StartPython(ManyEpochs, "50")));
+        }
+
+        await Eventually.SeeAsync(
+            () => cluster.CephAsync(["osd", "dump", "1"]), static run => run.ExitCode == 2, "epoch 1 is trimmed", Token);
+    }
+
     // One after the other, each within the limit.
     private static async Task UntilMergedAsync(OurMonitors cluster, int from, int to)
     {
@@ -139,7 +164,7 @@ public sealed class RealWorkTests(ITestOutputHelper output)
         {
             var last = from;
             from = await Eventually.SeeAsync(
-                async () => (await cluster.AskJsonAsync("osd", "pool", "get", "shrinking", "pg_num")).GetProperty("pg_num").GetInt32(),
+                () => GroupsAsync(cluster),
                 now => now < last,
                 $"fewer than {last} groups",
                 Token);
