@@ -70,9 +70,9 @@ public sealed class OwnAnswerTests
         await using var ours = await ManagerProcess.StartAsync(cluster, "y", Token);
         await ours.UntilStandbyAsync(Token);
         await cluster.UntilCleanAsync(Token);
-        await UntilAsync(
-            cluster, "pg stat -f json", "all objects are reported, and their writing is forgotten",
-            static stat => stat.GetProperty("num_bytes").GetInt64() > 5 * 10_000 && !stat.TryGetProperty("io_sec", out _));
+        await UntilAsync(cluster, "pg ls-by-pool data -f json", "all objects are reported", static list => list.GetProperty("pg_stats")
+            .EnumerateArray().Sum(static group => group.GetProperty("stat_sum").GetProperty("num_objects").GetInt32()) == 5);
+        await UntilAsync(cluster, "pg stat -f json", "their writing is forgotten", static stat => !stat.TryGetProperty("io_sec", out _));
         await UntilAsync(cluster, "pg dump -f json", "each OSD has reported how many groups it has", static dump =>
         {
             var map = dump.GetProperty("pg_map");
