@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using MgrPlatform.CephTool.Answers;
 using MgrPlatform.CephTool.Clusters;
 using MgrPlatform.CephTool.Words;
-using MgrPlatform.Modules.Commands;
+using MgrPlatform.Commands;
 
 namespace MgrPlatform.CephTool;
 

@@ -1,8 +1,8 @@
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using MgrPlatform.CephTool.Words;
-using MgrPlatform.Modules.AdminSocket;
-using MgrPlatform.Modules.Commands;
+using MgrPlatform.Commands;
+using MgrPlatform.Commands.AdminSocket;
 
 namespace MgrPlatform.CephTool;
 

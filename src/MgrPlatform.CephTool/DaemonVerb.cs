@@ -2,6 +2,7 @@ using MgrPlatform.CephTool.Clusters;
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Client;
 using MgrPlatform.Client.Configuration;
+using MgrPlatform.Commands;
 using MgrPlatform.Wire.Primitives;
 using CephArguments = MgrPlatform.CephTool.Words.CephArguments;
 

@@ -1,3 +1,5 @@
+using MgrPlatform.Commands;
+
 namespace MgrPlatform.Client;
 
 /// <summary>

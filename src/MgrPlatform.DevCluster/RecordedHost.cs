@@ -1,8 +1,7 @@
+using MgrPlatform.Commands;
+using MgrPlatform.Commands.AdminSocket;
 using MgrPlatform.DevCluster.Cluster;
 using MgrPlatform.Modules;
-using MgrPlatform.Modules.AdminSocket;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Commands;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.DevCluster;

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using MgrPlatform.Client;
+using MgrPlatform.Commands;
 using MgrPlatform.Messenger.Transport;
 using Microsoft.AspNetCore.Connections;
 

@@ -4,6 +4,8 @@ using System.Reflection;
 using System.Threading.Channels;
 using MgrPlatform.Client;
 using MgrPlatform.Client.Monitors;
+using MgrPlatform.Commands;
+using MgrPlatform.Commands.AdminSocket;
 using MgrPlatform.Manager.Backend;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.State;
@@ -11,16 +13,11 @@ using MgrPlatform.Manager.Tell;
 using MgrPlatform.Manager.Term;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Protocol;
-using MgrPlatform.Modules.AdminSocket;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Commands;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging;
-using CommandResult = MgrPlatform.Modules.Commands.CommandResult;
-using CommandTable = MgrPlatform.Modules.Commands.CommandTable;
-using Errno = MgrPlatform.Modules.Commands.Errno;
 
 namespace MgrPlatform.Manager;
 

@@ -3,9 +3,8 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using MgrPlatform.Modules.Commands;
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Services;
 
 namespace MgrPlatform.Modules;
@@ -13,28 +12,6 @@ namespace MgrPlatform.Modules;
 /// <summary>The host's own words: <c>module ls|info|reload|logs|attach</c>, advertised like any module's.</summary>
 internal sealed class HostCommands(ModuleHost host, HostContext context)
 {
-    private static readonly JsonWriterOptions Compact =
-        new() { Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
-
-    // Ceph's json-pretty indents by four.
-    private static readonly JsonWriterOptions Pretty = Compact with { Indented = true, IndentSize = 4 };
-
-    public static ImmutableArray<CommandDeclaration> Declarations { get; } =
-    [
-        new("module ls", "List the modules: language, state, since when, process, use of CPU and memory, calls, restarts, last error", "r"),
-        new(
-            "module info name=module,type=CephString",
-            "Show everything about one module: commands, options, limits, capabilities, accounts", "r"),
-        new("module reload name=module,type=CephString", "Replace a module's code by what is on disk, without a failed command", "rw"),
-        new(
-            "module logs name=module,type=CephString name=lines,type=CephInt,range=1|500,req=false",
-            "Show the last lines of a module's log", "r"),
-        new(
-            "module attach name=module,type=CephString",
-            "Wait for the module's next run to be started by hand, for instance under a debugger; prints how", "rw"),
-        new("get_command_descriptions", "List all commands of the manager with their arguments, as Ceph's clients read them", "r"),
-    ];
-
     public async Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken)
     {
         var module = request.Command["module"]?.GetValue<string>() ?? "";
@@ -52,7 +29,7 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
             "module logs" => Logs(host.FindAgent(module)!, request),
             "module reload" => await ReloadAsync(module, cancellationToken),
             "module attach" => await AttachAsync(host.FindAgent(module)!, cancellationToken),
-            "get_command_descriptions" => CommandResult.Success(CommandDescriptions.ToJson(host.Commands).ToJsonString()),
+            CommandDescriptions.Prefix => CommandDescriptions.Answer(host.Commands), // To modules: what they can send.
             _ => CommandResult.Failure(Errno.Invalid, $"the host does not know '{request.Prefix}'"),
         };
     }
@@ -73,16 +50,8 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
         }
     }
 
-    private static CommandResult Json(JsonNode json, string format)
-    {
-        using var buffer = new MemoryStream();
-        using (var writer = new Utf8JsonWriter(buffer, format == "json-pretty" ? Pretty : Compact))
-        {
-            json.WriteTo(writer);
-        }
-
-        return CommandResult.Success(Encoding.UTF8.GetString(buffer.ToArray()));
-    }
+    private static CommandResult Json(JsonNode json, string format) =>
+        new(0, JsonBytes.Write(writer => json.WriteTo(writer), isPretty: format == "json-pretty"), "");
 
     private static CommandResult Logs(ModuleAgent agent, CommandRequest request)
     {

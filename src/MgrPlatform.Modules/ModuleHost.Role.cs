@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using MgrPlatform.Modules.Commands;
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Lifecycle;
 
 namespace MgrPlatform.Modules;
@@ -56,17 +56,17 @@ public sealed partial class ModuleHost
         }
     }
 
-    /// <summary>The command is known, and the module that answers it is coming up.</summary>
-    public bool IsOnItsWay(string prefix) => Commands.Find(prefix) is { } entry && _agents.TryGetValue(entry.Owner, out var agent)
+    /// <summary>The module that answers the command is coming up.</summary>
+    public bool IsOnItsWay(CommandEntry entry) => _agents.TryGetValue(entry.Owner, out var agent)
         && agent.Current is null && agent.State is ModuleState.Discovered or ModuleState.Starting;
 
     /// <summary>Completes when the command's module has come up, or never will.</summary>
-    public async Task WhenArrivedAsync(string prefix, CancellationToken cancellationToken)
+    public async Task WhenArrivedAsync(CommandEntry entry, CancellationToken cancellationToken)
     {
         while (true)
         {
             var changed = Volatile.Read(ref _changed).Task;
-            if (!IsOnItsWay(prefix))
+            if (!IsOnItsWay(entry))
             {
                 return;
             }

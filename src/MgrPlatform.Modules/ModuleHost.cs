@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Threading.Channels;
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Accounts;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Commands;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Runtimes.Child;
@@ -66,7 +66,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
         _health = new HostHealth(_context);
         _hosted = new HostedRuntime(_builds, _health.AddLeak);
         _commands = new HostCommands(this, _context);
-        _context.SetOwnCommands(HostCommands.Declarations);
+        _context.SetOwnCommands(CommandCatalog.ModuleHost.Declarations);
     }
 
     /// <summary>Told of every change of a module's state, on the module's own loop: must be quick.</summary>
@@ -101,29 +101,27 @@ public sealed partial class ModuleHost : IAsyncDisposable
     }
 
     /// <summary>Carries out a command of the host or of a module.</summary>
-    public async Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken)
+    public Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken) =>
+        ExecuteAsync(Commands.Find(request.Prefix), request, cancellationToken);
+
+    /// <summary>The same for whoever has looked it up in <see cref="Commands"/>; null when it is not there.</summary>
+    public async Task<CommandResult> ExecuteAsync(CommandEntry? entry, CommandRequest request, CancellationToken cancellationToken)
     {
-        var binding = CommandMapCheck.Bind(_context.Table, request.Command);
-        if (binding.Entry?.Owner == CommandTable.MissingOwner
-            || (binding.Entry is null && request.Prefix.Length > 0 && !_context.Missing.IsEmpty))
+        if (entry?.Owner == CommandTable.MissingOwner || (entry is null && request.Prefix.Length > 0 && !_context.Missing.IsEmpty))
         {
             return CommandResult.Failure(Errno.NotSupported, MissingModule(request.Prefix));
         }
 
-        if (!binding.IsBound)
+        if (entry is null)
         {
-            return binding.Failure;
+            return CommandMapCheck.Unknown(Commands, request.Command).Failure;
         }
 
-        var entry = binding.Entry!;
-        if (!request.Caller.IsAllowed(new CommandPermission(entry.Owner, entry.Prefix, binding.Arguments, entry.Declaration.Permission)))
+        if (CommandAdmission.Refuse(entry, request, out var bound) is { } refusal)
         {
-            return CommandResult.Failure(
-                Errno.AccessDenied,
-                $"{request.Caller.Entity} may not send '{entry.Prefix}': its capabilities lack '{entry.Declaration.Permission}' for it");
+            return refusal;
         }
 
-        var bound = request with { Command = binding.Command! };
         if (entry.Owner == CommandTable.HostOwner)
         {
             return await _commands.ExecuteAsync(bound, cancellationToken);

@@ -9,19 +9,24 @@ public sealed class ReferenceTests
     {
         ["MgrPlatform.Wire"] = [],
         ["MgrPlatform.Messenger"] = ["MgrPlatform.Wire"],
-        ["MgrPlatform.Client"] = ["MgrPlatform.Messenger", "MgrPlatform.Wire"],
+        ["MgrPlatform.Commands"] = ["MgrPlatform.Wire"],
+        ["MgrPlatform.Client"] = ["MgrPlatform.Commands", "MgrPlatform.Messenger", "MgrPlatform.Wire"],
         ["MgrPlatform.Consensus"] = [],
-        ["MgrPlatform.Monitor"] = ["MgrPlatform.Consensus", "MgrPlatform.Messenger", "MgrPlatform.Wire"],
+        ["MgrPlatform.Monitor"] = ["MgrPlatform.Commands", "MgrPlatform.Consensus", "MgrPlatform.Messenger", "MgrPlatform.Wire"],
         ["MgrPlatform.Manager"] =
-            ["MgrPlatform.Client", "MgrPlatform.Messenger", "MgrPlatform.Modules", "MgrPlatform.PluginSdk", "MgrPlatform.Wire"],
-        ["MgrPlatform.Modules"] = ["MgrPlatform.PluginSdk"],
-        ["MgrPlatform.DevCluster"] = ["MgrPlatform.Client", "MgrPlatform.Messenger", "MgrPlatform.Modules", "MgrPlatform.Wire"],
-        ["MgrPlatform.CephTool"] = ["MgrPlatform.Client", "MgrPlatform.Modules", "MgrPlatform.Wire"],
+        [
+            "MgrPlatform.Client", "MgrPlatform.Commands", "MgrPlatform.Messenger", "MgrPlatform.Modules", "MgrPlatform.PluginSdk",
+            "MgrPlatform.Wire",
+        ],
+        ["MgrPlatform.Modules"] = ["MgrPlatform.Commands", "MgrPlatform.PluginSdk"],
+        ["MgrPlatform.DevCluster"] =
+            ["MgrPlatform.Client", "MgrPlatform.Commands", "MgrPlatform.Messenger", "MgrPlatform.Modules", "MgrPlatform.Wire"],
+        ["MgrPlatform.CephTool"] = ["MgrPlatform.Client", "MgrPlatform.Commands", "MgrPlatform.Wire"],
         ["MgrPlatform.Cli.Native"] = ["MgrPlatform.CephTool"],
         ["MgrPlatform.Cli"] =
         [
-            "MgrPlatform.CephTool", "MgrPlatform.Client", "MgrPlatform.DevCluster", "MgrPlatform.Manager", "MgrPlatform.Messenger",
-            "MgrPlatform.Modules", "MgrPlatform.Monitor", "MgrPlatform.Wire",
+            "MgrPlatform.CephTool", "MgrPlatform.Client", "MgrPlatform.Commands", "MgrPlatform.DevCluster", "MgrPlatform.Manager",
+            "MgrPlatform.Messenger", "MgrPlatform.Modules", "MgrPlatform.Monitor", "MgrPlatform.Wire",
         ],
         ["MgrPlatform.PluginSdk"] = [],
         ["MgrPlatform.PluginSdk.Runner"] = ["MgrPlatform.PluginSdk"],

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using System.Threading.Channels;
+using MgrPlatform.Commands;
 using MgrPlatform.DevCluster.Cluster;
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Commands;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MgrPlatform.DevCluster.Tests;

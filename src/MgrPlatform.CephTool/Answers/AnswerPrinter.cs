@@ -1,4 +1,4 @@
-using MgrPlatform.Modules.Commands;
+using MgrPlatform.Commands;
 
 namespace MgrPlatform.CephTool.Answers;
 

@@ -2,8 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.CephTool.Answers;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Commands;
+using MgrPlatform.Commands;
 
 namespace MgrPlatform.CephTool.Clusters;
 

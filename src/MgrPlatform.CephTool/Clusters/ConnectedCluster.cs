@@ -4,11 +4,10 @@ using MgrPlatform.CephTool.Words;
 using MgrPlatform.Client;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Client.Monitors;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Commands;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging.Abstractions;
-using CommandResult = MgrPlatform.Modules.Commands.CommandResult;
 
 namespace MgrPlatform.CephTool.Clusters;
 
@@ -35,7 +34,8 @@ internal sealed class ConnectedCluster(ClusterClient client) : ICluster
         catch (ClientException error)
         {
             // The official tool's codes: its own for a refusal, 1 for all else.
-            throw new CommandLineException($"ceph: {error.Message}", error.Errno == Errno.Access ? Errno.Access : ExitCode.Failure);
+            throw new CommandLineException(
+                $"ceph: {error.Message}", error.Errno == Errno.AccessDenied ? Errno.AccessDenied : ExitCode.Failure);
         }
     }
 
@@ -47,7 +47,7 @@ internal sealed class ConnectedCluster(ClusterClient client) : ICluster
         var text = command.ToJsonString();
         try
         {
-            var result = target switch
+            return target switch
             {
                 ("mon", "") => await client.Monitors.CommandAsync(text, input, Patience, cancellationToken),
                 ("mon", var id) => await client.Daemons.TellMonitorAsync(id, text, input, Patience, cancellationToken),
@@ -60,7 +60,6 @@ internal sealed class ConnectedCluster(ClusterClient client) : ICluster
                 _ => throw new CommandLineException(
                     $"ceph: commands cannot be sent to {target.Type}.{target.Id}; name a mon, osd, mds or the mgr"),
             };
-            return new CommandResult(result.Code, result.Output, result.Status);
         }
         catch (ClientException error)
         {
@@ -99,7 +98,7 @@ internal sealed class ConnectedCluster(ClusterClient client) : ICluster
     public ValueTask DisposeAsync() => client.DisposeAsync();
 
     /// <summary>Only the active manager takes commands; another one that is named must be told so, and not just missed.</summary>
-    private async Task<Client.CommandResult> TellManagerAsync(
+    private async Task<CommandResult> TellManagerAsync(
         string id, string command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
     {
         if (id.Length > 0)
@@ -108,14 +107,14 @@ internal sealed class ConnectedCluster(ClusterClient client) : ICluster
             var active = (await client.Monitors.WhenAsync(static maps => maps.MgrMap, cancellationToken)).ActiveName;
             if (active != id)
             {
-                return Client.CommandResult.Failure(NoDevice, $"mgr.{id} is not the active manager; that is mgr.{active}");
+                return CommandResult.Failure(NoDevice, $"mgr.{id} is not the active manager; that is mgr.{active}");
             }
         }
 
         return await client.Manager.TellAsync(command, input, Patience, cancellationToken);
     }
 
-    private async Task<Client.CommandResult> TellPrimaryAsync(
+    private async Task<CommandResult> TellPrimaryAsync(
         string id, JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
     {
         var addressed = (JsonObject)command.DeepClone();
@@ -124,12 +123,12 @@ internal sealed class ConnectedCluster(ClusterClient client) : ICluster
         var map = await client.Monitors.WhenAsync(static maps => maps.OsdMap, cancellationToken);
         if (!PgId.TryParse(id, out var pg) || !map.Client.Pools.ContainsKey(pg.Pool))
         {
-            return Client.CommandResult.Failure(Errno.NoEntry, $"there is no placement group {id}");
+            return CommandResult.Failure(Errno.NotFound, $"there is no placement group {id}");
         }
 
         var primary = new PgMapper(map).Map(pg).ActingPrimary;
         return primary < 0
-            ? Client.CommandResult.Failure(Errno.Again, $"no OSD is in charge of placement group {id} now")
+            ? CommandResult.Failure(Errno.TryAgain, $"no OSD is in charge of placement group {id} now")
             : await client.Daemons.TellOsdAsync(primary, addressed.ToJsonString(), input, Patience, cancellationToken);
     }
 }

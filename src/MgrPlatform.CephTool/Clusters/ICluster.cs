@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Commands;
+using MgrPlatform.Commands;
 
 namespace MgrPlatform.CephTool.Clusters;
 

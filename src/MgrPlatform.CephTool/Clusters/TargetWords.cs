@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Commands;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.CephTool.Clusters;

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using MgrPlatform.CephTool.Clusters;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Commands;
+using MgrPlatform.Commands;
 
 namespace MgrPlatform.CephTool.Words;
 

@@ -47,7 +47,7 @@ internal static class MonRunVerb
             };
             foreach (var setting in parsed.GetValue(settings) ?? [])
             {
-                if (!MonitorSettings.TryApply(options, setting, out options, out var error))
+                if (!options.TryApply(setting, out options, out var error))
                 {
                     throw new CommandLineException(error);
                 }

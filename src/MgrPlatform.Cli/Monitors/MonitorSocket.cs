@@ -1,5 +1,5 @@
-using MgrPlatform.Modules.AdminSocket;
-using MgrPlatform.Modules.Commands;
+using MgrPlatform.Commands;
+using MgrPlatform.Commands.AdminSocket;
 using MgrPlatform.Monitor.Daemon;
 using Microsoft.Extensions.Logging;
 
@@ -11,16 +11,6 @@ namespace MgrPlatform.Cli.Monitors;
 /// </summary>
 internal static class MonitorSocket
 {
-    private const string Reading = "r";
-
-    private static readonly CommandTable Table = CommandTable.Empty.With(
-        "<monitor>",
-        [
-            new("mon_status", "report status of monitors", Reading),
-            new("sessions", "list existing sessions", Reading),
-            new("config get name=var,type=CephString", "config get <field>: get the config value", Reading),
-        ]).Table;
-
     private static readonly Action<ILogger, string, Exception?> Complain = LoggerMessage.Define<string>(
         LogLevel.Warning, new EventId(2007, "NoSocket"), "This monitor has no admin socket: {Reason}");
 
@@ -30,7 +20,7 @@ internal static class MonitorSocket
         var logger = loggers.CreateLogger<AdminSocketServer>();
         var socket = new AdminSocketServer(
             new AdminSocketOptions { Path = path },
-            static () => Table,
+            static () => CommandCatalog.MonitorTell.Table,
             (request, stopping) => AskAsync(monitor, request, stopping),
             logger);
         try

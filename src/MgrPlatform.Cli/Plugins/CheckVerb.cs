@@ -2,9 +2,9 @@ using System.Collections.Concurrent;
 using System.CommandLine;
 using System.Diagnostics;
 using MgrPlatform.Cli.Dev;
+using MgrPlatform.Commands;
 using MgrPlatform.DevCluster;
 using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Commands;
 using MgrPlatform.Modules.Lifecycle;
 using Microsoft.Extensions.Logging;
 

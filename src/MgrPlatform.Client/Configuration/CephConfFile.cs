@@ -1,3 +1,5 @@
+using MgrPlatform.Wire.Text;
+
 namespace MgrPlatform.Client.Configuration;
 
 /// <summary>
@@ -23,10 +25,10 @@ public sealed class CephConfFile
     public static CephConfFile Empty { get; } = new("", []);
 
     /// <exception cref="ClientException">The text is not a ceph.conf; the message names file and line.</exception>
-    public static CephConfFile Parse(string text, string path)
+    public static CephConfFile Parse(string text, string path) => ConfFiles.Parse(path, () =>
     {
         var sections = new Dictionary<string, Dictionary<string, string>>(StringComparer.Ordinal);
-        var scanner = new CephConfScanner(text, path);
+        var scanner = new ConfScanner(text, isForCeph: true);
         Dictionary<string, string>? section = null;
         while (scanner.TryRead(out var item))
         {
@@ -39,8 +41,8 @@ public sealed class CephConfFile
             }
             else if (section is null)
             {
-                throw scanner.Error(
-                    item.Line, $"{CephConfScanner.Quote(item.Key)} stands before the first section; put [global] above the options");
+                throw item.Error(
+                    $"{ConfScanner.Quote(item.Key)} stands before the first section; put [global] above the options");
             }
             else
             {
@@ -49,21 +51,11 @@ public sealed class CephConfFile
         }
 
         return new CephConfFile(path, sections);
-    }
+    });
 
     /// <summary>Reads a file.</summary>
     /// <exception cref="ClientException">It cannot be read, or is not a ceph.conf.</exception>
-    public static CephConfFile Read(string path)
-    {
-        try
-        {
-            return Parse(File.ReadAllText(path), path);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw new ClientException(FileErrno.Of(error), $"cannot read the configuration {path}: {error.Message}", error);
-        }
-    }
+    public static CephConfFile Read(string path) => Parse(ConfFiles.Read("configuration", path), path);
 
     /// <summary>An option's value in one section, with its variables as they are written; null when it is not there.</summary>
     /// <param name="option">In its normal form.</param>

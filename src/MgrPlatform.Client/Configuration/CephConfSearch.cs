@@ -1,3 +1,5 @@
+using MgrPlatform.Commands;
+
 namespace MgrPlatform.Client.Configuration;
 
 /// <summary>Finds the ceph.conf: the one that was asked for, that of <c>CEPH_CONF</c>, or the first of Ceph's places.</summary>
@@ -25,6 +27,6 @@ internal static class CephConfSearch
         // Without any file the command line may say enough; a file that was named must be there.
         return string.IsNullOrWhiteSpace(asked)
             ? CephConfFile.Empty
-            : throw new ClientException(Errno.NoEntry, $"there is no configuration {string.Join(" or ", looked)}");
+            : throw new ClientException(Errno.NotFound, $"there is no configuration {string.Join(" or ", looked)}");
     }
 }

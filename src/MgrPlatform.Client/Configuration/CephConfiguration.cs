@@ -1,3 +1,4 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Client.Configuration;

@@ -1,3 +1,4 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Wire.Handshake;
 
 namespace MgrPlatform.Client.Configuration;

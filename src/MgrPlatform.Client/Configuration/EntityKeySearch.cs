@@ -1,3 +1,5 @@
+using MgrPlatform.Commands;
+using MgrPlatform.Commands.Keys;
 using MgrPlatform.Wire.Cephx;
 
 namespace MgrPlatform.Client.Configuration;
@@ -43,7 +45,7 @@ public static class EntityKeySearch
         }
 
         throw new ClientException(
-            Errno.Access,
+            Errno.AccessDenied,
             $"no key for {configuration.Name}: {(looked.Count == 0 ? "the option keyring is empty" : string.Join(", ", looked))}; "
             + $"put the output of `ceph auth get {configuration.Name}` there or name a file with --keyring");
     }
@@ -55,9 +57,9 @@ public static class EntityKeySearch
     {
         try
         {
-            return Keyring.Read(path);
+            return KeyringFile.Read(path);
         }
-        catch (ClientException error) when (error.Errno == Errno.Access)
+        catch (ClientException error) when (error.Errno == Errno.AccessDenied)
         {
             // Ceph takes the next one; root's keyring may lie beside one that this user may read.
             looked.Add($"{path} may not be read by this user");

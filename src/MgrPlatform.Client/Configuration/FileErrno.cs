@@ -1,3 +1,5 @@
+using MgrPlatform.Commands;
+
 namespace MgrPlatform.Client.Configuration;
 
 /// <summary>The error number of a file that could not be read.</summary>
@@ -5,8 +7,8 @@ internal static class FileErrno
 {
     public static int Of(Exception error) => error switch
     {
-        FileNotFoundException or DirectoryNotFoundException => Errno.NoEntry,
-        UnauthorizedAccessException => Errno.Access,
+        FileNotFoundException or DirectoryNotFoundException => Errno.NotFound,
+        UnauthorizedAccessException => Errno.AccessDenied,
         _ => Errno.InputOutput,
     };
 }

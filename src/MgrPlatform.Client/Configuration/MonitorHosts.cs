@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using MgrPlatform.Commands;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Client.Configuration;
@@ -30,7 +31,7 @@ public static class MonitorHosts
         if (string.IsNullOrWhiteSpace(text))
         {
             throw new ClientException(
-                Errno.NoEntry,
+                Errno.NotFound,
                 configuration.Path.Length > 0
                     ? $"{configuration.Path} names no monitor: add mon_host = ADDRESS to [global]"
                     : "no monitor is known: there is no ceph.conf in /etc/ceph, ~/.ceph or here; name one with -c, or a monitor with -m");
@@ -100,10 +101,10 @@ public static class MonitorHosts
         catch (Exception error) when (error is SocketException or ArgumentException)
         {
             throw new ClientException(
-                Errno.NoEntry, $"mon_host: \"{part}\" is neither an address nor a host that can be found: {error.Message}", error);
+                Errno.NotFound, $"mon_host: \"{part}\" is neither an address nor a host that can be found: {error.Message}", error);
         }
 
-        throw new ClientException(Errno.NoEntry, $"mon_host: the host \"{host}\" has no address");
+        throw new ClientException(Errno.NotFound, $"mon_host: the host \"{host}\" has no address");
     }
 
     private static (string Host, int Port) SplitPort(string part)

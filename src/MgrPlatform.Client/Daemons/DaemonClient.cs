@@ -1,5 +1,6 @@
 using System.Globalization;
 using MgrPlatform.Client.Monitors;
+using MgrPlatform.Commands;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Auth;
 using MgrPlatform.Messenger.Protocol;
@@ -106,7 +107,7 @@ public sealed class DaemonClient(MonitorClient monitors, MessengerEndpoint endpo
                 {
                     var fsid = monitors.Maps.MonMap?.Fsid ?? Guid.Empty;
                     var reply = (MCommandReply)await connection.AskAsync(new MCommand(fsid, [command]) { Data = input }, limited.Token);
-                    return new CommandResult(reply.Result, reply.Status, reply.Data);
+                    return new CommandResult(reply.Result, reply.Data, reply.Status);
                 }
                 catch (DaemonGoneException gone) when (attempt < Attempts && gone.Reason.Kind == CloseKind.Reset)
                 {
@@ -135,7 +136,7 @@ public sealed class DaemonClient(MonitorClient monitors, MessengerEndpoint endpo
 
     private static int ErrnoOf(CloseReason reason) => reason.Kind switch
     {
-        CloseKind.AuthenticationRefused or CloseKind.NoCredentials => Errno.Access,
+        CloseKind.AuthenticationRefused or CloseKind.NoCredentials => Errno.AccessDenied,
         CloseKind.ConnectionRefused => Errno.ConnectionRefused,
         CloseKind.TimedOut => Errno.TimedOut,
         _ => Errno.NotConnected,
@@ -172,7 +173,7 @@ public sealed class DaemonClient(MonitorClient monitors, MessengerEndpoint endpo
             && rank < map.Ranks.Count ? map.Ranks[rank] : monitor;
         if (!map.Monitors.TryGetValue(name, out var found))
         {
-            throw new ClientException(Errno.NoEntry, $"there is no monitor {monitor}; known are {string.Join(", ", map.Ranks)}");
+            throw new ClientException(Errno.NotFound, $"there is no monitor {monitor}; known are {string.Join(", ", map.Ranks)}");
         }
 
         var options = monitors.Options;
@@ -189,7 +190,7 @@ public sealed class DaemonClient(MonitorClient monitors, MessengerEndpoint endpo
         var map = await OsdMapAsync(cancellationToken);
         if (!map.Exists(osd))
         {
-            throw new ClientException(Errno.NoEntry, $"there is no osd.{osd}");
+            throw new ClientException(Errno.NotFound, $"there is no osd.{osd}");
         }
 
         return map.IsUp(osd)
@@ -206,7 +207,7 @@ public sealed class DaemonClient(MonitorClient monitors, MessengerEndpoint endpo
         return found is not null
             ? Daemon(EntityType.Mds, found.Addresses, $"mds.{mds}")
             : throw new ClientException(
-                Errno.NoEntry, $"there is no mds.{mds}; known are {string.Join(", ", Daemons(map).Select(static daemon => daemon.Name))}");
+                Errno.NotFound, $"there is no mds.{mds}; known are {string.Join(", ", Daemons(map).Select(static daemon => daemon.Name))}");
     }
 
     /// <summary>Who has a rank: <c>cephfs:0</c>, <c>1:0</c> by the file system's number, <c>0</c> of the default one.</summary>

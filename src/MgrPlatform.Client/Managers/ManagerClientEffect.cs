@@ -1,5 +1,6 @@
-using MgrPlatform.Wire.Messages.Mgr;
+using MgrPlatform.Commands;
 using MgrPlatform.Wire.Messages;
+using MgrPlatform.Wire.Messages.Mgr;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Client.Managers;

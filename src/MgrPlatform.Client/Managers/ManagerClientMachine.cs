@@ -1,3 +1,4 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Messenger;
 using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Messages;
@@ -172,10 +173,10 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
         switch (received.Message)
         {
             case MMgrCommandReply reply when _commands.Remove(received.TransactionId):
-                Answer(received.TransactionId, new CommandResult(reply.Result, reply.Status, reply.Data), effects);
+                Answer(received.TransactionId, new CommandResult(reply.Result, reply.Data, reply.Status), effects);
                 break;
             case MCommandReply reply when _commands.Remove(received.TransactionId):
-                Answer(received.TransactionId, new CommandResult(reply.Result, reply.Status, reply.Data), effects);
+                Answer(received.TransactionId, new CommandResult(reply.Result, reply.Data, reply.Status), effects);
                 break;
             case MMgrConfigure wanted when reports:
                 _session!.Wanted = wanted;
@@ -194,7 +195,7 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
         }
         else if (_commands.Count >= commandLimit)
         {
-            Answer(command.Id, CommandResult.Failure(Errno.Again, $"{commandLimit} commands wait for the manager already"), effects);
+            Answer(command.Id, CommandResult.Failure(Errno.TryAgain, $"{commandLimit} commands wait for the manager already"), effects);
         }
         else
         {

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Threading.Channels;
+using MgrPlatform.Commands;
 using MgrPlatform.Messenger;
-using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging;

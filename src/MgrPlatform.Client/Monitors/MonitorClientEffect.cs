@@ -1,3 +1,4 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Messenger.Auth;
 using MgrPlatform.Wire.Cephx;
 using MgrPlatform.Wire.Handshake;

@@ -1,5 +1,4 @@
-using MgrPlatform.Messenger;
-using MgrPlatform.Messenger.Auth;
+using MgrPlatform.Commands;
 using MgrPlatform.Wire.Cephx;
 using MgrPlatform.Wire.Maps.Mon;
 using MgrPlatform.Wire.Messages;
@@ -23,7 +22,7 @@ public sealed class MonitorClientMachine
     private readonly MonitorInbox _inbox;
     private readonly TicketKeeper _tickets;
     private readonly SubscriptionTable _subscriptions = new();
-    private readonly CommandTable _commands;
+    private readonly PendingCommands _commands;
     private readonly ClusterLogQueue _log;
     private readonly List<Message> _waiting = [];
     private Phase _phase;
@@ -38,7 +37,7 @@ public sealed class MonitorClientMachine
         _hunt = new MonitorHunt(options, random);
         _inbox = new MonitorInbox(_subscriptions);
         _tickets = new TicketKeeper(options.Key, options.Services, options.RotatingService, random);
-        _commands = new CommandTable(options.CommandLimit, options.CommandBytes);
+        _commands = new PendingCommands(options.CommandLimit, options.CommandBytes);
         _log = new ClusterLogQueue(options.Name, options.LogLimit);
         foreach (var name in (string[])["config", "monmap", .. options.Subscriptions])
         {
@@ -266,7 +265,8 @@ public sealed class MonitorClientMachine
         }
 
         var result = refusal.BadMethod?.Result ?? 0;
-        Fail(result < 0 && result != -Errno.NotSupported ? -result : Errno.Access, MonitorRefusal.Explain(_options, refusal), effects);
+        Fail(result < 0
+            && result != -Errno.NotSupported ? -result : Errno.AccessDenied, MonitorRefusal.Explain(_options, refusal), effects);
     }
 
     private void OnReceived(MonitorClientInput.Received received, Moment now, ICollection<MonitorClientEffect> effects)
@@ -340,7 +340,7 @@ public sealed class MonitorClientMachine
         id,
         _phase == Phase.Over
             ? CommandResult.Failure(Errno.NotConnected, "the client is closed")
-            : CommandResult.Failure(Errno.Again, $"{_commands.Count} commands wait for the monitors already")));
+            : CommandResult.Failure(Errno.TryAgain, $"{_commands.Count} commands wait for the monitors already")));
 
     private void OnMessageGiven(MonitorClientInput.MessageGiven given, ICollection<MonitorClientEffect> effects)
     {

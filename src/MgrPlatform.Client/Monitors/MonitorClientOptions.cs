@@ -1,4 +1,5 @@
 using MgrPlatform.Client.Configuration;
+using MgrPlatform.Commands;
 using MgrPlatform.Wire.Cephx;
 using MgrPlatform.Wire.Handshake;
 using MgrPlatform.Wire.Primitives;
@@ -90,7 +91,7 @@ public sealed record MonitorClientOptions
         {
             key = methods.Contains(AuthMethod.Cephx) ? EntityKeySearch.Find(configuration) : null;
         }
-        catch (ClientException error) when (error.Errno == Errno.Access && methods.Contains(AuthMethod.None))
+        catch (ClientException error) when (error.Errno == Errno.AccessDenied && methods.Contains(AuthMethod.None))
         {
             // The cluster may do without. If it does not, the operator must hear of the missing key and not of methods.
             noKey = error.Message;

@@ -1,3 +1,4 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Wire.Maps.Mon;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Auth;
@@ -47,7 +48,7 @@ internal sealed class MonitorInbox(SubscriptionTable subscriptions)
 
     public void Take(
         MonitorClientInput.Received received,
-        CommandTable commands,
+        PendingCommands commands,
         TicketKeeper tickets,
         ClusterLogQueue log,
         Moment now,
@@ -56,7 +57,7 @@ internal sealed class MonitorInbox(SubscriptionTable subscriptions)
         switch (received.Message)
         {
             case MMonCommandAck ack when commands.Remove(received.TransactionId):
-                var result = new CommandResult(ack.Result, ack.Status, ack.Data);
+                var result = new CommandResult(ack.Result, ack.Data, ack.Status);
                 effects.Add(new MonitorClientEffect.Answered(received.TransactionId, result));
                 break;
             case MMonCommandAck:

@@ -1,3 +1,4 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Messenger;
 using MgrPlatform.Wire.Handshake;
 

@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using System.Threading.Channels;
+using MgrPlatform.Commands;
 using MgrPlatform.DevCluster.Monitor;
 using MgrPlatform.DevCluster.Recording;
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Commands;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.DevCluster.Cluster;

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
 using MgrPlatform.DevCluster.Cluster;
-using MgrPlatform.Modules.Commands;
 
 namespace MgrPlatform.DevCluster.Monitor;
 

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
 using MgrPlatform.DevCluster.Cluster;
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Commands;
 
 namespace MgrPlatform.DevCluster.Monitor;
 

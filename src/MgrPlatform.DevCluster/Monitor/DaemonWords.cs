@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using MgrPlatform.DevCluster.Cluster;
 using MgrPlatform.DevCluster.Recording;
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Commands;
 
 namespace MgrPlatform.DevCluster.Monitor;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
+using MgrPlatform.Commands;
 using MgrPlatform.DevCluster.Cluster;
 using MgrPlatform.DevCluster.Recording;
-using MgrPlatform.Modules.Commands;
 
 namespace MgrPlatform.DevCluster.Monitor;
 

@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
 using MgrPlatform.DevCluster.Cluster;
 using MgrPlatform.DevCluster.Recording;
-using MgrPlatform.Modules.Commands;
 
 namespace MgrPlatform.DevCluster.Monitor;
 

@@ -1,9 +1,9 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
 using MgrPlatform.DevCluster.Cluster;
 using MgrPlatform.DevCluster.Recording;
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Commands;
 using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.DevCluster.Monitor;

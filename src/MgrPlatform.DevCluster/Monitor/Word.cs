@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
+using MgrPlatform.Commands;
 using MgrPlatform.DevCluster.Cluster;
-using MgrPlatform.Modules.Commands;
 
 namespace MgrPlatform.DevCluster.Monitor;
 

@@ -2,10 +2,9 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using MgrPlatform.Client.Daemons;
 using MgrPlatform.Client.Monitors;
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Commands;
 using MgrPlatform.Wire.Messages.Mon;
-using ClientResult = MgrPlatform.Client.CommandResult;
 
 namespace MgrPlatform.Manager.Backend;
 
@@ -25,11 +24,11 @@ internal sealed class ClusterCommands(
         var text = command.ToJsonString();
         return target.Type switch
         {
-            "mon" when target.Id.Length == 0 => Convert(await monitors.CommandAsync(text, input, Limit, cancellationToken)),
-            "mon" => Convert(await daemons.TellMonitorAsync(target.Id, text, input, Limit, cancellationToken)),
+            "mon" when target.Id.Length == 0 => await monitors.CommandAsync(text, input, Limit, cancellationToken),
+            "mon" => await daemons.TellMonitorAsync(target.Id, text, input, Limit, cancellationToken),
             "osd" when int.TryParse(target.Id, NumberStyles.None, CultureInfo.InvariantCulture, out var osd) =>
-                Convert(await daemons.TellOsdAsync(osd, text, input, Limit, cancellationToken)),
-            "mds" => Convert(await daemons.TellMdsAsync(target.Id, text, input, Limit, cancellationToken)),
+                await daemons.TellOsdAsync(osd, text, input, Limit, cancellationToken),
+            "mds" => await daemons.TellMdsAsync(target.Id, text, input, Limit, cancellationToken),
             "mgr" => await toManager(command, input, cancellationToken),
             _ => CommandResult.Failure(Errno.Invalid, $"there is no daemon '{target.Type}.{target.Id}' to send a command to"),
         };
@@ -51,6 +50,4 @@ internal sealed class ClusterCommands(
             sent.AsTask(); // The client's queue is full: it is taken when there is room, or dropped when the client ends.
         }
     }
-
-    private static CommandResult Convert(ClientResult result) => new(result.Code, result.Output, result.Status);
 }

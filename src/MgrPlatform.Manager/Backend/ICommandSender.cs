@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Commands;
 
 namespace MgrPlatform.Manager.Backend;
 

@@ -2,11 +2,10 @@ using System.Collections.Immutable;
 using System.Collections.ObjectModel;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Commands;
 using MgrPlatform.Modules.Options;
-using MgrPlatform.Wire.Maps;
 using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Primitives;
 
@@ -15,9 +14,6 @@ namespace MgrPlatform.Manager.Backend;
 /// <summary>Modules, their options and commands as beacons have them.</summary>
 internal static partial class ModuleWire
 {
-    // Only we answer it, and each server has its own.
-    private const string Descriptions = "get_command_descriptions";
-
     public static IReadOnlyList<MgrModule> Modules(ImmutableArray<ModuleReport> reports) =>
         [.. reports.OrderBy(static report => report.Name, StringComparer.Ordinal).Select(static report => new MgrModule(
             report.Name,
@@ -37,13 +33,13 @@ internal static partial class ModuleWire
     /// every command; such a tool gives an argument by name and by position alike.
     /// </param>
     public static IReadOnlyList<MonCommand> Commands(CommandTable table, Release monitors) =>
-        [.. table.Entries.Where(static entry => entry.Prefix != Descriptions).Select(entry => new MonCommand(
-            monitors < Release.Quincy ? Positional().Replace(entry.Declaration.Signature, "") : entry.Declaration.Signature,
-            entry.Declaration.Description,
-            entry.Service,
-            entry.Declaration.Permission,
-            MonCommand.Everywhere,
-            (MonCommandFlags)(uint)entry.Flags | MonCommandFlags.Manager))];
+    [
+        .. table.Entries
+            .Where(static entry => entry.Prefix != CommandDescriptions.Prefix) // Each daemon answers that for itself.
+            .Select(static entry => entry.Declaration.ToManagerCommand())
+            .Select(command =>
+                monitors < Release.Quincy ? command with { Signature = Positional().Replace(command.Signature, "") } : command),
+    ];
 
     public static IReadOnlyList<KeyValuePair<string, EntityAddressVector>> Clients(ImmutableArray<ModuleClient> clients)
     {

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Commands;
+using MgrPlatform.Commands;
 using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Manager.Commands;
@@ -11,7 +11,7 @@ internal static class ConfigCommands
 
     public static OwnAnswer Show(CommandCall call, OwnContext context)
     {
-        var who = call.Text("who") ?? "";
+        var who = call.Arguments.Find("who") ?? "";
         var dot = who.IndexOf('.', StringComparison.Ordinal);
         if (dot <= 0)
         {
@@ -23,7 +23,7 @@ internal static class ConfigCommands
             return OwnAnswer.Refuse(Errno.NotFound, $"no config state for daemon {who}");
         }
 
-        if (call.Prefix == "config show" && call.Text("key") is { } key)
+        if (call.Prefix == "config show" && call.Arguments.Find("key") is { } key)
         {
             return One(context, options, key);
         }

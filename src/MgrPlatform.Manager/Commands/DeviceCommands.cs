@@ -1,5 +1,5 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Commands;
+using MgrPlatform.Commands;
 using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Manager.Commands;
@@ -21,7 +21,7 @@ internal static class DeviceCommands
 
     public static OwnAnswer One(CommandCall call, OwnContext context)
     {
-        var id = call.Text("devid") ?? "";
+        var id = call.Arguments.Find("devid") ?? "";
         if (DeviceUse.Of(context.Daemons).FirstOrDefault(device => device.Id == id) is not { } device)
         {
             return OwnAnswer.Refuse(Errno.NotFound, $"device {id} not found");
@@ -37,7 +37,7 @@ internal static class DeviceCommands
 
     public static OwnAnswer OfDaemon(CommandCall call, OwnContext context)
     {
-        var who = call.Text("who") ?? "";
+        var who = call.Arguments.Find("who") ?? "";
         if (who.IndexOf('.', StringComparison.Ordinal) <= 0)
         {
             return OwnAnswer.Refuse(Errno.Invalid, $"{who} is not a valid daemon name");
@@ -58,7 +58,7 @@ internal static class DeviceCommands
 
     public static OwnAnswer OnHost(CommandCall call, OwnContext context)
     {
-        var host = call.Text("host") ?? "";
+        var host = call.Arguments.Find("host") ?? "";
         var table = new TextTable(("DEVICE", false), ("DEV", false), ("DAEMONS", false), ("EXPECTED FAILURE", false));
         return Answer(
             call,

@@ -1,5 +1,5 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Manager.Pg.Documents;
-using MgrPlatform.Modules.Commands;
 using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Manager.Commands;
@@ -74,13 +74,13 @@ internal static class OsdCommands
 
     public static OwnAnswer Use(CommandCall call, OwnContext context)
     {
-        var filter = call.Text("filter") ?? "";
+        var filter = call.Arguments.Find("filter") ?? "";
         if (OsdUtilization.Of(context.Map, filter) is not { } use)
         {
             return OwnAnswer.Refuse(Errno.Invalid, $"'{filter}' not a pool, crush node or device class name");
         }
 
-        var asTree = call.Text("output_method") == "tree";
+        var asTree = call.Arguments.Find("output_method") == "tree";
         return call.WantsJson
             ? OwnAnswer.Coded(0, call.Json(json => OsdUtilizationReport.Write(json, use, asTree)), "")
             : OwnAnswer.Text(OsdUtilizationReport.Text(use, asTree));
@@ -90,7 +90,7 @@ internal static class OsdCommands
     {
         var map = context.Map;
         IEnumerable<long> pools = map.OsdMap.Client.Pools.Keys;
-        if (call.Text("pool_name") is { Length: > 0 } name)
+        if (call.Arguments.Find("pool_name") is { Length: > 0 } name)
         {
             if (PoolNames.Find(map.OsdMap, name) is not { } found)
             {

@@ -1,5 +1,5 @@
 using System.Text;
-using MgrPlatform.Modules.Commands;
+using MgrPlatform.Commands;
 
 namespace MgrPlatform.Manager.Commands;
 

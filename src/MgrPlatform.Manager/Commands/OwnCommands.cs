@@ -1,44 +1,76 @@
-using System.Collections.Frozen;
 using System.Text.Json.Nodes;
-using MgrPlatform.Modules.Commands;
-using MgrPlatform.Wire.Maps.Mgr;
+using MgrPlatform.Commands;
 
 namespace MgrPlatform.Manager.Commands;
 
-/// <summary>
-/// The commands that the manager answers itself, as ceph-mgr 16.2 does: declared with its words, answered with its texts.
-/// </summary>
+/// <summary>The handlers of <see cref="CommandCatalog.Manager"/>, which answer with the texts of ceph-mgr 16.2.</summary>
 public static class OwnCommands
 {
-    private static readonly FrozenDictionary<string, OwnCommand> ByPrefix =
-        OwnCommandTable.All.ToFrozenDictionary(static command => command.Prefix, StringComparer.Ordinal);
+    private static readonly Dictionary<string, Func<CommandCall, OwnContext, OwnAnswer>> Handlers = new(StringComparer.Ordinal)
+    {
+        ["pg stat"] = PgCommands.Stat,
+        ["pg getmap"] = PgCommands.GetMap,
+        ["pg dump"] = PgCommands.Dump,
+        ["pg dump_json"] = PgCommands.Dump,
+        ["pg dump_pools_json"] = PgCommands.Dump,
+        ["pg ls-by-pool"] = PgCommands.List,
+        ["pg ls-by-primary"] = PgCommands.List,
+        ["pg ls-by-osd"] = PgCommands.List,
+        ["pg ls"] = PgCommands.List,
+        ["pg dump_stuck"] = PgCommands.DumpStuck,
+        ["pg debug"] = PgCommands.Debug,
+        ["pg scrub"] = ScrubCommands.OfGroup,
+        ["pg deep-scrub"] = ScrubCommands.OfGroup,
+        ["pg repair"] = ScrubCommands.OfGroup,
+        ["pg force-recovery"] = RecoveryCommands.Force,
+        ["pg force-backfill"] = RecoveryCommands.Force,
+        ["pg cancel-force-recovery"] = RecoveryCommands.Force,
+        ["pg cancel-force-backfill"] = RecoveryCommands.Force,
+        ["osd perf"] = OsdCommands.Perf,
+        ["osd df"] = OsdCommands.Use,
+        ["osd blocked-by"] = OsdCommands.BlockedBy,
+        ["osd pool stats"] = OsdCommands.PoolStats,
+        ["osd pool scrub"] = ScrubCommands.OfPool,
+        ["osd pool deep-scrub"] = ScrubCommands.OfPool,
+        ["osd pool repair"] = ScrubCommands.OfPool,
+        ["osd pool force-recovery"] = RecoveryCommands.Force,
+        ["osd pool force-backfill"] = RecoveryCommands.Force,
+        ["osd pool cancel-force-recovery"] = RecoveryCommands.Force,
+        ["osd pool cancel-force-backfill"] = RecoveryCommands.Force,
+        ["osd reweight-by-utilization"] = ReweightCommands.Run,
+        ["osd test-reweight-by-utilization"] = ReweightCommands.Run,
+        ["osd reweight-by-pg"] = ReweightCommands.Run,
+        ["osd test-reweight-by-pg"] = ReweightCommands.Run,
+        ["osd destroy"] = SafetyCommands.Remove,
+        ["osd purge"] = SafetyCommands.Remove,
+        ["osd safe-to-destroy"] = SafetyCommands.SafeToDestroy,
+        ["osd ok-to-stop"] = SafetyCommands.OkToStop,
+        ["osd scrub"] = ScrubCommands.OfOsd,
+        ["osd deep-scrub"] = ScrubCommands.OfOsd,
+        ["osd repair"] = ScrubCommands.OfOsd,
+        ["service dump"] = ServiceCommands.Dump,
+        ["service status"] = ServiceCommands.Status,
+        ["config show"] = ConfigCommands.Show,
+        ["config show-with-defaults"] = ConfigCommands.Show,
+        ["device ls"] = DeviceCommands.List,
+        ["device info"] = DeviceCommands.One,
+        ["device ls-by-daemon"] = DeviceCommands.OfDaemon,
+        ["device ls-by-host"] = DeviceCommands.OnHost,
+    };
 
-    /// <summary>In Ceph's order, for the beacon and for <c>get_command_descriptions</c>.</summary>
-    public static IReadOnlyList<MonCommand> Declarations { get; } = [.. OwnCommandTable.All.Select(static command => command.Declaration)];
-
-    public static bool Has(string prefix) => ByPrefix.ContainsKey(prefix);
-
-    /// <summary>
-    /// The declaration, whose module and permissions the session's capabilities are held against; null for a foreign command.
-    /// </summary>
-    public static MonCommand? Find(string prefix) => ByPrefix.GetValueOrDefault(prefix)?.Declaration;
+    public static bool Has(string prefix) => Handlers.ContainsKey(prefix);
 
     /// <summary>Answers a command; null when it is not the manager's own. Pure: what has to be done is in the answer.</summary>
     public static OwnAnswer? Answer(JsonObject command, OwnContext context)
     {
-        var call = new CommandCall(command);
-        if (!ByPrefix.TryGetValue(call.Prefix, out var own))
-        {
-            return null;
-        }
-
         try
         {
-            return own.Answer(call, context);
+            var call = new CommandCall(command);
+            return Handlers.GetValueOrDefault(call.Prefix)?.Invoke(call, context);
         }
-        catch (CommandCallException refused)
+        catch (CommandException refused)
         {
-            return OwnAnswer.Refuse(Errno.Invalid, refused.Message);
+            return OwnAnswer.Refuse(refused.Errno, refused.Message);
         }
     }
 }

@@ -1,7 +1,7 @@
 using System.Text.Json;
+using MgrPlatform.Commands;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.Pg.Documents;
-using MgrPlatform.Modules.Commands;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;
@@ -39,7 +39,7 @@ internal static class PgCommands
             {
                 "pg dump_json" => ["all"],
                 "pg dump_pools_json" => ["pools"],
-                _ => call.Texts("dumpcontents") is { Length: > 0 } asked ? asked : ["all"],
+                _ => call.Arguments.Strings("dumpcontents") is { Length: > 0 } asked ? asked : ["all"],
             },
             StringComparer.Ordinal);
         var status = $"dumped {string.Join(',', parts)}";
@@ -51,10 +51,10 @@ internal static class PgCommands
     public static OwnAnswer List(CommandCall call, OwnContext context)
     {
         var map = context.Map;
-        var pool = call.Integer("pool") ?? -1;
+        var pool = call.Arguments.FindInteger("pool") ?? -1;
         if (call.Prefix == "pg ls-by-pool")
         {
-            var name = call.Text("poolstr") ?? "";
+            var name = call.Arguments.Find("poolstr") ?? "";
             pool = PoolNames.Find(map.OsdMap, name) ?? -1;
             if (pool < 0)
             {
@@ -67,8 +67,8 @@ internal static class PgCommands
             return Fail(call, context, Errno.NotFound, $"pool {pool} does not exist");
         }
 
-        int? osd = call.Text("osd") is { } text
-            ? OsdIds.Parse(text, out var complaint) ?? throw new CommandCallException(complaint)
+        int? osd = call.Arguments.Find("osd") is { } text
+            ? OsdIds.Parse(text, out var complaint) ?? throw new CommandException(Errno.Invalid, complaint)
             : null;
         if (osd is { } wanted && !map.OsdMap.IsUp(wanted))
         {
@@ -103,13 +103,15 @@ internal static class PgCommands
 
     public static OwnAnswer DumpStuck(CommandCall call, OwnContext context)
     {
-        var kinds = call.Texts("stuckops") is { Length: > 0 } asked ? asked : ["unclean"];
+        var kinds = call.Arguments.Strings("stuckops") is { Length: > 0 } asked ? asked : ["unclean"];
         if (kinds.FirstOrDefault(kind => !StuckGroups.IsKnown(kind)) is { } unknown)
         {
             return Plain(context, $"Unknown type: {unknown}\n", "failed");
         }
 
-        var threshold = call.Integer("threshold") is { } seconds ? TimeSpan.FromSeconds(seconds) : context.Health.StuckThreshold;
+        var threshold = call.Arguments.FindInteger("threshold") is { } seconds
+            ? TimeSpan.FromSeconds(seconds)
+            : context.Health.StuckThreshold;
         var groups = StuckGroups.Of(context.Map, kinds, context.Now, threshold).ToList();
         return call.WantsJson
             ? Json(call, context, 0, "ok", json => PgDump.WriteGroups(json, "stuck_pg_stats", groups, context.Release))
@@ -118,11 +120,11 @@ internal static class PgCommands
 
     public static OwnAnswer Debug(CommandCall call, OwnContext context)
     {
-        var stat = call.Text("debugop") switch
+        var stat = call.Arguments.Find("debugop") switch
         {
             null or "unfound_objects_exist" => ObjectStat.ObjectsUnfound,
             "degraded_pgs_exist" => ObjectStat.ObjectsDegraded,
-            var other => throw new CommandCallException($"'{other}' is no debugop"),
+            var other => throw new CommandException(Errno.Invalid, $"'{other}' is no debugop"),
         };
         var answer = context.Map.Groups.Any(group => group.Value.Stats[stat] > 0) ? "TRUE" : "FALSE";
 
@@ -156,7 +158,7 @@ internal static class PgCommands
     private static PgState? StatesOf(CommandCall call, out string unknown)
     {
         unknown = "";
-        var words = call.Texts("states");
+        var words = call.Arguments.Strings("states");
         if (words.Length == 0 || words.Contains("all"))
         {
             return AllStates;

@@ -1,5 +1,5 @@
 using System.Text;
-using MgrPlatform.Modules.Commands;
+using MgrPlatform.Commands;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Messages.Osd;
 using MgrPlatform.Wire.Primitives;
@@ -23,7 +23,7 @@ internal static class RecoveryCommands
         var candidates = new SortedSet<PgId>();
         if (call.Prefix.StartsWith("pg ", StringComparison.Ordinal))
         {
-            foreach (var word in call.Texts("pgid"))
+            foreach (var word in call.Arguments.Strings("pgid"))
             {
                 if (PgId.TryParse(word, out var id))
                 {
@@ -63,7 +63,7 @@ internal static class RecoveryCommands
 
     private static OwnAnswer? AddPools(CommandCall call, OwnContext context, SortedSet<PgId> candidates)
     {
-        var names = call.Texts("who");
+        var names = call.Arguments.Strings("who");
         if (names.Length == 0)
         {
             return OwnAnswer.Refuse(Errno.Invalid, "must specify one or more pool names");

@@ -1,5 +1,5 @@
 using System.Text;
-using MgrPlatform.Modules.Commands;
+using MgrPlatform.Commands;
 using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Manager.Commands;
@@ -13,7 +13,7 @@ internal static class ReweightCommands
     {
         var map = context.Map;
         SortedSet<long>? pools = null;
-        foreach (var name in call.Texts("pools"))
+        foreach (var name in call.Arguments.Strings("pools"))
         {
             if (PoolNames.Find(map.OsdMap, name) is not { } pool)
             {
@@ -23,19 +23,19 @@ internal static class ReweightCommands
             (pools ??= []).Add(pool);
         }
 
-        var maxChange = call.Real("max_change") ?? context.Reweight.MaxChange;
+        var maxChange = call.Arguments.FindReal("max_change") ?? context.Reweight.MaxChange;
         if (maxChange <= 0)
         {
             return OwnAnswer.Refuse(Errno.Invalid, $"max_change {Numbers.SixDigits(maxChange)} must be positive");
         }
 
-        var maxOsds = call.Integer("max_osds") ?? context.Reweight.MaxOsds;
+        var maxOsds = call.Arguments.FindInteger("max_osds") ?? context.Reweight.MaxOsds;
         if (maxOsds <= 0)
         {
             return OwnAnswer.Refuse(Errno.Invalid, $"max_osds {maxOsds} must be positive");
         }
 
-        var overload = call.Integer("oload") ?? 120;
+        var overload = call.Arguments.FindInteger("oload") ?? 120;
         if (overload <= 100)
         {
             return OwnAnswer.Refuse(
@@ -52,7 +52,7 @@ internal static class ReweightCommands
             MaxChange = maxChange,
             MaxOsds = (int)Math.Min(maxOsds, int.MaxValue),
             ByGroups = call.Prefix.EndsWith("by-pg", StringComparison.Ordinal),
-            NeverRaises = call.Flag("no_increasing"),
+            NeverRaises = call.Arguments.Flag("no_increasing"),
             Pools = pools,
         };
         return reweight.TryRun(out var refusal)

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
+using MgrPlatform.Commands;
 using MgrPlatform.Manager.Pg;
-using MgrPlatform.Modules.Commands;
 
 namespace MgrPlatform.Manager.Commands;
 
@@ -10,7 +10,7 @@ internal static class SafetyCommands
 {
     public static OwnAnswer OkToStop(CommandCall call, OwnContext context)
     {
-        if (OsdIds.ParseList(call.Texts("ids"), context.Map.OsdMap, out var complaint) is not { } osds)
+        if (OsdIds.ParseList(call.Arguments.Strings("ids"), context.Map.OsdMap, out var complaint) is not { } osds)
         {
             return OwnAnswer.Refuse(Errno.Invalid, complaint);
         }
@@ -20,7 +20,8 @@ internal static class SafetyCommands
             return OwnAnswer.Refuse(Errno.Invalid, "must specify one or more OSDs");
         }
 
-        var report = OfflineGroups.OfMost(context.Map, osds, (int)Math.Clamp(call.Integer("max") ?? 1, osds.Count, int.MaxValue));
+        var report = OfflineGroups.OfMost(
+            context.Map, osds, (int)Math.Clamp(call.Arguments.FindInteger("max") ?? 1, osds.Count, int.MaxValue));
         byte[] output = [.. call.Json(report.Write).Span, (byte)'\n'];
         if (report.UnknownCount > 0)
         {
@@ -35,7 +36,7 @@ internal static class SafetyCommands
 
     public static OwnAnswer SafeToDestroy(CommandCall call, OwnContext context)
     {
-        if (OsdIds.ParseList(call.Texts("ids"), context.Map.OsdMap, out var complaint) is not { } osds)
+        if (OsdIds.ParseList(call.Arguments.Strings("ids"), context.Map.OsdMap, out var complaint) is not { } osds)
         {
             return OwnAnswer.Refuse(Errno.Invalid, complaint);
         }
@@ -64,7 +65,7 @@ internal static class SafetyCommands
     /// <summary><c>osd destroy</c> and <c>osd purge</c>: what is not safe is refused unless it is forced; the monitors do it.</summary>
     public static OwnAnswer Remove(CommandCall call, OwnContext context)
     {
-        if (call.Text("id") is not { } text)
+        if (call.Arguments.Find("id") is not { } text)
         {
             return OwnAnswer.Refuse(Errno.Invalid, "must specify OSD id");
         }
@@ -75,7 +76,7 @@ internal static class SafetyCommands
         }
 
         var verdict = Judge(context.Map, [osd]);
-        if (verdict.Code != 0 && !call.Flag("force") && !call.Flag("yes_i_really_mean_it"))
+        if (verdict.Code != 0 && !call.Arguments.Flag("force") && !call.Arguments.Flag("yes_i_really_mean_it"))
         {
             return OwnAnswer.Refuse(
                 -verdict.Code,

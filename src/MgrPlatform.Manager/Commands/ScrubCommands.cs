@@ -1,4 +1,4 @@
-using MgrPlatform.Modules.Commands;
+using MgrPlatform.Commands;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Messages.Osd;
 using MgrPlatform.Wire.Primitives;
@@ -11,7 +11,7 @@ internal static class ScrubCommands
     public static OwnAnswer OfGroup(CommandCall call, OwnContext context)
     {
         var what = LastWord(call);
-        var text = call.Text("pgid") ?? "";
+        var text = call.Arguments.Find("pgid") ?? "";
         if (!PgId.TryParse(text, out var id))
         {
             return OwnAnswer.Refuse(Errno.Invalid, $"invalid pgid '{text}'");
@@ -43,7 +43,7 @@ internal static class ScrubCommands
     {
         var what = LastWord(call);
         var map = context.Map.OsdMap;
-        var who = call.Text("who") ?? "";
+        var who = call.Arguments.Find("who") ?? "";
         SortedSet<int> osds;
         if (who is "*" or "all" or "any")
         {
@@ -82,7 +82,7 @@ internal static class ScrubCommands
 
     public static OwnAnswer OfPool(CommandCall call, OwnContext context)
     {
-        var names = call.Texts("who");
+        var names = call.Arguments.Strings("who");
         if (names.Length == 0)
         {
             return OwnAnswer.Refuse(Errno.Invalid, "must specify one or more pool names");

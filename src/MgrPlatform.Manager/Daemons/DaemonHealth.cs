@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using MgrPlatform.Manager.State;
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Wire.Messages.Mgr;
 

@@ -2,12 +2,11 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
 using MgrPlatform.Manager.Caps;
-using MgrPlatform.Manager.Commands;
 using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Protocol;
-using MgrPlatform.Modules.Commands;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Commands;
@@ -330,8 +329,7 @@ public sealed partial class DaemonServer(
     }
 
     /// <summary>Ceph's word for who answers: all modules together are <c>py</c>, whatever they are written in.</summary>
-    private static string ServiceOf(CommandPermission asked) =>
-        asked.Module.Length > 0 ? "py" : OwnCommands.Find(asked.Prefix)?.Module ?? "mgr";
+    private static string ServiceOf(CommandPermission asked) => asked.Module.Length > 0 ? "py" : asked.Service;
 
     private static void Reply(PeerConnection connection, ulong transaction, CommandResult result, bool isTell) => connection.Send(
         isTell

@@ -1,6 +1,5 @@
-using MgrPlatform.Manager.Daemons;
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Commands;
 using MgrPlatform.Wire.Messages.Mgr;
 
 namespace MgrPlatform.Manager.Server;

@@ -1,10 +1,10 @@
 using System.Text;
 using System.Text.Json;
 using MgrPlatform.Client.Configuration;
+using MgrPlatform.Commands;
 using MgrPlatform.Manager.Commands;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Manager.Term;
-using MgrPlatform.Modules.Commands;
 using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Manager.Tell;
@@ -14,7 +14,7 @@ internal static class ConfigWords
 {
     public static CommandResult Get(CommandCall call, CephOptions options)
     {
-        var name = call.Text("var")!;
+        var name = call.Arguments.Find("var")!;
         return options.Find(name) is { } value
             ? Answer(call, json => json.WriteString(name, value))
             : Refuse(Errno.NotFound, $"error getting '{name}'");
@@ -25,7 +25,7 @@ internal static class ConfigWords
     /// <summary>All options that somebody has set, or the one that is asked for, with the values that it has at each level.</summary>
     public static CommandResult Diff(CommandCall call, CephOptions options)
     {
-        var asked = call.Text("var");
+        var asked = call.Arguments.Find("var");
         if (asked is not null && OptionCatalog.Find(asked) is null)
         {
             return Refuse(Errno.NotFound, $"error getting '{asked}'");
@@ -57,7 +57,7 @@ internal static class ConfigWords
     {
         using var declared = JsonDocument.Parse(OptionCatalog.Declarations);
         var all = declared.RootElement.GetProperty("options");
-        if (call.Text("var") is not { } name)
+        if (call.Arguments.Find("var") is not { } name)
         {
             return Answer(call, json => WriteUnder(json, "options", all));
         }
@@ -70,8 +70,8 @@ internal static class ConfigWords
 
     public static CommandResult Set(CommandCall call, RunningOptions options)
     {
-        var name = call.Text("var")!;
-        var text = string.Join(' ', call.Texts("val"));
+        var name = call.Arguments.Find("var")!;
+        var text = string.Join(' ', call.Arguments.Strings("val"));
         var (errno, reason) = Change(options, name, text, out var said);
         return errno == 0
             ? Answer(call, json => json.WriteString("success", said))
@@ -80,7 +80,7 @@ internal static class ConfigWords
 
     public static CommandResult Unset(CommandCall call, RunningOptions options)
     {
-        var name = call.Text("var")!;
+        var name = call.Arguments.Find("var")!;
         if (OptionCatalog.Find(name) is null)
         {
             return Refuse(Errno.Invalid, $"error unsetting '{name}'");
@@ -94,7 +94,7 @@ internal static class ConfigWords
     /// <summary>Options in the form of a command line; the first that is refused is said, those before it hold.</summary>
     public static CommandResult Inject(CommandCall call, RunningOptions options)
     {
-        var given = CephArguments.Parse(string.Join(' ', call.Texts("injected_args")), out var others);
+        var given = CephArguments.Parse(string.Join(' ', call.Arguments.Strings("injected_args")), out var others);
         if (others.Count > 0)
         {
             return CommandResult.Failure(Errno.Invalid, $"failed to parse arguments: {string.Join(' ', others)}; write --option=value");

@@ -1,5 +1,5 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Manager.Commands;
-using MgrPlatform.Modules.Commands;
 
 namespace MgrPlatform.Manager.Tell;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
+using MgrPlatform.Commands;
 using MgrPlatform.Manager.Commands;
-using MgrPlatform.Modules.Commands;
 
 namespace MgrPlatform.Manager.Tell;
 
@@ -9,7 +9,7 @@ namespace MgrPlatform.Manager.Tell;
 internal static class PerfWords
 {
     public static CommandResult Dump(CommandCall call, IReadOnlyList<CounterGroup> groups) => Write(
-        call, groups, call.Text("logger"), call.Text("counter"), static (json, counter) =>
+        call, groups, call.Arguments.Find("logger"), call.Arguments.Find("counter"), static (json, counter) =>
         {
             switch (counter.Kind)
             {

@@ -1,11 +1,11 @@
 using System.Globalization;
 using System.Text.Json;
+using MgrPlatform.Commands;
 using MgrPlatform.Manager.Commands;
 using MgrPlatform.Manager.Server;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Messenger;
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Commands;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Term;
@@ -61,11 +61,8 @@ internal sealed partial class ActiveTerm
     private IEnumerable<PeerConnection> Connections(int osd) => _endpoint.Connections.Where(connection =>
         connection.Tag is ServerPeer { Session.Key: { Type: "osd" } key } && key.Id == osd.ToString(CultureInfo.InvariantCulture));
 
-    private async Task<CommandResult> AskMonitorsAsync(string command, CancellationToken cancellationToken)
-    {
-        var result = await _monitors.CommandAsync(command, default, null, cancellationToken);
-        return new CommandResult(result.Code, result.Output, result.Status);
-    }
+    private Task<CommandResult> AskMonitorsAsync(string command, CancellationToken cancellationToken) =>
+        _monitors.CommandAsync(command, default, null, cancellationToken);
 
     private SortedList<string, IReadOnlyDictionary<string, ServiceDaemonStatus>> ServiceStatus() => new(
         _daemons.Services().GroupBy(static service => service.Daemon.Key.Type, StringComparer.Ordinal).ToDictionary(

@@ -4,6 +4,8 @@ using System.Text.Json.Nodes;
 using System.Threading.Channels;
 using MgrPlatform.Client.Daemons;
 using MgrPlatform.Client.Monitors;
+using MgrPlatform.Commands;
+using MgrPlatform.Commands.AdminSocket;
 using MgrPlatform.Manager.Backend;
 using MgrPlatform.Manager.Commands;
 using MgrPlatform.Manager.Daemons;
@@ -17,16 +19,13 @@ using MgrPlatform.Manager.Tell;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Modules;
-using MgrPlatform.Modules.AdminSocket;
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Commands;
 using MgrPlatform.Wire.Handshake;
 using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages.Mgr;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging;
-using CommandTable = MgrPlatform.Modules.Commands.CommandTable;
 
 namespace MgrPlatform.Manager.Term;
 
@@ -65,7 +64,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     private PgMap _pgMap;
     private readonly PgDocumentSource _pgDocuments;
     private readonly DaemonServer _server;
-    private readonly CommandDesk _desk;
+    private readonly CommandDispatcher _dispatcher;
     private readonly AdminSocketWords _words;
     private readonly TellWords _ownWords;
     private readonly RunningOptions _running;
@@ -103,8 +102,9 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         var sender = new ClusterCommands(monitors, _tell, ExecuteOwnAsync);
         Backend = new ManagerBackend(identity, _state, _daemons, sender, _time);
         Host = new ModuleHost(HostOptions(options), Backend, _time, loggers);
-        _desk = new CommandDesk(Host, new OwnDesk(OwnContext, Connections, AskMonitorsAsync), options.CommandPatience, _time);
-        _words = new AdminSocketWords(identity.CephVersion, () => TellWords.With(_desk.Table));
+        _dispatcher = new CommandDispatcher(
+            Host, new OwnCommandExecutor(OwnContext, Connections, AskMonitorsAsync), options.CommandPatience, _time);
+        _words = new AdminSocketWords(identity.CephVersion, () => TellWords.With(_dispatcher.Table));
         _steering = new PoolSteering(AskMonitorsAsync, loggers.CreateLogger<PoolSteering>());
         _mapLog = new MapLog(line => Backend.WriteClusterLog(new ClusterLogEntry("cluster", "debug", line)));
         _server = new DaemonServer(_daemons, options.Server, this, _time, loggers.CreateLogger<DaemonServer>());
@@ -128,7 +128,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     public Task Running => Host.Running.IsFaulted ? Host.Running : _loop;
 
     /// <summary>Every command that this manager answers.</summary>
-    public CommandTable Commands => _desk.Table;
+    public CommandTable Commands => _dispatcher.Table;
 
     /// <summary>Subscribes to the maps, and loads the modules that are kept warm when the maps are there.</summary>
     /// <returns>How many modules are warm.</returns>
@@ -178,7 +178,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     public async Task WhenSettledAsync(CancellationToken cancellationToken)
     {
         await Host.WhenSettledAsync(cancellationToken);
-        _desk.MarkSettled();
+        _dispatcher.MarkSettled();
     }
 
     public async ValueTask OnPgStatsAsync(int osd, MPGStats report)
@@ -204,7 +204,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     public Task<CommandResult> ExecuteAsync(CommandRequest request, bool isTell, CancellationToken cancellationToken) =>
         isTell && (_ownWords.TryAnswer(request) ?? _words.TryAnswer(request)) is { } answer
             ? Task.FromResult(answer)
-            : _desk.ExecuteAsync(request, cancellationToken);
+            : _dispatcher.ExecuteAsync(request, cancellationToken);
 
     public async ValueTask DisposeAsync()
     {
@@ -246,7 +246,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     };
 
     private Task<CommandResult> ExecuteOwnAsync(JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken) =>
-        _desk.ExecuteAsync(new CommandRequest(command, input, CommandCaller.Local), cancellationToken);
+        _dispatcher.ExecuteAsync(new CommandRequest(command, input, CommandCaller.Local), cancellationToken);
 
     private void Reconfigure() => Post(new TermInput.OptionsChanged());
 

@@ -1,3 +1,4 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.Pg.Documents;
 using MgrPlatform.Manager.State;

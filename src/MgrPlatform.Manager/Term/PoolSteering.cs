@@ -1,6 +1,6 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.Pg.Scaling;
-using MgrPlatform.Modules.Commands;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Manager.Term;

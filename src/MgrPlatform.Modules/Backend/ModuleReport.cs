@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using MgrPlatform.Modules.Commands;
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Options;
 
 namespace MgrPlatform.Modules.Backend;

@@ -1,5 +1,4 @@
 using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Commands;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Services;
 using Microsoft.Extensions.Logging;

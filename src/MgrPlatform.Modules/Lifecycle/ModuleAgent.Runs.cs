@@ -1,5 +1,4 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Commands;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Runtimes.Child;
 using MgrPlatform.Modules.Runtimes.Rpc;

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using MgrPlatform.Modules.Commands;
+using MgrPlatform.Commands;
 
 namespace MgrPlatform.Modules.Services;
 

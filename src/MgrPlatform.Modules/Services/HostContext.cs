@@ -1,12 +1,11 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Text.Json;
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Commands;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Logs;
-using MgrPlatform.Modules.Options;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.PluginSdk;
 using Microsoft.Extensions.Logging;

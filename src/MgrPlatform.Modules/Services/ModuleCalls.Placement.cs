@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Commands;
 using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Modules.Services;

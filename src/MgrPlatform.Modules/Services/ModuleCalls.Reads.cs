@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Text.Json;
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Commands;
 using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.PluginSdk;
 
@@ -93,7 +93,7 @@ internal sealed partial class ModuleCalls
     private ReadOnlyMemory<byte> SerializeCounters(int priority, HashSet<string>? services)
     {
         var buffer = new ArrayBufferWriter<byte>(64 * 1024);
-        using (var writer = new Utf8JsonWriter(buffer))
+        using (var writer = JsonBytes.Writer(buffer))
         {
             writer.WriteStartObject();
             foreach (var daemon in Backend.Daemons.Where(daemon => services is null || services.Contains(daemon.Key.Type)))

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Commands;
 using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Modules.Services;

@@ -1,6 +1,6 @@
 using System.Globalization;
-using MgrPlatform.Monitor.Commands;
-using MgrPlatform.Monitor.Daemon;
+using MgrPlatform.Commands;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Encoding;

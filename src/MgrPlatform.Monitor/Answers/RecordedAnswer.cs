@@ -1,5 +1,5 @@
 using System.Text;
-using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Commands;
 using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Monitor.Answers;
@@ -21,7 +21,7 @@ internal sealed record RecordedAnswer(RequestIdentity Request, CommandResult Res
         var request = reader.Read<RequestIdentity>();
         var code = reader.ReadInt32();
         var status = reader.ReadString();
-        return new RecordedAnswer(request, new CommandResult(code, status, reader.ReadBlob()));
+        return new RecordedAnswer(request, new CommandResult(code, reader.ReadBlob(), status));
     }
 
     public void Encode(WireWriter writer)

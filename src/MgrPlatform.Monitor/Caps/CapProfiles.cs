@@ -1,5 +1,6 @@
+using MgrPlatform.Commands.Caps;
 using MgrPlatform.Wire.Primitives;
-using static MgrPlatform.Monitor.Caps.CapPermissions;
+using static MgrPlatform.Commands.Caps.CapPermissions;
 
 namespace MgrPlatform.Monitor.Caps;
 

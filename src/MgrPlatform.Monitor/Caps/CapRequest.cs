@@ -1,5 +1,6 @@
 using System.Collections.ObjectModel;
 using System.Net;
+using MgrPlatform.Commands.Caps;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Caps;

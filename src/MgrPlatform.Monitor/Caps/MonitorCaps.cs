@@ -1,3 +1,5 @@
+using MgrPlatform.Commands.Caps;
+
 namespace MgrPlatform.Monitor.Caps;
 
 /// <summary>
@@ -7,6 +9,9 @@ public sealed class MonitorCaps
 {
     /// <summary>Longer texts are no capabilities; Ceph's own are a few hundred characters.</summary>
     public const int MaximumLength = 64 * 1024;
+
+    // Secrets live there, so that "allow r" must not read them.
+    private const string SecretService = "config-key";
 
     public static readonly MonitorCaps None = new("", []);
 
@@ -36,7 +41,7 @@ public sealed class MonitorCaps
     public static bool TryParse(string text, out MonitorCaps caps, out string rest)
     {
         rest = text;
-        if (text.Length <= MaximumLength && CapParser.TryParse(text, out var grants, out rest))
+        if (text.Length <= MaximumLength && CapParser.TryParse(text, isForManager: false, out var grants, out rest))
         {
             caps = new MonitorCaps(text, grants);
             return true;
@@ -56,7 +61,7 @@ public sealed class MonitorCaps
         var allowed = CapPermissions.None;
         foreach (var grant in Grants)
         {
-            if (grant.Network is { } network && !network.Contains(request.From))
+            if (!grant.Reaches(request.From))
             {
                 continue;
             }
@@ -66,7 +71,7 @@ public sealed class MonitorCaps
                 return true;
             }
 
-            allowed |= grant.For(request);
+            allowed |= Granted(grant, request);
             if ((allowed & request.Needed) == request.Needed)
             {
                 // With nothing needed nothing need be granted, but somebody without a single grant is nobody here.
@@ -75,5 +80,19 @@ public sealed class MonitorCaps
         }
 
         return false;
+    }
+
+    private static CapPermissions Granted(CapGrant grant, CapRequest request)
+    {
+        if (grant.Profile.Length > 0)
+        {
+            return CapProfiles.Grants(grant.Profile, request.Name)
+                .Aggregate(CapPermissions.None, (allowed, part) => allowed | Granted(part, request));
+        }
+
+        var holds = grant.Service.Length > 0 ? grant.Service == request.Service
+            : grant.Command.Length > 0 ? grant.Command == request.Command && grant.ConstraintsHold(request.Arguments)
+            : request.Service != SecretService;
+        return holds ? grant.Permissions : CapPermissions.None;
     }
 }

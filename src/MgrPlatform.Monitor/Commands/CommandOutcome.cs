@@ -1,3 +1,5 @@
+using MgrPlatform.Commands;
+
 namespace MgrPlatform.Monitor.Commands;
 
 /// <summary>What becomes of a command that may change something.</summary>

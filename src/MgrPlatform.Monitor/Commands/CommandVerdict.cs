@@ -1,5 +1,5 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Services;
-using MgrPlatform.Wire.Maps.Mgr;
 
 namespace MgrPlatform.Monitor.Commands;
 
@@ -20,5 +20,5 @@ internal abstract record CommandVerdict
     public sealed record Write(MonitorCommand Command, CommandCall Call, PaxosService Service) : CommandVerdict;
 
     /// <summary>Hand it on to the active manager, which takes our word that the client may.</summary>
-    public sealed record HandOn(MonCommand Command) : CommandVerdict;
+    public sealed record HandOn(CommandDeclaration Command) : CommandVerdict;
 }

@@ -1,50 +1,39 @@
 using System.Text.Json;
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Daemon;
 using MgrPlatform.Monitor.Services;
 using MgrPlatform.Monitor.Services.TimeCheck;
-using MgrPlatform.Wire.Maps.Mgr;
 
 namespace MgrPlatform.Monitor.Commands;
 
 /// <summary>The commands that belong to no service.</summary>
 internal static class MonitorCommands
 {
-    private const string Module = "mon";
     private static readonly string[] Kinds = ["mon", "mgr", "osd", "mds"];
 
-    public static IReadOnlyList<MonitorCommand> Of(MonitorContext monitor) =>
-    [
-        Read("fsid", "show cluster FSID/UUID", call => call.IsPlain
-            ? CommandResult.Text($"{monitor.Fsid}\n")
+    public static IReadOnlyList<MonitorCommand> Of(MonitorContext monitor) => new CommandHandlers()
+        .Read("fsid", call => call.IsPlain
+            ? CommandResult.Success($"{monitor.Fsid}\n")
             : call.Json(json =>
             {
                 json.WriteStartObject();
                 json.WriteString("fsid", monitor.Fsid);
                 json.WriteEndObject();
-            })),
-        Read("quorum_status", "report status of monitor quorum", call => call.Json(
-            json => MonitorStatus.WriteQuorum(json, monitor), endsLine: true)),
-        Read("time-sync-status", "show time sync status", call => call.Json(json => WriteTimeSync(json, monitor), prettyByDefault: true)),
-        Read("features", "report of connected features", call => call.Json(
-            json => MonitorStatus.WriteFeatureMap(json, null, monitor), prettyByDefault: true)),
-        Read("versions", "check running versions of ceph daemons", call => call.Json(
-            json => WriteVersions(json, monitor), prettyByDefault: true)),
-        Read(
-            "node ls name=type,type=CephChoices,strings=all|osd|mon|mds|mgr,req=false", "list all nodes in cluster [type]",
-            call => call.Json(json => WriteNodes(json, monitor, call.Arguments.String("type", "all")), prettyByDefault: true)),
-        MonitorCommand.Local(
-            "mon_status",
-            "report status of monitors",
-            Module,
-            "r",
-            call => call.Json(json => MonitorStatus.Write(json, monitor), prettyByDefault: true),
-            MonCommandFlags.NoForward | MonCommandFlags.Hidden),
-        MonitorCommand.Local(
-            "version", "show mon daemon version", Module, "r", Version, MonCommandFlags.NoForward | MonCommandFlags.Hidden),
-    ];
+            }))
+        .Read("quorum_status", call => call.Json(
+            json => MonitorStatus.WriteQuorum(json, monitor)))
+        .Read("time-sync-status", call => call.Json(json => WriteTimeSync(json, monitor), prettyByDefault: true))
+        .Read("features", call => call.Json(
+            json => MonitorStatus.WriteFeatureMap(json, null, monitor), prettyByDefault: true))
+        .Read("versions", call => call.Json(
+            json => WriteVersions(json, monitor), prettyByDefault: true))
+        .Read("node ls", call => call.Json(json => WriteNodes(json, monitor, call.Arguments.String("type", "all")), prettyByDefault: true))
+        .Read("mon_status", call => call.Json(json => MonitorStatus.Write(json, monitor), prettyByDefault: true))
+        .Read("version", Version)
+        .Commands;
 
     private static CommandResult Version(CommandCall call) => call.IsPlain
-        ? CommandResult.Text(MonitorMetadata.CephVersion + "\n")
+        ? CommandResult.Success(MonitorMetadata.CephVersion + "\n")
         : call.Json(static json =>
         {
             json.WriteStartObject();
@@ -78,9 +67,6 @@ internal static class MonitorCommands
         json.WriteEndObject();
         json.WriteEndObject();
     }
-
-    private static MonitorCommand Read(string signature, string help, Func<CommandCall, CommandResult> handler) =>
-        MonitorCommand.Read(signature, help, Module, "r", handler);
 
     private static IEnumerable<(string Kind, PaxosService? Service)> Daemons(MonitorContext monitor) =>
         Kinds.Select(kind => (kind, monitor.Services.FirstOrDefault(service => service.DaemonKind == kind)));

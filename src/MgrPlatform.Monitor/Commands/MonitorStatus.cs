@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Services;
 using MgrPlatform.Monitor.Services.Health;
 using MgrPlatform.Wire.Maps.Mon;
@@ -13,16 +14,14 @@ namespace MgrPlatform.Monitor.Commands;
 /// <summary>How a monitor describes itself and its quorum, in Ceph's JSON.</summary>
 public static class MonitorStatus
 {
-    private static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
-
     /// <summary><c>mon_status</c>, which the manager's digest carries, too.</summary>
-    public static string Json(MonitorContext monitor) => Text(json => Write(json, monitor));
+    public static string Json(MonitorContext monitor) => JsonBytes.Text(json => Write(json, monitor));
 
     public static string HealthJson(MonitorContext monitor) =>
-        Text(json => HealthText.Write(json, monitor.Service<HealthService>(), withDetail: true));
+        JsonBytes.Text(json => HealthText.Write(json, monitor.Service<HealthService>(), withDetail: true));
 
     /// <summary>The answer to <c>ceph ping</c>.</summary>
-    public static string PingJson(MonitorContext monitor) => Text(json =>
+    public static string PingJson(MonitorContext monitor) => JsonBytes.Text(json =>
     {
         json.WriteStartObject();
         json.WritePropertyName("health");
@@ -133,16 +132,5 @@ public static class MonitorStatus
         }
 
         json.WriteEndArray();
-    }
-
-    private static string Text(Action<Utf8JsonWriter> write)
-    {
-        var output = new ArrayBufferWriter<byte>();
-        using (var json = new Utf8JsonWriter(output, Options))
-        {
-            write(json);
-        }
-
-        return Encoding.UTF8.GetString(output.WrittenSpan);
     }
 }

@@ -1,4 +1,6 @@
 using System.Globalization;
+using MgrPlatform.Commands;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services;
 using MgrPlatform.Monitor.Services.Config;
 using MgrPlatform.Wire.Primitives;
@@ -8,22 +10,17 @@ namespace MgrPlatform.Monitor.Commands;
 /// <summary>What <c>ceph tell mon.a …</c> can ask one monitor, quorum or not.</summary>
 internal static class TellCommands
 {
-    private const string Module = "mon";
-
     /// <summary>The release whose words and formats ours are.</summary>
     internal const string CephVersion = "16.2.15";
 
-    public static IReadOnlyList<MonitorCommand> Of(MonitorContext monitor) =>
-    [
-        Local("version", "get ceph version", Version),
-        Local("mon_status", "report status of monitors", call => call.Json(
-            json => MonitorStatus.Write(json, monitor), prettyByDefault: true)),
-        Local("get_command_descriptions", "list available commands", call => CommandDescriptions.Write(
-            call, Of(monitor).Select(static command => command.Declaration), isFull: false)),
-        Local("sessions", "list existing sessions", call => Sessions(monitor, call)),
-        Local("config get name=var,type=CephString", "config get <field>: get the config value", call => ConfigGet(monitor, call)),
-        Local("help", "list available commands", call => Help(monitor, call)),
-    ];
+    public static IReadOnlyList<MonitorCommand> Of(MonitorContext monitor) => new CommandHandlers(CommandCatalog.MonitorTell)
+        .Read("version", Version)
+        .Read("mon_status", call => call.Json(
+            json => MonitorStatus.Write(json, monitor), prettyByDefault: true))
+        .Read("sessions", call => Sessions(monitor, call))
+        .Read("config get", call => ConfigGet(monitor, call))
+        .Read("help", Help)
+        .Commands;
 
     internal static CommandResult Version(CommandCall call) => call.Json(
         json =>
@@ -35,9 +32,6 @@ internal static class TellCommands
             json.WriteEndObject();
         },
         prettyByDefault: true);
-
-    private static MonitorCommand Local(string signature, string help, Func<CommandCall, CommandResult> handler) =>
-        MonitorCommand.Local(signature, help, Module, "r", handler);
 
     private static CommandResult ConfigGet(MonitorContext monitor, CommandCall call)
     {
@@ -56,13 +50,13 @@ internal static class TellCommands
             prettyByDefault: true);
     }
 
-    private static CommandResult Help(MonitorContext monitor, CommandCall call) => call.Json(
+    private static CommandResult Help(CommandCall call) => call.Json(
         json =>
         {
             json.WriteStartObject();
-            foreach (var command in Of(monitor))
+            foreach (var command in CommandCatalog.MonitorTell.Declarations)
             {
-                json.WriteString(command.Prefix, command.Declaration.Help);
+                json.WriteString(command.Prefix, command.Description);
             }
 
             json.WriteEndObject();

@@ -1,4 +1,4 @@
-using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Services;
 using MgrPlatform.Monitor.Services.Mgr;
 using MgrPlatform.Monitor.Sessions;

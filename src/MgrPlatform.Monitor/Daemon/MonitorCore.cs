@@ -1,9 +1,8 @@
 using MgrPlatform.Consensus;
-using MgrPlatform.Messenger.Auth;
-using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Monitor.Answers;
 using MgrPlatform.Monitor.Caps;
 using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services;
 using MgrPlatform.Monitor.Services.Auth;
 using MgrPlatform.Monitor.Services.Health;
@@ -35,7 +34,7 @@ public sealed class MonitorCore
     private readonly ManagerDesk _managers;
     private readonly RequestDesk _requests;
     private readonly SubscriptionDesk _subscriptions;
-    private readonly CommandDesk _commands;
+    private readonly CommandDispatcher _commands;
     private TimeSpan _nextTick;
     private TimeSpan? _announcedTick;
     private TimeSpan? _outsideSince = TimeSpan.Zero;
@@ -45,7 +44,7 @@ public sealed class MonitorCore
         _monitor = new MonitorContext(identity.Name, options, store, random) { Addresses = identity.Addresses };
         _monitor.Services = MonitorServices.Create(_monitor);
         var forward = new ForwardDesk(_monitor);
-        _commands = new CommandDesk(_monitor);
+        _commands = new CommandDispatcher(_monitor);
         _commands.Load();
         _answers = new AnswerBook(_monitor);
         _proposals = new ProposalDesk(_monitor, _answers);

@@ -157,7 +157,7 @@ public sealed partial class MonitorDaemon : IAsyncDisposable
     {
         try
         {
-            return Keyring.Parse(File.ReadAllText(directory.Keyring, Encoding.UTF8))
+            return AuthKeyring.Parse(File.ReadAllText(directory.Keyring, Encoding.UTF8))
                 .First(static entry => entry.Key == MonitorMkfs.MonitorsName).Value.Key;
         }
         catch (Exception error) when (error is IOException or FormatException or InvalidOperationException or UnauthorizedAccessException)

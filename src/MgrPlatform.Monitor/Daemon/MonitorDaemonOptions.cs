@@ -2,6 +2,7 @@ using MgrPlatform.Consensus;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Messenger.Transport;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Mkfs;
 using MgrPlatform.Monitor.Services;
 using MgrPlatform.Wire.Handshake;
@@ -56,4 +57,17 @@ public sealed record MonitorDaemonOptions
             PingGrace = grace, LeaseAckTimeoutFactor = grace / Quorum.Lease, AcceptTimeoutFactor = grace / Quorum.Lease,
         },
     };
+
+    /// <param name="setting">One of <see cref="MonitorSettings"/>, as on a command line: <c>name=value</c>.</param>
+    /// <param name="error">A sentence, when it is none.</param>
+    public bool TryApply(string setting, out MonitorDaemonOptions changed, out string error)
+    {
+        var (monitor, quorum) = (Monitor, Quorum);
+        error = setting.Split('=', 2) is not [var name, var text] || !MonitorSettings.Names.Contains(name)
+            ? $"'{setting}' sets no option of a monitor; known are {string.Join(", ", MonitorSettings.Names.Order(StringComparer.Ordinal))}"
+            : MonitorSettings.Apply(name, text, ref monitor, ref quorum) is { } fault ? $"'{setting}': {fault}"
+            : "";
+        changed = this with { Monitor = monitor, Quorum = quorum };
+        return error.Length == 0;
+    }
 }

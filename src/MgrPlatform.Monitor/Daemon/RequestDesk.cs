@@ -1,3 +1,4 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Answers;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services;
@@ -13,7 +14,8 @@ namespace MgrPlatform.Monitor.Daemon;
 /// whenever something has changed.
 /// </summary>
 internal sealed class RequestDesk(
-    MonitorContext monitor, ForwardDesk forward, ManagerDesk managers, ProposalDesk proposals, CommandDesk commands, AnswerBook answers)
+    MonitorContext monitor, ForwardDesk forward, ManagerDesk managers, ProposalDesk proposals, CommandDispatcher commands,
+    AnswerBook answers)
 {
     // Far above what a quorum holds back in a second; a client that causes more is not to be helped.
     private const int WaitingLimit = 50_000;
@@ -115,7 +117,7 @@ internal sealed class RequestDesk(
                 Reply(operation, message, answer.Result);
                 break;
             case CommandVerdict.Read read when monitor.IsReadable:
-                Reply(operation, message, CommandDesk.Run(read.Command, read.Call));
+                Reply(operation, message, CommandDispatcher.Run(read.Command, read.Call));
                 break;
             case CommandVerdict.Write write when monitor.IsInQuorum && !monitor.IsLeader:
                 forward.Forward(operation);

@@ -45,8 +45,8 @@ public static class MonitorMkfs
     public static string NewKeyring(KeyType cipher, UTime now, FillRandom random)
     {
         var text = new StringBuilder();
-        Keyring.Append(text, MonitorsName, new EntityAuth(CephxKey.Create(cipher, now, random), AllCaps("mon")));
-        Keyring.Append(
+        AuthKeyring.Append(text, MonitorsName, new EntityAuth(CephxKey.Create(cipher, now, random), AllCaps("mon")));
+        AuthKeyring.Append(
             text,
             new EntityName(EntityType.Client, "admin"),
             new EntityAuth(CephxKey.Create(cipher, now, random), AllCaps("mds", "mgr", "mon", "osd")));
@@ -86,14 +86,14 @@ public static class MonitorMkfs
     {
         try
         {
-            var (name, auth) = Keyring.Parse(keyring).FirstOrDefault(static entry => entry.Key == MonitorsName);
+            var (name, auth) = AuthKeyring.Parse(keyring).FirstOrDefault(static entry => entry.Key == MonitorsName);
             if (auth is null)
             {
                 throw new MonitorStoreException("the keyring has no [mon.], the key that monitors know each other by");
             }
 
             var text = new StringBuilder();
-            Keyring.Append(text, name, auth);
+            AuthKeyring.Append(text, name, auth);
             return text.ToString();
         }
         catch (FormatException error)

@@ -1,3 +1,4 @@
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Daemon;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Monitor.Store;

@@ -25,7 +25,7 @@ public static class MonitorSeed
     {
         try
         {
-            return store.Get(Prefix, KeyringKey) is { } text ? Keyring.Parse(Encoding.UTF8.GetString(text)) : [];
+            return store.Get(Prefix, KeyringKey) is { } text ? AuthKeyring.Parse(Encoding.UTF8.GetString(text)) : [];
         }
         catch (FormatException error)
         {

@@ -32,14 +32,11 @@ public static class MonitorServices
     {
         var auth = new AuthService(monitor);
         var kv = new KvService(monitor);
-        var config = new ConfigService(monitor);
         var filesystems = new FsMapService(monitor);
         var statistics = new MgrStatService(monitor);
-        var self = new EntityName(EntityType.Monitor, monitor.Name);
-        var osds = new OsdMapService(monitor, monitor.Options.Osds)
+        var osds = new OsdMapService(monitor)
         {
             Keys = new OsdKeys(auth, kv),
-            Configured = () => config.Resolve(self).Select(static entry => KeyValuePair.Create(entry.Key, entry.Value.Value)),
             DigestSource = () => statistics.Digest,
             FilesystemUses = filesystems.Uses,
         };
@@ -51,7 +48,7 @@ public static class MonitorServices
             new LogService(monitor),
             auth,
             kv,
-            config,
+            new ConfigService(monitor),
             osds,
             filesystems,
             new MgrService(monitor),

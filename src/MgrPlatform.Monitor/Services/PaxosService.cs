@@ -1,3 +1,4 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Monitor.Store;

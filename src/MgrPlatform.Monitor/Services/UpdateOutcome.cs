@@ -1,4 +1,4 @@
-using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Commands;
 
 namespace MgrPlatform.Monitor.Services;
 

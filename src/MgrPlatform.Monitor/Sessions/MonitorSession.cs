@@ -1,3 +1,4 @@
+using MgrPlatform.Commands.Caps;
 using MgrPlatform.Monitor.Caps;
 using MgrPlatform.Wire.Primitives;
 

@@ -1,4 +1,4 @@
-using MgrPlatform.Monitor.Caps;
+using MgrPlatform.Commands.Caps;
 using MgrPlatform.Monitor.Services;
 using MgrPlatform.Wire.Messages.Mon;
 

@@ -5,11 +5,15 @@ namespace MgrPlatform.Wire.Text;
 /// <summary>
 /// Splits a ceph.conf, or a keyring, which has the same form, into section headings and options. A comment begins with # or ;, also after
 /// a value, unless a backslash stands before it or the value is quoted. A backslash at the end of a line joins the next line, before any
-/// other character it is left out. No error says what stands in the file: it may be a key.
+/// other character it is left out. No error shows more of the file than a short name: the rest may be a key.
 /// </summary>
-public sealed class ConfScanner(string text)
+/// <param name="isForCeph">
+/// Ceph's own programs read the file too. To them a comment begins inside quotes as well, and blanks belong to a section's name.
+/// </param>
+public sealed class ConfScanner(string text, bool isForCeph = false)
 {
     private const char End = '\0';
+    private const int LongestQuote = 32; // A key has 40 letters and more.
     private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
     private int _position = text.StartsWith('\uFEFF') ? 1 : 0;
@@ -17,7 +21,10 @@ public sealed class ConfScanner(string text)
     private int _line = 1;
 
     /// <summary>A heading has a section, an option has key and value.</summary>
-    public readonly record struct Item(string? Section, string Key, string Value, int Line);
+    public readonly record struct Item(string? Section, string Key, string Value, int Line)
+    {
+        public ConfFormatException Error(string what) => new(Line, 1, "", what);
+    }
 
     private char Current => _position < text.Length ? text[_position] : End;
 
@@ -45,6 +52,18 @@ public sealed class ConfScanner(string text)
     /// <summary>An option's name with underscores: <c>mon host</c> and <c>mon-host</c> are <c>mon_host</c>.</summary>
     public static string NormalName(string name) =>
         string.Join('_', name.Split([' ', '\t', '_', '-'], StringSplitOptions.RemoveEmptyEntries));
+
+    /// <summary>
+    /// Whether a message may show this part of a line: a short name. Anything else may be a key, for people name the wrong file, or save a
+    /// key in another form.
+    /// </summary>
+    public static bool IsShowable(string written) =>
+        written.Length is > 0 and <= LongestQuote && !written.StartsWith("AQ", StringComparison.Ordinal)
+            && !written.StartsWith("Ag", StringComparison.Ordinal)
+            && written.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is ' ' or '_' or '-' or '.');
+
+    /// <summary>A name in quotation marks; "this line" for what may not be shown.</summary>
+    public static string Quote(string written) => IsShowable(written) ? $"\"{written}\"" : "this line";
 
     /// <exception cref="ConfFormatException">A line is neither heading, option, comment nor blank.</exception>
     public bool TryRead(out Item item)
@@ -93,7 +112,7 @@ public sealed class ConfScanner(string text)
             _position++;
         }
 
-        var name = text[start.._position].Trim();
+        var name = isForCeph ? text[start.._position] : text[start.._position].Trim();
         _position++;
         return name.Length > 0 ? name : throw Error("", "a section has no name");
     }
@@ -105,7 +124,7 @@ public sealed class ConfScanner(string text)
         {
             if (IsLineEnd || IsComment)
             {
-                throw Error("=", "this is neither a [section] nor an option = value");
+                throw Error("=", $"{Quote(key.ToString().Trim())} is neither a [section] nor an option = value");
             }
 
             if (!TryJoinLines())
@@ -141,11 +160,18 @@ public sealed class ConfScanner(string text)
         var quote = Current;
         _position++;
         var value = new StringBuilder();
+        ConfFormatException? unclosed = null; // It may go on in the next line; if it never ends, the mistake is in its first.
         while (Current != quote)
         {
-            if (IsLineEnd)
+            unclosed ??= IsLineEnd ? Error(quote.ToString(), $"the value has no closing {quote}") : null;
+            if (AtEnd)
             {
-                throw Error(quote.ToString(), $"the value has no closing {quote}");
+                throw unclosed!;
+            }
+
+            if (IsComment && isForCeph)
+            {
+                throw Error("", $"put a backslash before the {Current} in the quoted value");
             }
 
             Take(value);
@@ -169,7 +195,10 @@ public sealed class ConfScanner(string text)
         }
 
         value.Append(Current);
-        _position++;
+        if (text[_position++] == '\n')
+        {
+            BeginLine();
+        }
     }
 
     private bool TryJoinLines()

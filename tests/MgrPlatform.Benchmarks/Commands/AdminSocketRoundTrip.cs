@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Benchmarks.Hosting;
 using MgrPlatform.Benchmarks.Measuring;
-using MgrPlatform.Modules.AdminSocket;
+using MgrPlatform.Commands.AdminSocket;
 
 namespace MgrPlatform.Benchmarks.Commands;
 

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text.Json.Nodes;
 using MgrPlatform.Benchmarks.Hosting;
 using MgrPlatform.Benchmarks.Measuring;
+using MgrPlatform.Commands;
 using MgrPlatform.DevCluster.Cluster;
 using MgrPlatform.Modules.Backend;
 using Microsoft.Extensions.Logging.Abstractions;

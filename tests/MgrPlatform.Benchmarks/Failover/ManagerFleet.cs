@@ -124,7 +124,9 @@ internal sealed class ManagerFleet : IAsyncDisposable
     private async Task<string> AskAsync(JsonObject command)
     {
         var result = await Client.Monitors.CommandAsync(command.ToJsonString(), default, Patience, CancellationToken.None);
-        return result.IsSuccess ? result.Text : throw new InvalidOperationException($"{command["prefix"]}: {result.Code} {result.Status}");
+        return result.IsSuccess
+            ? result.OutputText
+            : throw new InvalidOperationException($"{command["prefix"]}: {result.Code} {result.Status}");
     }
 
     private sealed class Manager

@@ -2,8 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using MgrPlatform.CephTool.Clusters;
 using MgrPlatform.CephTool.Words;
-using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Commands;
+using MgrPlatform.Commands;
 
 namespace MgrPlatform.Cli.Tests.Ceph;
 

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text;
-using MgrPlatform.Modules.AdminSocket;
-using MgrPlatform.Modules.Commands;
+using MgrPlatform.Commands;
+using MgrPlatform.Commands.AdminSocket;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MgrPlatform.Cli.Tests.Ceph;

@@ -1,5 +1,5 @@
 using MgrPlatform.CephTool.Clusters;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Commands;
 
 namespace MgrPlatform.Cli.Tests.Ceph;
 

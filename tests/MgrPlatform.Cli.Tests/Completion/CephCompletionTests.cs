@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using MgrPlatform.CephTool.Words;
-using MgrPlatform.Modules.Commands;
+using MgrPlatform.Commands;
 
 namespace MgrPlatform.Cli.Tests.Completion;
 

@@ -127,7 +127,7 @@ public sealed class DevMonitorsTests : IAsyncDisposable
         await _dev.StandardInput.WriteLineAsync("config-key set 'typed here' \"two words\"");
         await Eventually.SeeAsync(
             () => client.Monitors.CommandAsync("""{"prefix":"config-key get","key":"typed here"}""", default, Limit, Token),
-            static answer => answer.Text == "two words", "what was typed has arrived", Token);
+            static answer => answer.OutputText == "two words", "what was typed has arrived", Token);
 
         await AskAsync(client, """{"prefix":"osd down","ids":["1"]}""");
         await Eventually.SeeAsync( // It may be back before anybody has looked; the map remembers.
@@ -151,7 +151,7 @@ public sealed class DevMonitorsTests : IAsyncDisposable
     {
         var answer = await client.Monitors.CommandAsync(command, default, Limit, Token);
         Assert.True(answer.IsSuccess, $"{command}: {answer.Code} {answer.Status}");
-        return answer.Text;
+        return answer.OutputText;
     }
 
     /// <summary>Last, for without the official tool the test ends here, and says so.</summary>

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using MgrPlatform.Client.Configuration;
+using MgrPlatform.Commands;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Client.Tests.Configuration;
@@ -138,7 +139,7 @@ public sealed class CephConfigurationTests
     {
         var error = Assert.Throws<ClientException>(() => CephConfiguration.Load(new CephConfigurationSource { Path = "/no/such.conf" }));
 
-        Assert.Equal(Errno.NoEntry, error.Errno);
+        Assert.Equal(Errno.NotFound, error.Errno);
         Assert.Contains("/no/such.conf", error.Message, StringComparison.Ordinal);
     }
 

@@ -1,4 +1,5 @@
 using MgrPlatform.Client.Configuration;
+using MgrPlatform.Commands;
 using MgrPlatform.Wire.Cephx;
 using MgrPlatform.Wire.Primitives;
 
@@ -19,7 +20,7 @@ public sealed class KeyringTests : IDisposable
     [Fact]
     public void Keys_of_both_types_and_caps_are_read()
     {
-        var keyring = Keyring.Parse(
+        var keyring = KeyringFile.Parse(
             $"[client.admin]\n\tkey = {OldKey}\n\tcaps mds = \"allow *\"\n\tcaps mon = \"allow command \\\"config set\\\"\"\n\tauid = 0\n"
             + $"# comment\n[mgr.x]\n\tkey={NewKey}\n[osd.1]\n\tcaps osd = 'allow *'\n",
             "keyring");
@@ -37,7 +38,7 @@ public sealed class KeyringTests : IDisposable
     [InlineData("[client.admin]\nkey = AQBmalformed==\n", "line 2: the key is malformed")]
     public void A_mistake_is_told_with_its_line_and_without_the_key(string text, string words)
     {
-        var error = Assert.Throws<ClientException>(() => Keyring.Parse(text, "keyring"));
+        var error = Assert.Throws<ClientException>(() => KeyringFile.Parse(text, "keyring"));
 
         Assert.Contains(words, error.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("AQBmalformed", error.Message, StringComparison.Ordinal);
@@ -49,12 +50,13 @@ public sealed class KeyringTests : IDisposable
     [InlineData("{\"key\":\"KEY\"}")]
     [InlineData("\uFEFF[client.admin]\r\n\tkey = KEY\r\n")]
     [InlineData("[client.admin]\n\tkey = \"KEY\"   # of the backup host\n")]
+    [InlineData("[client.admin]\n\tkey = KEY\n\tcaps mon = \"allow r; allow command x\"\n")]
     [InlineData("KEY\n")]
     public void A_key_is_read_as_people_save_it(string text)
     {
         foreach (var key in (string[])[OldKey, OldKey.TrimEnd('='), NewKey, NewKey.TrimEnd('=')])
         {
-            var found = Keyring.Parse(text.Replace("KEY", key, StringComparison.Ordinal), "k").Find(Admin);
+            var found = KeyringFile.Parse(text.Replace("KEY", key, StringComparison.Ordinal), "k").Find(Admin);
             Assert.Equal(key.TrimEnd('='), found!.Key!.ToBase64().TrimEnd('='));
         }
     }
@@ -79,7 +81,7 @@ public sealed class KeyringTests : IDisposable
             var file = text.Replace("KEY", key, StringComparison.Ordinal);
             foreach (var error in (Exception?[])
             [
-                Record.Exception(() => Keyring.Parse(file, "the-file")),
+                Record.Exception(() => KeyringFile.Parse(file, "the-file")),
                 Record.Exception(() => CephConfFile.Parse(file, "the-file")),
             ])
             {
@@ -87,7 +89,7 @@ public sealed class KeyringTests : IDisposable
                 Assert.Contains("the-file", error?.Message ?? "the-file", StringComparison.Ordinal);
             }
 
-            Assert.Throws<ClientException>(() => Keyring.Parse(file, "the-file"));
+            Assert.Throws<ClientException>(() => KeyringFile.Parse(file, "the-file"));
         }
     }
 
@@ -120,7 +122,7 @@ public sealed class KeyringTests : IDisposable
 
         var error = Assert.Throws<ClientException>(() => EntityKeySearch.Find(Configuration($"keyring = {_folder}/none,{_folder}/one")));
 
-        Assert.Equal(Errno.Access, error.Errno);
+        Assert.Equal(Errno.AccessDenied, error.Errno);
         Assert.Contains($"{_folder}/none is not there, {_folder}/one has only mgr.x", error.Message, StringComparison.Ordinal);
         Assert.Contains("ceph auth get client.admin", error.Message, StringComparison.Ordinal);
     }

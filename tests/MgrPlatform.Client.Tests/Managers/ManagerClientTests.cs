@@ -51,7 +51,7 @@ public sealed class ManagerClientTests : IAsyncLifetime
         var answer = await early.WaitAsync(Limit, Token);
         var told = await tool.Manager.TellAsync("{\"prefix\":\"version\"}", default, Limit, Token);
 
-        Assert.Equal((0, "{\"prefix\":\"fs status\"}"), (answer.Code, answer.Text));
+        Assert.Equal((0, "{\"prefix\":\"fs status\"}"), (answer.Code, answer.OutputText));
         Assert.Equal("told", told.Status);
         Assert.Equal(MachineHarness.Admin, manager.Peers.First().Identity!.Name);
     }

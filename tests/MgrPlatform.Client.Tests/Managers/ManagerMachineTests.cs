@@ -1,6 +1,7 @@
 using System.Net;
 using MgrPlatform.Client.Managers;
 using MgrPlatform.Client.Tests.Monitors;
+using MgrPlatform.Commands;
 using MgrPlatform.Messenger;
 using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Messages.Commands;
@@ -106,7 +107,7 @@ public sealed class ManagerMachineTests
 
         Step(Command(3));
 
-        Assert.Equal(-Errno.Again, _effects.OfType<ManagerClientEffect.Answered>().Single().Result.Code);
+        Assert.Equal(-Errno.TryAgain, _effects.OfType<ManagerClientEffect.Answered>().Single().Result.Code);
     }
 
     [Fact]

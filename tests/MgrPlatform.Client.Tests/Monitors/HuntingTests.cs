@@ -1,4 +1,5 @@
 using MgrPlatform.Client.Monitors;
+using MgrPlatform.Commands;
 using MgrPlatform.Messenger;
 using MgrPlatform.Wire.Handshake;
 using MgrPlatform.Wire.Maps.Mon;
@@ -76,7 +77,7 @@ public sealed class HuntingTests
         harness.Refuse(2);
 
         var failed = Assert.Single(harness.Last.OfType<MonitorClientEffect.Failed>());
-        Assert.Equal(Errno.Access, failed.Errno);
+        Assert.Equal(Errno.AccessDenied, failed.Errno);
         Assert.Contains("client.admin may not log in", failed.Text, StringComparison.Ordinal);
         Assert.Equal(TimeSpan.MaxValue, harness.Machine.NextWake);
     }
@@ -124,7 +125,7 @@ public sealed class HuntingTests
         harness.Step(new MonitorClientInput.Started()).Refuse(1, -95, AuthMethod.Cephx);
 
         var failed = Assert.Single(harness.Last.OfType<MonitorClientEffect.Failed>());
-        Assert.Equal(Errno.Access, failed.Errno);
+        Assert.Equal(Errno.AccessDenied, failed.Errno);
         Assert.Contains("/k is not there", failed.Text, StringComparison.Ordinal);
     }
 

@@ -1,5 +1,6 @@
 using System.Net;
 using MgrPlatform.Client.Monitors;
+using MgrPlatform.Commands;
 using MgrPlatform.Messenger.Transport;
 using MgrPlatform.TestKit;
 using MgrPlatform.Wire.Cephx;
@@ -47,7 +48,7 @@ public sealed class MonitorClientTests : IAsyncLifetime
 
         var answer = await client.Monitors.CommandAsync(Status, default, Limit, Token);
 
-        Assert.Equal((0, "done", Status), (answer.Code, answer.Status, answer.Text));
+        Assert.Equal((0, "done", Status), (answer.Code, answer.Status, answer.OutputText));
         Assert.NotEqual(0UL, client.Monitors.GlobalId);
     }
 
@@ -70,7 +71,7 @@ public sealed class MonitorClientTests : IAsyncLifetime
         var error = await Assert.ThrowsAsync<ClientException>(
             () => ConnectAsync(Options() with { Key = CephxKey.Create(KeyType.Aes256k, default, TestKeys.Random) }));
 
-        Assert.Equal(Errno.Access, error.Errno);
+        Assert.Equal(Errno.AccessDenied, error.Errno);
         Assert.Contains("client.admin may not log in", error.Message, StringComparison.Ordinal);
     }
 
@@ -80,7 +81,7 @@ public sealed class MonitorClientTests : IAsyncLifetime
         var error = await Assert.ThrowsAsync<ClientException>(
             () => ConnectAsync(Options() with { Name = new EntityName(EntityType.Client, "nobody") }));
 
-        Assert.Equal(Errno.Access, error.Errno);
+        Assert.Equal(Errno.AccessDenied, error.Errno);
     }
 
     [Fact]
@@ -222,9 +223,9 @@ public sealed class MonitorClientTests : IAsyncLifetime
         var byRank = await client.Daemons.TellMonitorAsync("0", Status, default, Limit, Token);
         var unknown = await client.Daemons.TellMonitorAsync("z", Status, default, Limit, Token);
 
-        Assert.Equal((0, "told", Status), (answer.Code, answer.Status, answer.Text));
+        Assert.Equal((0, "told", Status), (answer.Code, answer.Status, answer.OutputText));
         Assert.Equal(0, byRank.Code);
-        Assert.Equal(-Errno.NoEntry, unknown.Code);
+        Assert.Equal(-Errno.NotFound, unknown.Code);
         Assert.Equal("{\"health\":{}}", await client.Daemons.PingMonitorAsync("a", Limit, Token));
         Assert.True(_monitor.Logins.Distinct().Count() >= 2);
     }

@@ -1,5 +1,6 @@
 using System.Text;
 using MgrPlatform.Client.Monitors;
+using MgrPlatform.Commands;
 using MgrPlatform.Messenger;
 using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Messages.Auth;
@@ -60,7 +61,7 @@ public sealed class SessionTests
         harness.Receive(2, new MMonCommandAck(0, 0, "fine", [Status]) { Data = Encoding.ASCII.GetBytes("out") }, transactionId: 7);
 
         var answer = harness.Last.OfType<MonitorClientEffect.Answered>().Single();
-        Assert.Equal((7UL, 0, "fine", "out"), (answer.Id, answer.Result.Code, answer.Result.Status, answer.Result.Text));
+        Assert.Equal((7UL, 0, "fine", "out"), (answer.Id, answer.Result.Code, answer.Result.Status, answer.Result.OutputText));
         harness.Close(2).Pass(TimeSpan.FromSeconds(1)).Open(3);
         Assert.Empty(harness.Sent.OfType<MMonCommand>());
 
@@ -100,7 +101,7 @@ public sealed class SessionTests
         harness.Step(new MonitorClientInput.CommandGiven(2, Status, default, Later));
 
         harness.Step(new MonitorClientInput.CommandGiven(3, Status, default, Later));
-        Assert.Equal(-Errno.Again, harness.Last.OfType<MonitorClientEffect.Answered>().Single().Result.Code);
+        Assert.Equal(-Errno.TryAgain, harness.Last.OfType<MonitorClientEffect.Answered>().Single().Result.Code);
         harness.Step(new MonitorClientInput.Abandoned(1));
         harness.Step(new MonitorClientInput.CommandGiven(4, Status, default, Later));
 

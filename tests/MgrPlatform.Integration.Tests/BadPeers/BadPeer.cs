@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using MgrPlatform.Client.Configuration;
+using MgrPlatform.Commands.Keys;
 using MgrPlatform.Integration.Tests.Quorum;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Auth;
@@ -34,7 +35,7 @@ internal sealed class BadPeer : IAsyncDisposable
     public static UTime Now => UTime.From(DateTimeOffset.UtcNow);
 
     public CephxKey KeyOf(EntityName name) =>
-        Keyring.Read(_monitors.Keyring).Entries.First(entry => entry.Name == name).Key!;
+        KeyringFile.Read(_monitors.Keyring).Entries.First(entry => entry.Name == name).Key!;
 
     /// <summary>With the administrator's key, the right one or another.</summary>
     public static IClientAuthenticator Login(EntityName name, CephxKey key) =>

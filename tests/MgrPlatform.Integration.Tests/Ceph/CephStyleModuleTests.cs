@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
 using MgrPlatform.Integration.Tests.Kit;
-using MgrPlatform.Modules.Commands;
 using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Integration.Tests.Ceph;

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
 using MgrPlatform.DevCluster;
-using MgrPlatform.Modules.Commands;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;

@@ -1,5 +1,5 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Integration.Tests.Kit;
-using MgrPlatform.Modules.Commands;
 using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Integration.Tests.Plugins;

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
+using MgrPlatform.Commands;
 using MgrPlatform.Integration.Tests.Kit;
-using MgrPlatform.Modules.Commands;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.TestKit.Hosting;
 

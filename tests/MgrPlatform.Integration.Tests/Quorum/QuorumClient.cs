@@ -34,7 +34,7 @@ internal sealed class QuorumClient(ClusterClient client) : IAsyncDisposable
         }
 
         var result = await client.Monitors.CommandAsync(JsonSerializer.Serialize(command), default, Patience, cancellationToken);
-        return (result.Code, result.Code == 0 ? result.Text : result.Status);
+        return (result.Code, result.Code == 0 ? result.OutputText : result.Status);
     }
 
     public Task<(int Code, string Text)> SetAsync(string key, string value, CancellationToken cancellationToken) =>

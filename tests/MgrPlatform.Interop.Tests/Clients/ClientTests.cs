@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using MgrPlatform.Client;
+using MgrPlatform.Commands;
 using MgrPlatform.Interop.Tests.Clusters;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Ceph;
@@ -93,8 +93,8 @@ public abstract class ClientTests(ClusterFixture fixture)
         await using var client = await RealClient.ConnectAsync(cluster);
 
         Assert.Equal(-Errno.Invalid, (await client.Monitors.CommandAsync(Json("no such thing"), default, RealClient.Limit, Token)).Code);
-        Assert.Equal(-Errno.NoEntry, (await client.Daemons.TellOsdAsync(99, Json("version"), default, RealClient.Limit, Token)).Code);
-        Assert.Equal(-Errno.NoEntry, (await client.Daemons.TellMdsAsync("z", Json("version"), default, RealClient.Limit, Token)).Code);
+        Assert.Equal(-Errno.NotFound, (await client.Daemons.TellOsdAsync(99, Json("version"), default, RealClient.Limit, Token)).Code);
+        Assert.Equal(-Errno.NotFound, (await client.Daemons.TellMdsAsync("z", Json("version"), default, RealClient.Limit, Token)).Code);
         Assert.True((await client.Monitors.GetVersionAsync("osdmap", RealClient.Limit, Token)).Newest > 1);
     }
 

@@ -1,5 +1,6 @@
 using MgrPlatform.Client;
 using MgrPlatform.Client.Monitors;
+using MgrPlatform.Commands;
 using MgrPlatform.Interop.Tests.Clusters;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Ceph;
@@ -177,7 +178,7 @@ public sealed class DisturbanceTests
             RealClient.ConfigurationOf(cluster, new EntityName(EntityType.Client, "nobody"), WrongKey)));
         var open = await Assert.ThrowsAsync<ClientException>(() => RealClient.ConnectAsync(cluster, ("auth_client_required", "none")));
 
-        Assert.Equal((Errno.Access, Errno.Access, Errno.Access), (wrong.Errno, unknown.Errno, open.Errno));
+        Assert.Equal((Errno.AccessDenied, Errno.AccessDenied, Errno.AccessDenied), (wrong.Errno, unknown.Errno, open.Errno));
         Assert.Contains("may not log in", wrong.Message, StringComparison.Ordinal);
         Assert.Contains(
             "the cluster accepts the authentication [cephx], our configuration only [none]", open.Message, StringComparison.Ordinal);

@@ -1,5 +1,5 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Interop.Tests.Clusters;
-using MgrPlatform.Modules.Commands;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Ceph;
 

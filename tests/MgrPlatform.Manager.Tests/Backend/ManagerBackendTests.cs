@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
 using System.Text;
 using MgrPlatform.Client.Monitors;
+using MgrPlatform.Commands;
 using MgrPlatform.Manager.Backend;
 using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Commands;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.Wire.Messages.Mon;
 

@@ -1,5 +1,5 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Manager.Backend;
-using MgrPlatform.Modules.Commands;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Tests.Backend;

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
 using MgrPlatform.Manager.Commands;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.Tests.Pg;
@@ -141,7 +142,7 @@ public sealed class DaemonCommandTests
         return (result.Code, result.Status);
     }
 
-    private static Modules.Commands.CommandResult Ask(string prefix, params (string Name, string Value)[] arguments)
+    private static CommandResult Ask(string prefix, params (string Name, string Value)[] arguments)
     {
         var command = new JsonObject { ["prefix"] = prefix };
         foreach (var (name, value) in arguments)

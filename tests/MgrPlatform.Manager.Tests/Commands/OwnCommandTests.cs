@@ -1,9 +1,9 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using MgrPlatform.Commands;
 using MgrPlatform.Manager.Commands;
 using MgrPlatform.Manager.Tests.Pg;
-using MgrPlatform.Modules.Commands;
 
 namespace MgrPlatform.Manager.Tests.Commands;
 
@@ -53,14 +53,14 @@ public sealed partial class OwnCommandTests
             .Where(static command =>
                 !command["sig"]!.AsArray().Any(static word => word!.ToString().EndsWith("life-expectancy", StringComparison.Ordinal)))
             .ToArray();
-        var table = OwnCommands.Declarations;
+        var table = CommandCatalog.Manager.Declarations;
 
         Assert.Equal(real.Length, table.Count);
         foreach (var (theirs, ours) in real.Zip(table))
         {
-            Assert.Equal(theirs["help"]!.ToString(), ours.Help);
-            Assert.Equal(theirs["module"]!.ToString(), ours.Module);
-            Assert.Equal(theirs["perm"]!.ToString(), ours.Permissions);
+            Assert.Equal(theirs["help"]!.ToString(), ours.Description);
+            Assert.Equal(theirs["module"]!.ToString(), ours.Service);
+            Assert.Equal(theirs["perm"]!.ToString(), ours.Permission);
             Assert.Equal(theirs["sig"]!.AsArray().Select(static word => Word(word!)), ours.Signature.Split(' ').Select(Word));
         }
     }

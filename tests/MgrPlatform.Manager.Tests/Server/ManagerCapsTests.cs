@@ -44,6 +44,15 @@ public sealed class ManagerCapsTests
         Assert.Equal(allowed, ManagerCaps.Parse(caps).Allows(claim));
     }
 
+    [Theory]
+    [InlineData("ceph[a-z]+", "cephfs", true)]
+    [InlineData("ceph[a-z]+", "cephfs\n", false)]
+    [InlineData("(a+)+b|a+c", "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaac", true)] // Never found by backtracking.
+    public void A_regex_is_held_against_the_whole_argument_in_linear_time(string pattern, string value, bool allowed) => Assert.Equal(
+        allowed,
+        ManagerCaps.Parse($"allow command x with fs regex '{pattern}'")
+            .Allows(new CommandClaim("py", "m", "x", new Dictionary<string, string> { ["fs"] = value }, "r", null)));
+
     /// <summary>As OpenStack's manuals give them to Cinder, Nova and Glance.</summary>
     [Theory]
     [InlineData("profile rbd", "rw", "vms", true)]

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Manager.Tell;
-using MgrPlatform.Modules.Commands;
 
 namespace MgrPlatform.Manager.Tests.Tell;
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json.Nodes;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Modules.Tests.Catalog;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Commands;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.TestKit.Backend;
 using MgrPlatform.TestKit.Hosting;
@@ -133,12 +133,12 @@ public sealed class DisabledModuleTests
             """));
         await LetInAsync();
         await UntilDescribedAsync(test, "slow");
-        Assert.False(test.Host.IsOnItsWay("slow"));
+        Assert.False(test.Host.IsOnItsWay(test.Host.Commands.Find("slow")!));
 
         test.Backend.Enable("slow");
         await test.UntilAsync("slow", static status => status.State == ModuleState.Starting, "starting");
-        Assert.True(test.Host.IsOnItsWay("slow"));
-        var arrival = test.Host.WhenArrivedAsync("slow", Token);
+        Assert.True(test.Host.IsOnItsWay(test.Host.Commands.Find("slow")!));
+        var arrival = test.Host.WhenArrivedAsync(test.Host.Commands.Find("slow")!, Token);
         Assert.False(arrival.IsCompleted);
         await LetInAsync();
         await arrival.WaitAsync(Patience, Token);

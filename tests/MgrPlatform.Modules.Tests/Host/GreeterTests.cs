@@ -1,4 +1,4 @@
-using MgrPlatform.Modules.Commands;
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.TestKit.Hosting;
 

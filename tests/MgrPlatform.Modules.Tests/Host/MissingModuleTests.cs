@@ -1,5 +1,5 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Commands;
+using MgrPlatform.Commands;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 

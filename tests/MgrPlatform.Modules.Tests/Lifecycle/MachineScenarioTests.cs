@@ -1,3 +1,5 @@
+using MgrPlatform.TestKit;
+
 namespace MgrPlatform.Modules.Tests.Lifecycle;
 
 /// <summary>

@@ -1,5 +1,6 @@
+using MgrPlatform.Commands;
+using MgrPlatform.Commands.Caps;
 using MgrPlatform.Monitor.Caps;
-using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Auth;
 using MgrPlatform.Wire.Primitives;
 

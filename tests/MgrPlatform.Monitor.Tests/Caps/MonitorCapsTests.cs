@@ -1,4 +1,5 @@
 using System.Net;
+using MgrPlatform.Commands.Caps;
 using MgrPlatform.Monitor.Caps;
 using MgrPlatform.Wire.Primitives;
 

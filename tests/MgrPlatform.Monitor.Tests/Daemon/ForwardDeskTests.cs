@@ -1,4 +1,5 @@
 using MgrPlatform.Monitor.Caps;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Daemon;
 using MgrPlatform.Monitor.Mkfs;
 using MgrPlatform.Monitor.Services;

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using MgrPlatform.Messenger.Transport;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Daemon;
 using MgrPlatform.Monitor.Mkfs;
 using MgrPlatform.Monitor.Store;

@@ -3,6 +3,7 @@ using System.Text.Json;
 using MgrPlatform.Consensus;
 using MgrPlatform.Messenger.Auth;
 using MgrPlatform.Messenger.Protocol;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Daemon;
 using MgrPlatform.Monitor.Mkfs;
 using MgrPlatform.Monitor.Services;

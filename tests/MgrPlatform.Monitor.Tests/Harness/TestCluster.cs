@@ -1,7 +1,7 @@
 using System.Text;
-using MgrPlatform.Consensus;
 using MgrPlatform.Messenger.Auth;
 using MgrPlatform.Messenger.Protocol;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Daemon;
 using MgrPlatform.Monitor.Mkfs;
 using MgrPlatform.Monitor.Services;
@@ -11,7 +11,6 @@ using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Handshake;
 using MgrPlatform.Wire.Maps.Mon;
 using MgrPlatform.Wire.Messages;
-using MgrPlatform.Wire.Messages.Commands;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Tests.Harness;

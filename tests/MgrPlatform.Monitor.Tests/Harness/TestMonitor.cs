@@ -1,4 +1,5 @@
 using MgrPlatform.Consensus;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Daemon;
 using MgrPlatform.Monitor.Services;
 using MgrPlatform.Monitor.Store;

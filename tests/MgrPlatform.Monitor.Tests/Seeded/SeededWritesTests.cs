@@ -1,5 +1,5 @@
 using System.Globalization;
-using MgrPlatform.Monitor.Daemon;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Simulation.Checkers;
 
 namespace MgrPlatform.Monitor.Tests.Seeded;

@@ -1,7 +1,9 @@
 using System.Text;
 using System.Text.Json;
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Caps;
 using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Daemon;
 using MgrPlatform.Monitor.Services;
 using MgrPlatform.Monitor.Sessions;
@@ -22,10 +24,11 @@ internal sealed class LoneLeader
     private long _connections;
     private ulong _transactions;
 
-    public LoneLeader(Func<MonitorContext, IReadOnlyList<PaxosService>> services, Guid? fsid = null, UTime? now = null)
+    public LoneLeader(
+        Func<MonitorContext, IReadOnlyList<PaxosService>> services, Guid? fsid = null, UTime? now = null, OsdMapOptions? osds = null)
     {
         Store = new MemoryMonitorStore();
-        Context = new MonitorContext("a", new MonitorOptions(), Store, static bytes => bytes.Clear())
+        Context = new MonitorContext("a", new MonitorOptions { Osds = osds ?? new() }, Store, static bytes => bytes.Clear())
         {
             MonMap = new MonMap { Fsid = fsid ?? Fsid },
             Now = now ?? new UTime(1_800_000_000, 0),
@@ -188,7 +191,7 @@ internal sealed class LoneLeader
         }
         catch (CommandException refused)
         {
-            return CommandResult.Failed(refused.Errno, refused.Message);
+            return CommandResult.Failure(refused.Errno, refused.Message);
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Net;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Daemon;
 using MgrPlatform.Monitor.Services.Mgr;
 using MgrPlatform.Monitor.Tests.Harness;

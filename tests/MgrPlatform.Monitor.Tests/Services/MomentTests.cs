@@ -4,6 +4,7 @@ using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Monitor.Services.Osd.Texts;
 using MgrPlatform.Monitor.Services.Status;
 using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Tests.Services;
@@ -37,10 +38,10 @@ public sealed class MomentTests
     {
         var moment = new Moment(name);
 
-        Assert.Equal(moment.Text("df.txt"), new SpaceReport(moment.OsdMap, moment.Digest, detail: false).ToText());
-        Assert.Equal(moment.Text("df_detail.txt"), new SpaceReport(moment.OsdMap, moment.Digest, detail: true).ToText());
-        Same(moment.Json("df.json"), JsonText.Of(json => new SpaceReport(moment.OsdMap, moment.Digest, detail: false).Write(json)));
-        Same(moment.Json("df_detail.json"), JsonText.Of(json => new SpaceReport(moment.OsdMap, moment.Digest, detail: true).Write(json)));
+        Assert.Equal(moment.Text("df.txt"), new SpaceTables(moment.OsdMap, moment.Digest, detail: false).ToText());
+        Assert.Equal(moment.Text("df_detail.txt"), new SpaceTables(moment.OsdMap, moment.Digest, detail: true).ToText());
+        Same(moment.Json("df.json"), JsonText.Of(json => SpaceReport.Write(json, moment.OsdMap, moment.Digest, detail: false)));
+        Same(moment.Json("df_detail.json"), JsonText.Of(json => SpaceReport.Write(json, moment.OsdMap, moment.Digest, detail: true)));
     }
 
     [Theory]

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
 using MgrPlatform.Client;
-using MgrPlatform.Client.Configuration;
+using MgrPlatform.Commands;
 using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -50,7 +50,7 @@ internal sealed class DevAdmin : IAsyncDisposable
     {
         var answer = await TryAsync(command, cancellationToken);
         return answer.IsSuccess
-            ? answer.Text
+            ? answer.OutputText
             : throw new CommandLineException($"the cluster cannot be furnished: {command}: {answer.Status}", ExitCode.Failure);
     }
 
@@ -99,7 +99,7 @@ internal sealed class DevAdmin : IAsyncDisposable
         _directory.WriteDaemonKey(
             entity,
             known.IsSuccess
-                ? known.Text
+                ? known.OutputText
                 : await AskAsync($$"""{"prefix":"auth get-or-create","entity":"{{entity}}","caps":{{caps}}}""", cancellationToken));
     }
 

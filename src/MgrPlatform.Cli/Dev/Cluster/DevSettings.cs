@@ -19,7 +19,7 @@ internal static class DevSettings
     {
         foreach (var setting in Settings)
         {
-            options = MonitorSettings.TryApply(options, setting, out var changed, out var error)
+            options = options.TryApply(setting, out var changed, out var error)
                 ? changed
                 : throw new InvalidOperationException(error);
         }

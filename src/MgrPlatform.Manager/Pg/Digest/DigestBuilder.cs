@@ -8,16 +8,14 @@ public static class DigestBuilder
 {
     /// <param name="release">Of the monitors: those of 20 read one map more.</param>
     /// <param name="stuckThreshold"><c>mon_pg_stuck_threshold</c>, for that map.</param>
-    public static PgMapDigest Build(PgMapSnapshot map, Release release, UTime now, TimeSpan stuckThreshold) => new()
+    public static PgMapDigest Build(PgMapSnapshot map, Release release, UTime now, TimeSpan stuckThreshold) => Space(map) with
     {
         StructVersion = release >= Release.Tentacle ? PgMapDigest.TentacleVersion : PgMapDigest.PacificVersion,
         PgCount = map.PgCount,
         ActivePgCount = map.ActivePgCount,
         UnknownPgCount = map.UnknownPgCount,
         OsdCount = map.Osds.Count,
-        Pools = new SortedList<int, PoolStat>(map.Pools.ToDictionary(static pool => (int)pool.Id, static pool => pool.Sum)),
         PoolSum = map.Sum,
-        OsdSum = map.OsdSum,
         PgsByState = new SortedList<ulong, int>(map.PgsByState.ToDictionary(static pair => (ulong)pair.Key, static pair => pair.Value)),
         PgsByOsd = map.PgsByOsd,
         PgsByPool = new SortedList<long, long>(map.Pools.ToDictionary(static pool => pool.Id, static pool => (long)pool.Groups.Count)),
@@ -28,10 +26,17 @@ public static class DigestBuilder
             map.Pools.Where(static pool => pool.Delta is not null).ToDictionary(static pool => pool.Id, static pool => pool.DeltaDuration)),
         PoolSumDelta = map.Delta,
         DeltaDuration = map.DeltaDuration,
-        AvailableByRule = map.AvailableByRule,
         PurgedSnaps = map.PurgedSnaps,
-        OsdSumByClass = map.OsdSumByClass,
         UnavailablePgs = release >= Release.Tentacle ? Unavailable(map, now, stuckThreshold) : new SortedList<ulong, PgId[]>(),
+    };
+
+    /// <summary>Only what <see cref="SpaceReport"/> reads.</summary>
+    public static PgMapDigest Space(PgMapSnapshot map) => new()
+    {
+        Pools = new SortedList<int, PoolStat>(map.Pools.ToDictionary(static pool => (int)pool.Id, static pool => pool.Sum)),
+        OsdSum = map.OsdSum,
+        AvailableByRule = map.AvailableByRule,
+        OsdSumByClass = map.OsdSumByClass,
     };
 
     private static ulong[] Sequences(PgMapSnapshot map)

@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using System.Globalization;
 using System.Text.Json;
+using MgrPlatform.Manager.Pg.Digest;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;
 
@@ -24,7 +25,7 @@ public static class PgDocuments
             ["osd_stats"] = static (json, map, release) => InObject(json, () => PgDump.WriteOsds(json, map, release, withPings: false)),
             ["osd_ping_times"] = static (json, map, _) => WritePings(json, map),
             ["io_rate"] = static (json, map, _) => InObject(json, () => PgDump.WriteDelta(json, map)),
-            ["df"] = static (json, map, _) => SpaceReport.Write(json, map),
+            ["df"] = static (json, map, _) => SpaceReport.Write(json, map.OsdMap, DigestBuilder.Space(map), detail: true),
         }.ToFrozenDictionary();
 
     public static IEnumerable<string> Names => Writers.Keys;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Numerics;
 using System.Text.Json;
+using MgrPlatform.Commands;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;
@@ -148,17 +149,11 @@ public sealed class PgNumberPlan
         json.WriteString("val", value.ToString(CultureInfo.InvariantCulture));
     });
 
-    private void Send(string prefix, Action<Utf8JsonWriter> writeArguments)
+    private void Send(string prefix, Action<Utf8JsonWriter> writeArguments) => _commands.Add(JsonBytes.Text(json =>
     {
-        using var stream = new MemoryStream();
-        using (var json = new Utf8JsonWriter(stream))
-        {
-            json.WriteStartObject();
-            json.WriteString("prefix", prefix);
-            writeArguments(json);
-            json.WriteEndObject();
-        }
-
-        _commands.Add(System.Text.Encoding.UTF8.GetString(stream.ToArray()));
-    }
+        json.WriteStartObject();
+        json.WriteString("prefix", prefix);
+        writeArguments(json);
+        json.WriteEndObject();
+    }));
 }

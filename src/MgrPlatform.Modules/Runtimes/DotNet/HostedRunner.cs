@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Hosting;
 
@@ -124,7 +125,7 @@ internal sealed class HostedRunner : IRunner, IHostChannel
     private static JsonElement Parse(Action<Utf8JsonWriter> write)
     {
         var buffer = new ArrayBufferWriter<byte>(256);
-        using (var writer = new Utf8JsonWriter(buffer, new JsonWriterOptions { SkipValidation = true }))
+        using (var writer = JsonBytes.Writer(buffer))
         {
             write(writer);
         }

@@ -4,6 +4,7 @@ using System.IO.Pipelines;
 using System.Text.Json;
 using System.Text.Unicode;
 using System.Threading.Channels;
+using MgrPlatform.Commands;
 using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Modules.Runtimes.Rpc;
@@ -19,12 +20,6 @@ public sealed class RpcConnection : IAsyncDisposable
     internal const int MethodNotFound = -32601;
     internal const int InvalidParams = -32602;
     internal const int CallFailed = -32000;
-
-    private static readonly JsonWriterOptions WriterOptions = new()
-    {
-        Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-        SkipValidation = true, // Documents are embedded as they are; each was made by a writer that validates.
-    };
 
     private static readonly TimeSpan LastWordPatience = TimeSpan.FromSeconds(1);
 
@@ -130,7 +125,7 @@ public sealed class RpcConnection : IAsyncDisposable
     private static byte[] Message(string? method, long? id, Action<Utf8JsonWriter> writeParameters)
     {
         var buffer = new ArrayBufferWriter<byte>(256);
-        using (var writer = new Utf8JsonWriter(buffer, WriterOptions))
+        using (var writer = JsonBytes.Writer(buffer))
         {
             writer.WriteStartObject();
             writer.WriteString("jsonrpc"u8, "2.0"u8);
@@ -152,7 +147,7 @@ public sealed class RpcConnection : IAsyncDisposable
     private static byte[] Result(long id, RpcAnswer answer)
     {
         var buffer = new ArrayBufferWriter<byte>(256);
-        using (var writer = new Utf8JsonWriter(buffer, WriterOptions))
+        using (var writer = JsonBytes.Writer(buffer))
         {
             writer.WriteStartObject();
             writer.WriteString("jsonrpc"u8, "2.0"u8);
@@ -168,7 +163,7 @@ public sealed class RpcConnection : IAsyncDisposable
     private static byte[] Error(long? id, int code, string message, int errno, string? traceback = null)
     {
         var buffer = new ArrayBufferWriter<byte>(256);
-        using (var writer = new Utf8JsonWriter(buffer, WriterOptions))
+        using (var writer = JsonBytes.Writer(buffer))
         {
             writer.WriteStartObject();
             writer.WriteString("jsonrpc"u8, "2.0"u8);

@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.Json;
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Wire.Cephx;
-using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Auth;
@@ -10,53 +10,24 @@ namespace MgrPlatform.Monitor.Services.Auth;
 /// <summary>The commands <c>auth …</c>.</summary>
 internal static class AuthCommands
 {
-    private const string Module = "auth";
-    private const string Entity = " name=entity,type=CephString";
-    private const string CapsArgument = " name=caps,type=CephString,n=N,req=false name=key_type,type=CephString,req=false";
-
-    public static IReadOnlyList<MonitorCommand> Of(AuthService auth) =>
-    [
-        Read(
-            "auth export name=entity,type=CephString,req=false",
-            "write keyring for requested entity, or master keyring if none given",
-            call => Export(auth, call)),
-        Read("auth get" + Entity, "write keyring file with requested key", call => Get(auth, call)),
-        Read("auth get-key" + Entity, "display requested key", call => Key(auth, call)),
-        Read("auth print-key" + Entity, "display requested key", call => Key(auth, call)),
-        Read("auth print_key" + Entity, "display requested key", call => Key(auth, call)),
-        Read("auth list", "list authentication state", call => List(auth, call), MonCommandFlags.Deprecated),
-        Read("auth ls", "list authentication state", call => List(auth, call)),
-        Write("auth import", "auth import: read keyring file from -i <file>", call => Import(auth, call)),
-        Write(
-            "auth add" + Entity + CapsArgument,
-            "add auth info for <entity> from input file, or random key if no input is given, and/or any caps specified in the command",
-            call => Add(auth, call)),
-        Write(
-            "auth get-or-create-key" + Entity + CapsArgument,
-            "get, or add, key for <name> from system/caps pairs specified in the command.  If key already exists, "
-            + "any given caps must match the existing caps for that key.",
-            call => GetOrCreate(auth, call, keyOnly: true)),
-        Write(
-            "auth get-or-create" + Entity + CapsArgument,
-            "add auth info for <entity> from input file, or random key if no input given, and/or any caps specified in the command",
-            call => GetOrCreate(auth, call, keyOnly: false)),
-        Write(FsAuthorize.Signature, FsAuthorize.Help, call => AuthorizeFs(auth, call)),
-        Write(
-            "auth caps name=entity,type=CephString name=caps,type=CephString,n=N",
-            "update caps for <name> from caps specified in the command",
-            call => SetCaps(auth, call)),
-        Write("auth rotate" + Entity + " name=key_type,type=CephString,req=false", "rotate entity key", call => Rotate(auth, call)),
-        Write("auth del" + Entity, "delete all caps for <name>", call => Remove(auth, call), MonCommandFlags.Deprecated),
-        Write("auth rm" + Entity, "remove all caps for <name>", call => Remove(auth, call)),
-    ];
-
-    private static MonitorCommand Read(
-        string signature, string help, Func<CommandCall, CommandResult> handler, MonCommandFlags flags = MonCommandFlags.None) =>
-        MonitorCommand.Read(signature, help, Module, "rx", handler, flags);
-
-    private static MonitorCommand Write(
-        string signature, string help, Func<CommandCall, CommandOutcome> handler, MonCommandFlags flags = MonCommandFlags.None) =>
-        MonitorCommand.Write(signature, help, Module, "rwx", handler, flags);
+    public static IReadOnlyList<MonitorCommand> Of(AuthService auth) => new CommandHandlers()
+        .Read("auth export", call => Export(auth, call))
+        .Read("auth get", call => Get(auth, call))
+        .Read("auth get-key", call => Key(auth, call))
+        .Read("auth print-key", call => Key(auth, call))
+        .Read("auth print_key", call => Key(auth, call))
+        .Read("auth list", call => List(auth, call))
+        .Read("auth ls", call => List(auth, call))
+        .Write("auth import", call => Import(auth, call))
+        .Write("auth add", call => Add(auth, call))
+        .Write("auth get-or-create-key", call => GetOrCreate(auth, call, keyOnly: true))
+        .Write("auth get-or-create", call => GetOrCreate(auth, call, keyOnly: false))
+        .Write("fs authorize", call => AuthorizeFs(auth, call))
+        .Write("auth caps", call => SetCaps(auth, call))
+        .Write("auth rotate", call => Rotate(auth, call))
+        .Write("auth del", call => Remove(auth, call))
+        .Write("auth rm", call => Remove(auth, call))
+        .Commands;
 
     private static CommandResult Export(AuthService auth, CommandCall call)
     {
@@ -81,7 +52,7 @@ internal static class AuthCommands
         var entity = auth.Keys.Entities.GetValueOrDefault(name)
             ?? throw new CommandException(Errno.NotFound, $"don't have {name}");
         return call.IsPlain
-            ? CommandResult.Text(entity.Key.ToBase64())
+            ? CommandResult.Success(entity.Key.ToBase64())
             : call.Json(json =>
             {
                 json.WriteStartObject();
@@ -112,7 +83,7 @@ internal static class AuthCommands
             }
         }
 
-        return CommandResult.Text(text.ToString(), "installed auth entries:\n");
+        return CommandResult.Success(text.ToString(), "installed auth entries:\n");
     }
 
     // The monitors' own key lives in their keyrings: it is shown to who asks for it by name, and cannot be taken away.
@@ -315,18 +286,18 @@ internal static class AuthCommands
     private static IReadOnlyDictionary<string, string> Caps(CommandCall call, IReadOnlyDictionary<string, string>? fallback)
     {
         var words = call.Arguments.Strings("caps");
-        if (words.Count % 2 != 0)
+        if (words.Length % 2 != 0)
         {
             throw new CommandException(Errno.Invalid, "bad capabilities request; odd number of arguments");
         }
 
-        if (words.Count == 0 && fallback is not null)
+        if (words.Length == 0 && fallback is not null)
         {
             return fallback;
         }
 
         var caps = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        for (var i = 0; i < words.Count; i += 2)
+        for (var i = 0; i < words.Length; i += 2)
         {
             caps[words[i]] = words[i + 1];
         }
@@ -338,7 +309,7 @@ internal static class AuthCommands
     {
         try
         {
-            return Keyring.Parse(call.Input.Span);
+            return AuthKeyring.Parse(call.Input.Span);
         }
         catch (FormatException error)
         {
@@ -352,12 +323,12 @@ internal static class AuthCommands
         {
             if (keyOnly)
             {
-                return CommandResult.Text(entity.Key.ToBase64() + "\n");
+                return CommandResult.Success(entity.Key.ToBase64() + "\n");
             }
 
             var text = new StringBuilder();
-            Keyring.Append(text, name, entity, withCaps: false);
-            return CommandResult.Text(text.ToString());
+            AuthKeyring.Append(text, name, entity, withCaps: false);
+            return CommandResult.Success(text.ToString());
         }
 
         return keyOnly
@@ -381,10 +352,10 @@ internal static class AuthCommands
         var text = new StringBuilder();
         foreach (var (name, entity) in entities)
         {
-            Keyring.Append(text, name, entity);
+            AuthKeyring.Append(text, name, entity);
         }
 
-        return CommandResult.Text(text.ToString(), status);
+        return CommandResult.Success(text.ToString(), status);
     }
 
     private static void WriteEntities(Utf8JsonWriter json, string name, IEnumerable<KeyValuePair<EntityName, EntityAuth>> entities)

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using MgrPlatform.Messenger.Auth;
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Fs;
 using MgrPlatform.Monitor.Services.Monmap;

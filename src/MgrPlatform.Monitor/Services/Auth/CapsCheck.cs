@@ -1,5 +1,5 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Caps;
-using MgrPlatform.Monitor.Commands;
 
 namespace MgrPlatform.Monitor.Services.Auth;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Commands;
 
 namespace MgrPlatform.Monitor.Services.Auth;
 
@@ -8,12 +8,6 @@ namespace MgrPlatform.Monitor.Services.Auth;
 /// </summary>
 internal static class FsAuthorize
 {
-    public const string Signature =
-        "fs authorize name=filesystem,type=CephString name=entity,type=CephString name=caps,type=CephString,n=N";
-
-    public const string Help =
-        "add auth for <entity> to access file system <filesystem> based on following directory and permissions pairs";
-
     private const string RootSquash = "root_squash";
 
     // What the metadata servers' grammar knows: to read, and to write, layouts and quotas, and snapshots, in that order.

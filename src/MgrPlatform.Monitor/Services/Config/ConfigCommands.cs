@@ -1,4 +1,6 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services.Mgr;
 using MgrPlatform.Wire.Text;
 
@@ -7,26 +9,12 @@ namespace MgrPlatform.Monitor.Services.Config;
 /// <summary>The commands that change options.</summary>
 internal static class ConfigCommands
 {
-    private const string Module = "config";
-
-    public static IReadOnlyList<MonitorCommand> Of(ConfigService config) =>
-    [
-        MonitorCommand.Write(
-            "config set name=who,type=CephString name=name,type=CephString name=value,type=CephString name=force,type=CephBool,req=false",
-            "Set a configuration option for one or more entities", Module, "rw", call => Set(config, call)),
-        MonitorCommand.Write(
-            "config rm name=who,type=CephString name=name,type=CephString",
-            "Clear a configuration option for one or more entities",
-            Module,
-            "rw",
-            call => Remove(config, call)),
-        MonitorCommand.Write(
-            "config reset name=num,type=CephInt,range=0", "Revert configuration to a historical version specified by <num>", Module, "rw",
-            call => Reset(config, call)),
-        MonitorCommand.Write(
-            "config assimilate-conf", "Assimilate options from a conf, and return a new, minimal conf file", Module, "rw",
-            call => Assimilate(config, call)),
-    ];
+    public static IReadOnlyList<MonitorCommand> Of(ConfigService config) => new CommandHandlers()
+        .Write("config set", call => Set(config, call))
+        .Write("config rm", call => Remove(config, call))
+        .Write("config reset", call => Reset(config, call))
+        .Write("config assimilate-conf", call => Assimilate(config, call))
+        .Commands;
 
     private static CommandOutcome Set(ConfigService config, CommandCall call)
     {
@@ -165,7 +153,7 @@ internal static class ConfigCommands
             }
         }
 
-        var result = CommandResult.Text(ConfigText.Write(rest));
+        var result = CommandResult.Success(ConfigText.Write(rest));
         return isChanged ? CommandOutcome.AfterCommit(result) : CommandOutcome.Answer(result);
     }
 

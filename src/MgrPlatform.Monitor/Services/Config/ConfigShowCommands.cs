@@ -1,7 +1,9 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services.Mgr;
 using MgrPlatform.Wire.Primitives;
 using MgrPlatform.Wire.Text;
@@ -11,25 +13,16 @@ namespace MgrPlatform.Monitor.Services.Config;
 /// <summary>The commands that show options.</summary>
 internal static class ConfigShowCommands
 {
-    private const string Module = "config";
     private const int DefaultVersions = 10;
 
-    public static IReadOnlyList<MonitorCommand> Of(ConfigService config) =>
-    [
-        MonitorCommand.Read(
-            "config get name=who,type=CephString name=key,type=CephString,req=False",
-            "Show configuration option(s) for an entity",
-            Module,
-            "r",
-            call => Get(config, call)),
-        MonitorCommand.Read("config dump", "Show all configuration option(s)", "mon", "r", call => Dump(config, call)),
-        MonitorCommand.Read(
-            "config help name=key,type=CephString", "Describe a configuration option", Module, "r", call => Help(config, call)),
-        MonitorCommand.Read("config ls", "List available configuration options", Module, "r", List),
-        MonitorCommand.Read(
-            "config log name=num,type=CephInt,req=False", "Show recent history of config changes", Module, "r", call => Log(config, call)),
-        MonitorCommand.Read("config generate-minimal-conf", "Generate a minimal ceph.conf file", Module, "r", call => MinimalConf(config)),
-    ];
+    public static IReadOnlyList<MonitorCommand> Of(ConfigService config) => new CommandHandlers()
+        .Read("config get", call => Get(config, call))
+        .Read("config dump", call => Dump(config, call))
+        .Read("config help", call => Help(config, call))
+        .Read("config ls", List)
+        .Read("config log", call => Log(config, call))
+        .Read("config generate-minimal-conf", call => MinimalConf(config))
+        .Commands;
 
     private static ConfigOption? Option(ConfigService config, string name) =>
         ConfigSchema.Find(name, config.Context.Service<MgrService>().Map);
@@ -56,7 +49,7 @@ internal static class ConfigShowCommands
         var value = option.Name == "fsid" ? config.Context.Fsid.ToString()
             : resolved.TryGetValue(option.Name, out var entry) ? entry.Value
             : Shown(option);
-        return CommandResult.Text(value + "\n");
+        return CommandResult.Success(value + "\n");
     }
 
     private static CommandResult Dump(ConfigService config, CommandCall call) => call.IsPlain
@@ -109,7 +102,7 @@ internal static class ConfigShowCommands
                 option?.CanUpdate ?? false ? "" : "*");
         }
 
-        return CommandResult.Text(table.ToString());
+        return CommandResult.Success(table.ToString());
     }
 
     private static void WriteResolved(Utf8JsonWriter json, ConfigService config, IEnumerable<ConfigEntry> entries)
@@ -140,7 +133,7 @@ internal static class ConfigShowCommands
         var option = Option(config, call.Arguments.String("key").Replace(' ', '_')) ?? throw new CommandException(Errno.NotFound, "");
         if (call.IsPlain)
         {
-            return CommandResult.Text(
+            return CommandResult.Success(
                 $"{option.Name} - \n  ({option.Type}, {option.Level})\n  Default: {option.Default}\n" +
                 (option.Choices.Count > 0 ? $"  Possible values: {string.Join(' ', option.Choices)}\n" : "") +
                 $"  Can update at runtime: {(option.CanUpdate ? "true" : "false")}\n");
@@ -159,7 +152,7 @@ internal static class ConfigShowCommands
     }
 
     private static CommandResult List(CommandCall call) => call.IsPlain
-        ? CommandResult.Text(string.Join('\n', ConfigSchema.Names) + "\n")
+        ? CommandResult.Success(string.Join('\n', ConfigSchema.Names) + "\n")
         : call.Json(json =>
         {
             json.WriteStartArray();
@@ -223,14 +216,14 @@ internal static class ConfigShowCommands
             }
         }
 
-        return CommandResult.Text(text.ToString());
+        return CommandResult.Success(text.ToString());
     }
 
     private static CommandResult MinimalConf(ConfigService config)
     {
         var map = config.Context.MonMap;
         var hosts = string.Join(' ', map.Ranks.Select(name => map.Monitors[name].Addresses));
-        return CommandResult.Text($"# minimal ceph.conf for {map.Fsid}\n[global]\n\tfsid = {map.Fsid}\n\tmon_host = {hosts}\n");
+        return CommandResult.Success($"# minimal ceph.conf for {map.Fsid}\n[global]\n\tfsid = {map.Fsid}\n\tmon_host = {hosts}\n");
     }
 
     private static string Shown(ConfigOption option) =>

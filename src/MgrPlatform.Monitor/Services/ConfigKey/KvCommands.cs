@@ -1,50 +1,39 @@
 using System.Text;
 using System.Text.Json;
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Config;
-using MgrPlatform.Wire.Maps.Mgr;
 
 namespace MgrPlatform.Monitor.Services.ConfigKey;
 
 /// <summary>The commands <c>config-key …</c>.</summary>
 internal static class KvCommands
 {
-    private const string Module = "config-key";
-
-    public static IReadOnlyList<MonitorCommand> Of(KvService kv) =>
-    [
-        MonitorCommand.Read("config-key get name=key,type=CephString", "get <key>", Module, "r", call => Get(kv, call)),
-        MonitorCommand.Write(
-            "config-key set name=key,type=CephString name=val,type=CephString,req=false", "set <key> to value <val>", Module, "rw",
-            call => Set(kv, call)),
-        MonitorCommand.Write(
-            "config-key put name=key,type=CephString name=val,type=CephString,req=false", "put <key>, value <val>", Module, "rw",
-            call => Set(kv, call), MonCommandFlags.Deprecated),
-        MonitorCommand.Write(
-            "config-key del name=key,type=CephString", "delete <key>", Module, "rw", call => Remove(kv, call), MonCommandFlags.Deprecated),
-        MonitorCommand.Write("config-key rm name=key,type=CephString", "rm <key>", Module, "rw", call => Remove(kv, call)),
-        MonitorCommand.Read(
-            "config-key exists name=key,type=CephString", "check for <key>'s existence", Module, "r", call => Exists(kv, call)),
-        MonitorCommand.Read("config-key list", "list keys", Module, "r", call => List(kv, call), MonCommandFlags.Deprecated),
-        MonitorCommand.Read("config-key ls", "list keys", Module, "r", call => List(kv, call)),
-        MonitorCommand.Read(
-            "config-key dump name=key,type=CephString,req=false", "dump keys and values (with optional prefix)", Module, "r",
-            call => Dump(kv, call)),
-    ];
+    public static IReadOnlyList<MonitorCommand> Of(KvService kv) => new CommandHandlers()
+        .Read("config-key get", call => Get(kv, call))
+        .Write("config-key set", call => Set(kv, call))
+        .Write("config-key put", call => Set(kv, call))
+        .Write("config-key del", call => Remove(kv, call))
+        .Write("config-key rm", call => Remove(kv, call))
+        .Read("config-key exists", call => Exists(kv, call))
+        .Read("config-key list", call => List(kv, call))
+        .Read("config-key ls", call => List(kv, call))
+        .Read("config-key dump", call => Dump(kv, call))
+        .Commands;
 
     private static CommandResult Get(KvService kv, CommandCall call)
     {
         var key = call.Arguments.String("key");
         return kv.Find(key) is { } value
-            ? new CommandResult(0, "", value)
-            : CommandResult.Failed(Errno.NotFound, "");
+            ? new CommandResult(0, value, "")
+            : CommandResult.Failure(Errno.NotFound, "");
     }
 
     private static CommandResult Exists(KvService kv, CommandCall call)
     {
         var key = call.Arguments.String("key");
         return kv.Find(key) is null
-            ? CommandResult.Failed(Errno.NotFound, $"key '{key}' doesn't exist")
+            ? CommandResult.Failure(Errno.NotFound, $"key '{key}' doesn't exist")
             : CommandResult.Said($"key '{key}' exists");
     }
 
@@ -108,7 +97,7 @@ internal static class KvCommands
 
             json.WriteEndArray();
         },
-        prettyByDefault: true, endsLine: true);
+        prettyByDefault: true);
 
     private static CommandResult Dump(KvService kv, CommandCall call) => call.Json(
         json =>
@@ -121,7 +110,7 @@ internal static class KvCommands
 
             json.WriteEndObject();
         },
-        prettyByDefault: true, endsLine: true);
+        prettyByDefault: true);
 
     // Certificates and keys are text; what is not is only measured.
     private static string Shown(byte[] value) =>

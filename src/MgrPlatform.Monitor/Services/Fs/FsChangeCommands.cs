@@ -1,4 +1,5 @@
 using System.Globalization;
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Mgr;
 using MgrPlatform.Monitor.Services.Osd;
@@ -18,7 +19,7 @@ internal sealed class FsChangeCommands(FsMapService service)
     public static IReadOnlyList<MonitorCommand> Of(FsMapService service)
     {
         var words = new FsChangeCommands(service);
-        return new DeclaredCommands(FsCommands.Table)
+        return new CommandHandlers()
             .Write("fs new", words.New)
             .Write("fs rm", words.Remove)
             .Write("fs fail", words.FailFilesystem)
@@ -154,7 +155,7 @@ internal sealed class FsChangeCommands(FsMapService service)
         if (!call.Arguments.Flag("yes_i_really_mean_it"))
         {
             throw new CommandException(
-                Errno.Permission,
+                Errno.PermissionDenied,
                 $"this is a DESTRUCTIVE operation and will make data in your filesystem permanently inaccessible.  "
                 + "Add --yes-i-really-mean-it if you are sure you wish to continue.");
         }
@@ -199,7 +200,7 @@ internal sealed class FsChangeCommands(FsMapService service)
         if (!call.Arguments.Flag("yes_i_really_mean_it"))
         {
             throw new CommandException(
-                Errno.Permission,
+                Errno.PermissionDenied,
                 "this is a potentially destructive operation, only for use by experts in disaster recovery.  "
                 + "Add --yes-i-really-mean-it if you are sure you wish to continue.");
         }
@@ -358,7 +359,7 @@ internal sealed class FsChangeCommands(FsMapService service)
         if (!call.Arguments.Flag("yes_i_really_mean_it"))
         {
             throw new CommandException(
-                Errno.Permission,
+                Errno.PermissionDenied,
                 "WARNING: this can make your filesystem inaccessible! Add --yes-i-really-mean-it if you are sure you wish to continue.");
         }
 

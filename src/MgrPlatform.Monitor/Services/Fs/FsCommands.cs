@@ -1,6 +1,6 @@
 using System.Text.Json;
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
-using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Wire.Maps.Fs;
 using MgrPlatform.Wire.Primitives;
 
@@ -9,12 +9,10 @@ namespace MgrPlatform.Monitor.Services.Fs;
 /// <summary>Commands that show file systems and metadata servers.</summary>
 internal sealed class FsCommands(FsMapService service)
 {
-    public const string Table = "fs-commands.tsv";
-
     public static IReadOnlyList<MonitorCommand> Of(FsMapService service)
     {
         var words = new FsCommands(service);
-        return new DeclaredCommands(Table)
+        return new CommandHandlers()
             .Read("fs ls", words.List)
             .Read("fs dump", words.Dump)
             .Read("fs get", words.Get)
@@ -46,7 +44,7 @@ internal sealed class FsCommands(FsMapService service)
             });
         }
 
-        return CommandResult.Text(map.Filesystems.Count == 0
+        return CommandResult.Success(map.Filesystems.Count == 0
             ? "No filesystems enabled\n"
             : string.Concat(map.Filesystems.Select(filesystem =>
                 $"name: {filesystem.MdsMap.FsName}, metadata pool: {PoolName(filesystem.MdsMap.MetadataPool)}, "
@@ -88,17 +86,19 @@ internal sealed class FsCommands(FsMapService service)
 
         map = FsMapService.VisibleTo(call.Session, map);
         var status = $"dumped fsmap epoch {map.Epoch}";
-        return call.IsPlain ? CommandResult.Text(FsText.Dump(map), status) : call.Json(json => map.Dump(json, Release.Pacific), status);
+        return call.IsPlain ? CommandResult.Success(FsText.Dump(map), status) : call.Json(json => map.Dump(json, Release.Pacific), status);
     }
 
     private CommandResult Get(CommandCall call)
     {
         var filesystem = Find(call);
-        return call.IsPlain ? CommandResult.Text(FsText.Filesystem(filesystem)) : call.Json(json => filesystem.Dump(json, Release.Pacific));
+        return call.IsPlain
+            ? CommandResult.Success(FsText.Filesystem(filesystem))
+            : call.Json(json => filesystem.Dump(json, Release.Pacific));
     }
 
     private CommandResult Stat(CommandCall call) => call.IsPlain
-        ? CommandResult.Text(FsText.Stat(service.Map) + "\n")
+        ? CommandResult.Success(FsText.Stat(service.Map) + "\n")
         : call.Json(json =>
         {
             json.WriteStartObject();
@@ -170,20 +170,21 @@ internal sealed class FsCommands(FsMapService service)
     }
 
     private CommandResult ShowCompat(CommandCall call) => call.IsPlain
-        ? CommandResult.Text(MdsCompat.Text(service.Map.Compat) + "\n")
+        ? CommandResult.Success(MdsCompat.Text(service.Map.Compat) + "\n")
         : call.Json(json => service.Map.Compat.Dump(json));
 
     private CommandResult ShowFsCompat(CommandCall call)
     {
         var compat = Find(call).MdsMap.Compat;
-        return call.IsPlain ? CommandResult.Text(MdsCompat.Text(compat) + "\n") : call.Json(json => compat.Dump(json));
+        return call.IsPlain ? CommandResult.Success(MdsCompat.Text(compat) + "\n") : call.Json(json => compat.Dump(json));
     }
 
     private static CommandResult ListFeatures(CommandCall call)
     {
         const int Known = 19; // Of Pacific.
         return call.IsPlain
-            ? CommandResult.Text(string.Concat(Enumerable.Range(0, Known).Select(static bit => $"{bit} {MdsMap.ClientFeatureName(bit)}\n")))
+            ? CommandResult.Success(
+                string.Concat(Enumerable.Range(0, Known).Select(static bit => $"{bit} {MdsMap.ClientFeatureName(bit)}\n")))
             : call.Json(static json =>
             {
                 json.WriteStartArray();
@@ -204,7 +205,7 @@ internal sealed class FsCommands(FsMapService service)
         var map = service.Map;
         if (map.Filesystems.Any(static filesystem => StandbyChoice.IsDegraded(filesystem.MdsMap)))
         {
-            return CommandResult.Failed(Errno.Busy, "one or more filesystems is currently degraded");
+            return CommandResult.Failure(Errno.Busy, "one or more filesystems is currently degraded");
         }
 
         var names = call.Arguments.Strings("ids");
@@ -213,7 +214,7 @@ internal sealed class FsCommands(FsMapService service)
             names.Contains(mds.Daemons[rank.Value].Name) && !HasFollower(mds, rank.Key, names)));
         return active == 0 || active <= standbys
             ? CommandResult.Said("should be safe to stop " + string.Join(',', names.Select(static name => "mds." + name)))
-            : CommandResult.Failed(Errno.Busy, "insufficient standby daemons to stop active gids");
+            : CommandResult.Failure(Errno.Busy, "insufficient standby daemons to stop active gids");
     }
 
     private static bool HasFollower(MdsMap map, int rank, IReadOnlyList<string> stopping) => map.Daemons.Values.Any(

@@ -1,5 +1,6 @@
-using MgrPlatform.Monitor.Caps;
+using MgrPlatform.Commands.Caps;
 using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Monitor.Store;

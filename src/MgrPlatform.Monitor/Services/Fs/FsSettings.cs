@@ -1,5 +1,5 @@
 using System.Globalization;
-using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Commands;
 using MgrPlatform.Wire.Maps.Fs;
 
 namespace MgrPlatform.Monitor.Services.Fs;
@@ -25,7 +25,7 @@ internal static class FsSettings
             map => map with { Balancer = value },
             value.Length == 0 ? "unsetting the metadata load balancer" : $"setting the metadata load balancer to {value}"),
         "inline_data" when IsTrue(value) && !isMeant => throw new CommandException(
-            Errno.Permission,
+            Errno.PermissionDenied,
             "Inline data support is deprecated and will be removed in a future release. "
             + "Add --yes-i-really-really-mean-it if you are certain you want this enabled."),
         "inline_data" => (

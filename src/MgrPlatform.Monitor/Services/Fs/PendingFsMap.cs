@@ -1,3 +1,4 @@
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Wire.Maps.Fs;
 using MgrPlatform.Wire.Primitives;
 

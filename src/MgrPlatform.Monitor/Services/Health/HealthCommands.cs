@@ -1,6 +1,6 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Wire.Maps.Health;
-using MgrPlatform.Wire.Messages.Mon;
 using MgrPlatform.Wire.Primitives;
 using MgrPlatform.Wire.Text;
 
@@ -9,25 +9,17 @@ namespace MgrPlatform.Monitor.Services.Health;
 /// <summary>The commands <c>health …</c>.</summary>
 internal static class HealthCommands
 {
-    private const string Module = "mon";
-
-    public static IReadOnlyList<MonitorCommand> Of(HealthService health) =>
-    [
-        MonitorCommand.Read(
-            "health name=detail,type=CephChoices,strings=detail,req=false", "show cluster health", Module, "r", call => Show(health, call)),
-        MonitorCommand.Write(
-            "health mute name=code,type=CephString name=ttl,type=CephString,req=false name=sticky,type=CephBool,req=false",
-            "mute health alert", Module, "w", call => Mute(health, call)),
-        MonitorCommand.Write(
-            "health unmute name=code,type=CephString,req=false", "unmute existing health alert mute(s)", Module, "w",
-            call => Unmute(health, call)),
-    ];
+    public static IReadOnlyList<MonitorCommand> Of(HealthService health) => new CommandHandlers()
+        .Read("health", call => Show(health, call))
+        .Write("health mute", call => Mute(health, call))
+        .Write("health unmute", call => Unmute(health, call))
+        .Commands;
 
     private static CommandResult Show(HealthService health, CommandCall call)
     {
         var withDetail = call.Arguments.Find("detail") == "detail";
         return call.IsPlain
-            ? CommandResult.Text(HealthText.Plain(health, health.Context.Now, withDetail))
+            ? CommandResult.Success(HealthText.Plain(health, health.Context.Now, withDetail))
             : call.Json(json => HealthText.Write(json, health, withDetail));
     }
 

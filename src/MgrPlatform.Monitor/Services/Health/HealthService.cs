@@ -1,10 +1,8 @@
 using MgrPlatform.Monitor.Commands;
-using MgrPlatform.Monitor.Services.Monmap;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Health;
 using MgrPlatform.Wire.Messages.Mon;
-using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Health;
 
@@ -30,7 +28,7 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
 
     public IReadOnlyDictionary<string, HealthMute> Mutes { get; private set; } = new SortedDictionary<string, HealthMute>();
 
-    public override IReadOnlyList<MonitorCommand> Commands => [.. HealthCommands.Of(this), MemberSpace.Command(Monitor, _spaces)];
+    public override IReadOnlyList<MonitorCommand> Commands => [.. HealthCommands.Of(this), .. MemberSpace.Of(Monitor, _spaces)];
 
     internal MonitorContext Context => Monitor;
 

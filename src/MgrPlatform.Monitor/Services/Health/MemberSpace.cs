@@ -1,6 +1,6 @@
 using System.Globalization;
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
-using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Messages.Commands;
 using MgrPlatform.Wire.Primitives;
 
@@ -20,13 +20,8 @@ internal static class MemberSpace
             """),
     ]);
 
-    public static MonitorCommand Command(MonitorContext monitor, IDictionary<string, StoreSpace> spaces) => MonitorCommand.Write(
-        $"{Prefix} name=rank,type=CephInt name=store,type=CephInt name=disk,type=CephInt name=available,type=CephInt",
-        "how full a monitor's disk is",
-        "mon",
-        "rwx",
-        call => Take(monitor, spaces, call),
-        MonCommandFlags.Hidden);
+    public static IReadOnlyList<MonitorCommand> Of(MonitorContext monitor, IDictionary<string, StoreSpace> spaces) =>
+        new CommandHandlers().Write(Prefix, call => Take(monitor, spaces, call)).Commands;
 
     private static CommandOutcome Take(MonitorContext monitor, IDictionary<string, StoreSpace> spaces, CommandCall call)
     {

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Wire.Messages.Mon;
 
@@ -12,15 +13,10 @@ internal static class LogCommands
     private const string AllChannels = "*";
     private const string DefaultChannel = "cluster";
 
-    public static IReadOnlyList<MonitorCommand> Of(LogService log) =>
-    [
-        MonitorCommand.Write(
-            "log name=logtext,type=CephString,n=N", "log supplied text to the monitor log", "mon", "rw", call => Write(log, call)),
-        MonitorCommand.Read(
-            "log last name=num,type=CephInt,range=1,req=false name=level,type=CephChoices,strings=debug|info|sec|warn|error,req=false " +
-            "name=channel,type=CephChoices,strings=*|cluster|audit|cephadm,req=false",
-            "print last few lines of the cluster log", "mon", "r", call => Last(log, call)),
-    ];
+    public static IReadOnlyList<MonitorCommand> Of(LogService log) => new CommandHandlers()
+        .Write("log", call => Write(log, call))
+        .Read("log last", call => Last(log, call))
+        .Commands;
 
     private static CommandOutcome Write(LogService log, CommandCall call)
     {
@@ -56,7 +52,7 @@ internal static class LogCommands
             text.Append(LogLine.Format(entry)).Append('\n');
         }
 
-        return CommandResult.Text(text.ToString());
+        return CommandResult.Success(text.ToString());
     }
 
     private static void Dump(Utf8JsonWriter json, LogEntry entry)

@@ -1,3 +1,4 @@
+using MgrPlatform.Commands.Caps;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Monitor.Store;
@@ -78,7 +79,7 @@ public sealed class LogService : PaxosService
             return UpdateOutcome.Done;
         }
 
-        if (!operation.Session.May("log", Caps.CapPermissions.Write))
+        if (!operation.Session.May("log", CapPermissions.Write))
         {
             Monitor.NoReply(operation);
             return UpdateOutcome.Done;

@@ -1,5 +1,5 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
-using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Mgr;
@@ -7,44 +7,18 @@ namespace MgrPlatform.Monitor.Services.Mgr;
 /// <summary>The commands <c>mgr …</c>.</summary>
 internal static class MgrCommands
 {
-    private const string Module = "mgr";
-
-    public static IReadOnlyList<MonitorCommand> Of(MgrService mgr) =>
-    [
-        Read("mgr stat", "dump basic info about the mgr cluster state", call => Stat(mgr, call)),
-        Read("mgr dump name=epoch,type=CephInt,range=0,req=false", "dump the latest MgrMap", call => Dump(mgr, call)),
-        MonitorCommand.Write(
-            "mgr fail name=who,type=CephString,req=false",
-            "treat the named manager daemon as failed",
-            Module,
-            "rw",
-            call => Fail(mgr, call)),
-        Read("mgr module ls", "list active mgr modules", call => MgrModuleCommands.List(mgr, call)),
-        Read("mgr services", "list service endpoints provided by mgr modules", call => Services(mgr, call)),
-        MonitorCommand.Write(
-            "mgr module enable name=module,type=CephString name=force,type=CephChoices,strings=--force,req=false",
-            "enable mgr module",
-            Module,
-            "rw",
-            call => MgrModuleCommands.Enable(mgr, call)),
-        MonitorCommand.Write(
-            "mgr module disable name=module,type=CephString",
-            "disable mgr module",
-            Module,
-            "rw",
-            call => MgrModuleCommands.Disable(mgr, call)),
-        Read(
-            "mgr metadata name=who,type=CephString,req=false",
-            "dump metadata for all daemons or a specific daemon",
-            call => Metadata(mgr, call)),
-        Read(
-            "mgr count-metadata name=property,type=CephString", "count ceph-mgr daemons by metadata field property",
-            call => DaemonMetadata.Count(call, mgr, call.Arguments.String("property"))),
-        Read("mgr versions", "check running versions of ceph-mgr daemons", call => DaemonMetadata.Count(call, mgr, DaemonMetadata.Version)),
-    ];
-
-    private static MonitorCommand Read(string signature, string help, Func<CommandCall, CommandResult> handler) =>
-        MonitorCommand.Read(signature, help, Module, "r", handler);
+    public static IReadOnlyList<MonitorCommand> Of(MgrService mgr) => new CommandHandlers()
+        .Read("mgr stat", call => Stat(mgr, call))
+        .Read("mgr dump", call => Dump(mgr, call))
+        .Write("mgr fail", call => Fail(mgr, call))
+        .Read("mgr module ls", call => MgrModuleCommands.List(mgr, call))
+        .Read("mgr services", call => Services(mgr, call))
+        .Write("mgr module enable", call => MgrModuleCommands.Enable(mgr, call))
+        .Write("mgr module disable", call => MgrModuleCommands.Disable(mgr, call))
+        .Read("mgr metadata", call => Metadata(mgr, call))
+        .Read("mgr count-metadata", call => DaemonMetadata.Count(call, mgr, call.Arguments.String("property")))
+        .Read("mgr versions", call => DaemonMetadata.Count(call, mgr, DaemonMetadata.Version))
+        .Commands;
 
     private static CommandResult Stat(MgrService mgr, CommandCall call) => call.Json(
         json =>

@@ -1,4 +1,4 @@
-using MgrPlatform.Monitor.Daemon;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Wire.Maps.Health;
 using MgrPlatform.Wire.Maps.Mgr;
 

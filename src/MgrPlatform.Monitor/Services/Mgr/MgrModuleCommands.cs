@@ -1,4 +1,5 @@
 using System.Text.Json;
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Wire.Maps.Mgr;
 

@@ -1,6 +1,6 @@
-using MgrPlatform.Monitor.Caps;
+using MgrPlatform.Commands;
+using MgrPlatform.Commands.Caps;
 using MgrPlatform.Monitor.Commands;
-using MgrPlatform.Monitor.Daemon;
 using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Monitor.Store;
@@ -10,7 +10,6 @@ using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Mgr;
 using MgrPlatform.Wire.Messages.Mon;
-using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Mgr;
 
@@ -30,6 +29,10 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
     private static readonly Codec<OrderedDictionary<string, string>> MetadataCodec = Codecs.Map(Codecs.String, Codecs.String);
     private static readonly Codec<MonCommand[]> CommandsCodec = Codecs.List(Codecs.Of<MonCommand>());
 
+    // For a cluster in which no manager has said yet what it can: the tool then waits for one instead of refusing the words.
+    private static readonly IReadOnlyList<MonCommand> FirstCommands =
+        [.. CommandCatalog.Manager.Declarations.Select(static command => command.ToManagerCommand())];
+
     private readonly BeaconClock _beacons = new();
     private readonly SortedDictionary<string, IReadOnlyDictionary<string, string>?> _pendingMetadata = new(StringComparer.Ordinal);
     private MgrMap _pending = new();
@@ -41,9 +44,9 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
     public MgrMap Map { get; private set; } = new();
 
     /// <summary>The active manager's commands; flag 8 is set, so that clients send them there.</summary>
-    public IReadOnlyList<MonCommand> ManagerCommands { get; private set; } = FirstManagerCommands.All;
+    public IReadOnlyList<MonCommand> ManagerCommands { get; private set; } = FirstCommands;
 
-    public override IReadOnlyList<MonitorCommand> Commands => [.. MgrCommands.Of(this), MgrSessions.Command(this)];
+    public override IReadOnlyList<MonitorCommand> Commands => [.. MgrCommands.Of(this), .. MgrSessions.Of(this)];
 
     public override IReadOnlyList<MessageType> Messages => [MessageType.MgrBeacon];
 
@@ -258,7 +261,7 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
         Map = LastCommitted > 0 ? LoadVersion<MgrMap>(LastCommitted) : Map;
         ManagerCommands = Store.Get(CommandsPrefix, CommandsKey) is { } bytes
             ? StoreReading.Decode(CommandsPrefix, CommandsKey, bytes, static (ref r) => CommandsCodec.Read(ref r))
-            : FirstManagerCommands.All;
+            : FirstCommands;
     }
 
     protected override void PostRefresh() => Monitor.UpdateSubscribers(this, static what => what == "mgrmap");

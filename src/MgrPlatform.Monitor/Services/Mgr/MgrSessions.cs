@@ -1,8 +1,7 @@
 using System.Globalization;
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
-using MgrPlatform.Monitor.Daemon;
 using MgrPlatform.Monitor.Sessions;
-using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Messages.Commands;
 using MgrPlatform.Wire.Primitives;
 
@@ -16,13 +15,8 @@ internal static class MgrSessions
     /// <summary>Of the command that clients are not told of.</summary>
     public const string Prefix = "mgr session";
 
-    public static MonitorCommand Command(MgrService mgr) => MonitorCommand.Write(
-        "mgr session name=gid,type=CephInt name=open,type=CephBool",
-        "a manager's session has begun or ended",
-        "mgr",
-        "rwx",
-        call => Take(mgr, call),
-        MonCommandFlags.Hidden);
+    public static IReadOnlyList<MonitorCommand> Of(MgrService mgr) =>
+        new CommandHandlers().Write(Prefix, call => Take(mgr, call)).Commands;
 
     public static void Report(MgrService mgr, MonitorSession session, bool isOpen)
     {

@@ -1,6 +1,6 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Wire.Cephx;
-using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Maps.Mon;
 using MgrPlatform.Wire.Primitives;
 
@@ -9,39 +9,18 @@ namespace MgrPlatform.Monitor.Services.Monmap;
 /// <summary>The commands that change who the monitors are, and what kinds of key may log in.</summary>
 internal static class MonmapChangeCommands
 {
-    private const string Module = "mon";
     private const ushort Msgr2Port = 3300;
 
-    public static IReadOnlyList<MonitorCommand> Of(MonmapService monmap) =>
-    [
-        Write(
-            "mon add name=name,type=CephString name=addr,type=CephIPAddr "
-            + "name=location,type=CephString,n=N,req=false,goodchars=[A-Za-z0-9-_.=]",
-            "add new monitor named <name> at <addr>, possibly with CRUSH location <location>", call => Add(monmap, call)),
-        Write("mon rm name=name,type=CephString", "remove monitor named <name>", call => Remove(monmap, call)),
-        Write(
-            "mon remove name=name,type=CephString",
-            "remove monitor named <name>",
-            call => Remove(monmap, call),
-            MonCommandFlags.Deprecated),
-        Write(
-            "mon set-addrs name=name,type=CephString name=addrs,type=CephString",
-            "set the addrs (IPs and ports) a specific monitor binds to",
-            call => SetAddresses(monmap, call)),
-        Write(
-            "mon set-weight name=name,type=CephString name=weight,type=CephInt,range=0|65535", "set the weight for the specified mon",
-            call => SetWeight(monmap, call)),
-        Write("mon enable-msgr2", "enable the msgr2 protocol on port 3300", call => CommandOutcome.Answer(CommandResult.Done)),
-        Write(
-            "mon set name=name,type=CephChoices,strings=auth_service_cipher|auth_allowed_ciphers|auth_preferred_cipher "
-            + "name=value,type=CephString",
-            "set mon configuration", call => Set(monmap, call)),
-        MonitorCommand.Write("auth wipe-rotating-service-keys", "wipe rotating keys", "auth", "rwx", call => Wipe(monmap)),
-    ];
-
-    private static MonitorCommand Write(
-        string signature, string help, Func<CommandCall, CommandOutcome> handler, MonCommandFlags flags = MonCommandFlags.None) =>
-        MonitorCommand.Write(signature, help, Module, "rw", handler, flags);
+    public static IReadOnlyList<MonitorCommand> Of(MonmapService monmap) => new CommandHandlers()
+        .Write("mon add", call => Add(monmap, call))
+        .Write("mon rm", call => Remove(monmap, call))
+        .Write("mon remove", call => Remove(monmap, call))
+        .Write("mon set-addrs", call => SetAddresses(monmap, call))
+        .Write("mon set-weight", call => SetWeight(monmap, call))
+        .Write("mon enable-msgr2", call => CommandOutcome.Answer(CommandResult.Done))
+        .Write("mon set", call => Set(monmap, call))
+        .Write("auth wipe-rotating-service-keys", call => Wipe(monmap))
+        .Commands;
 
     private static CommandOutcome Add(MonmapService monmap, CommandCall call)
     {

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Wire.Encoding;
-using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Maps.Mon;
 using MgrPlatform.Wire.Primitives;
 
@@ -11,38 +11,18 @@ namespace MgrPlatform.Monitor.Services.Monmap;
 /// <summary>The commands that show who the monitors are.</summary>
 internal static class MonmapCommands
 {
-    private const string Module = "mon";
-
-    public static IReadOnlyList<MonitorCommand> Of(MonmapService monmap) =>
-    [
-        Read(
-            "mon dump name=epoch,type=CephInt,range=0,req=false",
-            "dump formatted monmap (optionally from epoch)",
-            call => Dump(monmap, call)),
-        Read("mon stat", "summarize monitor status", call => Stat(monmap, call)),
-        Read("mon getmap name=epoch,type=CephInt,range=0,req=false", "get monmap", call => GetMap(monmap, call)),
-        Read("mon metadata name=id,type=CephString,req=false", "fetch metadata for mon <id>", call => Metadata(monmap, call)),
-        Read(
-            "mon count-metadata name=property,type=CephString", "count mons by metadata field property",
-            call => DaemonMetadata.Count(call, monmap, call.Arguments.String("property"))),
-        Read("mon versions", "check running versions of monitors", call => DaemonMetadata.Count(call, monmap, DaemonMetadata.Version)),
-        Read(
-            "mon feature ls name=with_value,type=CephChoices,req=false,strings=--with-value",
-            "list available mon map features to be set/unset",
-            call => Features(monmap, call)),
-        Read(
-            "mon ok-to-stop name=ids,type=CephString,n=N",
-            "check whether mon(s) can be safely stopped without reducing immediate availability",
-            call => OkToStop(monmap, call)),
-        Read("mon ok-to-add-offline", "check whether adding a mon and not starting it would break quorum", call => OkToAddOffline(monmap)),
-        Read(
-            "mon ok-to-rm name=id,type=CephString",
-            "check whether removing the specified mon would break quorum",
-            call => OkToRemove(monmap, call)),
-    ];
-
-    private static MonitorCommand Read(string signature, string help, Func<CommandCall, CommandResult> handler) =>
-        MonitorCommand.Read(signature, help, Module, "r", handler);
+    public static IReadOnlyList<MonitorCommand> Of(MonmapService monmap) => new CommandHandlers()
+        .Read("mon dump", call => Dump(monmap, call))
+        .Read("mon stat", call => Stat(monmap, call))
+        .Read("mon getmap", call => GetMap(monmap, call))
+        .Read("mon metadata", call => Metadata(monmap, call))
+        .Read("mon count-metadata", call => DaemonMetadata.Count(call, monmap, call.Arguments.String("property")))
+        .Read("mon versions", call => DaemonMetadata.Count(call, monmap, DaemonMetadata.Version))
+        .Read("mon feature ls", call => Features(monmap, call))
+        .Read("mon ok-to-stop", call => OkToStop(monmap, call))
+        .Read("mon ok-to-add-offline", call => OkToAddOffline(monmap))
+        .Read("mon ok-to-rm", call => OkToRemove(monmap, call))
+        .Commands;
 
     private static MonMap Wanted(MonmapService monmap, CommandCall call)
     {
@@ -71,8 +51,7 @@ internal static class MonmapCommands
                     json.WriteEndArray();
                     json.WriteEndObject();
                 },
-                status,
-                endsLine: true);
+                status);
         }
 
         var text = new StringBuilder()
@@ -87,7 +66,7 @@ internal static class MonmapCommands
             text.Append(CultureInfo.InvariantCulture, $"{rank}: {map.Monitors[map.Ranks[rank]].Addresses} mon.{map.Ranks[rank]}\n");
         }
 
-        return CommandResult.Text(text.ToString(), status);
+        return CommandResult.Success(text.ToString(), status);
     }
 
     private static CommandResult Stat(MonmapService monmap, CommandCall call)
@@ -113,11 +92,11 @@ internal static class MonmapCommands
 
                 json.WriteEndArray();
                 json.WriteEndObject();
-            }, endsLine: true);
+            });
         }
 
         var members = string.Join(',', map.Ranks.Select(name => $"{name}={map.Monitors[name].Addresses}"));
-        return CommandResult.Text(
+        return CommandResult.Success(
             $"e{map.Epoch}: {map.Ranks.Count} mons at {{{members}}} removed_ranks: {{{string.Join(',', map.RemovedRanks)}}}, " +
             $"election epoch {context.ElectionEpoch}, leader {context.Leader} {context.LeaderName}, " +
             $"quorum {string.Join(',', context.Quorum)} {string.Join(',', context.Quorum.Select(rank => map.Ranks[rank]))}\n");
@@ -126,7 +105,7 @@ internal static class MonmapCommands
     private static CommandResult GetMap(MonmapService monmap, CommandCall call)
     {
         var map = Wanted(monmap, call);
-        return new CommandResult(0, $"got monmap epoch {map.Epoch}", WireWriter.Encode(map));
+        return new CommandResult(0, WireWriter.Encode(map), $"got monmap epoch {map.Epoch}");
     }
 
     private static CommandResult Metadata(MonmapService monmap, CommandCall call)
@@ -187,7 +166,7 @@ internal static class MonmapCommands
             });
         }
 
-        return CommandResult.Text(
+        return CommandResult.Success(
             $"all features\n\tsupported: {List(supported)}\n\tpersistent: {List(MonFeatures.AllOfPacific)}\n" +
             $"on current monmap (epoch {map.Epoch})\n\tpersistent: {List(map.PersistentFeatures)}\n" +
             $"\trequired: {List(map.PersistentFeatures | map.OptionalFeatures)}\n");
@@ -203,7 +182,7 @@ internal static class MonmapCommands
         var needed = (monmap.Map.Ranks.Count / 2) + 1;
         return left.Count >= needed
             ? CommandResult.Said($"quorum should be preserved ({string.Join(',', left)}) after stopping [{string.Join(',', ids)}]")
-            : CommandResult.Failed(
+            : CommandResult.Failure(
                 Errno.Busy,
                 $"not enough monitors would be available ({string.Join(',', left)}) after stopping mons [{string.Join(',', ids)}]");
     }
@@ -211,7 +190,7 @@ internal static class MonmapCommands
     private static CommandResult OkToAddOffline(MonmapService monmap) =>
         monmap.Context.Quorum.Count >= ((monmap.Map.Ranks.Count + 1) / 2) + 1
             ? CommandResult.Said("adding another mon that is not yet online will not break quorum")
-            : CommandResult.Failed(Errno.Busy, "adding a monitor may break quorum (until that monitor starts)");
+            : CommandResult.Failure(Errno.Busy, "adding a monitor may break quorum (until that monitor starts)");
 
     private static CommandResult OkToRemove(MonmapService monmap, CommandCall call)
     {
@@ -223,6 +202,6 @@ internal static class MonmapCommands
 
         return monmap.HasQuorumWithout(id)
             ? CommandResult.Said($"safe to remove mon.{id}")
-            : CommandResult.Failed(Errno.Busy, $"removing mon.{id} would break quorum");
+            : CommandResult.Failure(Errno.Busy, $"removing mon.{id} would break quorum");
     }
 }

@@ -1,15 +1,13 @@
 using System.Collections.ObjectModel;
-using MgrPlatform.Monitor.Caps;
+using MgrPlatform.Commands.Caps;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Encoding;
-using MgrPlatform.Wire.Maps.Health;
 using MgrPlatform.Wire.Maps.Mon;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Mon;
 using MgrPlatform.Wire.Messages.Quorum;
-using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Monmap;
 

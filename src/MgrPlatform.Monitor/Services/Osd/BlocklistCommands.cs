@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
-using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;
@@ -19,7 +19,7 @@ internal sealed class BlocklistCommands(OsdMapService service)
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
     {
         var words = new BlocklistCommands(service);
-        return new DeclaredCommands(OsdCommands.Table)
+        return new CommandHandlers()
             .Write("osd blocklist", call => words.Change(call, "blocklistop"))
             .Write("osd blacklist", call => words.Change(call, "blacklistop"))
             .Write("osd blocklist clear", words.Clear)

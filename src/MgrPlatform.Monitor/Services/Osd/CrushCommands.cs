@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Text;
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Osd.Crush;
 using MgrPlatform.Monitor.Services.Osd.Texts;
 using MgrPlatform.Wire.Encoding;
-
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Primitives;
 
@@ -16,7 +16,7 @@ internal sealed class CrushCommands(OsdMapService service)
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
     {
         var words = new CrushCommands(service);
-        return new DeclaredCommands(OsdCommands.Table)
+        return new CommandHandlers()
             .Read("osd crush dump", call => call.Json(json => words.Map.Dump(json, Release.Pacific), prettyByDefault: true))
             .Read("osd crush tree", words.Tree)
             .Read("osd crush ls", words.List)
@@ -51,7 +51,7 @@ internal sealed class CrushCommands(OsdMapService service)
     private CommandResult Tree(CommandCall call)
     {
         var tree = new OsdTree(service.Map, []) { IsCrushOnly = true };
-        return call.IsPlain ? CommandResult.Text(tree.ToText()) : call.Json(json => tree.Write(json));
+        return call.IsPlain ? CommandResult.Success(tree.ToText()) : call.Json(json => tree.Write(json));
     }
 
     private CommandResult List(CommandCall call)
@@ -80,7 +80,7 @@ internal sealed class CrushCommands(OsdMapService service)
         var className = call.Arguments.String("class");
         var osds = Map.ItemClasses.Keys.Where(id => id >= 0 && Map.ClassOf(id) == className).ToArray();
         return call.IsPlain
-            ? CommandResult.Text(string.Concat(osds.Select(static osd => $"{osd}\n")))
+            ? CommandResult.Success(string.Concat(osds.Select(static osd => $"{osd}\n")))
             : call.Json(json =>
             {
                 json.WriteStartArray();
@@ -117,7 +117,7 @@ internal sealed class CrushCommands(OsdMapService service)
         service.Map.Client.PoolNames.TryGetValue(id, out var name) ? name : id.ToString(CultureInfo.InvariantCulture);
 
     private static CommandResult Strings(CommandCall call, IReadOnlyList<string> words) => call.IsPlain
-        ? CommandResult.Text(string.Concat(words.Select(static word => word + "\n")))
+        ? CommandResult.Success(string.Concat(words.Select(static word => word + "\n")))
         : call.Json(json =>
         {
             json.WriteStartArray();
@@ -383,7 +383,7 @@ internal sealed class CrushCommands(OsdMapService service)
             return prior == current - 1 && WireWriter.Encode(map).AsSpan().SequenceEqual(WireWriter.Encode(Map))
                 ? CommandOutcome.Answer(Version(current)) // It is the change that we made last, asked for again.
                 : throw new CommandException(
-                    Errno.Permission,
+                    Errno.PermissionDenied,
                     $"prior_version {prior} != crush version {current}: somebody has changed the map since. Make your change anew, on what "
                     + "'ceph osd getcrushmap' gives now");
         }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Osd.Crush;
 using MgrPlatform.Monitor.Services.Osd.ErasureCode;
@@ -13,7 +14,7 @@ internal sealed class CrushRuleCommands(OsdMapService service)
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
     {
         var words = new CrushRuleCommands(service);
-        return new DeclaredCommands(OsdCommands.Table)
+        return new CommandHandlers()
             .Read("osd crush rule ls", call => words.List(call, static _ => true))
             .Read("osd crush rule list", call => words.List(call, static _ => true))
             .Read("osd crush rule ls-by-class", words.ListByClass)
@@ -41,7 +42,7 @@ internal sealed class CrushRuleCommands(OsdMapService service)
     {
         var names =
             Map.RuleNames.Where(pair => Map.Rules[pair.Key] is { } rule && wanted(rule)).Select(static pair => pair.Value).ToArray();
-        return call.IsPlain ? CommandResult.Text(string.Concat(names.Select(static name => name + "\n"))) : Strings(call, names);
+        return call.IsPlain ? CommandResult.Success(string.Concat(names.Select(static name => name + "\n"))) : Strings(call, names);
     }
 
     private CommandResult ListByClass(CommandCall call)
@@ -66,7 +67,7 @@ internal sealed class CrushRuleCommands(OsdMapService service)
     {
         var value = Map.Tunables.StrawCalcVersion;
         return call.IsPlain
-            ? CommandResult.Text($"{value}\n")
+            ? CommandResult.Success($"{value}\n")
             : call.Json(json =>
             {
                 json.WriteStartObject();
@@ -169,7 +170,7 @@ internal sealed class CrushRuleCommands(OsdMapService service)
     private CommandResult ListProfiles(CommandCall call)
     {
         var names = service.Map.Client.ErasureCodeProfiles.Keys.ToArray();
-        return call.IsPlain ? CommandResult.Text(string.Concat(names.Select(static name => name + "\n"))) : Strings(call, names);
+        return call.IsPlain ? CommandResult.Success(string.Concat(names.Select(static name => name + "\n"))) : Strings(call, names);
     }
 
     private CommandResult GetProfile(CommandCall call)
@@ -181,7 +182,7 @@ internal sealed class CrushRuleCommands(OsdMapService service)
         }
 
         return call.IsPlain
-            ? CommandResult.Text(string.Concat(profile.Select(static pair => $"{pair.Key}={pair.Value}\n")))
+            ? CommandResult.Success(string.Concat(profile.Select(static pair => $"{pair.Key}={pair.Value}\n")))
             : call.Json(json =>
             {
                 json.WriteStartObject();
@@ -233,7 +234,7 @@ internal sealed class CrushRuleCommands(OsdMapService service)
         if (!isForced)
         {
             throw new CommandException(
-                Errno.Permission,
+                Errno.PermissionDenied,
                 $"will not override erasure code profile {name} because the existing profile {Text(known)} "
                 + $"is different from the proposed profile {Text(next.Parameters)}");
         }

@@ -1,3 +1,4 @@
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages.Osd;
 using MgrPlatform.Wire.Primitives;

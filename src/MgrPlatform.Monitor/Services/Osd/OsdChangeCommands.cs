@@ -1,6 +1,6 @@
 using System.Globalization;
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
-
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
 
@@ -14,7 +14,7 @@ internal sealed class OsdChangeCommands(OsdMapService service)
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
     {
         var words = new OsdChangeCommands(service);
-        var commands = new DeclaredCommands(OsdCommands.Table)
+        var commands = new CommandHandlers()
             .Write("osd set", call => words.SetFlag(call.Arguments.String("key"), true))
             .Write("osd unset", call => words.SetFlag(call.Arguments.String("key"), false))
             .Write("osd pause", _ => words.SetFlag("pause", true))
@@ -105,7 +105,7 @@ internal sealed class OsdChangeCommands(OsdMapService service)
 
         if (release < Pending.Current.Daemons.RequireOsdRelease)
         {
-            throw new CommandException(Errno.Permission, "require_osd_release cannot be lowered once it has been set");
+            throw new CommandException(Errno.PermissionDenied, "require_osd_release cannot be lowered once it has been set");
         }
 
         Pending.NewRequireOsdRelease = release;
@@ -120,7 +120,7 @@ internal sealed class OsdChangeCommands(OsdMapService service)
         if (needed > release)
         {
             throw new CommandException(
-                Errno.Permission,
+                Errno.PermissionDenied,
                 $"osdmap current utilizes features that require {Wire.Maps.ReleaseNames.ToName(needed)}; "
                 + $"cannot set require_min_compat_client below that to {name}");
         }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Osd.Crush;
 using MgrPlatform.Monitor.Services.Osd.Texts;
@@ -14,12 +15,10 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// <summary>Commands that show the OSD map.</summary>
 internal sealed class OsdCommands(OsdMapService service)
 {
-    public const string Table = "osd-commands.tsv";
-
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
     {
         var words = new OsdCommands(service);
-        return new DeclaredCommands(Table)
+        return new CommandHandlers()
             .Read("osd stat", words.Stat)
             .Read("osd dump", words.Dump)
             .Read("osd info", words.Info)
@@ -40,7 +39,7 @@ internal sealed class OsdCommands(OsdMapService service)
             .Read("osd blocklist ls", words.Blocklist)
             .Read("osd blacklist ls", words.Blocklist)
             .Read("osd get-require-min-compat-client", call => call.IsPlain
-                ? CommandResult.Text(Wire.Maps.ReleaseNames.ToName(service.Map.Daemons.RequireMinCompatClient) + "\n")
+                ? CommandResult.Success(Wire.Maps.ReleaseNames.ToName(service.Map.Daemons.RequireMinCompatClient) + "\n")
                 : call.Json(json =>
                 {
                     json.WriteStartObject();
@@ -67,7 +66,7 @@ internal sealed class OsdCommands(OsdMapService service)
     {
         var summary = new OsdSummary(service.Map, service.Context.Now);
         return call.IsPlain
-            ? CommandResult.Text(summary.ToLine(withEpoch: true) + "\n")
+            ? CommandResult.Success(summary.ToLine(withEpoch: true) + "\n")
             : call.Json(json => summary.Write(json));
     }
 
@@ -75,7 +74,7 @@ internal sealed class OsdCommands(OsdMapService service)
     {
         var map = MapOf(call);
         return call.IsPlain
-            ? CommandResult.Text(OsdMapText.Of(map))
+            ? CommandResult.Success(OsdMapText.Of(map))
             : call.Json(json => map.Dump(json, Release.Pacific));
     }
 
@@ -88,7 +87,7 @@ internal sealed class OsdCommands(OsdMapService service)
         }
 
         return call.IsPlain
-            ? CommandResult.Text(string.Concat(osds.Select(osd => OsdMapText.OsdLine(service.Map, osd) + "\n")))
+            ? CommandResult.Success(string.Concat(osds.Select(osd => OsdMapText.OsdLine(service.Map, osd) + "\n")))
             : call.Json(json => WriteOsds(json, osds, isList: !call.Arguments.Has("id")));
     }
 
@@ -119,7 +118,7 @@ internal sealed class OsdCommands(OsdMapService service)
         }
 
         var tree = new OsdTree(map, call.Arguments.Strings("states"), from);
-        return call.IsPlain ? CommandResult.Text(tree.ToText()) : call.Json(json => tree.Write(json));
+        return call.IsPlain ? CommandResult.Success(tree.ToText()) : call.Json(json => tree.Write(json));
     }
 
     private CommandResult List(CommandCall call) => Ids(call, Existing(MapOf(call)));
@@ -133,7 +132,7 @@ internal sealed class OsdCommands(OsdMapService service)
     }
 
     private static CommandResult Ids(CommandCall call, IEnumerable<int> ids) => call.IsPlain
-        ? CommandResult.Text(string.Concat(ids.Select(static id => $"{id}\n")))
+        ? CommandResult.Success(string.Concat(ids.Select(static id => $"{id}\n")))
         : call.Json(
             json =>
             {
@@ -149,7 +148,7 @@ internal sealed class OsdCommands(OsdMapService service)
     private CommandResult GetMap(CommandCall call)
     {
         var map = MapOf(call);
-        return new CommandResult(0, $"got osdmap epoch {map.Epoch}", WireWriter.Encode(map, service.Context.QuorumFeatures));
+        return new CommandResult(0, WireWriter.Encode(map, service.Context.QuorumFeatures), $"got osdmap epoch {map.Epoch}");
     }
 
     private CommandResult GetCrush(CommandCall call)
@@ -157,15 +156,15 @@ internal sealed class OsdCommands(OsdMapService service)
         var map = MapOf(call);
         return new CommandResult(
             0,
-            map.Client.CrushVersion.ToString(CultureInfo.InvariantCulture),
-            map.Client.Crush is { } crush ? WireWriter.Encode(crush) : default);
+            map.Client.Crush is { } crush ? WireWriter.Encode(crush) : default,
+            map.Client.CrushVersion.ToString(CultureInfo.InvariantCulture));
     }
 
     private CommandResult GetMaxOsd(CommandCall call)
     {
         var map = service.Map;
         return call.IsPlain
-            ? CommandResult.Text($"max_osd = {map.Client.MaxOsd} in epoch {map.Epoch}\n")
+            ? CommandResult.Success($"max_osd = {map.Client.MaxOsd} in epoch {map.Epoch}\n")
             : call.Json(json =>
             {
                 json.WriteStartObject();
@@ -279,7 +278,7 @@ internal sealed class OsdCommands(OsdMapService service)
         if (call.IsPlain)
         {
             var shown = space.Length > 0 ? $"{space}/{name}" : name;
-            return CommandResult.Text(
+            return CommandResult.Success(
                 $"osdmap e{service.Map.Epoch} pool '{poolName}' ({id}) object '{shown}' -> pg {id}.{hash:x} ({group}) -> "
                 + $"up ([{Join(placement.Up)}], p{placement.UpPrimary}) acting ([{Join(placement.Acting)}], p{placement.ActingPrimary})\n");
         }
@@ -312,7 +311,7 @@ internal sealed class OsdCommands(OsdMapService service)
         var mapped = PgMapper.GroupOf(pg.Pool, pool, pg.Seed);
         var placement = service.Mapper.Map(mapped);
         return call.IsPlain
-            ? CommandResult.Text(
+            ? CommandResult.Success(
                 $"osdmap e{service.Map.Epoch} pg {pg} ({mapped}) -> up [{Join(placement.Up)}] acting [{Join(placement.Acting)}]\n")
             : call.Json(json =>
             {
@@ -330,7 +329,7 @@ internal sealed class OsdCommands(OsdMapService service)
     {
         var names = service.Map.Client.PoolNames;
         return call.IsPlain
-            ? CommandResult.Text(string.Concat(names.Select(static pair => $"{pair.Key} {pair.Value}\n")))
+            ? CommandResult.Success(string.Concat(names.Select(static pair => $"{pair.Key} {pair.Value}\n")))
             : call.Json(
                 json =>
                 {
@@ -359,7 +358,7 @@ internal sealed class OsdCommands(OsdMapService service)
                 text.Append(CultureInfo.InvariantCulture, $"{address} {until}\n");
             }
 
-            return CommandResult.Text(text.ToString(), status);
+            return CommandResult.Success(text.ToString(), status);
         }
 
         return call.Json(

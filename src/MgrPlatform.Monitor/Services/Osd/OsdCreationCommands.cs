@@ -1,3 +1,4 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Osd.Crush;
 using MgrPlatform.Wire.Maps.Osd;
@@ -15,7 +16,7 @@ internal sealed class OsdCreationCommands(OsdMapService service)
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
     {
         var words = new OsdCreationCommands(service);
-        return new DeclaredCommands(OsdCommands.Table)
+        return new CommandHandlers()
             .Write("osd new", call => words.New(call, OsdSecrets.Read(call.Input)))
             .Write("osd create", call => words.New(call, OsdSecrets.Read(default)))
             .Commands;
@@ -142,7 +143,7 @@ internal sealed class OsdCreationCommands(OsdMapService service)
     }
 
     private static CommandResult Id(CommandCall call, int id) => call.IsPlain
-        ? CommandResult.Text($"{id}\n")
+        ? CommandResult.Success($"{id}\n")
         : call.Json(json =>
         {
             json.WriteStartObject();

@@ -1,3 +1,4 @@
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services.Osd.Crush;
 
 namespace MgrPlatform.Monitor.Services.Osd;

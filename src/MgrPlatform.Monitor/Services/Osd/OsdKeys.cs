@@ -1,4 +1,4 @@
-using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Services.Auth;
 using MgrPlatform.Monitor.Services.ConfigKey;
 using MgrPlatform.Wire.Cephx;

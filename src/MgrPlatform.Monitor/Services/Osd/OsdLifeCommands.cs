@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Osd.Crush;
 using MgrPlatform.Wire.Maps.Osd;
@@ -18,7 +19,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
     {
         var words = new OsdLifeCommands(service);
-        var commands = new DeclaredCommands(OsdCommands.Table)
+        var commands = new CommandHandlers()
             .Write("osd out", words.Out)
             .Write("osd in", words.In)
             .Write("osd down", words.Down)
@@ -201,7 +202,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
         if (!call.Arguments.Flag("yes_i_really_mean_it"))
         {
             throw new CommandException(
-                Errno.Permission,
+                Errno.PermissionDenied,
                 "are you SURE?  this might mean real, permanent data loss.  pass --yes-i-really-mean-it if you really do.");
         }
 
@@ -269,7 +270,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
 
         return Pending.StateOf(osd).HasFlag(OsdState.New) || Pending.StateOf(osd).HasFlag(OsdState.Destroyed)
             ? PurgeNow(osd)
-            : throw new CommandException(Errno.Permission, "osd is not new");
+            : throw new CommandException(Errno.PermissionDenied, "osd is not new");
     }
 
     private CommandOutcome PurgeNow(int osd)
@@ -409,7 +410,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
     {
         if (!call.Arguments.Flag("yes_i_really_mean_it"))
         {
-            throw new CommandException(Errno.Permission, question);
+            throw new CommandException(Errno.PermissionDenied, question);
         }
     }
 

@@ -1,4 +1,4 @@
-using MgrPlatform.Monitor.Caps;
+using MgrPlatform.Commands.Caps;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages;

@@ -1,3 +1,5 @@
+using MgrPlatform.Commands;
+using MgrPlatform.Commands.Caps;
 using MgrPlatform.Monitor.Caps;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Sessions;
@@ -20,9 +22,6 @@ public sealed partial class OsdMapService
     /// <summary>Which pools file systems use; the service of the file systems answers.</summary>
     internal Func<long, bool>? FilesystemUses { get; set; }
 
-    /// <summary>What the operator has set with <c>config set</c> for this monitor.</summary>
-    internal Func<IEnumerable<KeyValuePair<string, string>>> Configured { get; set; } = static () => [];
-
     /// <summary>What the active manager knows of the placement groups; null while it has told nothing.</summary>
     internal Func<PgMapDigest?> DigestSource { get; set; } = static () => null;
 
@@ -42,11 +41,11 @@ public sealed partial class OsdMapService
         CommandOutcome outcome;
         try
         {
-            outcome = May(operation.Session, change) ? Apply(change) : throw new CommandException(Errno.Permission, "");
+            outcome = May(operation.Session, change) ? Apply(change) : throw new CommandException(Errno.PermissionDenied, "");
         }
         catch (CommandException refusal)
         {
-            outcome = CommandOutcome.Answer(CommandResult.Failed(refusal.Errno, ""));
+            outcome = CommandOutcome.Answer(CommandResult.Failure(refusal.Errno, ""));
         }
 
         switch (outcome)
@@ -114,9 +113,9 @@ public sealed partial class OsdMapService
 
     // Librados sends again what got no answer: what is as it is wanted is no error.
     private static CommandOutcome AlreadySo(bool isCommitted) =>
-        isCommitted ? CommandOutcome.Answer(new CommandResult(0, "", default)) : Changed([]);
+        isCommitted ? CommandOutcome.Answer(new CommandResult(0, default, "")) : Changed([]);
 
-    private static CommandOutcome Changed(byte[] answer) => CommandOutcome.AfterCommit(new CommandResult(0, "", answer));
+    private static CommandOutcome Changed(byte[] answer) => CommandOutcome.AfterCommit(new CommandResult(0, answer, ""));
 
     private CommandOutcome Create(MPoolOp change)
     {
@@ -143,7 +142,7 @@ public sealed partial class OsdMapService
 
         if (!AllowsPoolDelete || (pool.Flags & PoolSetCommands.NoDelete) != 0)
         {
-            throw new CommandException(Errno.Permission, "");
+            throw new CommandException(Errno.PermissionDenied, "");
         }
 
         if (!Map.Client.Pools.ContainsKey(id))

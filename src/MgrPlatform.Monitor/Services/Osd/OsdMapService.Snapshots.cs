@@ -1,9 +1,10 @@
+using MgrPlatform.Commands;
+using MgrPlatform.Commands.Caps;
 using MgrPlatform.Monitor.Caps;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Osd;
-using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Messages.Mon;
 using MgrPlatform.Wire.Messages.Osd;
 
@@ -15,7 +16,6 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// </summary>
 public sealed partial class OsdMapService
 {
-    private const string MakeSnapshot = "osd pool mksnap";
     private const string RemoveSnapshots = "osd pool rmsnap";
 
     // Each OSD works through them for each of its groups before it goes on with the next epoch.
@@ -106,7 +106,7 @@ public sealed partial class OsdMapService
     private bool IsBeingRemoved(long pool, ulong snap) => SnapIntervals.Contains(Pending.NewRemovedSnaps.GetValueOrDefault(pool, []), snap);
 
     // Metadata servers number the snapshots of file systems themselves, and OSDs keep nothing for them once their pool has its own.
-    private void CheckNotOfFilesystem(long pool)
+    internal void CheckNotOfFilesystem(long pool)
     {
         if (IsUsedByFilesystem(pool))
         {
@@ -115,20 +115,6 @@ public sealed partial class OsdMapService
                 "the pool belongs to a file system, whose snapshots are made in its directories: mkdir DIRECTORY/.snap/NAME");
         }
     }
-
-    private MonitorCommand KeepOffFilesystems(MonitorCommand command) => command.Prefix != MakeSnapshot
-        ? command
-        : MonitorCommand.Write(
-            command.Declaration.Signature,
-            command.Declaration.Help,
-            command.Declaration.Module,
-            command.Declaration.Permissions,
-            call =>
-            {
-                CheckNotOfFilesystem(Pending.Pool(call.Arguments.String("pool")).Id);
-                return command.WriteHandler!(call);
-            },
-            command.Declaration.Flags);
 
     /// <summary>An OSD that lacks epochs which are no longer kept boots when it knows what was purged in them.</summary>
     private void ReplyPurgedSnaps(MonitorOperation operation, MMonGetPurgedSnaps wanted)

@@ -1,12 +1,11 @@
 using System.Collections.ObjectModel;
 using System.Globalization;
-using MgrPlatform.Monitor.Caps;
+using MgrPlatform.Commands.Caps;
 using MgrPlatform.Monitor.Services.Osd.ErasureCode;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
-using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Osd;
 using MgrPlatform.Wire.Primitives;
 

@@ -1,6 +1,6 @@
 using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services.Osd.ErasureCode;
-using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Health;
@@ -22,7 +22,6 @@ public sealed partial class OsdMapService : PaxosService
     private const ulong LeastEpochs = 500;
 
     private readonly OsdFailures _failures;
-    private readonly OsdMapOptions _options;
     private readonly PurgedSnaps _purgedSnaps;
     private readonly SortedDictionary<int, TimeSpan> _downSince = [];
     private readonly SortedDictionary<int, OsdBeaconSeen> _beacons = [];
@@ -33,10 +32,9 @@ public sealed partial class OsdMapService : PaxosService
     private PgCreations _pendingCreations = new();
     private PgMapper? _mapper;
 
-    public OsdMapService(MonitorContext monitor, OsdMapOptions options)
+    public OsdMapService(MonitorContext monitor)
         : base(monitor, "osdmap")
     {
-        _options = options;
         _failures = new OsdFailures(() => Options);
         _purgedSnaps = new PurgedSnaps(monitor.Store, Name);
     }
@@ -52,7 +50,7 @@ public sealed partial class OsdMapService : PaxosService
     public override IReadOnlyList<MonitorCommand> Commands =>
     [
         .. OsdCommands.Of(this), .. OsdChangeCommands.Of(this), .. OsdLifeCommands.Of(this),
-        .. PoolCommands.Of(this).Select(KeepOffFilesystems), .. PoolSetCommands.Of(this),
+        .. PoolCommands.Of(this), .. PoolSetCommands.Of(this),
         .. CrushCommands.Of(this), .. CrushRuleCommands.Of(this),
     ];
 
@@ -64,7 +62,7 @@ public sealed partial class OsdMapService : PaxosService
     ];
 
     /// <summary>As this monitor was started, with what the operator has configured since.</summary>
-    internal OsdMapOptions Options => OsdMapSettings.Apply(_options, Configured());
+    internal OsdMapOptions Options => Monitor.Options.Osds;
 
     /// <summary>The next epoch. At the leader, while <see cref="PaxosService.IsWriteable"/>.</summary>
     internal PendingOsdMap Pending => _pending ?? throw new InvalidOperationException("the OSD map has no pending changes here");
@@ -220,7 +218,7 @@ public sealed partial class OsdMapService : PaxosService
 
     private void EncodeFirst(MonitorTransaction transaction)
     {
-        var first = FirstOsdMap.Make(Monitor.Fsid, Monitor.Now, _options);
+        var first = FirstOsdMap.Make(Monitor.Fsid, Monitor.Now, Options);
         var full = WireWriter.Encode(first, Monitor.QuorumFeatures);
         var client = new OsdIncrementalClientPart { Fsid = Monitor.Fsid, Epoch = first.Epoch, Modified = Monitor.Now, FullMap = full };
         PutVersion(transaction, WireWriter.Encode(

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Commands;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 

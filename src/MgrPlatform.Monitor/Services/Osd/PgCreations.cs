@@ -1,4 +1,5 @@
 using System.Collections.ObjectModel;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Messages.Osd;
 using MgrPlatform.Wire.Primitives;
@@ -25,7 +26,7 @@ internal sealed class PgCreations
     public uint HistoryEpoch { get; private set; }
 
     /// <summary>Asked before groups are ordered, by <see cref="PgLimits"/>: how many an OSD may have, as configured now.</summary>
-    public Func<uint> MostPerOsd { get; set; } = static () => PgLimits.DefaultPerOsd;
+    public Func<uint> MostPerOsd { get; set; } = static () => OsdMapOptions.DefaultPgPerOsd;
 
     public bool HasAny(long pool) => _groups.Keys.Any(group => group.Pool == pool);
 

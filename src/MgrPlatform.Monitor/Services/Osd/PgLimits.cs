@@ -1,5 +1,5 @@
 using System.Globalization;
-using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Commands;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
@@ -12,7 +12,6 @@ namespace MgrPlatform.Monitor.Services.Osd;
 internal static class PgLimits
 {
     public const string OptionName = "mon_max_pg_per_osd";
-    public const uint DefaultPerOsd = 250;
 
     // A smaller cluster is thought to grow to this.
     private const int LeastOsds = 3;

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Osd.Texts;
 using MgrPlatform.Wire.Maps.Osd;
@@ -15,7 +16,7 @@ internal sealed class PoolCommands(OsdMapService service)
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
     {
         var words = new PoolCommands(service);
-        return new DeclaredCommands(OsdCommands.Table)
+        return new CommandHandlers()
             .Read("osd pool ls", words.List)
             .Read("osd pool get-quota", words.GetQuota)
             .Read("osd pool application get", words.GetApplication)
@@ -62,7 +63,7 @@ internal sealed class PoolCommands(OsdMapService service)
 
         if (!detail)
         {
-            return CommandResult.Text(string.Concat(map.Client.PoolNames.Values.Select(static name => name + "\n")));
+            return CommandResult.Success(string.Concat(map.Client.PoolNames.Values.Select(static name => name + "\n")));
         }
 
         var text = new StringBuilder();
@@ -75,7 +76,7 @@ internal sealed class PoolCommands(OsdMapService service)
             }
         }
 
-        return CommandResult.Text(text.Append('\n').ToString());
+        return CommandResult.Success(text.Append('\n').ToString());
     }
 
     private CommandOutcome Create(CommandCall call)
@@ -136,7 +137,7 @@ internal sealed class PoolCommands(OsdMapService service)
             || !(call.Arguments.Flag("yes_i_really_really_mean_it") || call.Arguments.Flag("yes_i_really_really_mean_it_not_faking")))
         {
             throw new CommandException(
-                Errno.Permission,
+                Errno.PermissionDenied,
                 $"WARNING: this will *PERMANENTLY DESTROY* all data stored in pool {name}.  "
                 + "If you are *ABSOLUTELY CERTAIN* that is what you want, "
                 + "pass the pool name *twice*, followed by --yes-i-really-really-mean-it.");
@@ -171,7 +172,7 @@ internal sealed class PoolCommands(OsdMapService service)
         if (!service.AllowsPoolDelete)
         {
             throw new CommandException(
-                Errno.Permission,
+                Errno.PermissionDenied,
                 "pool deletion is disabled; you must first set the mon_allow_pool_delete config option to true "
                 + "before you can destroy a pool");
         }
@@ -179,7 +180,7 @@ internal sealed class PoolCommands(OsdMapService service)
         if ((pool.Flags & PoolSetCommands.NoDelete) != 0)
         {
             throw new CommandException(
-                Errno.Permission, $"pool deletion is disabled; you must unset nodelete flag for the pool first");
+                Errno.PermissionDenied, $"pool deletion is disabled; you must unset nodelete flag for the pool first");
         }
     }
 
@@ -227,7 +228,7 @@ internal sealed class PoolCommands(OsdMapService service)
                 ? "N/A"
                 : $"{Sizes.Count(pool.QuotaMaxObjects)} objects  (current num objects: {objects} objects)";
             var maxBytes = pool.QuotaMaxBytes == 0 ? "N/A" : $"{Sizes.Bytes(pool.QuotaMaxBytes)}  (current num bytes: {bytes} bytes)";
-            return CommandResult.Text($"quotas for pool '{name}':\n  max objects: {maxObjects}\n  max bytes  : {maxBytes}\n");
+            return CommandResult.Success($"quotas for pool '{name}':\n  max objects: {maxObjects}\n  max bytes  : {maxBytes}\n");
         }
 
         return call.Json(json =>
@@ -257,7 +258,7 @@ internal sealed class PoolCommands(OsdMapService service)
             if (pool.Applications.Count > 0 && !call.Arguments.Flag("yes_i_really_mean_it"))
             {
                 throw new CommandException(
-                    Errno.Permission,
+                    Errno.PermissionDenied,
                     $"Are you SURE? Pool '{poolName}' already has an enabled application; pass --yes-i-really-mean-it to proceed anyway");
             }
 
@@ -274,7 +275,7 @@ internal sealed class PoolCommands(OsdMapService service)
         if (!call.Arguments.Flag("yes_i_really_mean_it"))
         {
             throw new CommandException(
-                Errno.Permission,
+                Errno.PermissionDenied,
                 "Are you SURE? Disabling an application within a pool might result in loss of application functionality; "
                 + "pass --yes-i-really-mean-it to proceed anyway");
         }
@@ -356,7 +357,7 @@ internal sealed class PoolCommands(OsdMapService service)
         }
 
         return metadata.TryGetValue(key, out var value)
-            ? CommandResult.Text(value + "\n")
+            ? CommandResult.Success(value + "\n")
             : throw new CommandException(Errno.NotFound, $"application '{application}' on pool '{poolName}' does not have key '{key}'");
     }
 
@@ -364,6 +365,7 @@ internal sealed class PoolCommands(OsdMapService service)
     {
         var (poolName, snap) = (call.Arguments.String("pool"), call.Arguments.String("snap"));
         var (id, pool) = Pending.Pool(poolName);
+        service.CheckNotOfFilesystem(id);
         if (pool.Snaps.Values.Any(known => known.Name == snap))
         {
             return CommandOutcome.Answer(CommandResult.Said($"pool {poolName} snap {snap} already exists"));

@@ -1,5 +1,6 @@
 using System.Globalization;
-using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Commands;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services.Osd.Crush;
 using MgrPlatform.Monitor.Services.Osd.ErasureCode;
 using MgrPlatform.Wire.Maps.Crush;

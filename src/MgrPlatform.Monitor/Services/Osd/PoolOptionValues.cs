@@ -1,5 +1,5 @@
 using System.Globalization;
-using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Commands;
 using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Monitor.Services.Osd;

@@ -1,12 +1,12 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Osd.Crush;
 using MgrPlatform.Monitor.Services.Osd.ErasureCode;
 using MgrPlatform.Monitor.Services.Osd.Texts;
 using MgrPlatform.Wire.Maps.Osd;
-using MgrPlatform.Wire.Messages.Osd;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
@@ -47,7 +47,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
     {
         var words = new PoolSetCommands(service);
-        return new DeclaredCommands(OsdCommands.Table).Read("osd pool get", words.Get).Write("osd pool set", words.Set).Commands;
+        return new CommandHandlers().Read("osd pool get", words.Get).Write("osd pool set", words.Set).Commands;
     }
 
     public static PgPool With(PgPool pool, int option, PoolOption? value)
@@ -136,7 +136,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
         if (flag.Name == "hashpspool" && !isConfirmed)
         {
             throw new CommandException(
-                Errno.Permission,
+                Errno.PermissionDenied,
                 "are you SURE?  this will remap all placement groups in this pool, this triggers large data movement, "
                 + "pass --yes-i-really-mean-it if you really do.");
         }
@@ -161,13 +161,13 @@ internal sealed class PoolSetCommands(OsdMapService service)
         if (size == 1 && !service.AllowsPoolSizeOne)
         {
             throw new CommandException(
-                Errno.Permission, "configuring pool size as 1 is disabled by default.");
+                Errno.PermissionDenied, "configuring pool size as 1 is disabled by default.");
         }
 
         if (size == 1 && !isConfirmed)
         {
             throw new CommandException(
-                Errno.Permission,
+                Errno.PermissionDenied,
                 "WARNING: setting pool size 1 could lead to data loss without recovery. "
                 + "If you are *ABSOLUTELY CERTAIN* that is what you want, pass the flag --yes-i-really-mean-it.");
         }
@@ -209,7 +209,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
         if ((pool.Flags & (1 << 6)) != 0)
         {
             throw new CommandException(
-                Errno.Permission, $"pool {what} change is disabled; you must unset nosizechange flag for the pool first");
+                Errno.PermissionDenied, $"pool {what} change is disabled; you must unset nosizechange flag for the pool first");
         }
     }
 
@@ -335,7 +335,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
         if ((pool.Flags & (1 << 5)) != 0)
         {
             throw new CommandException(
-                Errno.Permission, $"pool {what} change is disabled; you must unset nopgchange flag for the pool first");
+                Errno.PermissionDenied, $"pool {what} change is disabled; you must unset nopgchange flag for the pool first");
         }
     }
 
@@ -385,7 +385,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
                 Errno.NotFound, $"option '{variable}' is not set on pool '{name}'")));
         }
 
-        return call.IsPlain ? CommandResult.Text(ToText(values)) : call.Json(json => Write(json, name, id, values));
+        return call.IsPlain ? CommandResult.Success(ToText(values)) : call.Json(json => Write(json, name, id, values));
     }
 
     private static bool Applies(PgPool pool, string variable) =>

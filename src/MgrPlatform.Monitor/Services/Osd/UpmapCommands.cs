@@ -1,3 +1,4 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
@@ -15,7 +16,7 @@ internal sealed class UpmapCommands(OsdMapService service)
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
     {
         var words = new UpmapCommands(service);
-        return new DeclaredCommands(OsdCommands.Table)
+        return new CommandHandlers()
             .Write("osd pg-upmap", words.Set)
             .Write("osd rm-pg-upmap", words.Remove)
             .Write("osd pg-upmap-items", words.SetItems)
@@ -142,7 +143,7 @@ internal sealed class UpmapCommands(OsdMapService service)
         if (least < Release.Luminous)
         {
             throw new CommandException(
-                Errno.Permission,
+                Errno.PermissionDenied,
                 $"min_compat_client {Wire.Maps.ReleaseNames.ToName(least)} < luminous, which is required for pg-upmap. "
                 + "Try 'ceph osd set-require-min-compat-client luminous' before using the new interface");
         }

@@ -1,4 +1,5 @@
-using MgrPlatform.Monitor.Caps;
+using MgrPlatform.Commands;
+using MgrPlatform.Commands.Caps;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Fs;
 using MgrPlatform.Monitor.Services.Health;
@@ -19,12 +20,10 @@ public sealed class StatusService(MonitorContext monitor) : PaxosService(monitor
 {
     private const ulong Kb = 1024;
 
-    public override IReadOnlyList<MonitorCommand> Commands =>
-    [
-        MonitorCommand.Read("status", "show cluster status", "mon", "r", Status),
-        MonitorCommand.Read(
-            "df name=detail,type=CephChoices,strings=detail,req=false", "show cluster free space stats", "mon", "r", Space),
-    ];
+    public override IReadOnlyList<MonitorCommand> Commands => new CommandHandlers()
+        .Read("status", Status)
+        .Read("df", Space)
+        .Commands;
 
     public override IReadOnlyList<MessageType> Messages => [MessageType.Statfs, MessageType.GetPoolStats];
 
@@ -102,13 +101,15 @@ public sealed class StatusService(MonitorContext monitor) : PaxosService(monitor
     private CommandResult Status(CommandCall call)
     {
         var status = Now();
-        return call.IsPlain ? CommandResult.Text(StatusText.Of(status)) : call.Json(json => StatusJson.Write(json, status));
+        return call.IsPlain ? CommandResult.Success(StatusText.Of(status)) : call.Json(json => StatusJson.Write(json, status));
     }
 
     private CommandResult Space(CommandCall call)
     {
-        var report = new SpaceReport(Monitor.Service<OsdMapService>().Map, Digest, call.Arguments.Find("detail") == "detail");
-        return call.IsPlain ? CommandResult.Text(report.ToText()) : call.Json(report.Write);
+        var (map, detail) = (Monitor.Service<OsdMapService>().Map, call.Arguments.Find("detail") == "detail");
+        return call.IsPlain
+            ? CommandResult.Success(new SpaceTables(map, Digest, detail).ToText())
+            : call.Json(json => SpaceReport.Write(json, map, Digest, detail));
     }
 
     // Of a single pool only what it holds is known; what is free is everybody's.

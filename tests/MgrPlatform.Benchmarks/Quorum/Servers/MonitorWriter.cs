@@ -34,7 +34,7 @@ internal sealed class MonitorWriter(ClusterClient client) : IWriter
     {
         var result = await client.Monitors.CommandAsync(JsonSerializer.Serialize(command), default, Patience, cancellationToken);
         return result.IsSuccess
-            ? result.Text
+            ? result.OutputText
             : throw new InvalidOperationException($"{command["prefix"]}: {result.Code} {result.Status}");
     }
 }

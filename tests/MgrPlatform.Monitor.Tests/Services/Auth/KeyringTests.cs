@@ -15,16 +15,17 @@ public sealed class KeyringTests
     [InlineData("[client.t]\n\tkey = \"" + Key + "\"\n\tcaps mon = 'allow r'\n")]
     [InlineData("\ufeff[client.t]\r\nkey=" + Key + "\r\ncaps  mon = allow r ; to look\r\nauid = 0\r\n")]
     [InlineData("[client.t]\nkey = " + Key + "\n[client.t]\ncaps-mon = allow r")]
+    [InlineData("[{\"entity\":\"client.t\",\"key\":\"" + Key + "\",\"caps\":{\"mon\":\"allow r\"}}]")]
     public void A_keyring_keeps_its_caps_however_it_is_written(string text)
     {
-        var entry = Assert.Single(Keyring.Parse(Encoding.UTF8.GetBytes(text)));
+        var entry = Assert.Single(AuthKeyring.Parse(Encoding.UTF8.GetBytes(text)));
 
         Assert.Equal(("client.t", Key), (entry.Key.ToString(), entry.Value.Key.ToBase64()));
         Assert.Equal([KeyValuePair.Create("mon", "allow r")], entry.Value.Caps);
     }
 
     [Theory]
-    [InlineData("[{\"entity\":\"client.t\",\"key\":\"" + Key + "\",\"caps\":{\"mon\":\"allow r\"}}]")]
+    [InlineData("[{\"entity\":\"client.t\",\"key\":\"" + Key + "\",\"caps\":{\"mon\":\"allow r\"}]")]
     [InlineData("[" + Key + "]\nkey = x\n")]
     [InlineData(Key)]
     [InlineData("key = " + Key)]
@@ -34,7 +35,7 @@ public sealed class KeyringTests
     [InlineData("[client.t]\nkey = \"" + Key + "\" " + Key)]
     public void No_error_shows_a_key(string text)
     {
-        var refused = Assert.ThrowsAny<FormatException>(() => Keyring.Parse(text));
+        var refused = Assert.ThrowsAny<FormatException>(() => AuthKeyring.Parse(text));
 
         Assert.Matches("^(line [0-9]+: |client.t has no key$)", refused.Message);
         Assert.DoesNotContain(Key[..8], refused.Message, StringComparison.Ordinal);
@@ -44,11 +45,11 @@ public sealed class KeyringTests
     public void What_is_exported_is_read_again()
     {
         const string Caps = """allow command "auth get" with entity regex "mds\.[a-z]+"; allow r""";
-        var entry = Assert.Single(Keyring.Parse($"[client.t]\nkey = {Key}"));
+        var entry = Assert.Single(AuthKeyring.Parse($"[client.t]\nkey = {Key}"));
         var text = new StringBuilder();
-        Keyring.Append(text, entry.Key, entry.Value with { Caps = new Dictionary<string, string> { ["mon"] = Caps } });
+        AuthKeyring.Append(text, entry.Key, entry.Value with { Caps = new Dictionary<string, string> { ["mon"] = Caps } });
 
-        Assert.Equal(Caps, Assert.Single(Keyring.Parse(text.ToString())).Value.Caps["mon"]);
+        Assert.Equal(Caps, Assert.Single(AuthKeyring.Parse(text.ToString())).Value.Caps["mon"]);
     }
 
     [Fact]

@@ -1,4 +1,4 @@
-using MgrPlatform.Monitor.Services.Config;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Tests.Harness;
 using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Text;

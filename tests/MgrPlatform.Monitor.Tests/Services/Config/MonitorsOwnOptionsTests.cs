@@ -1,4 +1,4 @@
-using MgrPlatform.Monitor.Daemon;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Tests.Harness;
 
 namespace MgrPlatform.Monitor.Tests.Services.Config;

@@ -15,7 +15,7 @@ public abstract class MdsScenario
     private ulong _sequence;
 
     private protected LoneLeader Leader { get; } = new(static context =>
-        [new OsdMapService(context, new OsdMapOptions()), new FsMapService(context)]);
+        [new OsdMapService(context), new FsMapService(context)]);
 
     /// <summary>What the servers are configured to serve rather than others.</summary>
     protected string JoinFilesystem { get; set; } = "";

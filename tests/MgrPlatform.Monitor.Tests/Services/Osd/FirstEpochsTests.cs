@@ -1,3 +1,4 @@
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Osd;
@@ -15,9 +16,10 @@ public sealed class FirstEpochsTests
     public void What_a_real_cluster_did_gives_the_same_maps_to_the_byte()
     {
         var leader = new LoneLeader(
-            static context => [new OsdMapService(context, AsRecorded)],
+            static context => [new OsdMapService(context)],
             RecordedEpochs.Maps[0].Client.Fsid,
-            RecordedEpochs.Maps[0].Client.Created);
+            RecordedEpochs.Maps[0].Client.Created,
+            AsRecorded);
         var service = leader.Service<OsdMapService>();
         CheckEpoch(leader, 1);
         for (var epoch = 2; epoch <= RecordedEpochs.Maps.Count; epoch++)

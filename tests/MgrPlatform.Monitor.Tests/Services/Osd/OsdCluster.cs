@@ -1,3 +1,4 @@
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Wire.Maps.Osd;
@@ -14,7 +15,7 @@ internal sealed class OsdCluster
 
     public OsdCluster(int osds, OsdMapOptions? options = null)
     {
-        Leader = new LoneLeader(context => [new OsdMapService(context, options ?? new OsdMapOptions())]);
+        Leader = new LoneLeader(context => [new OsdMapService(context)], osds: options);
         for (var osd = 0; osd < osds; osd++)
         {
             Leader.Command("osd new", ("uuid", Uuid(osd).ToString()));

@@ -1,3 +1,5 @@
+using MgrPlatform.Commands;
+
 namespace MgrPlatform.Monitor.Tests.Services.Osd;
 
 public sealed class PgLimitsTests
@@ -21,13 +23,13 @@ public sealed class PgLimitsTests
     {
         var cluster = new OsdCluster(4);
         cluster.Leader.Command("osd pool create", ("pool", "p"), ("pg_num", 8), ("size", 1));
-        cluster.Service.Configured = static () => [KeyValuePair.Create("mon_max_pg_per_osd", "10")];
+        cluster.Leader.Context.Configure([KeyValuePair.Create("mon_max_pg_per_osd", "10")]);
 
         Assert.EndsWith(
             "exceeds max 40 (mon_max_pg_per_osd 10 * num_in_osds 4)", Set(cluster, "pg_num", "41").Status, StringComparison.Ordinal);
         Assert.Equal(0, Set(cluster, "pg_num", "40").Code);
     }
 
-    private static Monitor.Commands.CommandResult Set(OsdCluster cluster, string variable, string value) =>
+    private static CommandResult Set(OsdCluster cluster, string variable, string value) =>
         cluster.Leader.Command("osd pool set", ("pool", "p"), ("var", variable), ("val", value));
 }

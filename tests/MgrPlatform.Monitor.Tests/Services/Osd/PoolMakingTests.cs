@@ -1,5 +1,5 @@
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services.Osd;
-using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Monitor.Tests.Services.Osd;
 

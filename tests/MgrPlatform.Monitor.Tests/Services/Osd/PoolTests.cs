@@ -1,6 +1,6 @@
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Daemon;
 using MgrPlatform.Monitor.Services.Osd;
-using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Wire.Messages.Mon;
 using MgrPlatform.Wire.Messages.Osd;
 using MgrPlatform.Wire.Primitives;

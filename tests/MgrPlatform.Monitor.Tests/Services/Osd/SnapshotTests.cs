@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Monitor.Tests.Harness;

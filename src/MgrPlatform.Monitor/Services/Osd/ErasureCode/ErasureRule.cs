@@ -1,4 +1,4 @@
-using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Services.Osd.Crush;
 using MgrPlatform.Wire.Maps.Crush;
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
@@ -11,7 +12,7 @@ internal static class OsdUtilization
     public static CommandResult Answer(CommandCall call, OsdMap map, PgMapper mapper)
     {
         var figures = Of(map, mapper);
-        return call.IsPlain ? CommandResult.Text(figures?.ToText() ?? "") : call.Json(json =>
+        return call.IsPlain ? CommandResult.Success(figures?.ToText() ?? "") : call.Json(json =>
         {
             json.WriteStartObject();
             figures?.Write(json);

@@ -1,0 +1,22 @@
+namespace MgrPlatform.Commands;
+
+/// <summary>Holds a command against its declaration, and its sender against what the declaration asks for.</summary>
+public static class CommandAdmission
+{
+    /// <param name="admitted">With its arguments as declared.</param>
+    /// <returns>The refusal, or null when it may be carried out.</returns>
+    public static CommandResult? Refuse(CommandEntry entry, CommandRequest request, out CommandRequest admitted)
+    {
+        var binding = CommandMapCheck.Bind(entry, request.Command);
+        admitted = request with { Command = binding.Command ?? request.Command };
+        if (!binding.IsBound)
+        {
+            return binding.Failure;
+        }
+
+        var needs = entry.Declaration.Permission;
+        var asked = new CommandPermission(entry.Module, entry.Prefix, binding.Arguments, needs) { Service = entry.Service };
+        return request.Caller.IsAllowed(asked) ? null : CommandResult.Failure(
+            Errno.AccessDenied, $"{request.Caller.Entity} may not send '{entry.Prefix}': its mgr capabilities lack '{needs}' for it");
+    }
+}

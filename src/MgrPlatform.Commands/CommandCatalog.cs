@@ -1,0 +1,74 @@
+namespace MgrPlatform.Commands;
+
+/// <summary>
+/// The commands that a daemon has of its own: a file of <c>Tables/</c>, a row a command. The daemon's code says only which handler does
+/// which. The room's README has the columns.
+/// </summary>
+public sealed class CommandCatalog
+{
+    private readonly string _name;
+    private readonly Lazy<OrderedDictionary<string, CommandDeclaration>> _rows;
+    private readonly Lazy<CommandTable> _table;
+
+    private CommandCatalog(string name)
+    {
+        _name = name;
+        _rows = new(Read);
+        _table = new(() => new CommandTable(
+            Declarations.Select(declaration => new CommandEntry(Owner, declaration, CommandSignature.Parse(declaration.Signature)))));
+    }
+
+    public static CommandCatalog Monitor { get; } = new("monitor");
+
+    /// <summary><c>ceph tell mon.a …</c>, and its admin socket.</summary>
+    public static CommandCatalog MonitorTell { get; } = new("monitor-tell");
+
+    /// <summary>What a manager answers without any module.</summary>
+    public static CommandCatalog Manager { get; } = new("manager");
+
+    /// <summary><c>ceph tell mgr.x …</c>, and its admin socket.</summary>
+    public static CommandCatalog ManagerTell { get; } = new("manager-tell");
+
+    public static CommandCatalog ModuleHost { get; } = new("module-host");
+
+    /// <summary>What every admin socket answers.</summary>
+    public static CommandCatalog Socket { get; } = new("socket");
+
+    /// <summary>Of its commands in a <see cref="CommandTable"/>; no module can have this name.</summary>
+    public string Owner => $"<{_name}>";
+
+    /// <summary>In the file's order: of commands that fit a mistyped one equally well, Ceph's tool shows the first ten.</summary>
+    public IReadOnlyList<CommandDeclaration> Declarations => _rows.Value.Values;
+
+    public CommandTable Table => _table.Value;
+
+    /// <exception cref="KeyNotFoundException">The file has no such row.</exception>
+    public CommandDeclaration this[string prefix] =>
+        _rows.Value.GetValueOrDefault(prefix) ?? throw new KeyNotFoundException($"'{prefix}' needs a row in Tables/{_name}.tsv");
+
+    private OrderedDictionary<string, CommandDeclaration> Read()
+    {
+        var rows = new OrderedDictionary<string, CommandDeclaration>(StringComparer.Ordinal);
+        using var reader = new StreamReader(typeof(CommandCatalog).Assembly.GetManifestResourceStream($"{_name}.tsv")!);
+        reader.ReadLine(); // The headings.
+        while (reader.ReadLine() is { } line)
+        {
+            if (line.Split('\t') is not [var words, var service, var permission, var marks, var arguments, var help])
+            {
+                throw new FormatException($"Tables/{_name}.tsv: '{line}' does not have six cells");
+            }
+
+            var row = new CommandDeclaration($"{words} {Cell(arguments)}".TrimEnd(), Cell(help), permission) { Service = service };
+            rows.Add(words, Cell(marks).Split(',', StringSplitOptions.RemoveEmptyEntries).Aggregate(row, Marked));
+        }
+
+        return rows;
+    }
+
+    private static string Cell(string text) => text == "-" ? "" : text;
+
+    private static CommandDeclaration Marked(CommandDeclaration row, string mark) =>
+        Enum.TryParse<CommandTraits>(mark, ignoreCase: true, out var trait)
+            ? row with { Traits = row.Traits | trait }
+            : row with { Flags = row.Flags | Enum.Parse<CommandFlags>(mark, ignoreCase: true) };
+}

@@ -1,0 +1,32 @@
+using MgrPlatform.Wire.Maps.Mgr;
+
+namespace MgrPlatform.Commands;
+
+/// <summary>A command as its owner declared it.</summary>
+/// <param name="Signature">Ceph's declaration: <c>fs status name=fs,type=CephString,req=false</c>.</param>
+/// <param name="Description">Its help, one sentence.</param>
+/// <param name="Permission">What the caller needs: <c>r</c>, <c>w</c>, <c>rw</c> or with <c>x</c>.</param>
+/// <param name="Poll">The official tool repeats it by itself (<c>--period</c>).</param>
+public sealed record CommandDeclaration(string Signature, string Description, string Permission, bool Poll = false)
+{
+    /// <summary>Ceph's word for the part of the cluster that answers it, which capabilities name; <c>mgr</c> for every module.</summary>
+    public string Service { get; init; } = "mgr";
+
+    public CommandFlags Flags { get; init; } = Poll ? CommandFlags.Poll : CommandFlags.None;
+
+    public CommandTraits Traits { get; init; }
+
+    /// <summary>Its words, also of a signature that <see cref="CommandSignature"/> would refuse.</summary>
+    public string Prefix => string.Join(' ', Parts.Where(static part => !part.Contains('=', StringComparison.Ordinal)));
+
+    /// <summary>Words and arguments as they were written.</summary>
+    internal IEnumerable<string> Parts => Signature.Split(' ', StringSplitOptions.RemoveEmptyEntries).Where(static part => part != "--");
+
+    /// <summary>As a manager's beacon had it.</summary>
+    public static CommandDeclaration From(MonCommand command) =>
+        new(command.Signature, command.Help, command.Permissions) { Service = command.Module, Flags = (CommandFlags)command.Flags };
+
+    /// <summary>For the monitors, which tell clients that the manager answers it.</summary>
+    public MonCommand ToManagerCommand() =>
+        new(Signature, Description, Service, Permission, MonCommand.Everywhere, (MonCommandFlags)(Flags | CommandFlags.Manager));
+}

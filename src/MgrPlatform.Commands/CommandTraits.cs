@@ -1,0 +1,23 @@
+namespace MgrPlatform.Commands;
+
+/// <summary>What a daemon knows of a command of its own, and tells no client.</summary>
+[Flags]
+public enum CommandTraits
+{
+    None = 0,
+
+    /// <summary>It changes something. Of monitors only the leader does it.</summary>
+    Write = 1 << 0,
+
+    /// <summary>It is about the monitor that gets it, which answers without a quorum.</summary>
+    Local = 1 << 1,
+
+    /// <summary>Its arguments may be secrets: it stays out of the audit log.</summary>
+    Secret = 1 << 2,
+
+    /// <summary>Its compact JSON ends with a newline, as Ceph's does.</summary>
+    Newline = 1 << 3,
+
+    /// <summary>Daemons send it to each other; it is in no description.</summary>
+    Internal = 1 << 4,
+}

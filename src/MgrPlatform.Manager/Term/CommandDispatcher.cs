@@ -1,0 +1,87 @@
+using MgrPlatform.Commands;
+using MgrPlatform.Modules;
+
+namespace MgrPlatform.Manager.Term;
+
+/// <summary>
+/// Where commands come in: the manager's own, the host's, the modules'. One whose module has not loaded yet waits, within bounds, instead
+/// of failing.
+/// </summary>
+internal sealed class CommandDispatcher(ModuleHost host, OwnCommandExecutor own, TimeSpan patience, TimeProvider time)
+{
+    private const int WaitingLimit = 256;
+
+    private readonly TaskCompletionSource _settled = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile TableOfAll? _table;
+    private int _waiting;
+
+    /// <summary>Every command; a module's that has a name of ours is not reached.</summary>
+    public CommandTable Table
+    {
+        get
+        {
+            var modules = host.Commands;
+            if (_table is not { } known || known.Modules != modules)
+            {
+                _table = known = new TableOfAll(modules, CommandCatalog.Manager.Table.Or(modules));
+            }
+
+            return known.All;
+        }
+    }
+
+    /// <summary>The modules have loaded, or never will: nobody waits any longer.</summary>
+    public void MarkSettled() => _settled.TrySetResult();
+
+    public async Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken)
+    {
+        if (request.Prefix == CommandDescriptions.Prefix)
+        {
+            return CommandDescriptions.Answer(Table);
+        }
+
+        var entry = Table.Find(request.Prefix);
+        if (entry?.Owner == CommandCatalog.Manager.Owner)
+        {
+            return await own.ExecuteAsync(entry, request, cancellationToken);
+        }
+
+        if (entry is not null && !host.IsOnItsWay(entry))
+        {
+            return await host.ExecuteAsync(entry, request, cancellationToken);
+        }
+
+        await WaitAsync(entry is null ? WhenAllAreKnownAsync : limit => host.WhenArrivedAsync(entry, limit), cancellationToken);
+        return await host.ExecuteAsync(request, cancellationToken); // The table may be another one by now.
+    }
+
+    /// <summary>Whoever sends a command of a module that is not enabled is to be told so, not that there is none.</summary>
+    private async Task WhenAllAreKnownAsync(CancellationToken limit)
+    {
+        await _settled.Task.WaitAsync(limit);
+        await host.WhenDescribedAsync(limit);
+    }
+
+    private async Task WaitAsync(Func<CancellationToken, Task> arrival, CancellationToken cancellationToken)
+    {
+        using var limit = new CancellationTokenSource(patience, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        try
+        {
+            if (Interlocked.Increment(ref _waiting) <= WaitingLimit)
+            {
+                await arrival(either.Token);
+            }
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            // The host says what it knows.
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _waiting);
+        }
+    }
+
+    private sealed record TableOfAll(CommandTable Modules, CommandTable All);
+}

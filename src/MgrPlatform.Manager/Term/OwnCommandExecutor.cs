@@ -1,0 +1,46 @@
+using MgrPlatform.Commands;
+using MgrPlatform.Manager.Commands;
+using MgrPlatform.Messenger;
+
+namespace MgrPlatform.Manager.Term;
+
+/// <summary>Carries out what the manager's own commands (<c>pg dump</c>, <c>osd df</c> …) answer and want done.</summary>
+/// <param name="connectionsOf">The connections of an OSD.</param>
+internal sealed class OwnCommandExecutor(
+    Func<OwnContext> context,
+    Func<int, IEnumerable<PeerConnection>> connectionsOf,
+    Func<string, CancellationToken, Task<CommandResult>> askMonitors)
+{
+    public async Task<CommandResult> ExecuteAsync(CommandEntry entry, CommandRequest request, CancellationToken cancellationToken)
+    {
+        if (CommandAdmission.Refuse(entry, request, out var admitted) is { } refusal)
+        {
+            return refusal;
+        }
+
+        // Away from the connection's turn: some walk over all placement groups.
+        var answer = await Task.Run(() => OwnCommands.Answer(admitted.Command, context()), cancellationToken)
+            ?? throw new InvalidOperationException($"'{request.Prefix}' is in the table and has no answer");
+        var result = answer.Result;
+        foreach (var effect in answer.Effects)
+        {
+            switch (effect)
+            {
+                case OwnEffect.Send send:
+                    foreach (var connection in connectionsOf(send.Osd))
+                    {
+                        connection.Send(send.Message);
+                    }
+
+                    break;
+                case OwnEffect.AskMonitors ask:
+                    result = await askMonitors(ask.Command, cancellationToken);
+                    break;
+                default:
+                    throw new InvalidOperationException($"the manager does not know {effect.GetType().Name}");
+            }
+        }
+
+        return result ?? throw new InvalidOperationException($"'{request.Prefix}' has neither an answer nor an effect that brings one");
+    }
+}

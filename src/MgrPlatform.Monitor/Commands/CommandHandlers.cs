@@ -1,0 +1,36 @@
+using MgrPlatform.Commands;
+
+namespace MgrPlatform.Monitor.Commands;
+
+/// <summary>Gives rows of a table of commands their handlers.</summary>
+internal sealed class CommandHandlers(CommandCatalog catalog)
+{
+    private readonly List<MonitorCommand> _commands = [];
+
+    public CommandHandlers()
+        : this(CommandCatalog.Monitor)
+    {
+    }
+
+    public IReadOnlyList<MonitorCommand> Commands => _commands;
+
+    public CommandHandlers Read(string prefix, Func<CommandCall, CommandResult> handler)
+    {
+        var row = Row(prefix, writes: false);
+        var endsLine = row.Traits.HasFlag(CommandTraits.Newline);
+        _commands.Add(new MonitorCommand(prefix, row) { ReadHandler = call => handler(call with { EndsLine = endsLine }) });
+        return this;
+    }
+
+    public CommandHandlers Write(string prefix, Func<CommandCall, CommandOutcome> handler)
+    {
+        var row = Row(prefix, writes: true);
+        var endsLine = row.Traits.HasFlag(CommandTraits.Newline);
+        _commands.Add(new MonitorCommand(prefix, row) { WriteHandler = call => handler(call with { EndsLine = endsLine }) });
+        return this;
+    }
+
+    private CommandDeclaration Row(string prefix, bool writes) => catalog[prefix].Traits.HasFlag(CommandTraits.Write) == writes
+        ? catalog[prefix]
+        : throw new InvalidOperationException($"the handler of '{prefix}' and the mark 'write' in its row disagree");
+}

@@ -1,0 +1,43 @@
+using System.Globalization;
+using System.Text;
+using MgrPlatform.Commands.Keys;
+using MgrPlatform.Wire.Primitives;
+using MgrPlatform.Wire.Text;
+
+namespace MgrPlatform.Monitor.Services.Auth;
+
+/// <summary>Keyrings as monitors take and give them: every key has a name, every name a key.</summary>
+public static class AuthKeyring
+{
+    /// <inheritdoc cref="Parse(string)"/>
+    public static IReadOnlyList<KeyValuePair<EntityName, EntityAuth>> Parse(ReadOnlySpan<byte> file) => Parse(ConfScanner.Decode(file));
+
+    /// <summary>An entity that is there twice is one.</summary>
+    /// <exception cref="FormatException">With a sentence that names the line, and never what stands in it: that may be a key.</exception>
+    public static IReadOnlyList<KeyValuePair<EntityName, EntityAuth>> Parse(string text)
+    {
+        var keyring = Keyring.Parse(text);
+        return keyring.IsNameless ? throw new FormatException($"line 1: {Keyring.MissingHeading}") :
+        [
+            .. keyring.Entries.Select(static entry => KeyValuePair.Create(entry.Name, new EntityAuth(
+                entry.Key ?? throw new FormatException($"{entry.Name} has no key"),
+                new SortedDictionary<string, string>(entry.Caps, StringComparer.Ordinal)))),
+        ];
+    }
+
+    /// <param name="withCaps"><c>auth get-or-create</c> shows the key alone.</param>
+    public static void Append(StringBuilder text, EntityName name, EntityAuth auth, bool withCaps = true)
+    {
+        text.Append('[').Append(name).Append("]\n\tkey = ").Append(auth.Key.ToBase64()).Append('\n');
+        if (!withCaps)
+        {
+            return;
+        }
+
+        foreach (var (service, caps) in auth.Caps.OrderBy(static cap => cap.Key, StringComparer.Ordinal))
+        {
+            var quoted = caps.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal);
+            text.Append("\tcaps ").Append(service).Append(" = \"").Append(quoted).Append("\"\n");
+        }
+    }
+}

@@ -1,0 +1,40 @@
+using System.Text.Json;
+using MgrPlatform.TestKit;
+
+namespace MgrPlatform.Commands.Tests;
+
+/// <summary>What is proposed to who mistypes a command, or types one that is not there, among all of Ceph's commands.</summary>
+public sealed class NearestCommandTests
+{
+    private static readonly CommandTable Ceph = CommandDescriptions.FromJson(JsonElement.Parse(
+        File.ReadAllBytes(RepositoryFolder.File("tests/assets/ceph-16.2.15/mon-command-descriptions.json")))).Table;
+
+    [Theory]
+    [InlineData("osd slow ls")]
+    [InlineData("osd slop")]
+    [InlineData("osd ot 3")]
+    [InlineData("osd dow 3")]
+    [InlineData("osd destro 3")]
+    [InlineData("osd purg 3")]
+    [InlineData("osd pool remove rbd")]
+    [InlineData("osd pase")]
+    [InlineData("fs rn cephfs")]
+    [InlineData("mgr fial")]
+    [InlineData("auth rn client.x")]
+    [InlineData("config-key em x")]
+    public void None_that_stops_or_destroys_something_is_proposed(string typed)
+    {
+        string[] harmful = ["stop", "out", "down", "destroy", "purge", "rm", "delete", "del", "pause", "fail", "lost", "disable", "reset"];
+
+        var nearest = Ceph.Nearest(typed.Split(' '))?.Prefix ?? "";
+
+        Assert.DoesNotContain(nearest.Split(' ', '-', '_'), word => harmful.Contains(word));
+    }
+
+    [Theory]
+    [InlineData("osd statsu", "osd stat")]
+    [InlineData("osd pool crate x", "osd pool create")]
+    [InlineData("helth", "health")]
+    public void Others_are(string typed, string meant) => Assert.StartsWith(
+        meant, Ceph.Nearest(typed.Split(' '))!.Prefix, StringComparison.Ordinal);
+}
