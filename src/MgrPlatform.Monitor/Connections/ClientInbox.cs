@@ -1,5 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using MgrPlatform.Monitor.Daemon;
+using MgrPlatform.Monitor.Events;
 
 namespace MgrPlatform.Monitor.Connections;
 

@@ -1,4 +1,4 @@
-using MgrPlatform.Monitor.Daemon;
+using MgrPlatform.Monitor.Events;
 
 namespace MgrPlatform.Monitor.Connections;
 

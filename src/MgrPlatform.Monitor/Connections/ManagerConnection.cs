@@ -1,7 +1,7 @@
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Auth;
 using MgrPlatform.Messenger.Protocol;
-using MgrPlatform.Monitor.Daemon;
+using MgrPlatform.Monitor.Events;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Primitives;
 

@@ -1,8 +1,8 @@
 using MgrPlatform.Consensus;
-using MgrPlatform.Monitor.Answers;
 using MgrPlatform.Monitor.Caps;
-using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Configuration;
+using MgrPlatform.Monitor.Dispatch;
+using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Services;
 using MgrPlatform.Monitor.Services.Auth;
 using MgrPlatform.Monitor.Services.Health;
@@ -28,12 +28,12 @@ namespace MgrPlatform.Monitor.Daemon;
 public sealed class MonitorCore
 {
     private readonly MonitorContext _monitor;
-    private readonly QuorumDesk _quorum;
-    private readonly AnswerBook _answers;
-    private readonly ProposalDesk _proposals;
-    private readonly ManagerDesk _managers;
-    private readonly RequestDesk _requests;
-    private readonly SubscriptionDesk _subscriptions;
+    private readonly QuorumDriver _quorum;
+    private readonly ReplyCache _answers;
+    private readonly Proposer _proposals;
+    private readonly ManagerForwarder _managers;
+    private readonly RequestDispatcher _requests;
+    private readonly SubscriptionDispatcher _subscriptions;
     private readonly CommandDispatcher _commands;
     private TimeSpan _nextTick;
     private TimeSpan? _announcedTick;
@@ -43,17 +43,17 @@ public sealed class MonitorCore
     {
         _monitor = new MonitorContext(identity.Name, options, store, random) { Addresses = identity.Addresses };
         _monitor.Services = MonitorServices.Create(_monitor);
-        var forward = new ForwardDesk(_monitor);
+        var forward = new LeaderForwarder(_monitor);
         _commands = new CommandDispatcher(_monitor);
         _commands.Load();
-        _answers = new AnswerBook(_monitor);
-        _proposals = new ProposalDesk(_monitor, _answers);
-        _managers = new ManagerDesk(_monitor);
-        _requests = new RequestDesk(_monitor, forward, _managers, _proposals, _commands, _answers);
+        _answers = new ReplyCache(_monitor);
+        _proposals = new Proposer(_monitor, _answers);
+        _managers = new ManagerForwarder(_monitor);
+        _requests = new RequestDispatcher(_monitor, forward, _managers, _proposals, _commands, _answers);
         _monitor.TakeAgain = _requests.TakeLater;
-        _subscriptions = new SubscriptionDesk(_monitor);
+        _subscriptions = new SubscriptionDispatcher(_monitor);
         var machine = new QuorumMachine(identity.ToQuorum(), quorum, new QuorumStore(store), new QuorumCodec());
-        _quorum = new QuorumDesk(_monitor, machine, _proposals, _requests, _subscriptions, _answers);
+        _quorum = new QuorumDriver(_monitor, machine, _proposals, _requests, _subscriptions, _answers);
     }
 
     /// <summary>For those who look at a monitor from outside: tests, the simulator's checkers.</summary>
@@ -136,12 +136,12 @@ public sealed class MonitorCore
         }
 
         _answers.Load();
-        foreach (var service in _monitor.Services)
+        foreach (var service in _monitor.PaxosServices)
         {
             service.Refresh();
         }
 
-        foreach (var service in _monitor.Services)
+        foreach (var service in _monitor.PaxosServices)
         {
             service.RunPostRefresh();
         }

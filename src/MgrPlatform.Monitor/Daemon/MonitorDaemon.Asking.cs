@@ -1,3 +1,4 @@
+using MgrPlatform.Monitor.Events;
 using MgrPlatform.Wire.Messages.Commands;
 
 namespace MgrPlatform.Monitor.Daemon;

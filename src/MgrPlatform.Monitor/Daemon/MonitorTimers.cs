@@ -1,4 +1,5 @@
 using MgrPlatform.Consensus;
+using MgrPlatform.Monitor.Events;
 
 namespace MgrPlatform.Monitor.Daemon;
 

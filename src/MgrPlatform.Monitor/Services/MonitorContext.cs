@@ -1,5 +1,5 @@
 using MgrPlatform.Monitor.Configuration;
-using MgrPlatform.Monitor.Daemon;
+using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Cephx;
@@ -81,7 +81,14 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
     public bool IsReadable { get; internal set; }
 
     /// <summary>All services, in the order in which they are refreshed.</summary>
-    public IReadOnlyList<PaxosService> Services { get; internal set; } = [];
+    public IReadOnlyList<MonitorService> Services
+    {
+        get;
+        internal set => (field, PaxosServices) = (value, [.. value.OfType<PaxosService>()]);
+    } = [];
+
+    /// <summary>Those of them that commit something.</summary>
+    public IReadOnlyList<PaxosService> PaxosServices { get; private set; } = [];
 
     /// <summary>Our own clients.</summary>
     public IReadOnlyCollection<MonitorSession> Sessions => _sessions.Values;
@@ -96,7 +103,7 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
 
     /// <summary>The service of a kind.</summary>
     public T Service<T>()
-        where T : PaxosService =>
+        where T : MonitorService =>
         Services.OfType<T>().FirstOrDefault() ?? throw new InvalidOperationException($"this monitor has no {typeof(T).Name}");
 
     /// <summary>The one answer to an operation, wherever its client is.</summary>
@@ -133,6 +140,13 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
         operation.IsAnswered = true;
     }
 
+    /// <summary>It changes nothing and gets no answer.</summary>
+    public UpdateOutcome Ignore(MonitorOperation operation)
+    {
+        NoReply(operation);
+        return UpdateOutcome.Done;
+    }
+
     /// <summary>A message to one of our own clients that answers nothing.</summary>
     public void Send(MonitorSession session, Message message, ulong transactionId = 0)
     {
@@ -164,7 +178,7 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
 
     /// <summary>Tells every subscriber of a service what it does not have yet.</summary>
     /// <param name="which">Only subscriptions of these names; null for all of the service's.</param>
-    public void UpdateSubscribers(PaxosService service, Func<string, bool>? which = null)
+    public void UpdateSubscribers(MonitorService service, Func<string, bool>? which = null)
     {
         foreach (var session in _sessions.Values)
         {
@@ -193,7 +207,7 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
     internal Action<LogLevel, string, string>? Logged { get; set; }
 
     /// <summary>
-    /// Takes a request of one of our clients again when there is a quorum, as if it had just come; the request desk sets it.
+    /// Takes a request of one of our clients again when there is a quorum, as if it had just come; the dispatcher sets it.
     /// </summary>
     internal Action<MonitorOperation>? TakeAgain { get; set; }
 

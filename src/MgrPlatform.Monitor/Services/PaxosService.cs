@@ -1,10 +1,8 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Health;
-using MgrPlatform.Wire.Messages;
 
 namespace MgrPlatform.Monitor.Services;
 
@@ -22,7 +20,7 @@ namespace MgrPlatform.Monitor.Services;
 /// Versions are stored under the service's name: <c>first_committed</c>, <c>last_committed</c>, one key a version, <c>full_N</c> for whole
 /// maps. Called by one loop only; must not keep anything between calls that is not state of these two kinds.
 /// </summary>
-public abstract class PaxosService(MonitorContext monitor, string name)
+public abstract class PaxosService(MonitorContext monitor, string name) : MonitorService(monitor)
 {
     private const string FirstCommittedKey = "first_committed";
     private const string LastCommittedKey = "last_committed";
@@ -53,15 +51,7 @@ public abstract class PaxosService(MonitorContext monitor, string name)
     /// <summary>When the pending state should be proposed, on the steady clock; null when it has no changes.</summary>
     internal TimeSpan? ProposeAt => _proposeAt;
 
-    protected MonitorContext Monitor { get; } = monitor;
-
     protected IMonitorStore Store => Monitor.Store;
-
-    /// <summary>
-    /// A moment, on the steady clock, for which <see cref="Tick"/> should not wait for its turn; null for none. One that is past must be
-    /// gone after that tick.
-    /// </summary>
-    internal virtual TimeSpan? WakeAt => null;
 
     /// <summary>How long changes may gather before they are proposed. A proposal of another service takes them along.</summary>
     protected virtual TimeSpan ProposeDelay => TimeSpan.Zero;
@@ -69,31 +59,11 @@ public abstract class PaxosService(MonitorContext monitor, string name)
     /// <summary>Stored once, so that a later release can tell how it was written.</summary>
     protected virtual ulong FormatVersion => 0;
 
-    /// <summary>False for a service that has nothing to commit.</summary>
-    protected virtual bool IsStored => true;
-
-    /// <summary>The commands of this service.</summary>
-    public virtual IReadOnlyList<MonitorCommand> Commands => [];
-
-    /// <summary>The kinds of message that are this service's to answer.</summary>
-    public virtual IReadOnlyList<MessageType> Messages => [];
-
     /// <summary>The kind of daemon that this service keeps metadata of: <c>mon</c>, <c>osd</c> …; empty for none.</summary>
     public virtual string DaemonKind => "";
 
     /// <summary>What those daemons said of themselves, by their names, for <c>versions</c> and <c>node ls</c>.</summary>
     public virtual IEnumerable<KeyValuePair<string, IReadOnlyDictionary<string, string>>> DaemonMetadata => [];
-
-    /// <summary>Whether a subscription of this name is this service's.</summary>
-    public virtual bool Offers(string subscription) => false;
-
-    /// <summary>Sends what a client wants and does not have yet, through <see cref="MonitorContext.Deliver"/>.</summary>
-    public virtual void Update(MonitorSession session, SessionSubscription subscription)
-    {
-    }
-
-    /// <summary>Answers a message from the committed state; false when the leader must see it.</summary>
-    public virtual bool TryAnswer(MonitorOperation operation) => false;
 
     /// <summary>Takes a message into the pending state. At the leader, while there is one.</summary>
     public virtual UpdateOutcome Prepare(MonitorOperation operation) => UpdateOutcome.Done;
@@ -102,38 +72,6 @@ public abstract class PaxosService(MonitorContext monitor, string name)
     /// A message that was committed with an <see cref="UpdateOutcome.Answer"/> has come again: this is the answer. At the leader.
     /// </summary>
     public virtual void AnswerAgain(MonitorOperation operation, CommandResult answer)
-    {
-    }
-
-    /// <summary>Every few seconds, on every member of a quorum. Only the leader may propose.</summary>
-    public virtual void Tick()
-    {
-    }
-
-    /// <summary>
-    /// A quorum has formed, and this member's state is as new as the quorum's. A leader may have to wait before it writes.
-    /// </summary>
-    public virtual void OnReadable()
-    {
-    }
-
-    /// <summary>The same, and the leader may write: there after <see cref="CreatePending"/>.</summary>
-    public virtual void OnActive()
-    {
-    }
-
-    /// <summary>The quorum is gone: forget what only a leader knows (times of beacons …).</summary>
-    public virtual void OnRestart()
-    {
-    }
-
-    /// <summary>A client has logged in.</summary>
-    public virtual void OnSessionStart(MonitorSession session)
-    {
-    }
-
-    /// <summary>A client's connection has ended.</summary>
-    public virtual void OnSessionEnd(MonitorSession session)
     {
     }
 
@@ -217,9 +155,9 @@ public abstract class PaxosService(MonitorContext monitor, string name)
         transaction.Put(Name, FullKey("latest"), version);
     }
 
-    protected byte[]? GetVersion(ulong version) => Store.Get(Name, version);
+    protected internal byte[]? GetVersion(ulong version) => Store.Get(Name, version);
 
-    protected byte[]? GetFull(ulong version) => Store.Get(Name, FullKey(version));
+    protected internal byte[]? GetFull(ulong version) => Store.Get(Name, FullKey(version));
 
     /// <exception cref="MonitorStoreException">It is not there, or not whole.</exception>
     protected T LoadVersion<T>(ulong version)
@@ -270,11 +208,6 @@ public abstract class PaxosService(MonitorContext monitor, string name)
     /// <summary>We lead, and what earlier leaders left is committed.</summary>
     internal void BeginLeading()
     {
-        if (!IsStored)
-        {
-            return;
-        }
-
         CreatePending();
         HasPending = true;
         _proposeAt = null;

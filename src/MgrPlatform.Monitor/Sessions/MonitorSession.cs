@@ -1,3 +1,4 @@
+using System.Globalization;
 using MgrPlatform.Commands.Caps;
 using MgrPlatform.Monitor.Caps;
 using MgrPlatform.Wire.Primitives;
@@ -24,6 +25,10 @@ public sealed record MonitorSession(
     private readonly SortedDictionary<string, SessionSubscription> _subscriptions = new(StringComparer.Ordinal);
 
     public EntityType Type => Name.Type;
+
+    /// <summary>Its number, when it is an OSD.</summary>
+    public int? Osd =>
+        Type == EntityType.Osd && int.TryParse(Name.Id, NumberStyles.None, CultureInfo.InvariantCulture, out var osd) ? osd : null;
 
     /// <summary>By name.</summary>
     public IReadOnlyDictionary<string, SessionSubscription> Subscriptions => _subscriptions;

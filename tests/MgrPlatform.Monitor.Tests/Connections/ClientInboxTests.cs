@@ -1,5 +1,5 @@
 using MgrPlatform.Monitor.Connections;
-using MgrPlatform.Monitor.Daemon;
+using MgrPlatform.Monitor.Events;
 
 namespace MgrPlatform.Monitor.Tests.Connections;
 

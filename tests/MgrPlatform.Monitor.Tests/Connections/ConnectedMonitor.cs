@@ -5,7 +5,7 @@ using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Messenger.Transport;
 using MgrPlatform.Monitor.Connections;
-using MgrPlatform.Monitor.Daemon;
+using MgrPlatform.Monitor.Events;
 using MgrPlatform.Wire.Cephx;
 using MgrPlatform.Wire.Handshake;
 using MgrPlatform.Wire.Messages.Quorum;

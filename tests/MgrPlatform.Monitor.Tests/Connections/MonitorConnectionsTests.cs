@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using MgrPlatform.Messenger.Transport;
-using MgrPlatform.Monitor.Daemon;
+using MgrPlatform.Monitor.Events;
 using MgrPlatform.Wire.Cephx;
 using MgrPlatform.Wire.Primitives;
 

@@ -1,4 +1,4 @@
-using MgrPlatform.Monitor.Daemon;
+using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Mkfs;
 using MgrPlatform.Monitor.Tests.Harness;
 using MgrPlatform.Wire.Maps.Mon;

@@ -1,4 +1,5 @@
-using MgrPlatform.Monitor.Services.Health;
+using MgrPlatform.Monitor.Events;
+using MgrPlatform.Monitor.Store;
 using MgrPlatform.Monitor.Tests.Harness;
 
 namespace MgrPlatform.Monitor.Tests.Daemon;
@@ -24,8 +25,8 @@ public sealed class MembersTests
     public void A_full_disk_is_told_of_whosever_it_is_and_whoever_leads()
     {
         var cluster = new TestCluster(3).Start();
-        cluster.Give("b", new Monitor.Daemon.MonitorInput.SpaceMeasured(new StoreSpace(0, 100, 4)));
-        cluster.Give("c", new Monitor.Daemon.MonitorInput.SpaceMeasured(new StoreSpace(0, 100, 3)));
+        cluster.Give("b", new MonitorInput.SpaceMeasured(new StoreSpace(0, 100, 4)));
+        cluster.Give("c", new MonitorInput.SpaceMeasured(new StoreSpace(0, 100, 3)));
         cluster.Pass(TimeSpan.FromSeconds(3));
 
         const string Both = """

@@ -1,3 +1,4 @@
+using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Tests.Harness;
 using MgrPlatform.Wire.Messages.Mon;
 
@@ -125,7 +126,7 @@ public sealed class QuorumTests
 
         var added = cluster.Add("d", cluster.Leader.Context.MonMap, TestCluster.Address(3));
         Assert.Equal(0, client.Run("mon add", "name", "d", "addr", TestCluster.Address(3).ToString()).Code);
-        cluster.Give("d", new MgrPlatform.Monitor.Daemon.MonitorInput.Started([]));
+        cluster.Give("d", new MonitorInput.Started([]));
         cluster.Until(() => added.Context.IsInQuorum && added.Context.IsReadable, seconds: 60);
 
         Assert.Equal("v", cluster.Connect("d").Run("config-key get", "key", "k").Output);

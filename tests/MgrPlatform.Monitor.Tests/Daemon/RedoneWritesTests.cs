@@ -1,5 +1,5 @@
 using System.Text;
-using MgrPlatform.Monitor.Answers;
+using MgrPlatform.Monitor.Dispatch;
 using MgrPlatform.Monitor.Services.ConfigKey;
 using MgrPlatform.Monitor.Tests.Harness;
 using MgrPlatform.Wire.Messages.Mon;
@@ -189,7 +189,7 @@ public sealed class RedoneWritesTests
     private static ulong Versions(TestCluster cluster) => cluster.Leader.Service<KvService>().LastCommitted;
 
     private static List<string> Rows(TestCluster cluster, string name) =>
-        [.. cluster.Monitors[name].Store.Read(AnswerBook.Prefix).Select(static row => $"{row.Key} {Convert.ToHexString(row.Value)}")];
+        [.. cluster.Monitors[name].Store.Read(ReplyCache.Prefix).Select(static row => $"{row.Key} {Convert.ToHexString(row.Value)}")];
 
     private static Dictionary<string, object> Write(string value) =>
         new() { ["prefix"] = "config-key set", ["key"] = "k", ["val"] = value };

@@ -5,6 +5,7 @@ using MgrPlatform.Messenger.Auth;
 using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Daemon;
+using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Mkfs;
 using MgrPlatform.Monitor.Services;
 using MgrPlatform.Monitor.Store;

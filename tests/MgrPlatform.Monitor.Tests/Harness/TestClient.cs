@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json;
-using MgrPlatform.Monitor.Daemon;
+using MgrPlatform.Monitor.Events;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Commands;
 using MgrPlatform.Wire.Messages.Mon;

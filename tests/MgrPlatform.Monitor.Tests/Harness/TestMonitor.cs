@@ -1,6 +1,7 @@
 using MgrPlatform.Consensus;
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Daemon;
+using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Services;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Cephx;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
-using MgrPlatform.Monitor.Daemon;
+using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Tests.Harness;
 using MgrPlatform.Simulation.Clients;
 using MgrPlatform.Wire.Messages;

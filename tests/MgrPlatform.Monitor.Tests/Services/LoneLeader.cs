@@ -4,7 +4,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Caps;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Configuration;
-using MgrPlatform.Monitor.Daemon;
+using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Services;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Monitor.Store;
@@ -41,7 +41,7 @@ internal sealed class LoneLeader
             IsReadable = true,
         };
         Context.Services = services(Context);
-        foreach (var service in Context.Services)
+        foreach (var service in Context.PaxosServices)
         {
             service.Refresh();
             service.BeginLeading();
@@ -62,7 +62,7 @@ internal sealed class LoneLeader
     {
         Context.Elapsed += time;
         Context.Now = UTime.From(Context.Now.ToDateTimeOffset() + time);
-        foreach (var service in Context.Services)
+        foreach (var service in Context.PaxosServices)
         {
             service.Tick();
         }
@@ -73,7 +73,7 @@ internal sealed class LoneLeader
     /// <summary>Commits what waits. True when anything did.</summary>
     public bool Commit()
     {
-        var waiting = Context.Services.Where(static service => service.ProposeAt is not null).ToList();
+        var waiting = Context.PaxosServices.Where(static service => service.ProposeAt is not null).ToList();
         if (waiting.Count == 0)
         {
             return false;
@@ -121,7 +121,7 @@ internal sealed class LoneLeader
     public IReadOnlyList<Message> Send(MonitorSession session, bool commit, Message message)
     {
         Context.Effects = [];
-        var service = Context.Services.First(service => service.Messages.Contains(message.Kind.Type));
+        var service = Context.PaxosServices.First(service => service.Messages.Contains(message.Kind.Type));
         var operation = new MonitorOperation(session, message, ++_transactions);
         for (var round = 0; round < 3; round++)
         {
@@ -163,7 +163,7 @@ internal sealed class LoneLeader
         }
 
         var call = new CommandCall(Connect("client.admin"), CommandArguments.Parse(JsonSerializer.Serialize(request)), default);
-        var service = Context.Services.First(service => service.Commands.Any(command => command.Prefix == prefix));
+        var service = Context.PaxosServices.First(service => service.Commands.Any(command => command.Prefix == prefix));
         var command = service.Commands.First(command => command.Prefix == prefix);
         try
         {

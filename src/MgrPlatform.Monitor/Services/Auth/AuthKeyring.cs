@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using MgrPlatform.Commands.Keys;
+using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Primitives;
 using MgrPlatform.Wire.Text;
 
@@ -38,6 +39,19 @@ public static class AuthKeyring
         {
             var quoted = caps.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal);
             text.Append("\tcaps ").Append(service).Append(" = \"").Append(quoted).Append("\"\n");
+        }
+    }
+
+    /// <summary>The first keys, which <c>mkfs</c> has left.</summary>
+    public static IReadOnlyList<KeyValuePair<EntityName, EntityAuth>> ReadSeed(IMonitorStore store)
+    {
+        try
+        {
+            return store.Get(MonitorSeed.Prefix, MonitorSeed.KeyringKey) is { } text ? Parse(Encoding.UTF8.GetString(text)) : [];
+        }
+        catch (FormatException error)
+        {
+            throw new MonitorStoreException($"the keyring that mkfs left cannot be read: {error.Message}", error);
         }
     }
 }

@@ -192,7 +192,7 @@ public sealed class AuthService(MonitorContext monitor) : PaxosService(monitor, 
 
     protected override void CreateInitial()
     {
-        foreach (var (name, auth) in MonitorSeed.ReadKeyring(Store))
+        foreach (var (name, auth) in AuthKeyring.ReadSeed(Store))
         {
             _pendingEntities[name] = auth;
         }

@@ -397,7 +397,7 @@ internal sealed class FsChangeCommands(FsMapService service)
     private Filesystem Find(CommandCall call)
     {
         var name = call.Arguments.String("fs_name");
-        return FsMapService.VisibleTo(call.Session, Pending.Map).Filesystems.FirstOrDefault(
+        return FsSubscriptions.VisibleTo(call.Session, Pending.Map).Filesystems.FirstOrDefault(
             filesystem => filesystem.MdsMap.FsName == name)
             ?? throw new CommandException(Errno.NotFound, $"Filesystem not found: '{name}'");
     }

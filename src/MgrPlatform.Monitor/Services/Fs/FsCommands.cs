@@ -84,7 +84,7 @@ internal sealed class FsCommands(FsMapService service)
             map = service.FindMap((ulong)epoch) ?? throw new CommandException(Errno.NotFound, $"there is no fsmap of epoch {epoch}");
         }
 
-        map = FsMapService.VisibleTo(call.Session, map);
+        map = FsSubscriptions.VisibleTo(call.Session, map);
         var status = $"dumped fsmap epoch {map.Epoch}";
         return call.IsPlain ? CommandResult.Success(FsText.Dump(map), status) : call.Json(json => map.Dump(json, Release.Pacific), status);
     }
@@ -220,7 +220,7 @@ internal sealed class FsCommands(FsMapService service)
     private static bool HasFollower(MdsMap map, int rank, IReadOnlyList<string> stopping) => map.Daemons.Values.Any(
         info => info.Rank == rank && info.State == MdsState.StandbyReplay && !stopping.Contains(info.Name));
 
-    private FsMap Map(CommandCall call) => FsMapService.VisibleTo(call.Session, service.Map);
+    private FsMap Map(CommandCall call) => FsSubscriptions.VisibleTo(call.Session, service.Map);
 
     private Filesystem Find(CommandCall call)
     {

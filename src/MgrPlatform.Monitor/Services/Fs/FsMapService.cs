@@ -38,6 +38,14 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
 
     public override IReadOnlyList<MessageType> Messages => [MessageType.MdsBeacon, MessageType.MdsLoadTargets];
 
+    public override string DaemonKind => "mds";
+
+    public override IEnumerable<KeyValuePair<string, IReadOnlyDictionary<string, string>>> DaemonMetadata =>
+        _metadata.Select(entry => (PendingFsMap.Find(Map, entry.Key)?.Name, entry.Value))
+            .Where(static daemon => daemon.Name is not null)
+            .Select(static daemon => KeyValuePair.Create(daemon.Name!, (IReadOnlyDictionary<string, string>)daemon.Value))
+            .OrderBy(static daemon => daemon.Key, StringComparer.Ordinal);
+
     internal FsMapOptions Options => Monitor.Options.Filesystems;
 
     internal MonitorContext Context => Monitor;
@@ -99,6 +107,16 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
         Note(beacon);
         Acknowledge(operation, beacon);
         return true;
+    }
+
+    public override bool Offers(string subscription) => FsSubscriptions.Offers(subscription);
+
+    public override void Update(MonitorSession session, SessionSubscription subscription)
+    {
+        if (LastCommitted > 0)
+        {
+            FsSubscriptions.Update(Monitor, Map, session, subscription);
+        }
     }
 
     public override UpdateOutcome Prepare(MonitorOperation operation)

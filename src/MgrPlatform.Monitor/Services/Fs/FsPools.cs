@@ -26,7 +26,7 @@ internal static class FsPools
             throw new CommandException(Errno.NotSupported, $"pool({id}) already has mon-managed snaps; can't attach pool to fs");
         }
 
-        if (pool.Type == PoolCreation.Erasure)
+        if (pool.Type == PoolType.Erasure)
         {
             CheckErasureCoded($"pool '{name}' (id '{id}') is an erasure-coded pool", pool, use, isForced);
         }

@@ -38,7 +38,8 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
     public SortedDictionary<string, HealthCheck> Checks()
     {
         var all = new SortedDictionary<string, HealthCheck>(_leaderChecks.ToDictionary(), StringComparer.Ordinal);
-        foreach (var (code, check) in Monitor.Services.Where(service => service != this).SelectMany(static service => service.HealthChecks))
+        foreach (var (code, check) in Monitor.PaxosServices.Where(service => service != this)
+            .SelectMany(static service => service.HealthChecks))
         {
             all[code] = check;
         }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Messages.Commands;
 using MgrPlatform.Wire.Primitives;
 

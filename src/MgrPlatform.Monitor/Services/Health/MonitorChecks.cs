@@ -1,5 +1,6 @@
 using System.Globalization;
 using MgrPlatform.Monitor.Services.TimeCheck;
+using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Maps.Health;
 
 namespace MgrPlatform.Monitor.Services.Health;

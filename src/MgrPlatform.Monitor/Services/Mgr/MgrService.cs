@@ -1,6 +1,7 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Commands.Caps;
 using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Monitor.Services.Health;
 using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Monitor.Store;

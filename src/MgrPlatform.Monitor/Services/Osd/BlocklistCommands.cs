@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Monitor.Services.Osd.Texts;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;
@@ -136,7 +137,7 @@ internal sealed class BlocklistCommands(OsdMapService service)
         }
 
         added[address] = until;
-        return After($"blocklisting {address} until {until} ({OsdArguments.Number(seconds)} sec)");
+        return After($"blocklisting {address} until {until} ({NumberFormat.Number(seconds)} sec)");
     }
 
     private static CommandOutcome Remove(

@@ -135,7 +135,7 @@ internal sealed class CrushCommands(OsdMapService service)
         var weight = call.Arguments.Real("weight");
         RequireOsd(osd);
         var editor = new CrushEditor(Pending.Crush);
-        var shown = $"item name 'osd.{osd}' weight {OsdArguments.Number(weight)} at location {OsdArguments.Text(location)} to crush map";
+        var shown = $"item name 'osd.{osd}' weight {NumberFormat.Number(weight)} at location {OsdArguments.Text(location)} to crush map";
         if (!editor.CreateOrMove(osd, CrushEditor.ToWeight(weight), $"osd.{osd}", location))
         {
             return Unchanged($"create-or-move updated {shown}");
@@ -153,12 +153,12 @@ internal sealed class CrushCommands(OsdMapService service)
         var isKnown = editor.Exists($"osd.{osd}");
         if (word == "set" && !isKnown)
         {
-            throw new CommandException(Errno.NotFound, $"unable to set item id {osd} name 'osd.{osd}' weight {OsdArguments.Number(weight)} "
+            throw new CommandException(Errno.NotFound, $"unable to set item id {osd} name 'osd.{osd}' weight {NumberFormat.Number(weight)} "
                 + $"at location {OsdArguments.Text(location)}: does not exist");
         }
 
         var shown =
-            $"item id {osd} name 'osd.{osd}' weight {OsdArguments.Number(weight)} at location {OsdArguments.Text(location)} to crush map";
+            $"item id {osd} name 'osd.{osd}' weight {NumberFormat.Number(weight)} at location {OsdArguments.Text(location)} to crush map";
         var changes = editor.Update(osd, CrushEditor.ToWeight(weight), $"osd.{osd}", location);
         var said = $"{(isKnown ? "set" : "add")} {shown}";
         return changes ? Changed(editor, said) : Unchanged(said);
@@ -177,7 +177,7 @@ internal sealed class CrushCommands(OsdMapService service)
             {
                 text.Append(CultureInfo.InvariantCulture, $"osd.{osd} does not exist. ");
             }
-            else if (editor.SetClass(osd, $"osd.{osd}", className))
+            else if (editor.Classes.SetClass(osd, $"osd.{osd}", className))
             {
                 done.Add(osd);
             }
@@ -205,7 +205,7 @@ internal sealed class CrushCommands(OsdMapService service)
             {
                 text.Append(CultureInfo.InvariantCulture, $"osd.{osd} does not exist. ");
             }
-            else if (editor.RemoveClass(osd))
+            else if (editor.Classes.RemoveClass(osd))
             {
                 done.Add(osd);
             }
@@ -311,7 +311,7 @@ internal sealed class CrushCommands(OsdMapService service)
             return Unchanged($"device '{name}' does not appear in the crush map");
         }
 
-        if (editor.IsTaken(id))
+        if (editor.Rules.IsTaken(id))
         {
             throw new CommandException(Errno.Busy, $"(16) Device or resource busy");
         }
@@ -339,7 +339,7 @@ internal sealed class CrushCommands(OsdMapService service)
         }
 
         editor.Reweight(id, CrushEditor.ToWeight(weight));
-        return Changed(editor, $"reweighted item id {id} name '{name}' to {OsdArguments.Number(weight)} in crush map");
+        return Changed(editor, $"reweighted item id {id} name '{name}' to {NumberFormat.Number(weight)} in crush map");
     }
 
     private CommandOutcome ReweightSubtree(CommandCall call)
@@ -353,7 +353,7 @@ internal sealed class CrushCommands(OsdMapService service)
         }
 
         editor.ReweightSubtree(id, CrushEditor.ToWeight(weight));
-        return Changed(editor, $"reweighted subtree id {id} name '{name}' to {OsdArguments.Number(weight)} in crush map");
+        return Changed(editor, $"reweighted subtree id {id} name '{name}' to {NumberFormat.Number(weight)} in crush map");
     }
 
     private CommandOutcome SetMap(CommandCall call, long? priorVersion)

@@ -4,6 +4,7 @@ using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Osd.Crush;
 using MgrPlatform.Monitor.Services.Osd.ErasureCode;
 using MgrPlatform.Wire.Maps.Crush;
+using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;
@@ -88,20 +89,20 @@ internal sealed class CrushRuleCommands(OsdMapService service)
     {
         var name = call.Arguments.String("name");
         var editor = new CrushEditor(Pending.Crush);
-        if (editor.FindRule(name) is not null)
+        if (editor.Rules.FindRule(name) is not null)
         {
             return Exists(name);
         }
 
         var className = call.Arguments.Find("class") is { Length: > 0 } given ? given : null;
         ErasureRule.RequireClass(Pending.Crush, className);
-        editor.AddSimpleRule(
+        editor.Rules.AddSimpleRule(
             name,
             call.Arguments.String("root"),
             call.Arguments.String("type"),
             className,
             independent,
-            PoolCreation.Replicated);
+            PoolType.Replicated);
         Pending.NewCrush = editor.Build();
         return After("");
     }
@@ -131,7 +132,7 @@ internal sealed class CrushRuleCommands(OsdMapService service)
     {
         var name = call.Arguments.String("name");
         var editor = new CrushEditor(Pending.Crush);
-        if (editor.FindRule(name) is not { } id)
+        if (editor.Rules.FindRule(name) is not { } id)
         {
             return CommandOutcome.Answer(CommandResult.Said($"rule {name} does not exist"));
         }
@@ -141,7 +142,7 @@ internal sealed class CrushRuleCommands(OsdMapService service)
             throw new CommandException(Errno.Busy, $"crush ruleset {name} {id} is in use");
         }
 
-        editor.RemoveRule(id);
+        editor.Rules.RemoveRule(id);
         Pending.NewCrush = editor.Build();
         return After("");
     }
@@ -150,19 +151,19 @@ internal sealed class CrushRuleCommands(OsdMapService service)
     {
         var (from, to) = (call.Arguments.String("srcname"), call.Arguments.String("dstname"));
         var editor = new CrushEditor(Pending.Crush);
-        if (editor.FindRule(from) is not { } id)
+        if (editor.Rules.FindRule(from) is not { } id)
         {
-            return editor.FindRule(to) is not null
+            return editor.Rules.FindRule(to) is not null
                 ? CommandOutcome.Answer(CommandResult.Said($"already renamed to '{to}'"))
                 : throw new CommandException(Errno.NotFound, $"rule '{from}' does not exist");
         }
 
-        if (editor.FindRule(to) is not null)
+        if (editor.Rules.FindRule(to) is not null)
         {
             throw new CommandException(Errno.Exists, $"dst rule '{to}' already exists");
         }
 
-        editor.RenameRule(id, to);
+        editor.Rules.RenameRule(id, to);
         Pending.NewCrush = editor.Build();
         return After("");
     }

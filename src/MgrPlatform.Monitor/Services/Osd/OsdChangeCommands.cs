@@ -1,6 +1,7 @@
 using System.Globalization;
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Monitor.Services.Osd.Texts;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
 
@@ -66,11 +67,11 @@ internal sealed class OsdChangeCommands(OsdMapService service)
         if (ratio is < 0 or > 1)
         {
             throw new CommandException(
-                Errno.Invalid, $"ratio {OsdArguments.Number(ratio)} must be in the range [0..1]: 0.85 for 85 per cent");
+                Errno.Invalid, $"ratio {NumberFormat.Number(ratio)} must be in the range [0..1]: 0.85 for 85 per cent");
         }
 
         set(Pending, (float)ratio);
-        return After($"osd {words} {OsdArguments.Number(ratio)}");
+        return After($"osd {words} {NumberFormat.Number(ratio)}");
     }
 
     private CommandOutcome SetMaxOsd(CommandCall call)

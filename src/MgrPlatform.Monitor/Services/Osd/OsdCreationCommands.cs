@@ -109,7 +109,7 @@ internal sealed class OsdCreationCommands(OsdMapService service)
         }
 
         var editor = new CrushEditor(Pending.Crush);
-        if (editor.ClassOf(osd) is null && editor.SetClass(osd, $"osd.{osd}", className))
+        if (editor.Classes.ClassOf(osd) is null && editor.Classes.SetClass(osd, $"osd.{osd}", className))
         {
             Pending.NewCrush = editor.Build();
         }

@@ -1,5 +1,6 @@
 using System.Numerics;
 using MgrPlatform.Monitor.Services.Osd.Crush;
+using MgrPlatform.Monitor.Services.Osd.Texts;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Health;
 using MgrPlatform.Wire.Maps.Osd;
@@ -116,7 +117,7 @@ internal static class OsdHealth
             if (upper.Ratio < lower.Ratio)
             {
                 detail.Add(
-                    $"{upper.Name} ({OsdArguments.Number(upper.Ratio)}) < {lower.Name} ({OsdArguments.Number(lower.Ratio)}), increased");
+                    $"{upper.Name} ({NumberFormat.Number(upper.Ratio)}) < {lower.Name} ({NumberFormat.Number(lower.Ratio)}), increased");
                 ratios[i].Ratio = lower.Ratio;
             }
         }

@@ -4,6 +4,7 @@ using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Osd.Crush;
+using MgrPlatform.Monitor.Services.Osd.Texts;
 using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Monitor.Services.Osd;
@@ -156,12 +157,12 @@ internal sealed class OsdLifeCommands(OsdMapService service)
         var (osd, weight) = (Existing(call), call.Arguments.Real("weight"));
         if (weight is < 0 or > 1)
         {
-            throw new CommandException(Errno.Invalid, $"weight {OsdArguments.Number(weight)} must be in the range [0..1]");
+            throw new CommandException(Errno.Invalid, $"weight {NumberFormat.Number(weight)} must be in the range [0..1]");
         }
 
         var units = (uint)(weight * UnitWeight);
         Pending.NewWeight[osd] = units;
-        return After($"reweighted osd.{osd} to {OsdArguments.Number(weight)} ({units:x})");
+        return After($"reweighted osd.{osd} to {NumberFormat.Number(weight)} ({units:x})");
     }
 
     private CommandOutcome ReweightMany(CommandCall call)
@@ -193,7 +194,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
         Pending.NewPrimaryAffinity[osd] = units;
 
         return After( // Pacific prints the names of its stream's number bases as numbers: an 8 and a 2.
-            $"set osd.{osd} primary-affinity to {OsdArguments.Number(weight)} (8{units}2)");
+            $"set osd.{osd} primary-affinity to {NumberFormat.Number(weight)} (8{units}2)");
     }
 
     private CommandOutcome Lost(CommandCall call)

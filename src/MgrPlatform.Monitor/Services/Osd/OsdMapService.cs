@@ -1,11 +1,19 @@
+using System.Collections.ObjectModel;
+using System.Globalization;
+using MgrPlatform.Commands;
+using MgrPlatform.Commands.Caps;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services.Osd.ErasureCode;
+using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Health;
 using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Messages;
+using MgrPlatform.Wire.Messages.Mon;
+using MgrPlatform.Wire.Messages.Osd;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;
@@ -14,32 +22,39 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// The OSD map: which OSDs are up and in, which pools there are, where data may lie. Every version is stored as changes and whole, to the
 /// byte as Ceph's own monitors would, for OSDs compare checksums.
 /// </summary>
-public sealed partial class OsdMapService : PaxosService
+public sealed class OsdMapService : PaxosService
 {
     private const string MetadataPrefix = "osd_metadata";
-    private const string CreatingPrefix = "osd_pg_creating";
-    private const string CreatingKey = "creating";
+    private const string MapSubscription = "osdmap";
+    private const string CreationSubscription = "osd_pg_creates";
     private const ulong LeastEpochs = 500;
 
-    private readonly OsdFailures _failures;
+    private readonly MapDistributor _maps;
+    private readonly StrayOsds _strays;
+    private readonly FailureDetector _liveness;
+    private readonly OsdRequests _requests;
+    private readonly PgLifecycle _groups;
+    private readonly PoolOperations _pools;
+    private readonly MapUpkeep _upkeep;
     private readonly PurgedSnaps _purgedSnaps;
-    private readonly SortedDictionary<int, TimeSpan> _downSince = [];
-    private readonly SortedDictionary<int, OsdBeaconSeen> _beacons = [];
     private readonly SortedDictionary<int, SortedDictionary<string, string>> _pendingMetadata = [];
     private readonly SortedSet<int> _pendingMetadataRemovals = [];
     private PendingOsdMap? _pending;
-    private PgCreations _creations = new();
-    private PgCreations _pendingCreations = new();
     private PgMapper? _mapper;
 
     public OsdMapService(MonitorContext monitor)
         : base(monitor, "osdmap")
     {
-        _failures = new OsdFailures(() => Options);
+        _maps = new MapDistributor(this);
+        _strays = new StrayOsds(this, _maps);
+        _liveness = new FailureDetector(this, _maps);
+        _requests = new OsdRequests(this, _maps, _liveness, _strays);
+        _groups = new PgLifecycle(this, _maps);
+        _pools = new PoolOperations(this);
+        _upkeep = new MapUpkeep(this);
         _purgedSnaps = new PurgedSnaps(monitor.Store, Name);
+        Snapshots = new SnapshotLifecycle(this, _purgedSnaps);
     }
-
-    private sealed record OsdBeaconSeen(TimeSpan At, uint LastEpochClean);
 
     /// <summary>The committed map; of epoch 0 before there is one.</summary>
     public OsdMap Map { get; private set; } = new(new OsdMapClientPart(), new OsdMapDaemonPart(), 0);
@@ -61,15 +76,133 @@ public sealed partial class OsdMapService : PaxosService
         MessageType.MonGetOsdMap, MessageType.MonGetPurgedSnaps, MessageType.RemoveSnaps, MessageType.OsdPgReadyToMerge,
     ];
 
+    public override string DaemonKind => "osd";
+
+    public override IEnumerable<KeyValuePair<string, IReadOnlyDictionary<string, string>>> DaemonMetadata =>
+        Store.Read(MetadataPrefix)
+            .Select(
+                static entry => (IsNumber: int.TryParse(entry.Key, NumberStyles.None, CultureInfo.InvariantCulture, out var osd), Osd: osd))
+            .Where(static entry => entry.IsNumber).Select(static entry => entry.Osd).Order()
+            .Select(osd => KeyValuePair.Create(osd.ToString(CultureInfo.InvariantCulture), FindMetadata(osd)!));
+
     /// <summary>As this monitor was started, with what the operator has configured since.</summary>
     internal OsdMapOptions Options => Monitor.Options.Osds;
 
     /// <summary>The next epoch. At the leader, while <see cref="PaxosService.IsWriteable"/>.</summary>
     internal PendingOsdMap Pending => _pending ?? throw new InvalidOperationException("the OSD map has no pending changes here");
 
-    internal PgCreations PendingCreations => _pendingCreations;
+    internal PgCreations PendingCreations => _groups.PendingCreations;
 
     internal MonitorContext Context => Monitor;
+
+    internal SnapshotLifecycle Snapshots { get; }
+
+    /// <summary>Which pools file systems use; the service of the file systems answers.</summary>
+    internal Func<long, bool>? FilesystemUses { get; set; }
+
+    /// <summary>What the active manager knows of the placement groups; null while it has told nothing.</summary>
+    internal Func<PgMapDigest?> DigestSource { get; set; } = static () => null;
+
+    /// <summary>Where the keys of OSDs are kept; null where nobody keeps any.</summary>
+    internal IOsdKeys? Keys { get; set; }
+
+    internal bool AllowsPoolDelete => Options.AllowPoolDelete;
+
+    internal bool AllowsPoolSizeOne => Options.AllowPoolSizeOne;
+
+    internal PgMapDigest? Digest() => DigestSource();
+
+    internal bool IsUsedByFilesystem(long pool) => FilesystemUses?.Invoke(pool) == true;
+
+    /// <summary>For what librados asks of pools.</summary>
+    public override void AnswerAgain(MonitorOperation operation, CommandResult answer) => Monitor.Reply(
+        operation, new MPoolOpReply(LastCommitted, Monitor.Fsid, answer.Code, Map.Epoch, answer.Output.ToArray()));
+
+    public override bool Offers(string subscription) => subscription is MapSubscription or CreationSubscription;
+
+    public override void Update(MonitorSession session, SessionSubscription subscription)
+    {
+        if (LastCommitted == 0 || subscription.Next > LastCommitted)
+        {
+            return;
+        }
+
+        if (subscription.What == CreationSubscription)
+        {
+            _groups.UpdateCreations(session, subscription);
+            return;
+        }
+
+        _maps.Deliver(session, subscription);
+    }
+
+    public override bool TryAnswer(MonitorOperation operation)
+    {
+        if (operation.Message is not (MPoolOp or MMonGetOSDMap or MRemoveSnaps) && !operation.Session.May("osd", CapPermissions.Execute))
+        {
+            Monitor.NoReply(operation);
+            return true;
+        }
+
+        if (_strays.TellStray(operation))
+        {
+            return true;
+        }
+
+        switch (operation.Message)
+        {
+            case MOSDBeacon beacon when Monitor.IsLeader:
+                return _liveness.TakeBeacon(operation, beacon);
+            case MOSDBoot boot when _requests.IsKnown(operation, boot):
+                return true;
+            case MOSDAlive alive when operation.Session.Osd is { } osd && Map.IsUp(osd)
+                && Map.Daemons.Infos[osd].UpThru >= alive.Want:
+                _maps.ReplyMaps(operation, alive.PaxosVersion + 1);
+                return true;
+            case MMonGetOSDMap wanted:
+                _maps.ReplyWanted(operation, wanted);
+                return true;
+            case MMonGetPurgedSnaps wanted:
+                Snapshots.ReplyPurgedSnaps(operation, wanted);
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    public override UpdateOutcome Prepare(MonitorOperation operation) => operation.Message switch
+    {
+        MOSDBoot boot => _requests.PrepareBoot(operation, boot),
+        MOSDBeacon beacon => _liveness.PrepareBeacon(operation, beacon),
+        MOSDAlive alive => _requests.PrepareAlive(operation, alive),
+        MOSDMarkMeDown down => _requests.PrepareMarkMeDown(operation, down),
+        MOSDMarkMeDead dead => _requests.PrepareMarkMeDead(operation, dead),
+        MOSDFailure failure => _liveness.PrepareFailure(operation, failure),
+        MOSDFull full => _requests.PrepareFull(operation, full),
+        MOSDPGTemp temporary => _requests.PreparePgTemp(operation, temporary),
+        MOSDPGCreated created => _groups.PrepareCreated(operation, created),
+        MOSDPGReadyToMerge group => _groups.PrepareReadyToMerge(operation, group),
+        MRemoveSnaps removed => Snapshots.PrepareRemoveSnaps(operation, removed),
+        MPoolOp change => _pools.PreparePoolOperation(operation, change),
+        _ => Monitor.Ignore(operation),
+    };
+
+    public override void OnRestart()
+    {
+        _liveness.OnRestart();
+        _strays.OnRestart();
+        _upkeep.OnRestart();
+    }
+
+    public override void Tick()
+    {
+        var changes = _liveness.Tick();
+        if (IsWriteable && LastCommitted > 0
+            && (changes | _upkeep.ExpireBlocklist() | _upkeep.CheckUpmapsOnce() | Snapshots.ForgetPurgedSnaps() | _upkeep.EnforceQuotas()))
+        {
+            Propose();
+        }
+    }
 
     /// <summary>
     /// Locks addresses out of the cluster from the next epoch on. For the fail-over of a manager, whose map names this epoch: both are
@@ -102,6 +235,12 @@ public sealed partial class OsdMapService : PaxosService
             ? StoreReading.Decode(Name, $"full_{epoch}", bytes, static (ref reader) => reader.Read<OsdMap>())
             : null;
 
+    internal void SetMetadata(int osd, IReadOnlyDictionary<string, string> metadata)
+    {
+        _pendingMetadata[osd] = new SortedDictionary<string, string>(metadata.ToDictionary(), StringComparer.Ordinal);
+        _pendingMetadataRemovals.Remove(osd);
+    }
+
     internal void RemoveMetadata(int osd)
     {
         _pendingMetadata.Remove(osd);
@@ -120,24 +259,23 @@ public sealed partial class OsdMapService : PaxosService
 
         Map = LoadFull<OsdMap>(LastCommitted);
         _mapper = null;
-        _creations = Store.Get(CreatingPrefix, CreatingKey) is { } bytes
-            ? StoreReading.Decode(CreatingPrefix, CreatingKey, bytes, static (ref reader) => PgCreations.Decode(ref reader))
-            : new PgCreations();
-        ForgetTheDead();
+        _groups.Load();
+        _liveness.ForgetTheDead();
     }
 
     protected override void PostRefresh()
     {
-        RememberCreationTargets();
+        _groups.RememberCreationTargets();
         Monitor.UpdateSubscribers(this);
-        AnswerReporters();
-        ShareWithSome();
+        _strays.TellTheDown();
+        _liveness.AnswerReporters();
+        _maps.ShareWithSome();
     }
 
     protected override void CreatePending()
     {
         _pending = new PendingOsdMap(Map);
-        _pendingCreations = _creations.Copy();
+        _groups.CreatePending();
         _pendingMetadata.Clear();
         _pendingMetadataRemovals.Clear();
     }
@@ -150,18 +288,13 @@ public sealed partial class OsdMapService : PaxosService
             return;
         }
 
-        FinishCreations();
+        _groups.FinishCreations();
         PoolFullness.Apply(Pending);
         var (incremental, next) = Pending.Build(Monitor.Now, Monitor.QuorumFeatures);
         PutVersion(transaction, WireWriter.Encode(incremental, Monitor.QuorumFeatures));
         PutFull(transaction, WireWriter.Encode(next, Monitor.QuorumFeatures));
         _purgedSnaps.Add(transaction, Pending);
-        var creating = _pendingCreations.Encode();
-        if (!creating.AsSpan().SequenceEqual(Store.Get(CreatingPrefix, CreatingKey)))
-        {
-            transaction.Put(CreatingPrefix, CreatingKey, creating);
-        }
-
+        _groups.Encode(transaction);
         foreach (var (osd, metadata) in _pendingMetadata)
         {
             var writer = new WireWriter();
@@ -186,35 +319,8 @@ public sealed partial class OsdMapService : PaxosService
         return [.. OsdHealth.Check(map), .. ErasureCodeHealth.Check(map)];
     }
 
-    // An OSD that was away must find every epoch from its last clean one on.
-    protected override ulong TrimTo()
-    {
-        if (LastCommitted <= LeastEpochs || _creations.Groups.Count > 0)
-        {
-            return 0;
-        }
-
-        var keepFrom = LastCommitted - LeastEpochs;
-        for (var osd = 0; osd < Map.Client.MaxOsd; osd++)
-        {
-            if (!Map.Exists(osd))
-            {
-                continue;
-            }
-
-            if (Map.IsUp(osd) && !_beacons.ContainsKey(osd))
-            {
-                return 0;
-            }
-
-            if (_beacons.TryGetValue(osd, out var beacon))
-            {
-                keepFrom = Math.Min(keepFrom, beacon.LastEpochClean);
-            }
-        }
-
-        return keepFrom;
-    }
+    protected override ulong TrimTo() =>
+        LastCommitted <= LeastEpochs || _groups.IsCreating ? 0 : _liveness.OldestNeeded(LastCommitted - LeastEpochs);
 
     private void EncodeFirst(MonitorTransaction transaction)
     {

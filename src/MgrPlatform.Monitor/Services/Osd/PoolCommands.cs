@@ -86,7 +86,7 @@ internal sealed class PoolCommands(OsdMapService service)
         var wish = PoolCreation.Wish.Read(arguments);
         if (Pending.FindPool(name) is { } existing)
         {
-            if ((Pending.FindPool(existing)!.Type == PoolCreation.Erasure) != wish.IsErasure)
+            if ((Pending.FindPool(existing)!.Type == PoolType.Erasure) != wish.IsErasure)
             {
                 var type = wish.IsErasure ? "erasure" : "replicated";
                 throw new CommandException(Errno.Invalid, $"pool '{name}' cannot change to type {type}; choose another name");
@@ -365,7 +365,7 @@ internal sealed class PoolCommands(OsdMapService service)
     {
         var (poolName, snap) = (call.Arguments.String("pool"), call.Arguments.String("snap"));
         var (id, pool) = Pending.Pool(poolName);
-        service.CheckNotOfFilesystem(id);
+        service.Snapshots.CheckNotOfFilesystem(id);
         if (pool.Snaps.Values.Any(known => known.Name == snap))
         {
             return CommandOutcome.Answer(CommandResult.Said($"pool {poolName} snap {snap} already exists"));

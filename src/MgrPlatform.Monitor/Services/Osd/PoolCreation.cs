@@ -13,8 +13,6 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// <summary>Makes a pool in the pending map. What cannot be made is refused in Ceph's words.</summary>
 internal static class PoolCreation
 {
-    public const byte Replicated = 1;
-    public const byte Erasure = 3;
     public const ulong HashPool = 1;
     public const ulong Creating = 1 << 15;
 
@@ -107,7 +105,7 @@ internal static class PoolCreation
 
         // Whatever is refused must be so before anything is changed.
         var (crush, rule) = FindRule(map.Crush, wish, profileName, profile);
-        CheckRule(crush.Rules[rule]!, rule, wish.IsErasure ? Erasure : Replicated, size);
+        CheckRule(crush.Rules[rule]!, rule, wish.IsErasure ? PoolType.Erasure : PoolType.Replicated, size);
         PgLimits.Check(map, creations, pgCount, size);
         if (!ReferenceEquals(crush, map.Crush))
         {
@@ -126,7 +124,7 @@ internal static class PoolCreation
         map.NewPoolNames[id] = wish.Name;
         map.NewPools[id] = new PgPool
         {
-            Type = wish.IsErasure ? Erasure : Replicated,
+            Type = wish.IsErasure ? PoolType.Erasure : PoolType.Replicated,
             Size = size,
             MinSize = minSize,
             CrushRule = (byte)rule,
@@ -223,7 +221,8 @@ internal static class PoolCreation
         {
             throw new CommandException(
                 Errno.Invalid,
-                $"crush rule {id} is for {(type == Erasure ? "replicated" : "erasure-coded")} pools; name another one, or leave it out");
+                $"crush rule {id} is for {(type == PoolType.Erasure ? "replicated" : "erasure-coded")} pools; "
+                    + "name another one, or leave it out");
         }
 
         if (size < rule.MinSize || size > rule.MaxSize)
@@ -237,7 +236,7 @@ internal static class PoolCreation
     {
         for (var id = 0; id < crush.Rules.Count; id++)
         {
-            if (crush.Rules[id]?.Type == Replicated)
+            if (crush.Rules[id]?.Type == PoolType.Replicated)
             {
                 return id;
             }

@@ -98,7 +98,7 @@ internal static class PoolOptionValues
             throw Invalid("expecting value 'pool name'");
         }
 
-        return pool.Type == PoolCreation.Erasure
+        return pool.Type == PoolType.Erasure
             ? throw new CommandException(Errno.NotSupported, "an erasure-coded pool cannot be a base tier")
             : findPool(value) ?? throw OsdArguments.NoSuchPool(value);
     }

@@ -121,7 +121,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
     {
         if (flag.Name == "allow_ec_overwrites")
         {
-            if (pool.Type != PoolCreation.Erasure)
+            if (pool.Type != PoolType.Erasure)
             {
                 throw new CommandException(Errno.Invalid, "ec overwrites can only be enabled for an erasure coded pool");
             }
@@ -147,7 +147,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
     private PgPool SetSize(long id, PgPool pool, string value, bool isConfirmed)
     {
         CheckSizeChange(pool, "size");
-        if (pool.Type == PoolCreation.Erasure)
+        if (pool.Type == PoolType.Erasure)
         {
             throw new CommandException(Errno.NotSupported, "can not change the size of an erasure-coded pool");
         }
@@ -189,7 +189,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
     {
         CheckSizeChange(pool, "min size");
         var size = PoolOptionValues.Whole(value);
-        var least = pool.Type == PoolCreation.Erasure ? DataChunks(pool) : 1;
+        var least = pool.Type == PoolType.Erasure ? DataChunks(pool) : 1;
         return size >= least && size <= pool.Size
             ? pool with { MinSize = (byte)size }
             : throw new CommandException(
@@ -355,7 +355,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
         _ => throw new CommandException(Errno.Invalid, $"specified invalid mode {value}"),
     };
 
-    private static PgPool SetFastRead(PgPool pool, string value) => pool.Type == PoolCreation.Erasure
+    private static PgPool SetFastRead(PgPool pool, string value) => pool.Type == PoolType.Erasure
         ? pool with { FastRead = IsTrue(value) }
         : throw new CommandException(Errno.Invalid, "fast read is not supported in replication pool");
 
@@ -389,7 +389,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
     }
 
     private static bool Applies(PgPool pool, string variable) =>
-        pool.Type == PoolCreation.Erasure || variable is not ("erasure_code_profile" or "allow_ec_overwrites");
+        pool.Type == PoolType.Erasure || variable is not ("erasure_code_profile" or "allow_ec_overwrites");
 
     private object? ValueOf(PgPool pool, string variable)
     {
@@ -442,7 +442,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
             var shown = value switch
             {
                 bool flag => flag ? "true" : "false",
-                double real => OsdArguments.Number(real),
+                double real => NumberFormat.Number(real),
                 _ => Convert.ToString(value, CultureInfo.InvariantCulture),
             };
             text.Append(name).Append(": ").Append(shown).Append('\n');

@@ -37,7 +37,7 @@ internal static class StatusJson
         json.WritePropertyName("osdmap");
         new OsdSummary(status.OsdMap, status.Now).Write(json);
         json.WritePropertyName("pgmap");
-        new PgFigures(status.Digest).Write(json);
+        new PgUsage(status.Digest).Write(json);
         WriteFilesystems(json, status.FsMap);
         WriteManagers(json, status);
         json.WritePropertyName("servicemap");

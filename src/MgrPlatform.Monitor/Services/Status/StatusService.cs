@@ -6,7 +6,6 @@ using MgrPlatform.Monitor.Services.Health;
 using MgrPlatform.Monitor.Services.Mgr;
 using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Monitor.Sessions;
-using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Mon;
@@ -16,7 +15,7 @@ namespace MgrPlatform.Monitor.Services.Status;
 /// <summary>
 /// What is shown of the cluster as a whole: <c>status</c>, <c>df</c>, and the same for librados. Keeps nothing of its own.
 /// </summary>
-public sealed class StatusService(MonitorContext monitor) : PaxosService(monitor, "status")
+public sealed class StatusService(MonitorContext monitor) : MonitorService(monitor)
 {
     private const ulong Kb = 1024;
 
@@ -26,8 +25,6 @@ public sealed class StatusService(MonitorContext monitor) : PaxosService(monitor
         .Commands;
 
     public override IReadOnlyList<MessageType> Messages => [MessageType.Statfs, MessageType.GetPoolStats];
-
-    protected override bool IsStored => false;
 
     public override bool TryAnswer(MonitorOperation operation)
     {
@@ -51,18 +48,6 @@ public sealed class StatusService(MonitorContext monitor) : PaxosService(monitor
         }
 
         return true;
-    }
-
-    protected override void UpdateFromStore()
-    {
-    }
-
-    protected override void CreatePending()
-    {
-    }
-
-    protected override void EncodePending(MonitorTransaction transaction)
-    {
     }
 
     private PgMapDigest Digest => Monitor.Service<MgrStatService>().Digest ?? new PgMapDigest();

@@ -129,7 +129,7 @@ internal static class StatusText
             text.Append($"    volumes: {volumes}\n");
         }
 
-        var figures = new PgFigures(status.Digest);
+        var figures = new PgUsage(status.Digest);
         foreach (var line in figures.DataLines())
         {
             text.Append("    ").Append(line).Append('\n');

@@ -1,5 +1,3 @@
-using MgrPlatform.Monitor.Daemon;
-using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Messages.Quorum;
 using MgrPlatform.Wire.Primitives;
 
@@ -9,7 +7,7 @@ namespace MgrPlatform.Monitor.Services.TimeCheck;
 /// Whose clock is off. The leader asks every member of the quorum for its time, now and then; what it finds is for health and
 /// <c>time-sync-status</c>, and nothing is stored: leases do not depend on the wall clock.
 /// </summary>
-public sealed class TimeCheckService(MonitorContext monitor) : PaxosService(monitor, "timecheck")
+public sealed class TimeCheckService(MonitorContext monitor) : MonitorService(monitor)
 {
     private const double OldWeight = 0.8;
 
@@ -28,8 +26,6 @@ public sealed class TimeCheckService(MonitorContext monitor) : PaxosService(moni
     public ulong Round { get; private set; }
 
     public uint Epoch { get; private set; }
-
-    protected override bool IsStored => false;
 
     public override void OnActive()
     {
@@ -86,18 +82,6 @@ public sealed class TimeCheckService(MonitorContext monitor) : PaxosService(moni
                 OnReport(message);
                 break;
         }
-    }
-
-    protected override void UpdateFromStore()
-    {
-    }
-
-    protected override void CreatePending()
-    {
-    }
-
-    protected override void EncodePending(MonitorTransaction transaction)
-    {
     }
 
     private void OnPong(int from, UTime time, TimeSpan roundTrip)

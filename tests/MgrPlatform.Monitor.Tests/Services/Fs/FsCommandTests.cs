@@ -1,4 +1,4 @@
-using MgrPlatform.Monitor.Daemon;
+using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Services.Fs;
 using MgrPlatform.Wire.Maps.Fs;
 using MgrPlatform.Wire.Maps.Health;

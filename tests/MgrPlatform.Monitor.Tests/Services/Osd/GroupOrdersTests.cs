@@ -1,4 +1,4 @@
-using MgrPlatform.Monitor.Daemon;
+using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Wire.Messages.Osd;
 using MgrPlatform.Wire.Primitives;

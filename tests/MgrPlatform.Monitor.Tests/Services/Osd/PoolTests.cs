@@ -1,5 +1,5 @@
 using MgrPlatform.Monitor.Configuration;
-using MgrPlatform.Monitor.Daemon;
+using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Wire.Messages.Mon;
 using MgrPlatform.Wire.Messages.Osd;

@@ -1,3 +1,4 @@
+using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Osd;
@@ -20,7 +21,7 @@ public sealed class StrayOsdTests
 
         Assert.Empty(cluster.Up);
         Assert.All(Enumerable.Range(0, 3), osd => Assert.Contains(
-            cluster.Leader.Context.Effects.OfType<MgrPlatform.Monitor.Daemon.MonitorEffect.Send>(),
+            cluster.Leader.Context.Effects.OfType<MonitorEffect.Send>(),
             send => send.Connection == cluster.SessionOf(osd).Connection
                 && send.Message is MOSDMap maps && maps.Incrementals.ContainsKey(cluster.Map.Epoch)));
     }

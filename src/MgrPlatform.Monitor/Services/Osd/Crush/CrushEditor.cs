@@ -7,7 +7,7 @@ namespace MgrPlatform.Monitor.Services.Osd.Crush;
 /// Changes a CRUSH map as Ceph's monitors do: the same commands give the same map, ids of new buckets included. What an operator may not do
 /// throws <see cref="CommandException"/>; the editor is thrown away then.
 /// </summary>
-internal sealed partial class CrushEditor
+internal sealed class CrushEditor
 {
     private const int FirstBuckets = 8;
     private const uint UnitWeight = 0x10000;
@@ -15,35 +15,26 @@ internal sealed partial class CrushEditor
 
     private readonly CrushMap _map;
     private readonly List<EditedBucket?> _buckets;
-    private readonly List<CrushRule?> _rules;
     private readonly SortedDictionary<int, string> _itemNames;
-    private readonly SortedDictionary<int, string> _ruleNames;
-    private readonly SortedDictionary<int, int> _itemClasses;
-    private readonly SortedDictionary<int, string> _classNames;
-    private SortedDictionary<int, OrderedDictionary<int, int>> _classBuckets;
 
     public CrushEditor(CrushMap map)
     {
         _map = map;
         _buckets = [.. map.Buckets.Select(static bucket => bucket is null ? null : new EditedBucket(bucket))];
-        _rules = [.. map.Rules];
         _itemNames = Sorted(map.ItemNames);
-        _ruleNames = Sorted(map.RuleNames);
-        _itemClasses = Sorted(map.ItemClasses);
-        _classNames = Sorted(map.ClassNames);
-        _classBuckets = Sorted(map.ClassBuckets);
+        Rules = new CrushRuleEditor(this, map);
+        Classes = new CrushClassEditor(this, map, _buckets, _itemNames);
     }
 
+    public CrushRuleEditor Rules { get; }
+
+    public CrushClassEditor Classes { get; }
+
     /// <summary>The changed map.</summary>
-    public CrushMap Build() => (_map with
+    public CrushMap Build() => (Rules.Into(Classes.Into(_map)) with
     {
         Buckets = [.. _buckets.Select(static bucket => bucket?.Build())],
-        Rules = [.. _rules],
         ItemNames = _itemNames,
-        RuleNames = _ruleNames,
-        ItemClasses = _itemClasses,
-        ClassNames = _classNames,
-        ClassBuckets = _classBuckets,
         ChooseArgs = KeptChooseArgs(),
     }).CountDevices();
 
@@ -96,7 +87,7 @@ internal sealed partial class CrushEditor
 
         Place(new EditedBucket(id, (ushort)type));
         _itemNames[id] = name;
-        RebuildShadows();
+        Classes.RebuildShadows();
         return id;
     }
 
@@ -133,7 +124,7 @@ internal sealed partial class CrushEditor
 
             SetWeightAt(item, weight, location);
             _itemNames[item] = name;
-            RebuildShadows();
+            Classes.RebuildShadows();
             return true;
         }
 
@@ -173,8 +164,8 @@ internal sealed partial class CrushEditor
         }
 
         _itemNames.Remove(item);
-        _itemClasses.Remove(item);
-        RebuildShadows();
+        Classes.Forget(item);
+        Classes.RebuildShadows();
     }
 
     /// <summary>Takes an item out of the buckets that hold it; it stays in the map.</summary>
@@ -202,7 +193,7 @@ internal sealed partial class CrushEditor
             Propagate(bucket);
         }
 
-        RebuildShadows();
+        Classes.RebuildShadows();
     }
 
     /// <summary>Gives an item this weight wherever it is.</summary>
@@ -213,7 +204,7 @@ internal sealed partial class CrushEditor
             SetWeight(bucket, item, weight);
         }
 
-        RebuildShadows();
+        Classes.RebuildShadows();
     }
 
     /// <summary>Gives all devices below a bucket this weight.</summary>
@@ -227,14 +218,14 @@ internal sealed partial class CrushEditor
             }
         }
 
-        RebuildShadows();
+        Classes.RebuildShadows();
     }
 
     public void RenameBucket(int id, string name)
     {
         RequireName(name);
         _itemNames[id] = name;
-        RebuildShadows();
+        Classes.RebuildShadows();
     }
 
     /// <summary>Devices at or below an item, each once.</summary>
@@ -311,7 +302,7 @@ internal sealed partial class CrushEditor
         }
 
         SetWeightAt(item, weight, location);
-        RebuildShadows();
+        Classes.RebuildShadows();
     }
 
     private void SetWeightAt(int item, uint weight, IReadOnlyDictionary<string, string> location)
@@ -363,11 +354,11 @@ internal sealed partial class CrushEditor
 
     // Shadows are made anew after every change and never changed themselves.
     private IEnumerable<EditedBucket> Holders(int item) =>
-        _buckets.OfType<EditedBucket>().Where(bucket => bucket.Items.Contains(item) && !_itemClasses.ContainsKey(bucket.Id));
+        _buckets.OfType<EditedBucket>().Where(bucket => bucket.Items.Contains(item) && !Classes.IsShadow(bucket.Id));
 
-    private EditedBucket? BucketOf(int id) => id < 0 && -1 - id < _buckets.Count ? _buckets[-1 - id] : null;
+    public EditedBucket? BucketOf(int id) => id < 0 && -1 - id < _buckets.Count ? _buckets[-1 - id] : null;
 
-    private void Place(EditedBucket bucket)
+    public void Place(EditedBucket bucket)
     {
         var slot = -1 - bucket.Id;
         while (slot >= _buckets.Count)
@@ -401,5 +392,5 @@ internal sealed partial class CrushEditor
         }
     }
 
-    private static SortedDictionary<int, T> Sorted<T>(IReadOnlyDictionary<int, T> map) => new(map.ToDictionary());
+    public static SortedDictionary<int, T> Sorted<T>(IReadOnlyDictionary<int, T> map) => new(map.ToDictionary());
 }

@@ -1,4 +1,3 @@
-using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Wire.Maps.Health;
 using MgrPlatform.Wire.Maps.Osd;
 
@@ -52,7 +51,7 @@ internal static class ErasureCodeHealth
 
     private static string? Fault(OsdMap map, PgPool pool)
     {
-        if (pool.Type != PoolCreation.Erasure)
+        if (pool.Type != PoolType.Erasure)
         {
             return null;
         }

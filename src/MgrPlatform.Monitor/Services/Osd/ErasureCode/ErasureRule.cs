@@ -1,6 +1,7 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Services.Osd.Crush;
 using MgrPlatform.Wire.Maps.Crush;
+using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Monitor.Services.Osd.ErasureCode;
 
@@ -14,13 +15,13 @@ internal static class ErasureRule
         RequireClass(map, className);
         var places = profile.Code.Placement;
         var editor = new CrushEditor(map);
-        var id = editor.AddSimpleRule(
+        var id = editor.Rules.AddSimpleRule(
             name,
             root,
             places is null ? domain : map.TypeNames.GetValueOrDefault(0, domain),
             className,
             independent: true,
-            PoolCreation.Erasure,
+            PoolType.Erasure,
             profile.Code.Chunks);
         var made = editor.Build();
         if (places is null)

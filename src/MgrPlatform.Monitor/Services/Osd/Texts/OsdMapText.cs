@@ -67,10 +67,10 @@ internal static class OsdMapText
         var affinity = map.PrimaryAffinityOf(osd);
         var text = new StringBuilder();
         text.Append(CultureInfo.InvariantCulture, $"osd.{osd}{(map.IsUp(osd) ? " up  " : " down")}{(map.IsIn(osd) ? " in " : " out")}");
-        text.Append(CultureInfo.InvariantCulture, $" weight {OsdArguments.Number(map.WeightOf(osd) / UnitWeight)}");
+        text.Append(CultureInfo.InvariantCulture, $" weight {NumberFormat.Number(map.WeightOf(osd) / UnitWeight)}");
         if (affinity != FullAffinity)
         {
-            text.Append(CultureInfo.InvariantCulture, $" primary_affinity {OsdArguments.Number(affinity / UnitWeight)}");
+            text.Append(CultureInfo.InvariantCulture, $" primary_affinity {NumberFormat.Number(affinity / UnitWeight)}");
         }
 
         text.Append(CultureInfo.InvariantCulture, $" up_from {info.UpFrom} up_thru {info.UpThru} down_at {info.DownAt}");
@@ -113,5 +113,5 @@ internal static class OsdMapText
     private static string Name(int osd) =>
         osd == CrushMapper.NoDevice ? "NONE" : osd.ToString(CultureInfo.InvariantCulture);
 
-    private static string Ratio(float ratio) => OsdArguments.Number(ratio);
+    private static string Ratio(float ratio) => NumberFormat.Number(ratio);
 }

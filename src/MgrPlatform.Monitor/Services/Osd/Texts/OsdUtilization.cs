@@ -65,10 +65,10 @@ internal static class OsdUtilization
     internal sealed record Figures(float Mean, float Deviation, float Expected, KeyValuePair<int, int> Least, KeyValuePair<int, int> Most)
     {
         public string ToText() =>
-            $"avg {OsdArguments.Number(Mean)}\n"
-            + $"stddev {OsdArguments.Number(Deviation)} (expected baseline {OsdArguments.Number(Expected)})\n"
-            + $"min osd.{Least.Key} with {Least.Value} pgs ({OsdArguments.Number(Least.Value / Mean)} * mean)\n"
-            + $"max osd.{Most.Key} with {Most.Value} pgs ({OsdArguments.Number(Most.Value / Mean)} * mean)\n";
+            $"avg {NumberFormat.Number(Mean)}\n"
+            + $"stddev {NumberFormat.Number(Deviation)} (expected baseline {NumberFormat.Number(Expected)})\n"
+            + $"min osd.{Least.Key} with {Least.Value} pgs ({NumberFormat.Number(Least.Value / Mean)} * mean)\n"
+            + $"max osd.{Most.Key} with {Most.Value} pgs ({NumberFormat.Number(Most.Value / Mean)} * mean)\n";
 
         public void Write(Utf8JsonWriter json)
         {

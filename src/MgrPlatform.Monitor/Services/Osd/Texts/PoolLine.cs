@@ -80,7 +80,7 @@ internal static class PoolLine
             {
                 PoolOptionKind.Text => value.Text,
                 PoolOptionKind.Integer => value.Integer.ToString(CultureInfo.InvariantCulture),
-                _ => OsdArguments.Number(value.Real),
+                _ => NumberFormat.Number(value.Real),
             };
             text.Append(' ').Append(PoolOptions.ToName(option)).Append(' ').Append(shown);
         }

@@ -1,0 +1,137 @@
+using System.Globalization;
+using MgrPlatform.Consensus;
+using MgrPlatform.Monitor.Events;
+using MgrPlatform.Wire.Encoding;
+using MgrPlatform.Wire.Messages;
+using MgrPlatform.Wire.Messages.Quorum;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Monitor.Daemon;
+
+/// <summary>What other monitors say, who may say anything here, and who is missing.</summary>
+internal sealed partial class QuorumDriver
+{
+    private static readonly TimeSpan ReminderInterval = TimeSpan.FromMinutes(10);
+
+    // Longer than any election, and than a monitor takes to start.
+    private static readonly TimeSpan MissingPatience = TimeSpan.FromSeconds(30);
+
+    private readonly Fellows _fellows = new();
+    private long _strange;
+    private TimeSpan _nextStranger;
+    private TimeSpan _nextMissing;
+
+    public void OnMessage(string address, Message message)
+    {
+        // One of another cluster is the machine's to drop and count, whatever it is.
+        if (!_fellows.Hears(address, message) && (message is not MMonProbe other || other.Fsid == _monitor.Fsid))
+        {
+            OnCephsOwn(address, message);
+            return;
+        }
+
+        if (IsOfAnotherOrigin(message))
+        {
+            Remind(
+                $"{address} has this cluster's fsid and has begun a cluster of its own: its store was made with a monmap that does not "
+                + "name this monitor. It is not listened to; stop it, delete its store, and make it anew with 'mgrp mon mkfs' and a --mon "
+                + "for each monitor");
+            return;
+        }
+
+        try
+        {
+            if (WireMapping.FromWire(message) is { } known)
+            {
+                Step(new QuorumInput.Received(address, known));
+                NoteStranger(address);
+            }
+        }
+        catch (WireFormatException error)
+        {
+            _monitor.Effects.Add(
+                new MonitorEffect.Report(LogLevel.Warning, $"{message.Kind.Type} from {address} cannot be read: {error.Message}"));
+        }
+    }
+
+    /// <summary>Every tick without a quorum: seldom, and with all that somebody needs who was woken for it.</summary>
+    public void TellWhoIsMissing(TimeSpan outside)
+    {
+        if (outside < MissingPatience || _monitor.Elapsed < _nextMissing || _machine.Rank < 0 || _machine.Role == QuorumRole.Synchronizing)
+        {
+            return;
+        }
+
+        _nextMissing = _monitor.Elapsed + ReminderInterval;
+        var silent = string.Join(", ", _machine.Silent.Select(static member => $"mon.{member.Name} ({member.Address})"));
+        _monitor.Effects.Add(new MonitorEffect.Report(LogLevel.Warning, string.Create(
+            CultureInfo.InvariantCulture,
+            $"no quorum for {outside.TotalSeconds:0} s: it takes {_machine.Map.Majority} of {_machine.Map.Members.Count} monitors, and ")
+            + (silent.Length > 0
+                ? $"nothing is heard of {silent}; start them"
+                : "all are heard; one whose store was lost counts when it has copied a quorum's")
+            + ". If too many stores are lost for good: stop this monitor, "
+            + $"'mgrp mon map --data DIR --keep {_monitor.Name}', and start it"));
+    }
+
+    /// <summary>
+    /// A ceph-mon is never answered, for it would abort. Who holds nothing yet was sent to the wrong cluster, and ends before it can do
+    /// harm; one with a cluster of its own must not be ended by somebody who knocks.
+    /// </summary>
+    private void OnCephsOwn(string address, Message message)
+    {
+        var who = message is MMonProbe probe ? $"mon.{probe.Name} at {address}" : address;
+        if (_machine.LastCommitted == 0 && !_machine.HasJoined)
+        {
+            if (Fellows.HasCluster(message))
+            {
+                _monitor.Effects.Add(new MonitorEffect.Exit(
+                    IsFailure: true,
+                    $"{who} is one of Ceph's own monitors (ceph-mon) and has a cluster, which a monitor of mgrp cannot join: it would make "
+                    + "the others abort. Nothing was changed there. Use ceph-mon here, or make a cluster of mgrp's monitors alone, with an "
+                    + "fsid of its own"));
+            }
+        }
+        else
+        {
+            Remind($"{who} is one of Ceph's own monitors (ceph-mon) and gets no answer: it cannot join mgrp's monitors; stop it there");
+        }
+    }
+
+    /// <summary>
+    /// Two histories under one fsid: whoever copied from the other would mix them. All that descends from one first commit has its time.
+    /// </summary>
+    private bool IsOfAnotherOrigin(Message message)
+    {
+        var map = message switch
+        {
+            MMonProbe probe => probe.MonMap,
+            MMonElection election => election.MonMap,
+            _ => null,
+        };
+        return map is { Epoch: > 0 } && map.Fsid == _monitor.Fsid && _machine.HasJoined && _monitor.MonMap.Epoch > 0
+            && map.Created != _monitor.MonMap.Created;
+    }
+
+    private void Remind(string text)
+    {
+        if (_monitor.Elapsed >= _nextStranger)
+        {
+            _nextStranger = _monitor.Elapsed + ReminderInterval;
+            _monitor.Effects.Add(new MonitorEffect.Report(LogLevel.Warning, text));
+        }
+    }
+
+    /// <summary>A monitor of another cluster with our key goes on asking for ever: said now and then.</summary>
+    private void NoteStranger(string address)
+    {
+        var strange = _machine.Dropped(DropReason.WrongCluster);
+        if (strange == _strange)
+        {
+            return;
+        }
+
+        _strange = strange;
+        Remind($"{address} is a monitor of another cluster; {strange} messages of such monitors were dropped");
+    }
+}

@@ -1,0 +1,228 @@
+using MgrPlatform.Commands;
+using MgrPlatform.Commands.Caps;
+using MgrPlatform.Monitor.Caps;
+using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Monitor.Services;
+using MgrPlatform.Monitor.Services.Mgr;
+using MgrPlatform.Monitor.Sessions;
+using MgrPlatform.Wire.Messages.Commands;
+using MgrPlatform.Wire.Messages.Mon;
+
+namespace MgrPlatform.Monitor.Dispatch;
+
+/// <summary>
+/// Reads commands, finds who does them, and lets nobody do what he may not. The same judgement is made here and again at the leader.
+/// </summary>
+internal sealed class CommandDispatcher(MonitorContext monitor)
+{
+    // Whoever reads the log wants to know what was done; the log is kept by every monitor, and in its memory.
+    private const int AuditedLength = 4096;
+
+    private readonly Dictionary<string, (MonitorCommand Command, PaxosService? Service)> _table = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, MonitorCommand> _tell = new(StringComparer.Ordinal);
+
+    /// <summary>Collects the commands of all services; they exist by then.</summary>
+    public void Load()
+    {
+        foreach (var command in MonitorCommands.Of(monitor))
+        {
+            _table.Add(command.Prefix, (command, null));
+        }
+
+        foreach (var service in monitor.Services)
+        {
+            foreach (var command in service.Commands)
+            {
+                _table.Add(command.Prefix, (command, service as PaxosService));
+            }
+        }
+
+        foreach (var command in TellCommands.Of(monitor))
+        {
+            _tell.Add(command.Prefix, command);
+        }
+
+        if (CommandCatalog.Monitor.Declarations.FirstOrDefault(row => !_table.ContainsKey(row.Prefix)) is { } idle)
+        {
+            throw new InvalidOperationException($"the command '{idle.Prefix}' has a row and no handler");
+        }
+    }
+
+    public CommandVerdict Judge(MonitorOperation operation, MMonCommand message)
+    {
+        try
+        {
+            return Find(operation, message);
+        }
+        catch (CommandException error)
+        {
+            return new CommandVerdict.Answer(CommandResult.Failure(error.Errno, error.Message));
+        }
+    }
+
+    public static CommandResult Run(MonitorCommand command, CommandCall call)
+    {
+        try
+        {
+            return command.ReadHandler!(call);
+        }
+        catch (CommandException error)
+        {
+            return CommandResult.Failure(error.Errno, error.Message);
+        }
+    }
+
+    public CommandOutcome Run(MonitorOperation operation, MMonCommand message, CommandVerdict.Write write)
+    {
+        try
+        {
+            Audit(operation, write.Command.Declaration, $"cmd={Text(message)}: dispatch");
+            return write.Command.WriteHandler!(write.Call);
+        }
+        catch (CommandException error)
+        {
+            return CommandOutcome.Answer(CommandResult.Failure(error.Errno, error.Message));
+        }
+        catch (OverflowException error)
+        {
+            // A number that nothing here can hold is its client's mistake, and must not end one monitor after the other.
+            return CommandOutcome.Answer(CommandResult.Failure(Errno.Invalid, error.Message));
+        }
+    }
+
+    /// <summary>A command for this monitor by name (<c>ceph tell mon.a</c>): answered at once, quorum or not.</summary>
+    public MCommandReply Tell(MonitorSession session, MCommand message)
+    {
+        var result = TellResult(session, message);
+        return new MCommandReply(result.Code, result.Status) { Data = result.Output };
+    }
+
+    public void AuditFinished(MonitorOperation operation, MMonCommand message, CommandVerdict.Write write) =>
+        Audit(operation, write.Command.Declaration, $"cmd='{Text(message)}': finished");
+
+    /// <summary>The manager does it; who asked for it is known here.</summary>
+    public void AuditHandedOn(MonitorOperation operation, MMonCommand message, CommandVerdict.HandOn verdict)
+    {
+        if (verdict.Command.Permission.AsSpan().ContainsAny('w', 'x'))
+        {
+            Audit(operation, verdict.Command, $"cmd={Text(message)}: dispatch");
+        }
+    }
+
+    private void Audit(MonitorOperation operation, CommandDeclaration command, string what)
+    {
+        if (!command.Traits.HasFlag(CommandTraits.Secret) && !command.Flags.HasFlag(CommandFlags.Hidden))
+        {
+            monitor.Log(LogLevel.Information, $"{From(operation.Session)} {what}", "audit");
+        }
+    }
+
+    private CommandResult TellResult(MonitorSession session, MCommand message)
+    {
+        try
+        {
+            var call = Call(session, message.Command, message.Data);
+            if (call.Arguments.Prefix == CommandDescriptions.Prefix)
+            {
+                return Describe(call, isTell: true);
+            }
+
+            // Ceph asks for everything at the monitors before it lets somebody speak to one of them.
+            if (!session.Caps.Allow(new CapRequest(
+                session.Name, "mon", call.Arguments.Prefix, CapPermissions.All, session.Socket.EndPoint?.Address)))
+            {
+                return CommandResult.Failure(Errno.AccessDenied, "insufficient caps");
+            }
+
+            return _tell.TryGetValue(call.Arguments.Prefix, out var command)
+                ? Run(command, call)
+                : CommandResult.Failure(Errno.Invalid, $"unknown command '{call.Arguments.Prefix}'");
+        }
+        catch (CommandException error)
+        {
+            return CommandResult.Failure(error.Errno, error.Message);
+        }
+    }
+
+    private CommandVerdict Find(MonitorOperation operation, MMonCommand message)
+    {
+        if (message.Fsid != monitor.Fsid)
+        {
+            throw new CommandException(Errno.PermissionDenied, "wrong fsid");
+        }
+
+        var call = Call(operation.Session, message.Command, message.Data);
+        var prefix = call.Arguments.Prefix;
+        if (prefix.Length == 0)
+        {
+            throw new CommandException(
+                Errno.Invalid, call.Arguments.Has("prefix") ? "command prefix must not be empty" : "command prefix not found");
+        }
+
+        if (prefix == CommandDescriptions.Prefix)
+        {
+            return new CommandVerdict.Answer(Describe(call, isTell: false));
+        }
+
+        if (!_table.TryGetValue(prefix, out var found))
+        {
+            var managers = FindManagers(prefix) ?? throw new CommandException(Errno.Invalid, "command not known");
+            Authorize(operation.Session, managers, call);
+            return new CommandVerdict.HandOn(managers);
+        }
+
+        var (command, service) = found;
+        Authorize(operation.Session, command.Declaration, call);
+        if (command.ReadHandler is not null)
+        {
+            return command.Declaration.Traits.HasFlag(CommandTraits.Local)
+                ? new CommandVerdict.Answer(Run(command, call))
+                : new CommandVerdict.Read(command, call);
+        }
+
+        return new CommandVerdict.Write(
+            command, call, service ?? throw new InvalidOperationException($"the command '{prefix}' writes and belongs to no service"));
+    }
+
+    private void Authorize(MonitorSession session, CommandDeclaration command, CommandCall call)
+    {
+        var prefix = call.Arguments.Prefix;
+        var needed = CapParser.Needs(command.Permission);
+        var request = new CapRequest(session.Name, command.Service, prefix, needed, session.Socket.EndPoint?.Address)
+        {
+            Arguments = call.Arguments.ToTexts(),
+        };
+        if (!session.Caps.Allow(request))
+        {
+            monitor.Log(LogLevel.Information, $"{From(session)} cmd='{prefix}': access denied", "audit");
+            throw new CommandException(Errno.AccessDenied, "access denied");
+        }
+    }
+
+    private CommandDeclaration? FindManagers(string prefix) => monitor.Service<MgrService>().ManagerCommands
+        .Where(command => command.Signature.StartsWith(prefix, StringComparison.Ordinal))
+        .Select(CommandDeclaration.From)
+        .FirstOrDefault(command => command.Prefix == prefix);
+
+    // The managers' first: of commands that fit a mistyped one equally well, the tool shows the first ten.
+    private CommandResult Describe(CommandCall call, bool isTell) => call.Json(json => CommandDescriptions.WriteVerbatim(
+        json,
+        isTell
+            ? CommandCatalog.MonitorTell.Declarations
+            : monitor.Service<MgrService>().ManagerCommands.Select(CommandDeclaration.From).Concat(CommandCatalog.Monitor.Declarations),
+        isFull: !isTell));
+
+    private static CommandCall Call(MonitorSession session, IReadOnlyList<string> words, ReadOnlyMemory<byte> input) =>
+        words.Count == 0
+            ? throw new CommandException(Errno.Invalid, "no command supplied")
+            : new CommandCall(session, CommandArguments.Parse(string.Concat(words)), input);
+
+    private static string Text(MMonCommand message)
+    {
+        var text = string.Concat(message.Command);
+        return text.Length <= AuditedLength ? $"[{text}]" : $"[{text[..AuditedLength]}... and {text.Length - AuditedLength} more]";
+    }
+
+    private static string From(MonitorSession session) =>
+        $"from='{session.Type.ToString().ToLowerInvariant()}.? {session.Addresses}' entity='{session.Name}'";
+}

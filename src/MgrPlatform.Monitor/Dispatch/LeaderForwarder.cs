@@ -1,0 +1,137 @@
+using MgrPlatform.Monitor.Services;
+using MgrPlatform.Monitor.Sessions;
+using MgrPlatform.Wire.Encoding;
+using MgrPlatform.Wire.Messages.Osd;
+using MgrPlatform.Wire.Messages.Quorum;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Monitor.Dispatch;
+
+/// <summary>
+/// Requests of our clients that the leader answers. Each is kept until its answer has come; after an election all of them are sent again,
+/// to whoever leads now, so that a client loses nothing but time. No more are under way at once than a connection holds, for what it does
+/// not hold is lost.
+/// </summary>
+internal sealed class LeaderForwarder(MonitorContext monitor)
+{
+    // Half of what a connection between monitors holds: the quorum's own business needs room, too.
+    private const int MostUnderWay = 2048;
+    private const long MostBytesUnderWay = 32 * 1024 * 1024;
+
+    // One client's: it is closed before it costs others their places.
+    private const int SessionLimit = 1000;
+
+    private readonly SortedDictionary<ulong, Kept> _underWay = [];
+    private readonly Queue<Kept> _line = [];
+    private int _countUnderWay;
+    private long _bytesUnderWay;
+    private ulong _lastId;
+
+    public void Forward(MonitorOperation operation)
+    {
+        if (monitor.LeaderName is null)
+        {
+            throw new InvalidOperationException("there is no leader to forward to");
+        }
+
+        var session = operation.Session;
+        var source = new EntityInstance(session.Type, (long)session.GlobalId);
+        var request = EnclosedMessage.Of(operation.Message, operation.TransactionId, source, Features.Default);
+        var kept = new Kept(operation, request);
+        if (!kept.Counts)
+        {
+            Send(kept);
+            return;
+        }
+
+        if (session.Forwarded >= SessionLimit)
+        {
+            monitor.Close(session, "too many requests wait for the leader");
+            return;
+        }
+
+        session.Forwarded++;
+        _line.Enqueue(kept);
+        SendNext();
+    }
+
+    public void OnRoute(MRoute route)
+    {
+        if (!_underWay.Remove(route.ForwardId, out var kept))
+        {
+            return; // It was answered before the election.
+        }
+
+        if (kept.Counts)
+        {
+            _countUnderWay--;
+            _bytesUnderWay -= kept.Request.Size;
+            kept.Operation.Session.Forwarded--;
+            SendNext();
+        }
+
+        if (route.Reply is null)
+        {
+            kept.Operation.IsAnswered = true;
+            return;
+        }
+
+        try
+        {
+            monitor.Reply(kept.Operation, route.Reply.Open());
+        }
+        catch (WireFormatException error)
+        {
+            monitor.Close(kept.Operation.Session, $"the leader's answer cannot be read: {error.Message}");
+        }
+    }
+
+    /// <summary>What the leader owes to clients that are still there, to be dispatched anew.</summary>
+    public IReadOnlyList<MonitorOperation> TakeAll()
+    {
+        var all = _underWay.Values.Concat(_line).Select(static kept => kept.Operation).ToList();
+        _underWay.Clear();
+        _line.Clear();
+        (_countUnderWay, _bytesUnderWay) = (0, 0);
+        foreach (var operation in all)
+        {
+            operation.Session.Forwarded = 0;
+        }
+
+        return [.. all.Where(IsWanted)];
+    }
+
+    private bool IsWanted(MonitorOperation operation) =>
+        operation.Session.Connection == 0 || monitor.Find(operation.Session.Connection) is not null;
+
+    private void SendNext()
+    {
+        while (monitor.LeaderName is not null
+            && _countUnderWay < MostUnderWay
+            && (_countUnderWay == 0 || _bytesUnderWay < MostBytesUnderWay)
+            && _line.TryDequeue(out var next))
+        {
+            if (IsWanted(next.Operation))
+            {
+                _countUnderWay++;
+                _bytesUnderWay += next.Request.Size;
+                Send(next);
+            }
+        }
+    }
+
+    private void Send(Kept kept)
+    {
+        var id = ++_lastId;
+        var session = kept.Operation.Session;
+        _underWay[id] = kept;
+        monitor.SendToMonitor(monitor.LeaderName!, new MForward(
+            id, session.Type, session.Addresses, session.Socket, session.Caps.Text, kept.Request, session.Features, session.Name));
+    }
+
+    private sealed record Kept(MonitorOperation Operation, EnclosedMessage Request)
+    {
+        /// <summary>False for what the leader may answer much later, or never: an OSD's report that another is silent.</summary>
+        public bool Counts => Operation.Message is not MOSDFailure;
+    }
+}

@@ -1,0 +1,130 @@
+using MgrPlatform.Consensus;
+using MgrPlatform.Monitor.Services;
+using MgrPlatform.Monitor.Store;
+
+namespace MgrPlatform.Monitor.Dispatch;
+
+/// <summary>
+/// Brings pending states to the quorum: all services that have changes go into one transaction, and whoever waits for it is told what
+/// became of it. While one is on its way its services take no changes; the requests that come meanwhile go into the next one together.
+/// </summary>
+internal sealed class Proposer(MonitorContext monitor, ReplyCache answers)
+{
+    // What is far larger keeps the members from telling each other that they live, and after the election it would be as large again.
+    private const long LargestValue = 1024 * 1024;
+
+    private readonly SortedDictionary<long, Flight> _flights = [];
+    private readonly Dictionary<PaxosService, List<Waiter>> _gathering = [];
+    private readonly HashSet<RequestIdentity> _awaited = [];
+    private long _lastTicket;
+    private long _gathered;
+
+    /// <summary>When the next proposal is due; null when nothing is pending.</summary>
+    public TimeSpan? Due => monitor.PaxosServices.Select(static service => service.ProposeAt).Min() is not { } due ? null
+        : HasRoom ? due
+        : TimeSpan.Zero;
+
+    /// <summary>False when what has gathered is enough for one proposal: what else there is waits for the next.</summary>
+    public bool HasRoom => _gathered < LargestValue;
+
+    /// <summary>Calls <paramref name="finished"/> once, when what is pending at a service is committed (true) or not (false).</summary>
+    /// <param name="size">Of the request, in bytes: about what it adds to the proposal.</param>
+    /// <param name="answer">What is then answered, and is committed with it; null for a request that may be done twice.</param>
+    public void WaitFor(PaxosService service, int size, RecordedAnswer? answer, Action<bool> finished)
+    {
+        if (!_gathering.TryGetValue(service, out var waiters))
+        {
+            _gathering[service] = waiters = [];
+        }
+
+        _gathered += size;
+        waiters.Add(new Waiter(answer, finished));
+        if (answer is not null)
+        {
+            _awaited.Add(answer.Request);
+        }
+    }
+
+    /// <summary>Whether a copy of this request has been done here, and is not committed yet.</summary>
+    public bool IsAwaited(RequestIdentity request) => _awaited.Contains(request);
+
+    /// <summary>We lead, and know all that was committed.</summary>
+    public void BeginLeading() => answers.BeginLeading();
+
+    /// <summary>The next proposal, if one is due.</summary>
+    public (long Ticket, MonitorTransaction Value)? Take()
+    {
+        if (!monitor.IsWriteable || Due is not { } due || due > monitor.Elapsed)
+        {
+            return null;
+        }
+
+        // Those that are not due yet are taken along.
+        var services = monitor.PaxosServices.Where(static service => service.ProposeAt is not null).ToList();
+        var transaction = new MonitorTransaction();
+        var flight = new Flight(services, []);
+        _gathered = 0;
+        foreach (var service in services)
+        {
+            service.Encode(transaction);
+            if (_gathering.Remove(service, out var waiters))
+            {
+                flight.Waiters.AddRange(waiters);
+            }
+        }
+
+        answers.Encode(transaction, [.. flight.Waiters.Select(static waiter => waiter.Answer).OfType<RecordedAnswer>()]);
+        var ticket = ++_lastTicket;
+        _flights[ticket] = flight;
+        return (ticket, transaction);
+    }
+
+    public void Finish(long ticket, ProposalOutcome outcome)
+    {
+        if (!_flights.Remove(ticket, out var flight))
+        {
+            return;
+        }
+
+        if (monitor.IsWriteable)
+        {
+            foreach (var service in flight.Services)
+            {
+                service.BeginLeading();
+            }
+        }
+
+        Finish(flight.Waiters, outcome == ProposalOutcome.Committed);
+    }
+
+    /// <summary>We lead no more: what had gathered is thrown away. What is on its way is answered by the quorum.</summary>
+    public void EndLeading()
+    {
+        foreach (var service in monitor.PaxosServices)
+        {
+            service.EndLeading();
+        }
+
+        var waiters = monitor.PaxosServices.Where(_gathering.ContainsKey).SelectMany(service => _gathering[service]).ToList();
+        _gathering.Clear();
+        _gathered = 0;
+        Finish(waiters, isCommitted: false);
+    }
+
+    private void Finish(List<Waiter> waiters, bool isCommitted)
+    {
+        foreach (var waiter in waiters)
+        {
+            if (waiter.Answer is { } answer)
+            {
+                _awaited.Remove(answer.Request);
+            }
+
+            waiter.Finished(isCommitted);
+        }
+    }
+
+    private readonly record struct Waiter(RecordedAnswer? Answer, Action<bool> Finished);
+
+    private sealed record Flight(IReadOnlyList<PaxosService> Services, List<Waiter> Waiters);
+}

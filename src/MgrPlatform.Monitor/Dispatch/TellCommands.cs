@@ -1,0 +1,113 @@
+using System.Globalization;
+using MgrPlatform.Commands;
+using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Monitor.Configuration;
+using MgrPlatform.Monitor.Services;
+using MgrPlatform.Monitor.Services.Config;
+using MgrPlatform.Monitor.Services.Health;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Monitor.Dispatch;
+
+/// <summary>What <c>ceph tell mon.a …</c> can ask one monitor, quorum or not.</summary>
+internal static class TellCommands
+{
+    public static IReadOnlyList<MonitorCommand> Of(MonitorContext monitor) => new CommandHandlers(CommandCatalog.MonitorTell)
+        .Read("version", Version)
+        .Read("mon_status", call => call.Json(
+            json => MonitorStatus.Write(json, monitor), prettyByDefault: true))
+        .Read("sessions", call => Sessions(monitor, call))
+        .Read("config get", call => ConfigGet(monitor, call))
+        .Read("help", Help)
+        .Commands;
+
+    internal static CommandResult Version(CommandCall call) => call.Json(
+        json =>
+        {
+            json.WriteStartObject();
+            json.WriteString("version", MonitorMetadata.VersionNumber);
+            json.WriteString("release", "pacific");
+            json.WriteString("release_type", "stable");
+            json.WriteEndObject();
+        },
+        prettyByDefault: true);
+
+    private static CommandResult ConfigGet(MonitorContext monitor, CommandCall call)
+    {
+        var name = call.Arguments.String("var");
+        var resolved = monitor.Service<ConfigService>().Resolve(new EntityName(EntityType.Monitor, monitor.Name));
+        var value = resolved.GetValueOrDefault(name)?.Value
+            ?? ConfigSchema.Find(name, monitor.Service<Services.Mgr.MgrService>().Map)?.Default
+            ?? throw new CommandException(Errno.NotFound, $"error getting '{name}': (2) No such file or directory");
+        return call.Json(
+            json =>
+            {
+                json.WriteStartObject();
+                json.WriteString(name, value);
+                json.WriteEndObject();
+            },
+            prettyByDefault: true);
+    }
+
+    private static CommandResult Help(CommandCall call) => call.Json(
+        json =>
+        {
+            json.WriteStartObject();
+            foreach (var command in CommandCatalog.MonitorTell.Declarations)
+            {
+                json.WriteString(command.Prefix, command.Description);
+            }
+
+            json.WriteEndObject();
+        },
+        prettyByDefault: true);
+
+    private static CommandResult Sessions(MonitorContext monitor, CommandCall call) => call.Json(
+        json =>
+        {
+            json.WriteStartArray();
+            foreach (var session in monitor.Sessions)
+            {
+                json.WriteStartObject();
+                json.WriteString("name", string.Create(CultureInfo.InvariantCulture, $"{session.Type.ToName()}.{session.GlobalId}"));
+                json.WriteString("entity_name", session.Name.ToString());
+                json.WriteStartObject("addrs");
+                json.WriteStartArray("addrvec");
+                foreach (var address in session.Addresses.Addresses)
+                {
+                    WriteAddress(address);
+                }
+
+                json.WriteEndArray();
+                json.WriteEndObject();
+                json.WritePropertyName("socket_addr");
+                WriteAddress(session.Socket);
+                json.WriteString("con_type", session.Type.ToName());
+                json.WriteNumber("con_features", (ulong)session.Features);
+                json.WriteString("con_features_hex", ((ulong)session.Features).ToString("x", CultureInfo.InvariantCulture));
+                json.WriteString("con_features_release", "luminous");
+                json.WriteBoolean("open", true);
+                json.WriteStartObject("caps");
+                json.WriteString("text", session.Caps.Text);
+                json.WriteEndObject();
+                json.WriteBoolean("authenticated", true);
+                json.WriteNumber("global_id", session.GlobalId);
+                json.WriteString("global_id_status", "reclaim_ok");
+                json.WriteNumber("osd_epoch", 0);
+                json.WriteString("remote_host", "");
+                json.WriteEndObject();
+            }
+
+            json.WriteEndArray();
+
+            void WriteAddress(EntityAddress address)
+            {
+                json.WriteStartObject();
+                json.WriteString("type", EntityAddress.ToTypeName(address.Type));
+                json.WriteString("addr", address.ToAddress());
+                json.WriteNumber("nonce", address.Nonce);
+                json.WriteEndObject();
+            }
+        },
+        prettyByDefault: true);
+}

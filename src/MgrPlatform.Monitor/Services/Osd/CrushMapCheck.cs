@@ -1,0 +1,103 @@
+using MgrPlatform.Wire.Encoding;
+using MgrPlatform.Wire.Maps.Crush;
+using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Monitor.Services.Osd;
+
+/// <summary>
+/// Whether a whole CRUSH map may take the place of the one in force. OSDs and clients believe it at once: a rule that is not there any more
+/// leaves the groups of its pools without OSDs, and their clients hang. Pure.
+/// </summary>
+internal static class CrushMapCheck
+{
+    // Of each pool so many groups are placed for a try. A rule that is wrong is so for all of them.
+    private const uint Tried = 64;
+
+    /// <summary>Why not, as a sentence; null when it may.</summary>
+    public static string? FindFault(PendingOsdMap pending, CrushMap map)
+    {
+        try
+        {
+            _ = new CrushMapper(map); // Buckets in a circle would hang every daemon.
+        }
+        catch (WireFormatException error)
+        {
+            return $"Failed to parse crushmap: {error.Message}";
+        }
+
+        var next = pending.Preview();
+        return FindStranger(next, map) ?? FindRuleFault(next, map) ?? FindNeeds(next, map) ?? TryPools(next, map);
+    }
+
+    private static string? FindNeeds(OsdMap next, CrushMap map)
+    {
+        var allowed = next.Daemons.RequireMinCompatClient;
+        var needed = (next with { Client = next.Client with { Crush = map } }).MinimumClient();
+        return allowed == Release.Unknown || needed <= allowed || needed <= next.MinimumClient()
+            ? null
+            : $"new crush map requires client version {Wire.Maps.ReleaseNames.ToName(needed)} but require_min_compat_client is "
+                + $"{Wire.Maps.ReleaseNames.ToName(allowed)}: older clients could not find their data. "
+                + "'ceph features' shows who is connected";
+    }
+
+    // One that was in the map before may be on its way out.
+    private static string? FindStranger(OsdMap next, CrushMap map)
+    {
+        var known = Devices(next.Client.Crush ?? new CrushMap()).ToHashSet();
+        foreach (var device in Devices(map).Where(device => !next.Exists(device) && !known.Contains(device)))
+        {
+            return $"osd.{device} is in the new map and does not exist: make it first with 'ceph osd new', or leave it out";
+        }
+
+        return null;
+    }
+
+    private static IEnumerable<int> Devices(CrushMap map) =>
+        map.Buckets.OfType<CrushBucket>().SelectMany(static bucket => bucket.Items).Where(static item => item >= 0).Distinct().Order();
+
+    private static string? FindRuleFault(OsdMap next, CrushMap map)
+    {
+        foreach (var (id, pool) in next.Client.Pools)
+        {
+            var rule = pool.CrushRule < map.Rules.Count ? map.Rules[pool.CrushRule] : null;
+            var fault = rule is null ? $"pool {id} references crush_rule {pool.CrushRule} but it is not present"
+                : rule.Ruleset != pool.CrushRule ? $"rule {pool.CrushRule} has the ruleset {rule.Ruleset}; both must be the same"
+                : rule.Type != pool.Type ? $"pool {id} type does not match rule {pool.CrushRule}"
+                : pool.Size < rule.MinSize || pool.Size > rule.MaxSize
+                    ? $"pool {id} size {pool.Size} does not fall within rule {pool.CrushRule} min_size {rule.MinSize} and max_size "
+                        + $"{rule.MaxSize}"
+                : null;
+            if (fault is not null)
+            {
+                return fault;
+            }
+        }
+
+        return null;
+    }
+
+    private static string? TryPools(OsdMap next, CrushMap map)
+    {
+        var before = new PgMapper(next);
+        var after = new PgMapper(next with { Client = next.Client with { Crush = map } });
+        foreach (var (id, pool) in next.Client.Pools)
+        {
+            for (var seed = 0u; seed < Math.Min(pool.PgCount, Tried); seed++)
+            {
+                var found = Count(after, id, seed);
+                if (found < pool.MinSize && Count(before, id, seed) >= pool.MinSize)
+                {
+                    return $"crush smoke test failed: rule {pool.CrushRule} finds {found} OSDs for group {id}.{seed:x}, and pool "
+                        + $"'{next.Client.PoolNames.GetValueOrDefault(id)}' needs {pool.MinSize} to serve its clients. "
+                        + "'crushtool --test --show-bad-mappings' shows more";
+                }
+            }
+        }
+
+        return null;
+    }
+
+    private static int Count(PgMapper mapper, long pool, uint seed) =>
+        mapper.MapRaw(new PgId(pool, seed)).Crush.Count(static osd => osd != CrushMapper.NoDevice);
+}

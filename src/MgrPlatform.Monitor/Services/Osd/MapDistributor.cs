@@ -1,0 +1,166 @@
+using System.Collections.ObjectModel;
+using System.Globalization;
+using MgrPlatform.Commands.Caps;
+using MgrPlatform.Monitor.Sessions;
+using MgrPlatform.Monitor.Store;
+using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Maps.Pg;
+using MgrPlatform.Wire.Messages.Osd;
+
+namespace MgrPlatform.Monitor.Services.Osd;
+
+/// <summary>
+/// Hands out epochs of the OSD map, to whoever asks and unasked.
+/// OSDs do not subscribe to every epoch: a few are told of each, and these tell the others with their heartbeats. Each monitor tells some
+/// of its own clients, in turn.
+/// </summary>
+internal sealed class MapDistributor(OsdMapService service)
+{
+    private const int EpochsInOneMessage = 40;
+    private const int ToldAtOnce = 2;
+
+    private uint _sharedEpoch;
+    private long _lastTold;
+
+    private MonitorContext Monitor => service.Context;
+
+    private OsdMap Map => service.Map;
+
+    public void ShareWithSome()
+    {
+        if (Map.Epoch == _sharedEpoch || !Monitor.IsInQuorum)
+        {
+            return;
+        }
+
+        var isNewStart = _sharedEpoch == 0;
+        _sharedEpoch = Map.Epoch;
+        var osds = Monitor.Sessions.Where(session => session.Osd is { } osd && Map.IsUp(osd)).ToList();
+        if (osds.Count == 0 || isNewStart)
+        {
+            return;
+        }
+
+        foreach (var session in NextOf(osds))
+        {
+            Monitor.Send(session, MapsFrom(Map.Epoch).First());
+        }
+    }
+
+    public void Deliver(MonitorSession session, SessionSubscription subscription)
+    {
+        var messages = MapsFrom(subscription.Next).ToList();
+        foreach (var message in messages.SkipLast(1))
+        {
+            Monitor.Send(session, message);
+        }
+
+        Monitor.Deliver(session, subscription, messages[^1], service.LastCommitted);
+    }
+
+    /// <summary>The maps after the one that a client has: as changes, or the newest whole one when it has none.</summary>
+    public IEnumerable<MOSDMap> MapsFrom(ulong next)
+    {
+        if (next == 0)
+        {
+            yield return MapMessage(
+                ReadOnlyDictionary<uint, byte[]>.Empty, Only(service.LastCommitted, service.GetFull(service.LastCommitted)));
+            yield break;
+        }
+
+        if (next < service.FirstCommitted)
+        {
+            yield return MapMessage(
+                ReadOnlyDictionary<uint, byte[]>.Empty, Only(service.FirstCommitted, service.GetFull(service.FirstCommitted)));
+            next = service.FirstCommitted + 1;
+        }
+
+        while (next <= service.LastCommitted)
+        {
+            var changes = new SortedDictionary<uint, byte[]>();
+            var end = Math.Min(service.LastCommitted, next + EpochsInOneMessage - 1);
+            for (; next <= end; next++)
+            {
+                changes[(uint)next] = service.GetVersion(next)
+                    ?? throw new MonitorStoreException($"the store has no {service.Name}/{next}");
+            }
+
+            yield return MapMessage(changes, ReadOnlyDictionary<uint, byte[]>.Empty);
+        }
+    }
+
+    /// <summary>Answers with the maps that the sender does not have; says that there is no answer if it has them all.</summary>
+    public void ReplyMaps(MonitorOperation operation, ulong next)
+    {
+        if (next > service.LastCommitted)
+        {
+            Monitor.NoReply(operation);
+            return;
+        }
+
+        var messages = MapsFrom(next).ToList();
+        if (messages.Count > 1 && operation.Route is not null)
+        {
+            Monitor.Reply(operation, MapsFrom(0).First()); // It has one way back only: the newest whole map is enough there.
+            return;
+        }
+
+        // The oldest first: an OSD takes no map that does not follow its own.
+        Monitor.Reply(operation, messages[0]);
+        foreach (var message in messages.Skip(1))
+        {
+            Monitor.Send(operation.Session, message);
+        }
+    }
+
+    // As many as we have and one message may hold; whoever lacks more asks again.
+    public void ReplyWanted(MonitorOperation operation, MMonGetOSDMap wanted)
+    {
+        var session = operation.Session;
+        if (!session.May("osd", CapPermissions.Read))
+        {
+            Monitor.NoReply(operation);
+            return;
+        }
+
+        var maps = Epochs(wanted.FullFirst, wanted.FullLast, service.GetFull, EpochsInOneMessage);
+        var changes = Epochs(wanted.ChangesFirst, wanted.ChangesLast, service.GetVersion, EpochsInOneMessage - maps.Count);
+        Monitor.Reply(operation, MapMessage(changes, maps));
+    }
+
+    public UpdateOutcome ReplyUnchanged(MonitorOperation operation, uint epoch)
+    {
+        ReplyMaps(operation, epoch + 1);
+        return UpdateOutcome.Done;
+    }
+
+    private IEnumerable<MonitorSession> NextOf(List<MonitorSession> osds)
+    {
+        var first = Math.Max(0, osds.FindIndex(session => session.Connection > _lastTold));
+        for (var i = 0; i < Math.Min(ToldAtOnce, osds.Count); i++)
+        {
+            var session = osds[(first + i) % osds.Count];
+            _lastTold = session.Connection;
+            yield return session;
+        }
+    }
+
+    private SortedDictionary<uint, byte[]> Epochs(uint first, uint last, Func<ulong, byte[]?> read, int most)
+    {
+        var found = new SortedDictionary<uint, byte[]>();
+        var end = first == 0 ? 0 : Math.Min(last, service.LastCommitted);
+        for (var epoch = Math.Max(first, service.FirstCommitted); epoch <= end && found.Count < most; epoch++)
+        {
+            found[(uint)epoch] = read(epoch) ?? throw new MonitorStoreException($"the store has no epoch {epoch} of {service.Name}");
+        }
+
+        return found;
+    }
+
+    private MOSDMap MapMessage(IReadOnlyDictionary<uint, byte[]> changes, IReadOnlyDictionary<uint, byte[]> maps) => new(
+        Monitor.Fsid, changes, maps, (uint)service.FirstCommitted, (uint)service.LastCommitted, ReadOnlyDictionary<long,
+        SnapInterval[]>.Empty);
+
+    private SortedDictionary<uint, byte[]> Only(ulong epoch, byte[]? map) =>
+        new() { [(uint)epoch] = map ?? throw new MonitorStoreException($"the store has no {service.Name}/full_{epoch}") };
+}

@@ -1,0 +1,212 @@
+using System.Collections.ObjectModel;
+using System.Globalization;
+using MgrPlatform.Monitor.Configuration;
+using MgrPlatform.Monitor.Sessions;
+using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Messages.Mon;
+using MgrPlatform.Wire.Messages.Osd;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Monitor.Services.Osd;
+
+/// <summary>What OSDs ask to have in the map of themselves: that they start, live, stop, are full, want groups elsewhere.</summary>
+internal sealed class OsdRequests(OsdMapService service, MapDistributor maps, FailureDetector liveness, StrayOsds strays)
+{
+    private MonitorContext Monitor => service.Context;
+
+    private OsdMap Map => service.Map;
+
+    private PendingOsdMap Pending => service.Pending;
+
+    private OsdMapOptions Options => service.Options;
+
+    // What need not be committed: a boot that has been heard already, or that cannot be granted.
+    public bool IsKnown(MonitorOperation operation, MOSDBoot boot)
+    {
+        var osd = boot.Superblock.WhoAmI;
+        if (operation.Session.Osd != osd || boot.Superblock.ClusterFsid != Monitor.Fsid)
+        {
+            Monitor.NoReply(operation);
+            return true;
+        }
+
+        if (osd >= Map.Client.MaxOsd || !Map.Exists(osd))
+        {
+            Monitor.Log(
+                LogLevel.Warning,
+                $"osd.{osd} {operation.Session.Addresses} wants to get up and is not in the map: "
+                + $"'ceph osd new {boot.Superblock.OsdFsid} {osd}' makes it");
+            Monitor.NoReply(operation);
+            return true;
+        }
+
+        if (OsdBoot.FindFault(Map, boot.Features) is { } fault)
+        {
+            Monitor.Log(LogLevel.Warning, $"disallowing boot of osd.{osd} {operation.Session.Addresses} because {fault}");
+            Monitor.NoReply(operation);
+            return true;
+        }
+
+        // Another disk with this number; or it is up already, or was since it said this. The next start of an OSD has other addresses, and
+        // may well come before the OSD has heard of the epoch in which the last one was up.
+        var known = Map.Daemons.Uuids[osd];
+        var isSameStart = Map.Client.ClientAddresses[osd].Equals(operation.Session.Addresses);
+        if ((known != Guid.Empty && known != boot.Superblock.OsdFsid)
+            || (isSameStart && Map.Daemons.Infos[osd].UpFrom > boot.PaxosVersion)
+            || (isSameStart && Map.IsUp(osd) && Map.Daemons.ClusterAddresses[osd].Equals(boot.ClusterAddresses)))
+        {
+            maps.ReplyMaps(operation, boot.Superblock.CurrentEpoch + 1);
+            return true;
+        }
+
+        return false;
+    }
+
+    public UpdateOutcome PrepareBoot(MonitorOperation operation, MOSDBoot boot)
+    {
+        var osd = boot.Superblock.WhoAmI;
+        if (Pending.Forbids(osd, OsdMapFlags.NoUp, OsdState.NoUp))
+        {
+            return maps.ReplyUnchanged(operation, boot.Superblock.CurrentEpoch); // Who has seen the ban boots again when it is lifted.
+        }
+
+        if (Map.IsUp(osd))
+        {
+            // An epoch without it lies between one start and the next.
+            Pending.MarkDown(osd);
+            return UpdateOutcome.Retry;
+        }
+
+        if (Pending.NewUpClient.ContainsKey(osd))
+        {
+            return UpdateOutcome.Retry; // Twice in one epoch: the second is answered when the first is committed.
+        }
+
+        OsdBoot.Apply(Pending, boot, operation.Session.Addresses, Options, Monitor.Now);
+        service.SetMetadata(osd, boot.Metadata);
+        liveness.OnBoot(osd, boot.Superblock.CleanThru);
+        Monitor.Log(LogLevel.Information, $"osd.{osd} {operation.Session.Addresses} boot");
+        return UpdateOutcome.AfterCommit(() => maps.ReplyMaps(operation, boot.Superblock.CurrentEpoch + 1));
+    }
+
+    public UpdateOutcome PrepareAlive(MonitorOperation operation, MOSDAlive alive)
+    {
+        if (operation.Session.Osd is not { } osd || !Pending.IsUp(osd))
+        {
+            return Monitor.Ignore(operation);
+        }
+
+        // Its newest map, so that it need not ask again at once.
+        Pending.NewUpThru[osd] = Math.Max(alive.Want, (uint)Math.Min(alive.PaxosVersion, Map.Epoch));
+        return UpdateOutcome.AfterCommit(() => maps.ReplyMaps(operation, alive.PaxosVersion + 1));
+    }
+
+    public UpdateOutcome PrepareMarkMeDown(MonitorOperation operation, MOSDMarkMeDown down)
+    {
+        void Acknowledge()
+        {
+            if (down.RequestAck)
+            {
+                Monitor.Reply(operation, down);
+            }
+            else
+            {
+                Monitor.NoReply(operation);
+            }
+        }
+
+        if (!IsSelf(operation, down.Target) || down.Fsid != Monitor.Fsid)
+        {
+            return Monitor.Ignore(operation);
+        }
+
+        if (!Map.IsUp(down.Target) || !Map.Client.ClientAddresses[down.Target].Equals(down.Addresses)
+            || Pending.Forbids(down.Target, OsdMapFlags.NoDown, OsdState.NoDown))
+        {
+            Acknowledge(); // Nothing to wait for.
+            return UpdateOutcome.Done;
+        }
+
+        Monitor.Log(LogLevel.Information, $"osd.{down.Target} marked itself down{(down.DownAndDead ? " and dead" : "")}");
+        Pending.MarkDown(down.Target);
+        strays.OnStopping(down.Target);
+        if (down.DownAndDead)
+        {
+            Pending.NewExtraInfo[down.Target] = Pending.ExtraInfoOf(down.Target) with { DeadEpoch = down.Epoch };
+        }
+
+        return UpdateOutcome.AfterCommit(Acknowledge);
+    }
+
+    public UpdateOutcome PrepareMarkMeDead(MonitorOperation operation, MOSDMarkMeDead dead)
+    {
+        if (!IsSelf(operation, dead.Target) || !Pending.Exists(dead.Target))
+        {
+            return Monitor.Ignore(operation);
+        }
+
+        if (Pending.IsUp(dead.Target))
+        {
+            return maps.ReplyUnchanged(operation, (uint)dead.PaxosVersion);
+        }
+
+        Pending.NewExtraInfo[dead.Target] = Pending.ExtraInfoOf(dead.Target) with { DeadEpoch = dead.Epoch };
+        return UpdateOutcome.AfterCommit(() => maps.ReplyMaps(operation, dead.PaxosVersion + 1));
+    }
+
+    public UpdateOutcome PrepareFull(MonitorOperation operation, MOSDFull full)
+    {
+        const OsdState Fullness = OsdState.NearFull | OsdState.BackfillFull | OsdState.Full;
+        if (operation.Session.Osd is not { } osd || !Pending.Exists(osd))
+        {
+            return Monitor.Ignore(operation);
+        }
+
+        var flipped = (Pending.StateOf(osd) ^ full.State) & Fullness;
+        if (flipped == OsdState.None)
+        {
+            return maps.ReplyUnchanged(operation, (uint)full.PaxosVersion);
+        }
+
+        Pending.NewState[osd] = Pending.NewState.GetValueOrDefault(osd) ^ (uint)flipped;
+        return UpdateOutcome.AfterCommit(() => maps.ReplyMaps(operation, full.PaxosVersion + 1));
+    }
+
+    public UpdateOutcome PreparePgTemp(MonitorOperation operation, MOSDPGTemp temporary)
+    {
+        if (operation.Session.Osd is not { } osd || !Map.IsUp(osd))
+        {
+            return Monitor.Ignore(operation);
+        }
+
+        if (Map.Daemons.Infos[osd].UpFrom > temporary.Epoch)
+        {
+            return maps.ReplyUnchanged(operation, temporary.Epoch); // Of a start that is over: it asked by an old map.
+        }
+
+        foreach (var (group, osds) in temporary.Groups)
+        {
+            if (Pending.FindPool(group.Pool) is not { } pool || group.Seed >= pool.PgCount)
+            {
+                continue; // The pool was removed meanwhile.
+            }
+
+            var current = Map.Client.PgTemp.TryGetValue(group, out var assigned) ? assigned : [];
+            if (temporary.Forced || !current.SequenceEqual(osds))
+            {
+                Pending.NewPgTemp[group] = osds;
+            }
+
+            if (osds.Length == 0 && Map.Client.PrimaryTemp.ContainsKey(group))
+            {
+                Pending.NewPrimaryTemp[group] = -1;
+            }
+        }
+
+        return Pending.NewPgTemp.Count > 0
+            ? UpdateOutcome.AfterCommit(() => maps.ReplyMaps(operation, temporary.Epoch + 1))
+            : maps.ReplyUnchanged(operation, temporary.Epoch);
+    }
+
+    private static bool IsSelf(MonitorOperation operation, int osd) => operation.Session.Osd == osd;
+}

@@ -1,0 +1,176 @@
+using System.Collections.ObjectModel;
+using System.Globalization;
+using MgrPlatform.Monitor.Configuration;
+using MgrPlatform.Monitor.Services.Osd.ErasureCode;
+using MgrPlatform.Monitor.Sessions;
+using MgrPlatform.Monitor.Store;
+using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Maps.Pg;
+using MgrPlatform.Wire.Messages.Mon;
+using MgrPlatform.Wire.Messages.Osd;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Monitor.Services.Osd;
+
+/// <summary>Placement groups that come and go: which OSD is to create which, and when two become one.</summary>
+internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
+{
+    private const string CreatingPrefix = "osd_pg_creating";
+    private const string CreatingKey = "creating";
+    private const ulong CreatingFlag = 1 << 15;
+
+    private static readonly Comparer<ShardedPgId> ByGroup = Comparer<ShardedPgId>.Create(
+        static (left, right) => left.Pg != right.Pg ? left.Pg.CompareTo(right.Pg) : left.Shard.CompareTo(right.Shard));
+
+    private CreationHistories? _histories;
+    private PgCreations _creations = new();
+
+    public PgCreations PendingCreations { get; private set; } = new();
+
+    public bool IsCreating => _creations.Groups.Count > 0;
+
+    private MonitorContext Monitor => service.Context;
+
+    private OsdMap Map => service.Map;
+
+    private PendingOsdMap Pending => service.Pending;
+
+    private OsdMapOptions Options => service.Options;
+
+    // What OSDs are told of the groups that they are to make must be as of the very map that it is told with.
+    public void RememberCreationTargets()
+    {
+        _histories ??= new CreationHistories(
+            epoch => service.FindMap(epoch),
+            epoch => epoch >= service.FirstCommitted && epoch <= service.LastCommitted && service.GetVersion(epoch) is { } bytes
+                ? StoreReading.Decode(service.Name, $"{epoch}", bytes, static (ref reader) => reader.Read<OsdMapIncremental>())
+                : null);
+        _histories.Follow(service.Mapper, Map, _creations);
+        _creations.Note(Map.Epoch, _histories.Groups);
+        _creations.MostPerOsd = () => Options.MaxPgPerOsd;
+    }
+
+    public void UpdateCreations(MonitorSession session, SessionSubscription subscription)
+    {
+        if (session.Type != EntityType.Osd || session.Osd is not { } osd || !Map.IsUp(osd) || _histories is null)
+        {
+            return;
+        }
+
+        // An OSD asks for what is newer than what it was told last. But a monitor of an older release may have told it, which left out what
+        // OSDs of 18.2 need: whoever subscribes hears of all its groups again. Of those that it has made an OSD takes no notice.
+        var isNew = subscription.Sent is null;
+        var groups = new SortedDictionary<ShardedPgId, PgCreation>(ByGroup);
+        var histories = new SortedDictionary<ShardedPgId, (PgHistory History, PastIntervals PastIntervals)>(ByGroup);
+        foreach (var (group, state) in _histories.Groups)
+        {
+            // A group whose primary has changed is ordered anew, from that one. Older releases made pools on whose groups OSDs abort.
+            if (state.Placement.ActingPrimary == osd && (isNew || state.History.SamePrimarySince >= subscription.Next)
+                && !ErasureCodeHealth.EndsOsds(Map, group.Pool))
+            {
+                var shard = new ShardedPgId(group, ShardOf(group, state.Placement));
+                groups[shard] = state.Order;
+                histories[shard] = (state.History, state.PastIntervals);
+            }
+        }
+
+        if (groups.Count > 0)
+        {
+            subscription.Sent = Map.Epoch;
+            Monitor.Deliver(session, subscription, new MOSDPGCreate2(Map.Epoch, groups, histories), service.LastCommitted);
+        }
+    }
+
+    // Pools are whole when their last group was reported.
+    public void FinishCreations()
+    {
+        foreach (var id in Pending.OldPools)
+        {
+            PendingCreations.Forget(id);
+        }
+
+        foreach (var id in Map.Client.Pools.Keys.Concat(Pending.NewPools.Keys).Distinct().ToList())
+        {
+            if (Pending.FindPool(id) is { } pool && (pool.Flags & CreatingFlag) != 0 && !PendingCreations.HasAny(id))
+            {
+                Pending.NewPools[id] = pool with { Flags = pool.Flags & ~CreatingFlag };
+            }
+        }
+    }
+
+    public void Load() =>
+        _creations = Monitor.Store.Get(CreatingPrefix, CreatingKey) is { } bytes
+            ? StoreReading.Decode(CreatingPrefix, CreatingKey, bytes, static (ref reader) => PgCreations.Decode(ref reader))
+            : new PgCreations();
+
+    public void CreatePending() => PendingCreations = _creations.Copy();
+
+    public void Encode(MonitorTransaction transaction)
+    {
+        var creating = PendingCreations.Encode();
+        if (!creating.AsSpan().SequenceEqual(Monitor.Store.Get(CreatingPrefix, CreatingKey)))
+        {
+            transaction.Put(CreatingPrefix, CreatingKey, creating);
+        }
+    }
+
+    public UpdateOutcome PrepareCreated(MonitorOperation operation, MOSDPGCreated created)
+    {
+        Monitor.NoReply(operation);
+        if (operation.Session.Type != EntityType.Osd || !PendingCreations.Created(created.Pg))
+        {
+            return UpdateOutcome.Done;
+        }
+
+        // The last one of a pool shows in the map; the others can wait for company.
+        return UpdateOutcome.AfterCommit();
+    }
+
+    // Two groups become one when both are at rest, which their primaries say: until then, and no longer, they take no writes.
+    public UpdateOutcome PrepareReadyToMerge(MonitorOperation operation, MOSDPGReadyToMerge group)
+    {
+        var (id, seed) = (group.Pg.Pool, group.Pg.Seed);
+        if (operation.Session.Osd is not { } osd || !Map.IsUp(osd)
+            || !Map.Client.Pools.TryGetValue(id, out var committed)
+            || committed.PgCount != seed + 1
+            || committed.PgCountPending > seed)
+        {
+            return Monitor.Ignore(operation); // Of a merge that is done, or was given up.
+        }
+
+        if (Pending.FindPool(id) is not { } pool)
+        {
+            return Monitor.Ignore(operation);
+        }
+
+        if (pool.PgCount != committed.PgCount || pool.PgCountPending != committed.PgCountPending)
+        {
+            return UpdateOutcome.NotNow; // The next epoch changes the number already.
+        }
+
+        // Groups that lie apart must not become one. No release lets the number go below that of the places, but for one of ours.
+        if (group.Ready && pool.PgpCount < pool.PgCount)
+        {
+            Pending.NewPools[id] = pool with
+            {
+                PgCount = seed,
+                LastPgMerge = new PgMergeMeta(
+                    group.Pg, Pending.Epoch, group.LastEpochStarted, group.LastEpochClean, group.SourceVersion, group.TargetVersion),
+                LastForceOpResendPrenautilus = Pending.Epoch,
+            };
+            Pending.ForgetExceptions(group.Pg);
+        }
+        else
+        {
+            Monitor.Log(LogLevel.Debug, $"{group.Pg} cannot be merged now: the pool keeps its {pool.PgCount} groups for the time being");
+            Pending.NewPools[id] = pool with { PgCountPending = pool.PgCount, LastForceOpResendPrenautilus = Pending.Epoch };
+        }
+
+        return UpdateOutcome.AfterCommit(() => maps.ReplyMaps(operation, group.PaxosVersion + 1));
+    }
+
+    private sbyte ShardOf(PgId group, PgPlacement placement) =>
+        Map.Client.Pools.TryGetValue(group.Pool, out var pool) && pool.Type == PoolType.Erasure
+            ? (sbyte)placement.Acting.ToList().IndexOf(placement.ActingPrimary)
+            : PgShard.NoShard;
+}

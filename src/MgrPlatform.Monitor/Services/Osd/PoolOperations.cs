@@ -1,0 +1,142 @@
+using System.Collections.ObjectModel;
+using System.Globalization;
+using MgrPlatform.Commands;
+using MgrPlatform.Commands.Caps;
+using MgrPlatform.Monitor.Caps;
+using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Monitor.Configuration;
+using MgrPlatform.Monitor.Sessions;
+using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Messages.Mon;
+
+namespace MgrPlatform.Monitor.Services.Osd;
+
+/// <summary>What librados asks of pools with a message of its own: to make and remove them, and their snapshots.</summary>
+internal sealed class PoolOperations(OsdMapService service)
+{
+    private const uint CreatePool = 1;
+    private const uint DeletePool = 2;
+    private const uint CreateSnap = 0x11;
+    private const uint DeleteSnap = 0x12;
+    private const uint CreateSelfManagedSnap = 0x21;
+    private const uint DeleteSelfManagedSnap = 0x22;
+
+    private MonitorContext Monitor => service.Context;
+
+    private OsdMap Map => service.Map;
+
+    private PendingOsdMap Pending => service.Pending;
+
+    private OsdMapOptions Options => service.Options;
+
+    public UpdateOutcome PreparePoolOperation(MonitorOperation operation, MPoolOp change)
+    {
+        CommandOutcome outcome;
+        try
+        {
+            outcome = May(operation.Session, change) ? Apply(change) : throw new CommandException(Errno.PermissionDenied, "");
+        }
+        catch (CommandException refusal)
+        {
+            outcome = CommandOutcome.Answer(CommandResult.Failure(refusal.Errno, ""));
+        }
+
+        switch (outcome)
+        {
+            case CommandOutcome.Now now:
+                service.AnswerAgain(operation, now.Result);
+                return UpdateOutcome.Done;
+            case CommandOutcome.Later later:
+                return UpdateOutcome.AfterCommit(() => service.AnswerAgain(operation, later.Result), later.Result);
+            default:
+                return UpdateOutcome.Retry;
+        }
+    }
+
+    // Whoever writes to a pool may make snapshots of what it writes, as clients of RBD do, whose caps here only let them read.
+    private bool May(MonitorSession session, MPoolOp change)
+    {
+        if (change.Operation is not (CreateSelfManagedSnap or DeleteSelfManagedSnap))
+        {
+            return session.May("osd", CapPermissions.Write);
+        }
+
+        var pool = Map.Client.PoolNames.GetValueOrDefault(change.Pool);
+        var request = new CapRequest(
+            session.Name, "osd", "osd pool op unmanaged-snap", CapPermissions.Write, session.Socket.EndPoint?.Address)
+        {
+            Arguments = new Dictionary<string, string> { ["poolname"] = pool ?? "" },
+        };
+        return session.Caps.Allow(request) || OsdCaps.MayWrite(service.Keys?.CapsOf(session.Name) ?? "", pool);
+    }
+
+    private CommandOutcome Apply(MPoolOp change)
+    {
+        if (change.Fsid != Monitor.Fsid)
+        {
+            throw new CommandException(Errno.Invalid, "");
+        }
+
+        if (change.Operation == CreatePool)
+        {
+            return Create(change);
+        }
+
+        if (Pending.FindPool(change.Pool) is not { } pool)
+        {
+            return change.Operation == DeletePool
+                ? PoolOpOutcome.AlreadySo(!Map.Client.Pools.ContainsKey(change.Pool))
+                : throw new CommandException(Errno.NotFound, "");
+        }
+
+        return change.Operation switch
+        {
+            DeletePool => Delete(change.Pool, pool),
+            CreateSnap => service.Snapshots.AddSnapshot(change, pool),
+            DeleteSnap => service.Snapshots.RemoveSnapshot(change, pool),
+            CreateSelfManagedSnap => service.Snapshots.AddSelfManagedSnapshot(change.Pool, pool),
+            DeleteSelfManagedSnap => service.Snapshots.RemoveSelfManagedSnapshot(change, pool),
+            _ => throw new CommandException(Errno.NotSupported, ""),
+        };
+    }
+
+    private CommandOutcome Create(MPoolOp change)
+    {
+        if (Pending.FindPool(change.Name) is { } existing)
+        {
+            return PoolOpOutcome.AlreadySo(Map.Client.PoolNames.GetValueOrDefault(existing) == change.Name);
+        }
+
+        var wish = new PoolCreation.Wish(change.Name)
+        {
+            Rule = change.CrushRule < 0 ? null
+                : Pending.Crush.RuleNames.GetValueOrDefault(change.CrushRule) ?? throw new CommandException(Errno.NotFound, ""),
+        };
+        PoolCreation.Create(Pending, service.PendingCreations, wish, Options, Monitor.Now);
+        return PoolOpOutcome.Changed([]);
+    }
+
+    private CommandOutcome Delete(long id, PgPool pool)
+    {
+        if (service.IsUsedByFilesystem(id) || pool.TierOf >= 0 || pool.Tiers.Count > 0)
+        {
+            throw new CommandException(Errno.Busy, "");
+        }
+
+        if (!service.AllowsPoolDelete || (pool.Flags & PoolSetCommands.NoDelete) != 0)
+        {
+            throw new CommandException(Errno.PermissionDenied, "");
+        }
+
+        if (!Map.Client.Pools.ContainsKey(id))
+        {
+            return CommandOutcome.Retry; // Made in this very epoch: it must be there before it can go.
+        }
+
+        Pending.NewPools.Remove(id);
+        Pending.NewPoolNames.Remove(id);
+        Pending.OldPools.Add(id);
+        service.PendingCreations.Forget(id);
+        return PoolOpOutcome.Changed([]);
+    }
+}

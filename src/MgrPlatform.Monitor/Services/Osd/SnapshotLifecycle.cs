@@ -1,0 +1,223 @@
+using System.Collections.ObjectModel;
+using System.Globalization;
+using MgrPlatform.Commands;
+using MgrPlatform.Commands.Caps;
+using MgrPlatform.Monitor.Caps;
+using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Monitor.Sessions;
+using MgrPlatform.Wire.Encoding;
+using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Messages.Mon;
+using MgrPlatform.Wire.Messages.Osd;
+
+namespace MgrPlatform.Monitor.Services.Osd;
+
+/// <summary>
+/// Snapshots, and the life of removed ones: they wait in the map until all OSDs have freed their space, and are remembered after that,
+/// for OSDs that were away and for clients that remove them again.
+/// </summary>
+internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purgedSnaps)
+{
+    private const string RemoveSnapshots = "osd pool rmsnap";
+
+    // Each OSD works through them for each of its groups before it goes on with the next epoch.
+    private const int PurgedRunsAnEpoch = 100;
+
+    private MonitorContext Monitor => service.Context;
+
+    private OsdMap Map => service.Map;
+
+    private PendingOsdMap Pending => service.Pending;
+
+    public CommandOutcome AddSnapshot(MPoolOp change, PgPool pool)
+    {
+        if ((pool.Flags & PoolSnapshots.SelfManaged) != 0 || pool.TierOf >= 0)
+        {
+            throw new CommandException(Errno.Invalid, "");
+        }
+
+        if (pool.Snaps.Values.Any(snap => snap.Name == change.Name))
+        {
+            return PoolOpOutcome.AlreadySo(HasSnapshot(change.Pool, change.Name));
+        }
+
+        CheckNotOfFilesystem(change.Pool);
+        Pending.NewPools[change.Pool] = PoolSnapshots.Add(pool, change.Name, Pending.Epoch, Monitor.Now);
+        return PoolOpOutcome.Changed([]);
+    }
+
+    public CommandOutcome RemoveSnapshot(MPoolOp change, PgPool pool)
+    {
+        if (pool.Snaps.Values.Any(snap => snap.Name == change.Name))
+        {
+            PoolSnapshots.Remove(Pending, change.Pool, pool, change.Name);
+            return PoolOpOutcome.Changed([]);
+        }
+
+        return (pool.Flags & PoolSnapshots.SelfManaged) != 0
+            ? throw new CommandException(Errno.Invalid, "")
+            : PoolOpOutcome.AlreadySo(!HasSnapshot(change.Pool, change.Name));
+    }
+
+    public CommandOutcome AddSelfManagedSnapshot(long id, PgPool pool)
+    {
+        pool = Mended(id, pool) ?? pool;
+        if ((pool.Flags & PoolSnapshots.Pooled) != 0)
+        {
+            throw new CommandException(Errno.Invalid, "");
+        }
+
+        CheckNotOfFilesystem(id);
+        var writer = new WireWriter(capacity: sizeof(ulong));
+        writer.WriteUInt64(PoolSnapshots.AddSelfManaged(Pending, id, pool));
+        return PoolOpOutcome.Changed(writer.ToArray());
+    }
+
+    public CommandOutcome RemoveSelfManagedSnapshot(MPoolOp change, PgPool pool)
+    {
+        pool = Mended(change.Pool, pool) ?? pool;
+        if ((pool.Flags & PoolSnapshots.Pooled) != 0)
+        {
+            throw new CommandException(Errno.Invalid, "");
+        }
+
+        if (IsRemoved(change.Pool, change.SnapId))
+        {
+            return PoolOpOutcome.AlreadySo(isCommitted: true);
+        }
+
+        if (IsBeingRemoved(change.Pool, change.SnapId))
+        {
+            return PoolOpOutcome.AlreadySo(isCommitted: false);
+        }
+
+        if ((pool.Flags & PoolSnapshots.SelfManaged) == 0)
+        {
+            throw new CommandException(Errno.NotSupported, "");
+        }
+
+        if (change.SnapId < PoolSnapshots.FirstSelfManaged || change.SnapId > pool.SnapSequence)
+        {
+            throw new CommandException(Errno.NotFound, ""); // Nobody made it, and somebody may make it yet.
+        }
+
+        PoolSnapshots.RemoveSelfManaged(Pending, change.Pool, pool, change.SnapId, service.IsUsedByFilesystem(change.Pool));
+        return PoolOpOutcome.Changed([]);
+    }
+
+    // Metadata servers number the snapshots of file systems themselves, and OSDs keep nothing for them once their pool has its own.
+    public void CheckNotOfFilesystem(long pool)
+    {
+        if (service.IsUsedByFilesystem(pool))
+        {
+            throw new CommandException(
+                Errno.NotSupported,
+                "the pool belongs to a file system, whose snapshots are made in its directories: mkdir DIRECTORY/.snap/NAME");
+        }
+    }
+
+    /// <summary>An OSD that lacks epochs which are no longer kept boots when it knows what was purged in them.</summary>
+    public void ReplyPurgedSnaps(MonitorOperation operation, MMonGetPurgedSnaps wanted)
+    {
+        // It asks for one epoch more than it has. Only up to its newest map does it go on by itself afterwards.
+        var (last, purged) = purgedSnaps.Between(wanted.First, (uint)Math.Min(wanted.Last, service.LastCommitted));
+        var known = Math.Max(wanted.First, 1) - 1;
+        Monitor.Reply(operation, new MMonGetPurgedSnapsReply(service.LastCommitted, wanted.First, Math.Max(last, known), purged));
+    }
+
+    public UpdateOutcome PrepareRemoveSnaps(MonitorOperation operation, MRemoveSnaps removed)
+    {
+        var session = operation.Session;
+        const CapPermissions Needed = CapPermissions.Read | CapPermissions.Write;
+        if (!session.Caps.Allow(new CapRequest(session.Name, "osd", RemoveSnapshots, Needed, session.Socket.EndPoint?.Address)))
+        {
+            return Monitor.Ignore(operation);
+        }
+
+        var isPending = false;
+        foreach (var (pool, snap) in removed.Snaps.SelectMany(static pair => pair.Value.Select(snap => (pair.Key, snap))))
+        {
+            if (snap is 0 or > PoolSnapshots.LastId || Pending.FindPool(pool) is not { } known || IsRemoved(pool, snap))
+            {
+                continue;
+            }
+
+            isPending = true;
+            if (!IsBeingRemoved(pool, snap))
+            {
+                PoolSnapshots.RemoveOfFilesystem(Pending, pool, known, snap);
+            }
+        }
+
+        // The server asks again, for ever, until it is told that they are removed.
+        void Acknowledge() => Monitor.Reply(operation, new MRemoveSnaps(service.LastCommitted, removed.Snaps));
+        if (isPending)
+        {
+            return UpdateOutcome.AfterCommit(Acknowledge);
+        }
+
+        Acknowledge();
+        return UpdateOutcome.Done;
+    }
+
+    /// <summary>Takes snapshots out of the map whose data all groups of their pool have freed, as the manager says.</summary>
+    public bool ForgetPurgedSnaps()
+    {
+        var any = MendPools();
+        if (Pending.NewPurgedSnaps.Count > 0)
+        {
+            return any;
+        }
+
+        var reported = service.Digest()?.PurgedSnaps;
+        var left = PurgedRunsAnEpoch;
+        foreach (var (pool, queue) in Map.Daemons.RemovedSnapsQueue)
+        {
+            var purged = !Map.Client.Pools.ContainsKey(pool) ? queue // No group is left that could report any.
+                : SnapIntervals.Intersect(queue, reported?.GetValueOrDefault(pool) ?? []);
+            if (purged.Length > 0 && left > 0)
+            {
+                Pending.NewPurgedSnaps[pool] = [.. purged.Take(left)];
+                left -= purged.Length;
+                any = true;
+            }
+        }
+
+        return any;
+    }
+
+    private bool HasSnapshot(long pool, string name) =>
+        Map.Client.Pools.TryGetValue(pool, out var committed) && committed.Snaps.Values.Any(snap => snap.Name == name);
+
+    private bool IsRemoved(long pool, ulong snap) =>
+        SnapIntervals.Contains(Map.Daemons.RemovedSnapsQueue.GetValueOrDefault(pool, []), snap) || purgedSnaps.Contains(pool, snap);
+
+    private bool IsBeingRemoved(long pool, ulong snap) => SnapIntervals.Contains(Pending.NewRemovedSnaps.GetValueOrDefault(pool, []), snap);
+
+    private bool MendPools()
+    {
+        var any = false;
+        foreach (var id in Map.Client.Pools.Keys)
+        {
+            if (Pending.FindPool(id) is { } pool && Mended(id, pool) is { } mended)
+            {
+                Pending.NewPools[id] = mended;
+                any = true;
+                if ((pool.Flags & PoolSnapshots.Pooled) != (mended.Flags & PoolSnapshots.Pooled))
+                {
+                    Monitor.Log(
+                        LogLevel.Warning,
+                        $"pool '{Map.Client.PoolNames[id]}' had snapshots of its own before it had those of clients, which were kept "
+                        + "empty: do not roll back to any that is older than this message without a look at what it holds");
+                }
+            }
+        }
+
+        return any;
+    }
+
+    private PgPool? Mended(long id, PgPool pool) =>
+        PoolSnapshots.Mend(pool, Map.Daemons.RemovedSnapsQueue.GetValueOrDefault(id, []), service.IsUsedByFilesystem(id)) is { } mended
+            ? mended with { SnapEpoch = Pending.Epoch }
+            : null;
+}

@@ -1,0 +1,86 @@
+using MgrPlatform.Monitor.Caps;
+using MgrPlatform.Monitor.Configuration;
+using MgrPlatform.Monitor.Dispatch;
+using MgrPlatform.Monitor.Events;
+using MgrPlatform.Monitor.Mkfs;
+using MgrPlatform.Monitor.Services;
+using MgrPlatform.Monitor.Sessions;
+using MgrPlatform.Monitor.Store;
+using MgrPlatform.Monitor.Tests.Harness;
+using MgrPlatform.Wire.Cephx;
+using MgrPlatform.Wire.Messages;
+using MgrPlatform.Wire.Messages.Commands;
+using MgrPlatform.Wire.Messages.Osd;
+using MgrPlatform.Wire.Messages.Quorum;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Monitor.Tests.Daemon;
+
+/// <summary>What a peon has under way to its leader.</summary>
+public sealed class LeaderForwarderTests
+{
+    // What a connection between monitors holds before it loses messages.
+    private const int Outbox = 4096;
+
+    private readonly MonitorContext _peon;
+    private readonly LeaderForwarder _desk;
+    private long _connections;
+
+    public LeaderForwarderTests()
+    {
+        var now = UTime.Zero;
+        var map = MonitorMkfs.NewMap(TestCluster.Fsid, KeyType.Aes, now);
+        map = MonitorMkfs.Add(MonitorMkfs.Add(map, "a", TestCluster.Address(0), now), "b", TestCluster.Address(1), now);
+        _peon = new MonitorContext("b", new MonitorOptions(), new MemoryMonitorStore(), static bytes => bytes.Clear())
+        {
+            MonMap = map,
+            Rank = 1,
+            Leader = 0,
+            Quorum = [0, 1],
+        };
+        _desk = new LeaderForwarder(_peon);
+    }
+
+    private List<MForward> Sent =>
+        [.. _peon.Effects.OfType<MonitorEffect.SendToMonitor>().Select(static send => send.Message).OfType<MForward>()];
+
+    [Fact]
+    public void No_more_is_under_way_than_a_connection_holds_and_the_rest_follows_as_answers_come()
+    {
+        const int Requests = 10_000;
+        for (var i = 0; i < Requests; i++)
+        {
+            _desk.Forward(Request(new MMonCommand(0, TestCluster.Fsid, ["{}"])));
+        }
+
+        Assert.InRange(Sent.Count, 1, Outbox - 1);
+        for (var i = 0; i < Requests; i++)
+        {
+            _desk.OnRoute(new MRoute(Sent[i].ForwardId, null, 0));
+        }
+
+        Assert.Equal(Requests, Sent.Count);
+    }
+
+    [Fact]
+    public void Reports_that_the_leader_keeps_without_an_answer_hold_no_command_up()
+    {
+        for (var i = 0; i < Outbox; i++)
+        {
+            _desk.Forward(Request(new MOSDFailure(1, TestCluster.Fsid, i, TestCluster.Address(9), 1, OsdFailureFlags.Failed, 30)));
+        }
+
+        _desk.Forward(Request(new MMonCommand(0, TestCluster.Fsid, ["{}"])));
+
+        Assert.Equal(MessageType.MonCommand, Sent[^1].Request.Type);
+    }
+
+    private MonitorOperation Request(Message message)
+    {
+        var session = new MonitorSession(
+            ++_connections, new EntityName(EntityType.Client, "x"), 4100, TestCluster.Address(7), EntityAddress.None, Features.Default,
+            MonitorCaps.AllowAll);
+        _peon.Add(session);
+        return new MonitorOperation(session, message, 1);
+    }
+}

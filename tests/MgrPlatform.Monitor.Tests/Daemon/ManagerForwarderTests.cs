@@ -1,0 +1,184 @@
+using System.Net;
+using System.Text;
+using MgrPlatform.Monitor.Events;
+using MgrPlatform.Monitor.Services.Mgr;
+using MgrPlatform.Monitor.Tests.Harness;
+using MgrPlatform.Wire.Maps.Mgr;
+using MgrPlatform.Wire.Messages.Commands;
+using MgrPlatform.Wire.Messages.Mgr;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Monitor.Tests.Daemon;
+
+/// <summary>Managers' commands that clients send to the monitors, as librados' <c>mon_command</c> does.</summary>
+public sealed class ManagerForwarderTests
+{
+    private const string Peon = "c";
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
+    private readonly TestCluster _cluster = new TestCluster(3).Start();
+
+    private TestMonitor Monitor => _cluster.Monitors[Peon];
+
+    [Fact]
+    public void Each_monitor_hands_them_to_the_active_manager_itself_and_gives_its_answer_back()
+    {
+        Activate("x", 6800);
+        var client = _cluster.Connect(Peon);
+
+        var asked = client.Ask(new { prefix = "osd df", format = "json" }, [1, 2]);
+        _cluster.Settle();
+
+        Assert.Equal(AddressOf(6800), Assert.Single(Monitor.ManagerConnections).Addresses);
+        var command = Assert.IsType<MMgrCommand>(Assert.Single(Monitor.ToManager).Message);
+        Assert.Equal((Guid.Empty, """{"prefix":"osd df","format":"json"}"""), (command.Fsid, Assert.Single(command.Command)));
+        Assert.Equal([1, 2], command.Data.ToArray());
+        Answer(Monitor.ToManager[0], -5, "outs", "outbl");
+        var answer = client.Answer(asked)!;
+        Assert.Equal((-5, "outs", "outbl"), (answer.Result, answer.Status, Encoding.UTF8.GetString(answer.Data.Span)));
+    }
+
+    [Theory]
+    [InlineData("pg stat", "allow r", true)]
+    [InlineData("pg stat", "allow profile osd", true)]
+    [InlineData("pg stat", "allow command \"pg stat\"", true)]
+    [InlineData("pg stat", "allow command \"pg dump\"", false)]
+    [InlineData("pg scrub", "allow r", false)]
+    [InlineData("pg scrub", "allow *", true)]
+    public void A_clients_capabilities_are_looked_at_as_for_a_monitors_own_command(string prefix, string caps, bool isAllowed)
+    {
+        Activate("x", 6800);
+        var client = _cluster.Connect(Peon, "client.x", caps);
+
+        var asked = client.Ask(prefix);
+        _cluster.Settle();
+
+        Assert.Equal(isAllowed ? 1 : 0, Monitor.ToManager.Count);
+        Assert.Equal(isAllowed ? null : -13, client.Answer(asked)?.Result);
+    }
+
+    [Fact]
+    public void They_wait_for_a_manager_and_are_sent_again_to_the_next_one()
+    {
+        var client = _cluster.Connect(Peon);
+        var asked = client.Ask("pg stat");
+        _cluster.Pass(TimeSpan.FromSeconds(5));
+        Assert.Empty(Monitor.ManagerConnections);
+
+        Activate("x", 6800);
+        var first = Assert.Single(Monitor.ToManager);
+        _cluster.Connect("a").Run("mgr fail", "who", "x");
+        Activate("y", 6900);
+
+        Assert.Equal([AddressOf(6800), AddressOf(6900)], Monitor.ManagerConnections.Select(static connection => connection.Addresses));
+        _cluster.Give(Peon, new MonitorInput.ManagerMessage(1, new MMgrCommandReply(0, "from the grave"), first.TransactionId));
+        Answer(Assert.Single(Monitor.ToManager), 0, "", "pgs");
+        Assert.Equal("", client.Answer(asked)!.Status);
+    }
+
+    [Fact]
+    public void They_are_sent_again_when_the_connection_breaks_but_not_at_once()
+    {
+        Activate("x", 6800);
+        var client = _cluster.Connect(Peon);
+        var asked = client.Ask("pg stat");
+        _cluster.Settle();
+
+        _cluster.Give(Peon, new MonitorInput.ManagerLost(1, "refused"));
+        _cluster.Pass(RetryInterval / 2);
+        Assert.Single(Monitor.ManagerConnections);
+        _cluster.Pass(RetryInterval);
+
+        Assert.Equal(2, Monitor.ManagerConnections.Count);
+        Answer(Assert.Single(Monitor.ToManager), 0, "", "pgs");
+        Assert.Equal(0, client.Answer(asked)!.Result);
+    }
+
+    [Fact]
+    public void Those_of_a_client_that_has_gone_are_forgotten()
+    {
+        Activate("x", 6800);
+        var client = _cluster.Connect(Peon);
+        client.Ask("pg stat");
+        _cluster.Settle();
+        var sent = Assert.Single(Monitor.ToManager);
+
+        client.Close();
+        _cluster.Give(Peon, new MonitorInput.ManagerLost(1, "refused"));
+        _cluster.Pass(2 * RetryInterval);
+        Answer(sent, 0, "", "pgs");
+
+        Assert.Single(Monitor.ManagerConnections);
+        Assert.Empty(client.Received);
+    }
+
+    [Fact]
+    public void More_than_a_monitor_keeps_are_told_to_come_back_and_answers_make_room()
+    {
+        Activate("x", 6800);
+        var client = _cluster.Connect(Peon);
+        var large = new byte[16 * 1024 * 1024];
+        client.Ask(new { prefix = "pg stat" }, large);
+
+        Assert.Equal((-11, "hit limit on proxied mgr commands", ""), client.Run(new { prefix = "pg stat" }, large));
+
+        Answer(Assert.Single(Monitor.ToManager), 0, "", "");
+        client.Ask(new { prefix = "pg stat" }, large);
+        _cluster.Settle();
+        Assert.Equal(2, Monitor.ToManager.Count);
+    }
+
+    [Fact]
+    public void One_client_leaves_places_for_the_others()
+    {
+        var greedy = _cluster.Connect(Peon);
+        for (var i = 0; i < 3000; i++)
+        {
+            greedy.Ask("pg stat");
+        }
+
+        var modest = _cluster.Connect(Peon);
+        modest.Ask("pg stat");
+        Activate("x", 6800);
+
+        Assert.Equal(2000, greedy.All<MMonCommandAck>().Count);
+        Assert.Equal(1001, Monitor.ToManager.Count);
+        Assert.Empty(modest.Received);
+    }
+
+    private static EntityAddressVector AddressOf(int port) =>
+        new([new EntityAddress(EntityAddressType.Msgr2, 77, new IPEndPoint(IPAddress.Loopback, port))]);
+
+    private void Answer(MonitorEffect.SendToManager command, int code, string status, string output)
+    {
+        var reply = new MMgrCommandReply(code, status) { Data = Encoding.UTF8.GetBytes(output) };
+        _cluster.Give(Peon, new MonitorInput.ManagerMessage(Monitor.ManagerConnections.Count, reply, command.TransactionId));
+        _cluster.Settle();
+    }
+
+    private void Activate(string name, int port)
+    {
+        var gid = (ulong)port;
+        var manager = _cluster.Connect("a", $"mgr.{name}", "allow profile mgr", gid);
+        foreach (var isAvailable in (bool[])[false, true])
+        {
+            manager.Send(new MMgrBeacon
+            {
+                Fsid = TestCluster.Fsid,
+                Name = name,
+                Gid = gid,
+                Available = isAvailable,
+                ServerAddresses = isAvailable ? AddressOf(port) : EntityAddressVector.Empty,
+                Commands = isAvailable
+                    ? [Command("pg stat", "r"), Command("osd df", "r"), Command("pg scrub name=pgid,type=CephPgid", "rw")]
+                    : [],
+                Features = Features.Default,
+            });
+            _cluster.Pass(TimeSpan.FromMilliseconds(200));
+        }
+
+        _cluster.Until(() => Monitor.Service<MgrService>().Map is { Available: true } map && map.ActiveName == name);
+    }
+
+    private static MonCommand Command(string signature, string permissions) =>
+        new(signature, "", "pg", permissions, MonCommand.Everywhere, MonCommandFlags.None);
+}
