@@ -41,7 +41,7 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
         try
         {
             return CommandResult.Success(
-                await agent.AttachAsync(patience.Token), "start this within 15 minutes; the running code answers until then");
+                await agent.Runs.AttachAsync(patience.Token), "start this within 15 minutes; the running code answers until then");
         }
         catch (OperationCanceledException)
         {

@@ -82,7 +82,7 @@ public sealed partial class ModuleHost
     {
         _runFolder.RemoveAbandoned((folder, killed) => Log.LeftoversRemoved(_context.Logger, folder, killed));
         _subscription = _context.Backend.Subscribe(OnBackendEvent);
-        Scan(isFirst: true);
+        _scanner.Scan(isFirst: true);
         ApplyEnabled();
         _loop = Task.Run(RunAsync, CancellationToken.None);
     }
@@ -98,7 +98,7 @@ public sealed partial class ModuleHost
     {
         if (_context.Options is { SkipsMissing: true, IsMissed: { } isMissed })
         {
-            var missing = enabled.Where(name => isMissed(name) && !_catalog.ContainsKey(name) && !_agents.ContainsKey(name))
+            var missing = enabled.Where(name => isMissed(name) && !_scanner.Has(name) && !_agents.ContainsKey(name))
                 .ToImmutableSortedSet(StringComparer.Ordinal);
             if (!missing.SetEquals(_context.Missing))
             {
@@ -123,7 +123,7 @@ public sealed partial class ModuleHost
         NoteMissing(enabled);
         foreach (var name in enabled)
         {
-            if (_context.Options.SkipsMissing && !_catalog.ContainsKey(name) && !_agents.ContainsKey(name))
+            if (_context.Options.SkipsMissing && !_scanner.Has(name) && !_agents.ContainsKey(name))
             {
                 if (_missing.Add(name))
                 {

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Threading.Channels;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Accounts;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
@@ -27,18 +26,17 @@ public sealed partial class ModuleHost : IAsyncDisposable
 
     private readonly HostContext _context;
     private readonly HostCommands _commands;
+    private readonly PluginScanner _scanner;
     private readonly HostHealth _health;
     private readonly PluginBuilds _builds;
     private readonly RunFolder _runFolder;
     private readonly Dictionary<PluginLanguage, IRuntime> _runtimes;
     private readonly IRuntime _hosted;
     private readonly ConcurrentDictionary<string, ModuleAgent> _agents = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, ulong> _changing = new(StringComparer.Ordinal);
     private readonly HashSet<string> _missing = new(StringComparer.Ordinal);
     private readonly Channel<bool> _wake = Channel.CreateBounded<bool>(
         new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
     private readonly CancellationTokenSource _stopping = new();
-    private ImmutableSortedDictionary<string, Plugin> _catalog = ImmutableSortedDictionary<string, Plugin>.Empty;
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private IDisposable? _subscription;
     private Task _loop = Task.CompletedTask;
@@ -63,6 +61,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
             [PluginLanguage.JavaScript] = new ChildRuntime(new NodePlanner(options), options, _runFolder.FullName),
             [PluginLanguage.DotNet] = new ChildRuntime(new DotNetPlanner(options, _builds), options, _runFolder.FullName),
         };
+        _scanner = new PluginScanner(_context, AgentFor);
         _health = new HostHealth(_context);
         _hosted = new HostedRuntime(_builds, _health.AddLeak);
         _commands = new HostCommands(this, _context);
@@ -135,7 +134,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
     /// <summary>Replaces a module's code by what is on disk. Null when it answers now, otherwise why it does not.</summary>
     public async Task<string?> ReloadAsync(string module, CancellationToken cancellationToken)
     {
-        Scan(isFirst: false, atOnce: module);
+        _scanner.Scan(isFirst: false, atOnce: module);
         return _agents.TryGetValue(module, out var agent)
             ? await agent.ReloadAsync(cancellationToken)
             : $"there is no module '{module}'";
@@ -219,7 +218,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
             }
 
             var prefix = $"mgr/{module.Key}/".Length;
-            agent.Push(method, writer =>
+            agent.Runs.Push(method, writer =>
             {
                 writer.WriteStartObject("set");
                 foreach (var key in module.Where(pairs.ContainsKey))
@@ -254,6 +253,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
     private async Task RunAsync()
     {
         var options = _context.Options;
+        var watchdog = new ModuleWatchdog(_context);
         var nextScan = _context.Clock() + options.ScanInterval;
         var lastAccount = _context.Clock();
         while (!_stopping.IsCancellationRequested)
@@ -262,7 +262,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
             var now = _context.Clock();
             if (options.ScanInterval > TimeSpan.Zero && now >= nextScan)
             {
-                Scan(isFirst: false);
+                _scanner.Scan(isFirst: false);
                 var end = _context.Clock();
                 var pause = (end - now) * PausePerScan;
                 nextScan = end + (pause > options.ScanInterval ? pause : options.ScanInterval);
@@ -272,7 +272,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
             DescribeDisabled();
             if (now - lastAccount >= options.AccountInterval)
             {
-                Watch(now, now - lastAccount);
+                watchdog.Watch(_agents.Values, now, now - lastAccount);
                 lastAccount = now;
             }
 
@@ -296,112 +296,5 @@ public sealed partial class ModuleHost : IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// Compares the plugin paths with what is known. A changed folder must look the same twice before it is loaded: it may be half written.
-    /// </summary>
-    /// <param name="isFirst">Nothing runs yet: take all as it is.</param>
-    /// <param name="atOnce">A module that is about to be reloaded: what its folder holds now is what is wanted.</param>
-    private void Scan(bool isFirst, string? atOnce = null)
-    {
-        ImmutableSortedDictionary<string, Plugin> found;
-        try
-        {
-            found = PluginCatalog.Scan(_context.Options.PluginPaths);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            Log.ScanFailed(_context.Logger, error.Message);
-            return;
-        }
-
-        lock (_changing)
-        {
-            foreach (var plugin in found.Values)
-            {
-                if (_catalog.TryGetValue(plugin.Name, out var known)
-                    && known.Stamp == plugin.Stamp && known.Folder == plugin.Folder && known.Problem == plugin.Problem)
-                {
-                    _changing.Remove(plugin.Name);
-                }
-                else if (isFirst || plugin.Name == atOnce || (_changing.TryGetValue(plugin.Name, out var seen) && seen == plugin.Stamp))
-                {
-                    _changing.Remove(plugin.Name);
-                    Accept(plugin, isNews: !isFirst && plugin.Name != atOnce);
-                }
-                else
-                {
-                    _changing[plugin.Name] = plugin.Stamp;
-                }
-            }
-
-            foreach (var gone in _catalog.Keys.Where(name => !found.ContainsKey(name)).ToList())
-            {
-                _catalog = _catalog.Remove(gone);
-                Log.PluginGone(_context.Logger, gone);
-            }
-        }
-    }
-
-    private void Accept(Plugin plugin, bool isNews)
-    {
-        _catalog = _catalog.SetItem(plugin.Name, plugin);
-        var agent = AgentFor(plugin.Name);
-        agent.SetPlugin(plugin);
-        if (plugin.Problem is { } problem)
-        {
-            agent.Post(new ModuleInput.Refused(problem));
-        }
-        else if (isNews)
-        {
-            Log.PluginChanged(_context.Logger, plugin.Name);
-            agent.Post(new ModuleInput.Reload()); // Ends a refusal, too, of a module that is not enabled yet.
-        }
-    }
-
     private ModuleAgent AgentFor(string name) => _agents.GetOrAdd(name, static (key, context) => new ModuleAgent(key, context), _context);
-
-    /// <summary>Reads what every child uses, and ends those that are over a limit or silent.</summary>
-    private void Watch(TimeSpan now, TimeSpan elapsed)
-    {
-        foreach (var agent in _agents.Values)
-        {
-            var run = agent.Loaded;
-            var usage = run?.Runner.ProcessId is { } processId ? ProcessTable.UsageOfFamily(processId) : null;
-            agent.Account.Update(usage, elapsed, now);
-            EndGreedyCandidates(agent);
-            if (run is null)
-            {
-                continue;
-            }
-
-            var mib = run.Limits.MemoryMib;
-            var limit = (long)mib << 20;
-            if (usage is { } used && used.ResidentBytes > limit)
-            {
-                agent.Fault(
-                    run.Number,
-                    $"it used {used.ResidentBytes >> 20} MiB of memory; "
-                        + $"its limit is {mib} MiB (limits.memory_mib; 'ceph config set mgr mgr/{agent.Name}/memory_mib N' raises it)");
-            }
-            else if (run.FindFault(_context.Options) is { } fault)
-            {
-                agent.Fault(run.Number, fault);
-            }
-        }
-    }
-
-    /// <summary>A run that is still coming up has no place in the machine yet: its end is the failure of its start.</summary>
-    private void EndGreedyCandidates(ModuleAgent agent)
-    {
-        var limit = (long)(agent.Plugin is { } plugin ? agent.LimitsOf(plugin, agent.Declarations).MemoryMib : int.MaxValue) << 20;
-        foreach (var runner in _context.Candidates(agent.Name))
-        {
-            if (runner.ProcessId is { } processId && ProcessTable.UsageOfFamily(processId) is { } usage && usage.ResidentBytes > limit)
-            {
-                runner.Kill(
-                    $"it used {usage.ResidentBytes >> 20} MiB of memory while it was loading; "
-                        + $"its limit is {limit >> 20} MiB (limits.memory_mib)");
-            }
-        }
-    }
 }

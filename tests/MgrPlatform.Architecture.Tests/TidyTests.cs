@@ -22,6 +22,15 @@ public sealed partial class TidyTests
             .Where(file => file.lines > LongestFile)
             .Select(file => $"{file.path}: {file.lines} lines"));
 
+    /// <summary>The parts of a type are <c>Type.cs</c> and <c>Type.Part.cs</c>; <c>Type.Log.cs</c> holds a type of its own.</summary>
+    [Fact]
+    public void No_type_is_longer_than_five_hundred_lines_in_all_its_files() =>
+        Assert.Empty(Sources.Where(path => !path.EndsWith(".Log.cs", StringComparison.Ordinal))
+            .GroupBy(path => Path.Combine(Path.GetDirectoryName(path)!, Path.GetFileName(path).Split('.')[0]))
+            .Select(type => (type.Key, lines: type.Sum(path => Repository.Read(path).Split('\n').SkipWhile(line => line != "{").Count())))
+            .Where(type => type.lines > LongestFile)
+            .Select(type => $"{type.Key}: {type.lines} lines"));
+
     [Fact]
     public void No_line_of_code_is_longer_than_140_columns() => Assert.Empty(Sources.SelectMany(LongLines));
 

@@ -10,8 +10,6 @@ using MgrPlatform.Manager.Backend;
 using MgrPlatform.Manager.Commands;
 using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Manager.Pg;
-using MgrPlatform.Manager.Pg.Digest;
-using MgrPlatform.Manager.Pg.Health;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.Server;
 using MgrPlatform.Manager.State;
@@ -37,13 +35,11 @@ namespace MgrPlatform.Manager.Term;
 internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
 {
     private const int InputLimit = 16 * 1024;
-    private const int AskedOneByOne = 16;
 
     // After a fail-over all daemons of a cluster come within a second, those of a large host from one address.
     private static readonly MessengerOptions Storm =
         MessengerOptions.Default with { Unauthenticated = 8192, UnauthenticatedPerAddress = 4096 };
     private static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan MetadataRetry = TimeSpan.FromSeconds(10);
     private static readonly ConnectionMode[] Modes = [ConnectionMode.Secure, ConnectionMode.Crc];
     private static readonly string[] StandbySubscriptions = ["fsmap", "servicemap", "kv:mgr/", "osdmap"];
     private static readonly string[] ActiveSubscriptions = ["mgrdigest", "log-info"];
@@ -68,18 +64,17 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     private readonly AdminSocketWords _words;
     private readonly TellWords _ownWords;
     private readonly RunningOptions _running;
+    private readonly MetadataFetcher _metadata;
+    private readonly MonitorReporter _reporter;
     private readonly PoolSteering _steering;
-    private readonly MapLog _mapLog;
     private readonly TaskCompletionSource _hasMaps = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly HashSet<string> _missing = [.. StandbySubscriptions];
-    private readonly Dictionary<string, DateTimeOffset> _asked = new(StringComparer.Ordinal);
     private IDisposable? _listening;
     private ITimer? _timer;
     private Task _loop = Task.CompletedTask;
     private Task _questions = Task.CompletedTask;
     private long _daemonsVersion = -1;
     private bool _hasNewStats;
-    private string _heldBack = ""; // Why the last report to the monitors was not sent.
     private bool _isActive; // As the loop knows it.
 
     public ActiveTerm(
@@ -106,7 +101,8 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
             Host, new OwnCommandExecutor(OwnContext, Connections, AskMonitorsAsync), options.CommandPatience, _time);
         _words = new AdminSocketWords(identity.CephVersion, () => TellWords.With(_dispatcher.Table));
         _steering = new PoolSteering(AskMonitorsAsync, loggers.CreateLogger<PoolSteering>());
-        _mapLog = new MapLog(line => Backend.WriteClusterLog(new ClusterLogEntry("cluster", "debug", line)));
+        _metadata = new MetadataFetcher(monitors, _daemons, Post, _logger, _stopping.Token);
+        _reporter = new MonitorReporter(monitors, Backend, _state, _daemons, _services, _logger);
         _server = new DaemonServer(_daemons, options.Server, this, _time, loggers.CreateLogger<DaemonServer>());
         // Another nonce each term: the monitors blocklist the address of a manager that was replaced.
         _endpoint = new MessengerEndpoint(
@@ -129,6 +125,8 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
 
     /// <summary>Every command that this manager answers.</summary>
     public CommandTable Commands => _dispatcher.Table;
+
+    public IReadOnlyList<CounterGroup> Counters() => TermCounters.Of(_server, _endpoint, Host);
 
     /// <summary>Subscribes to the maps, and loads the modules that are kept warm when the maps are there.</summary>
     /// <returns>How many modules are warm.</returns>
@@ -169,7 +167,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         _timer = _time.CreateTimer(_ => Post(new TermInput.Tick()), null, TickInterval, TickInterval);
         await WaitForMapsAsync(cancellationToken);
         await Host.StartAsync(cancellationToken);
-        _questions = AskAllMetadataAsync();
+        _questions = _metadata.AskAllMetadataAsync();
         await commands;
         return addresses;
     }
@@ -305,7 +303,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
                     _hasNewStats |= !_pgMap.Ingest(stats.Osd, stats.Report).IsRefused;
                     break;
                 case TermInput.MetadataKnown known:
-                    TakeMetadata(known);
+                    _metadata.TakeMetadata(known);
                     break;
                 case TermInput.Tick when !_stopping.IsCancellationRequested:
                     await TickAsync();
@@ -397,7 +395,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         }
     }
 
-    private static double Seconds(DateTimeOffset now) => (now - DateTimeOffset.UnixEpoch).TotalSeconds;
+    public static double Seconds(DateTimeOffset now) => (now - DateTimeOffset.UnixEpoch).TotalSeconds;
 
     private async Task TickAsync()
     {
@@ -422,55 +420,10 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
 
         if (_questions.IsCompleted)
         {
-            _questions = AskMissingMetadataAsync(now);
+            _questions = _metadata.AskMissingMetadataAsync(now);
         }
 
-        await ReportAsync(now);
+        await _reporter.ReportAsync(_pgDocuments.Map, now);
         _steering.Follow(_pgDocuments.Map, TermOptions.PgNumbers(_state.Config), _stopping.Token);
-    }
-
-    private async Task ReportAsync(DateTimeOffset now)
-    {
-        var map = _pgDocuments.Map;
-        if (!map.IsReady)
-        {
-            return; // The monitors keep what the manager before us told until we know better.
-        }
-
-        Backend.Health.Set("daemons", DaemonHealth.Checks(_daemons.HealthMetrics()));
-        var health = TermOptions.Health(_state.Config) with { Release = _state.Release };
-        var digest = DigestBuilder.Build(map, _state.Release, UTime.From(now), health.StuckThreshold);
-        if (!DigestGuard.TryEncode(digest, Features.Default, out var bytes, out var problem))
-        {
-            HoldBack(problem);
-            return;
-        }
-
-        var report = ReportBuilder.Build(
-            _monitors.GlobalId,
-            Backend.Health.All,
-            PgHealth.Check(map, UTime.From(now), health),
-            _services.Next(Seconds(now)),
-            Backend.Progress.ToWire(now),
-            bytes,
-            out problem);
-        if (problem.Length > 0)
-        {
-            HoldBack(problem);
-            return;
-        }
-
-        _heldBack = "";
-        await _monitors.SendLatestAsync(report);
-        _mapLog.Follow(map);
-    }
-
-    private void HoldBack(string problem)
-    {
-        if (problem != _heldBack)
-        {
-            _heldBack = problem; // Every two seconds, most likely, until what causes it is gone.
-            Log.ReportHeldBack(_logger, problem);
-        }
     }
 }

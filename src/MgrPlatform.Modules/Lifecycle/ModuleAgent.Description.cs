@@ -1,6 +1,4 @@
 using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Runtimes;
-using MgrPlatform.Modules.Services;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Lifecycle;
@@ -21,39 +19,8 @@ internal sealed partial class ModuleAgent
     public bool IsUnknown => _state == ModuleState.Disabled && Plugin is { Problem: null, Language: not PluginLanguage.DotNet } plugin
         && Volatile.Read(ref _description)?.Stamp != plugin.Stamp;
 
-    /// <summary>Loads the module for a moment. One that does not load declares nothing: its fault is told when it is enabled.</summary>
-    public async Task DescribeAsync(CancellationToken cancellationToken)
-    {
-        var plugin = Plugin!;
-        var declarations = ModuleDeclarations.None;
-        try
-        {
-            var start = new RunnerStart(plugin, DescribingRun, new ModuleCalls(_context, this, plugin, DescribingRun), Log);
-            var runtime = _context.RuntimeFor(plugin);
-            if (runtime.FindObstacle(start) is null)
-            {
-                await using var runner = await runtime.StartAsync(start, cancellationToken);
-                Posix.Defer(runner.ProcessId!.Value);
-                _context.AddCandidate(Name, runner);
-                try
-                {
-                    declarations = await InitializeAsync(runner, start, describe: true, cancellationToken);
-                }
-                finally
-                {
-                    _context.RemoveCandidate(Name, runner);
-                }
-            }
-        }
-        catch (Exception error) when (error is RunnerStartException or IOException or UnauthorizedAccessException)
-        {
-            Log.Write(LogLevel.Debug, "host", $"it is not enabled, and would not load: {error.Message}");
-        }
-        finally
-        {
-            Volatile.Write(ref _description, new Description(plugin.Stamp, declarations)); // Whatever it was: nobody looks twice.
-        }
-    }
+    public void Remember(Plugin plugin, ModuleDeclarations declarations) =>
+        Volatile.Write(ref _description, new Description(plugin.Stamp, declarations));
 
     private sealed record Description(ulong Stamp, ModuleDeclarations Declarations);
 }

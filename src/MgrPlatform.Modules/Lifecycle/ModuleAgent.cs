@@ -28,11 +28,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     private readonly Channel<Action<List<ModuleEffect>>> _inbox = Channel.CreateBounded<Action<List<ModuleEffect>>>(
         new BoundedChannelOptions(InboxLength) { SingleReader = true });
 
-    private readonly ConcurrentDictionary<int, ModuleRun> _runs = new();
-    private readonly ConcurrentDictionary<int, CancellationTokenSource> _starting = new();
-    private readonly ConcurrentDictionary<int, Task> _work = new();
     private readonly List<(int AtLeast, TaskCompletionSource<string?> Done)> _loadWaiters = [];
-    private readonly CancellationTokenSource _disposed = new();
     private readonly Task _loop;
     private Plugin? _plugin;
     private Route _route = new(null, "it has not been started yet");
@@ -41,10 +37,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     private ModuleState _state;
     private int _restarts;
     private DateTimeOffset _since;
-    private int _lastWork;
     private (ModuleState, string, string, int, int?) _shown;
-    private volatile bool _attachNext;
-    private TaskCompletionSource<string>? _attachLine;
 
     public ModuleAgent(string name, HostContext context)
     {
@@ -54,12 +47,15 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         Log = new ModuleLog(name, _logger, context.Time) { OnLine = line => context.RouteLogLine(this, line) };
         _machine = new ModuleMachine(context.Options.Restarts);
         _since = context.Time.GetUtcNow();
+        Runs = new RunSupervisor(this, context);
         _loop = Task.Run(RunAsync);
     }
 
     public string Name { get; }
 
     public ModuleLog Log { get; }
+
+    public RunSupervisor Runs { get; }
 
     public ModuleAccount Account { get; } = new();
 
@@ -109,16 +105,6 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             }
         });
         return taken ? await done.Task.WaitAsync(cancellationToken) : $"module '{Name}' takes no more orders; try again in a moment";
-    }
-
-    /// <summary>The next run is not started, but awaited: returns the command that starts it by hand.</summary>
-    public async Task<string> AttachAsync(CancellationToken cancellationToken)
-    {
-        var line = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _attachLine = line;
-        _attachNext = true;
-        Post(new ModuleInput.Reload());
-        return await line.Task.WaitAsync(cancellationToken);
     }
 
     public async Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken)
@@ -185,20 +171,6 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
 
     public void Notify(BackendEvent.Notified notified) => Current?.Notifications.Offer(notified);
 
-    /// <summary>Pushes changed options or keys to every run, one that is coming up too.</summary>
-    public void Push(string method, Action<Utf8JsonWriter> writeParameters)
-    {
-        foreach (var run in _runs.Values)
-        {
-            run.Runner.Notify(method, writeParameters);
-        }
-
-        foreach (var runner in _context.Candidates(Name))
-        {
-            runner.Notify(method, writeParameters);
-        }
-    }
-
     /// <summary>Ends a run that must not go on.</summary>
     public void Fault(int run, string reason)
     {
@@ -252,9 +224,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     {
         _inbox.Writer.TryComplete();
         await _loop;
-        await _disposed.CancelAsync();
-        await Task.WhenAll(_work.Values);
-        _disposed.Dispose();
+        await Runs.DisposeAsync();
     }
 
     private string Unavailable(string reason) => _state switch
@@ -270,7 +240,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     private string NotEnabled(string command) =>
         $"Module '{Name}' is not enabled/loaded (required by command '{command}'): use `ceph mgr module enable {Name}` to enable it";
 
-    private static string Because(string reason) => reason.Length == 0 ? "" : $" ({reason})";
+    public static string Because(string reason) => reason.Length == 0 ? "" : $" ({reason})";
 
     private bool Enqueue(Action<List<ModuleEffect>> step)
     {
@@ -337,16 +307,14 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         switch (effect)
         {
             case ModuleEffect.StartRun start:
-                var cancel = CancellationTokenSource.CreateLinkedTokenSource(_disposed.Token);
-                _starting[start.Run] = cancel;
-                Track(StartRunAsync(start.Run, cancel));
+                Runs.Start(start.Run);
                 break;
             case ModuleEffect.Hold held:
-                Volatile.Write(ref _held, _runs.GetValueOrDefault(held.Run));
+                Volatile.Write(ref _held, Runs.TryFind(held.Run, out var warm) ? warm : null);
                 break;
-            case ModuleEffect.Switch to when _runs.TryGetValue(to.Run, out var run):
+            case ModuleEffect.Switch to when Runs.TryFind(to.Run, out var run):
                 Volatile.Write(ref _held, null);
-                Volatile.Write(ref _description, new Description(run.Plugin.Stamp, run.Declarations));
+                Remember(run.Plugin, run.Declarations);
                 _context.SwitchCommands(this, run.Declarations);
                 Volatile.Write(ref _route, new Route(run, ""));
                 break;
@@ -359,18 +327,18 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
                 }
 
                 break;
-            case ModuleEffect.StartServe serve when _runs.TryGetValue(serve.Run, out var run) && !run.ServeStarted:
+            case ModuleEffect.StartServe serve when Runs.TryFind(serve.Run, out var run) && !run.ServeStarted:
                 run.ServeStarted = true;
-                Track(StartServeAsync(run));
+                Runs.StartServe(run);
                 break;
-            case ModuleEffect.Retire retire when _runs.TryGetValue(retire.Run, out var run):
-                Track(RetireAsync(run));
+            case ModuleEffect.Retire retire when Runs.TryFind(retire.Run, out var run):
+                Runs.Retire(run);
                 break;
             case ModuleEffect.Kill kill:
-                Kill(kill);
+                Runs.Kill(kill);
                 break;
             case ModuleEffect.ArmBackoff backoff:
-                Track(PostLaterAsync(backoff));
+                Runs.Arm(backoff);
                 break;
             case ModuleEffect.LoadDone done:
                 Complete(done.Run, null);
@@ -398,55 +366,11 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         }
     }
 
-    /// <summary>Work of the agent is awaited when it is disposed; none of it throws.</summary>
-    private void Track(Task work)
-    {
-        var id = Interlocked.Increment(ref _lastWork);
-        _work[id] = work;
-        work.ContinueWith(
-            _ => _work.TryRemove(id, out var _),
-            CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
-    }
-
-    private async Task PostLaterAsync(ModuleEffect.ArmBackoff backoff)
-    {
-        try
-        {
-            await Task.Delay(backoff.Delay, _context.Time, _disposed.Token);
-            Post(new ModuleInput.BackoffElapsed(backoff.Number));
-        }
-        catch (OperationCanceledException)
-        {
-            // The agent ends.
-        }
-    }
-
-    private void RefreshPlugin()
+    public void RefreshPlugin()
     {
         if (Plugin is { } plugin && Directory.Exists(plugin.Folder))
         {
             SetPlugin(PluginCatalog.Read(plugin.Folder));
-        }
-    }
-
-    private void Kill(ModuleEffect.Kill kill)
-    {
-        if (_starting.TryGetValue(kill.Run, out var cancel))
-        {
-            try
-            {
-                cancel.Cancel();
-            }
-            catch (ObjectDisposedException)
-            {
-                // It has come up, or has failed, this moment.
-            }
-        }
-
-        if (_runs.TryGetValue(kill.Run, out var run))
-        {
-            Log.Write(LogLevel.Warning, "host", $"ending run {kill.Run}: {kill.Reason}");
-            run.Runner.Kill(kill.Reason);
         }
     }
 

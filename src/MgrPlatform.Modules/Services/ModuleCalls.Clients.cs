@@ -2,6 +2,7 @@ using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.PluginSdk;
+using static MgrPlatform.Modules.Services.CallParameters;
 
 namespace MgrPlatform.Modules.Services;
 
@@ -60,7 +61,7 @@ internal sealed partial class ModuleCalls
     {
         if (!Capabilities.Rados)
         {
-            throw Deny("be a client of the cluster itself", "\"rados\": true");
+            throw _guard.Deny("be a client of the cluster itself", "\"rados\": true");
         }
     }
 }

@@ -9,19 +9,23 @@ using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.PluginSdk;
 using Microsoft.Extensions.Logging;
+using static MgrPlatform.Modules.Services.CallParameters;
 
 namespace MgrPlatform.Modules.Services;
 
 /// <summary>
-/// Answers what one run of a module asks of the host (plugin-sdk/protocol, section 4), within its capabilities. What is denied is counted
-/// and says what to add to the manifest.
+/// Answers what one run of a module asks of the host (plugin-sdk/protocol, section 4), within its capabilities.
 /// </summary>
 internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent, Plugin plugin, int run) : IRpcHandler
 {
-    private const int LongestMessage = 4096;
-    private const int LongestName = 128;
     private const int MostChecks = 100;
     private const int MostDetails = 1000;
+
+    private readonly CapabilityGuard _guard = new(context, agent, plugin);
+
+    private ReadCalls Reads => field ??= new(context, _guard);
+
+    private PlacementCalls Placement => field ??= new(context, _guard);
 
     private IModuleBackend Backend => context.Backend;
 
@@ -41,13 +45,13 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
 
         return method switch
         {
-            "get" => Get(parameters),
-            "get_counters" => GetCounters(parameters),
-            "get_counter" => GetCounter(parameters),
-            "get_perf_schema" => GetPerfSchema(parameters),
-            "get_server" => GetServer(parameters),
-            "get_metadata" => GetMetadata(parameters),
-            "get_daemon_status" => GetDaemonStatus(parameters),
+            "get" => Reads.Get(parameters),
+            "get_counters" => Reads.GetCounters(parameters),
+            "get_counter" => Reads.GetCounter(parameters),
+            "get_perf_schema" => Reads.GetPerfSchema(parameters),
+            "get_server" => Reads.GetServer(parameters),
+            "get_metadata" => Reads.GetMetadata(parameters),
+            "get_daemon_status" => Reads.GetDaemonStatus(parameters),
             "get_ceph_option" => GetCephOption(parameters),
             "get_module_option" => GetModuleOption(parameters),
             "set_module_option" => await SetModuleOptionAsync(parameters, cancellationToken),
@@ -61,8 +65,8 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
             "remote" => await RemoteAsync(parameters, cancellationToken),
             "set_uri" => SetUri(parameters),
             "is_authorized" => IsAuthorized(parameters),
-            "get_placement" => await GetPlacementAsync(parameters, cancellationToken),
-            "get_upmaps" => await GetUpmapsAsync(parameters, cancellationToken),
+            "get_placement" => await Placement.GetPlacementAsync(parameters, cancellationToken),
+            "get_upmaps" => await Placement.GetUpmapsAsync(parameters, cancellationToken),
             "get_rados" => GetRados(),
             "register_client" => RegisterClient(parameters),
             "unregister_client" => UnregisterClient(parameters),
@@ -85,42 +89,12 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
         }
     }
 
-    private static string Text(JsonElement parameters, string name) =>
-        parameters.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.String
-            ? value.GetString()!
-            : throw new ModuleCallException(-Errno.Invalid, $"'{name}' must be a text");
-
-    private static string? OptionalText(JsonElement parameters, string name) =>
-        !parameters.TryGetProperty(name, out var value) || value.ValueKind == JsonValueKind.Null ? null : Text(parameters, name);
-
-    private static long Number(JsonElement parameters, string name) =>
-        parameters.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.Number && value.TryGetInt64(out var number)
-            ? number
-            : 0;
-
-    private static bool Flag(JsonElement parameters, string name) =>
-        parameters.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.True;
-
-    private static string Cut(string text) => text.Length > LongestMessage ? text[..LongestMessage] : text;
-
-    private ModuleCallException Deny(string what, string add)
-    {
-        agent.Account.CountDenied(what);
-        Denied(context.Logger, agent.Name, what, null);
-        agent.Log.Write(LogLevel.Warning, "host", $"denied: {what}; add {add} to \"capabilities\" in plugin.json if it should be allowed");
-        return new ModuleCallException(
-            -Errno.AccessDenied, $"module '{agent.Name}' may not {what}; add {add} to \"capabilities\" in its plugin.json");
-    }
-
-    [LoggerMessage(EventId = 4020, Level = LogLevel.Warning, Message = "Module {Module} was denied: {What}")]
-    private static partial void Denied(ILogger logger, string module, string what, Exception? error);
-
     private async Task<Action<Utf8JsonWriter>?> SetModuleOptionAsync(JsonElement parameters, CancellationToken cancellationToken)
     {
         var module = Text(parameters, "module");
         if (module != agent.Name && !Capabilities.AllowsOptionsOf(module))
         {
-            throw Deny($"change options of module '{module}'", $"\"options\": [\"{module}\"]");
+            throw _guard.Deny($"change options of module '{module}'", $"\"options\": [\"{module}\"]");
         }
 
         await context.SetOptionAsync(
@@ -139,7 +113,7 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
         var name = Text(parameters, "name");
         if (module != agent.Name && !Capabilities.AllowsOptionsOf(module))
         {
-            throw Deny($"read options of module '{module}'", $"\"options\": [\"{module}\"]");
+            throw _guard.Deny($"read options of module '{module}'", $"\"options\": [\"{module}\"]");
         }
 
         var value = Backend.Options.GetValueOrDefault($"mgr/{module}/{name}");
@@ -184,7 +158,7 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
         var named = key.StartsWith(own, StringComparison.Ordinal) ? key[own.Length..] : key;
         if (!Capabilities.AllowsStoreKey(named))
         {
-            throw Deny($"write the key '{key}'", $"\"store\": [\"{named}\"]");
+            throw _guard.Deny($"write the key '{key}'", $"\"store\": [\"{named}\"]");
         }
 
         var value = OptionalText(parameters, "value");
@@ -201,7 +175,7 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
     {
         if (!Capabilities.Health)
         {
-            throw Deny("raise health checks", "\"health\": true");
+            throw _guard.Deny("raise health checks", "\"health\": true");
         }
 
         var checks = ImmutableSortedDictionary.CreateBuilder<string, HealthCheck>(StringComparer.Ordinal);
@@ -264,7 +238,7 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
     {
         if (!Capabilities.Progress)
         {
-            throw Deny("report progress", "\"progress\": true");
+            throw _guard.Deny("report progress", "\"progress\": true");
         }
     }
 
@@ -272,7 +246,7 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
     {
         if (!Capabilities.ClusterLog)
         {
-            throw Deny("write to the cluster log", "\"cluster_log\": true");
+            throw _guard.Deny("write to the cluster log", "\"cluster_log\": true");
         }
 
         var level = OptionalText(parameters, "level") ?? "info";
@@ -306,7 +280,7 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
 
         if (!Capabilities.AllowsCommand(request.Prefix))
         {
-            throw Deny($"send '{request.Prefix}'", $"\"commands\": [\"{request.Prefix}\"]");
+            throw _guard.Deny($"send '{request.Prefix}'", $"\"commands\": [\"{request.Prefix}\"]");
         }
 
         var target = new CommandTarget(OptionalText(parameters, "target") ?? "mon", OptionalText(parameters, "id") ?? "");
@@ -340,7 +314,7 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
         var method = Text(parameters, "method");
         if (!Capabilities.AllowsRemote(module, method))
         {
-            throw Deny($"call {module}.{method}", $"\"remote\": [\"{module}.{method}\"]");
+            throw _guard.Deny($"call {module}.{method}", $"\"remote\": [\"{module}.{method}\"]");
         }
 
         var callee = context.FindModule(module);

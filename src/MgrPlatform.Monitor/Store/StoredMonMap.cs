@@ -1,5 +1,4 @@
 using MgrPlatform.Consensus.Store;
-using MgrPlatform.Monitor.Services;
 using MgrPlatform.Wire.Maps.Mon;
 
 namespace MgrPlatform.Monitor.Store;

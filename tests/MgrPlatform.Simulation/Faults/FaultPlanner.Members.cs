@@ -1,7 +1,5 @@
 using System.Globalization;
 using MgrPlatform.Consensus;
-using MgrPlatform.Consensus.Members;
-using MgrPlatform.Consensus.Store;
 using MgrPlatform.Simulation.Members;
 
 namespace MgrPlatform.Simulation.Faults;
@@ -13,7 +11,7 @@ public sealed partial class FaultPlanner
 
     private string WipeStore(MemberProcess victim)
     {
-        if (!MayLose(victim) && !MayLoseOneOfTwo(victim))
+        if (!_losses.MayLose(victim) && !_losses.MayLoseOneOfTwo(victim))
         {
             return "";
         }
@@ -66,7 +64,7 @@ public sealed partial class FaultPlanner
             return "";
         }
 
-        if (IsAnyStoreInDoubt(map))
+        if (_losses.IsAnyStoreInDoubt(map))
         {
             return ""; // An operator first brings back what was lost, or too few may be left who know everything.
         }
@@ -89,7 +87,7 @@ public sealed partial class FaultPlanner
     {
         var view = leader.Member!.View;
         var members = view.Map.Members.Count + 1;
-        if (members > 2 && (view.Quorum.Count <= members / 2 || IsAnyStoreInDoubt(view.Map)))
+        if (members > 2 && (view.Quorum.Count <= members / 2 || _losses.IsAnyStoreInDoubt(view.Map)))
         {
             process.Start();
             return "member added";
@@ -104,56 +102,5 @@ public sealed partial class FaultPlanner
         RestartLater(process, TimeSpan.FromSeconds(5));
         AgainLater(process, TimeSpan.FromSeconds(10));
         return "member announced";
-    }
-
-    private bool IsAnyStoreInDoubt(QuorumMap map) =>
-        cluster.Members.Any(member => (member.IsWiped || member.IsDiskLying) && map.RankOf(member.Address) >= 0);
-
-    /// <summary>
-    /// Whether its store may be lost: with those that lost theirs and are not back, the rest must be a majority, or nothing could be kept
-    /// by anybody. A cluster that has not begun has nothing to lose, and nobody could tell the loss from a new member.
-    /// </summary>
-    private bool MayLose(MemberProcess victim)
-    {
-        var map = cluster.NewestMap;
-        var lost = cluster.Members.Count(
-            member => (member.IsWiped || member.IsDiskLying) && member != victim && map.RankOf(member.Address) >= 0);
-        var joined = cluster.Members.Count(
-            member => member.LastSeen > 0 && !member.IsWiped && map.RankOf(member.Address) >= 0 && member.IsAlive);
-        return !victim.IsRemoved
-            && lost + 1 <= (map.Members.Count - 1) / 2
-            && joined == map.Members.Count - lost
-            && map.RankOf(victim.Address) >= 0
-            && cluster.Members.All(member => !member.IsAlive || member.Member!.View.Map.Epoch == map.Epoch);
-    }
-
-    /// <summary>
-    /// Of two members one may be lost, for the other has everything: unless that one is about to take in a third, who could go on with the
-    /// one that is lost.
-    /// </summary>
-    private bool MayLoseOneOfTwo(MemberProcess victim)
-    {
-        var map = cluster.NewestMap;
-        return options.AreFaultsAimed
-            && map.Members.Count == 2
-            && map.RankOf(victim.Address) >= 0
-            && !victim.IsDiskLying
-            && cluster.Members.All(member => !member.IsAlive || member.Member!.View.Map.Epoch == map.Epoch)
-            && cluster.Members.Any(other => other != victim && map.RankOf(other.Address) >= 0 && Keeps(other, map.Epoch));
-    }
-
-    private static bool Keeps(MemberProcess member, uint epoch)
-    {
-        if (member is not { IsAlive: true, IsWiped: false, IsDiskLying: false, LastSeen: > 0 }
-            || member.Store.Get(StoreKeys.Monitor, StoreKeys.Joined) is null
-            || member.Store.HasUnsynced(StoreKeys.MonMap) || member.Store.HasUnsynced(StoreKeys.Monitor))
-        {
-            return false;
-        }
-
-        var committed = member.Store.Get(StoreKeys.MonMap, epoch.ToString(CultureInfo.InvariantCulture));
-        var accepted = member.Store.Get(
-            StoreKeys.Paxos, (member.Member!.View.LastCommitted + 1).ToString(CultureInfo.InvariantCulture));
-        return committed is not null && accepted.AsSpan().IndexOf("monmap"u8) < 0;
     }
 }

@@ -13,6 +13,7 @@ public sealed partial class FaultPlanner(Cluster cluster, SimulationOptions opti
     private const string Armed = "armed for a crash at a failpoint";
     private readonly List<Action> _mends = [];
     private readonly SortedDictionary<string, int> _kinds = new(StringComparer.Ordinal);
+    private readonly LossBudget _losses = new(cluster, options);
     private bool _isOver;
     private int _count;
 
@@ -223,7 +224,7 @@ public sealed partial class FaultPlanner(Cluster cluster, SimulationOptions opti
 
     private string LyingDisk(MemberProcess victim)
     {
-        if (!MayLose(victim) || !victim.IsAlive)
+        if (!_losses.MayLose(victim) || !victim.IsAlive)
         {
             return "";
         }
@@ -252,7 +253,7 @@ public sealed partial class FaultPlanner(Cluster cluster, SimulationOptions opti
         var members = cluster.Members.Where(member => cluster.NewestMap.RankOf(member.Address) >= 0).ToList();
         var minority = members.OrderBy(_ => random.Next()).Take((members.Count - 1) / 2).ToList();
         var rest = members.Except(minority).ToList();
-        if (minority.Count == 0 || !MayLose(rest[0]))
+        if (minority.Count == 0 || !_losses.MayLose(rest[0]))
         {
             return "";
         }
@@ -261,7 +262,7 @@ public sealed partial class FaultPlanner(Cluster cluster, SimulationOptions opti
         cluster.Events.After(time - TimeSpan.FromMilliseconds(random.Below(200)), () =>
         {
             var victim = random.Pick(rest);
-            if (_isOver || !MayLose(victim))
+            if (_isOver || !_losses.MayLose(victim))
             {
                 return;
             }

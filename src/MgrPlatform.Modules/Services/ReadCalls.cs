@@ -1,37 +1,141 @@
 using System.Buffers;
+using System.Collections.Immutable;
+using System.Globalization;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.PluginSdk;
+using Microsoft.Extensions.Logging;
+using static MgrPlatform.Modules.Services.CallParameters;
 
 namespace MgrPlatform.Modules.Services;
 
 /// <summary>The reads: documents, counters, metadata.</summary>
-internal sealed partial class ModuleCalls
+internal sealed class ReadCalls(HostContext context, CapabilityGuard guard)
 {
     private const string CountersDocument = "counters";
 
-    private Action<Utf8JsonWriter> Get(JsonElement parameters)
+    private IModuleBackend Backend => context.Backend;
+
+    public Action<Utf8JsonWriter> Get(JsonElement parameters)
     {
         var name = Text(parameters, "name");
-        RequireDocument(name);
+        guard.RequireDocument(name);
         var document = Backend.FindDocument(name);
         return document is null ? WriteNothing : WriteDocument(document, Number(parameters, "have"), Flag(parameters, "changes"));
+    }
+
+    public Action<Utf8JsonWriter> GetCounters(JsonElement parameters)
+    {
+        guard.RequireDocument(CountersDocument);
+        var priority = parameters.TryGetProperty("prio_limit", out var limit) && limit.ValueKind == JsonValueKind.Number
+            ? limit.GetInt32()
+            : 5;
+        HashSet<string>? services = parameters.TryGetProperty("services", out var given) && given.ValueKind == JsonValueKind.Array
+            ? [.. given.EnumerateArray().Select(service => service.GetString() ?? "")]
+            : null;
+        var filter = $"{CountersDocument} {priority} {(services is null ? "" : string.Join(' ', services.Order(StringComparer.Ordinal)))}";
+        return WriteDocument(
+            context.CountersDocument(filter, () => SerializeCounters(priority, services)), Number(parameters, "have"), changes: false);
+    }
+
+    public Action<Utf8JsonWriter> GetCounter(JsonElement parameters)
+    {
+        guard.RequireDocument(CountersDocument);
+        var counter = Backend.FindDaemon(Key(parameters))?.Counters.GetValueOrDefault(Text(parameters, "path"));
+        var samples = counter?.Samples() ?? [];
+        return writer =>
+        {
+            writer.WriteStartArray("samples");
+            foreach (var sample in samples)
+            {
+                writer.WriteStartArray();
+                writer.WriteNumberValue(sample.Time);
+                writer.WriteNumberValue(sample.Value);
+                if (counter!.Schema.IsAverage)
+                {
+                    writer.WriteNumberValue(sample.Count);
+                }
+
+                writer.WriteEndArray();
+            }
+
+            writer.WriteEndArray();
+        };
+    }
+
+    public Action<Utf8JsonWriter> GetPerfSchema(JsonElement parameters)
+    {
+        guard.RequireDocument(CountersDocument);
+        var key = Key(parameters);
+        var daemons = Backend.Daemons.Where(daemon =>
+            (key.Type.Length == 0 || daemon.Key.Type == key.Type) && (key.Id.Length == 0 || daemon.Key.Id == key.Id));
+        return writer =>
+        {
+            foreach (var daemon in daemons)
+            {
+                writer.WriteStartObject(daemon.Key.ToString());
+                foreach (var counter in daemon.Counters.Values)
+                {
+                    writer.WriteStartObject(counter.Schema.Path);
+                    WriteSchema(writer, counter.Schema);
+                    writer.WriteEndObject();
+                }
+
+                writer.WriteEndObject();
+            }
+        };
+    }
+
+    public RpcAnswer GetServer(JsonElement parameters)
+    {
+        guard.RequireDocument("servers");
+        var hostname = OptionalText(parameters, "hostname");
+        var hosts = Backend.Daemons.GroupBy(daemon => daemon.Hostname, StringComparer.Ordinal)
+            .OrderBy(host => host.Key, StringComparer.Ordinal);
+        if (hostname is not null)
+        {
+            var host = hosts.FirstOrDefault(host => host.Key == hostname)
+                ?? throw new ModuleCallException(-Errno.NotFound, $"no daemon has reported from host '{hostname}'");
+            return new RpcAnswer(writer => WriteServer(writer, host));
+        }
+
+        return new RpcAnswer(
+            writer =>
+        {
+            writer.WriteStartArray();
+            foreach (var host in hosts)
+            {
+                writer.WriteStartObject();
+                WriteServer(writer, host);
+                writer.WriteEndObject();
+            }
+
+            writer.WriteEndArray();
+        },
+            IsWhole: true);
+    }
+
+    public Action<Utf8JsonWriter> GetMetadata(JsonElement parameters)
+    {
+        guard.RequireDocument("metadata");
+        var daemon = Backend.FindDaemon(Key(parameters));
+        return writer => WriteTexts(writer, "metadata", daemon?.Metadata);
+    }
+
+    public Action<Utf8JsonWriter> GetDaemonStatus(JsonElement parameters)
+    {
+        guard.RequireDocument("metadata");
+        var daemon = Backend.FindDaemon(Key(parameters));
+        return writer => WriteTexts(writer, "status", daemon?.Status);
     }
 
     private static void WriteNothing(Utf8JsonWriter writer)
     {
         writer.WriteNumber("version", 0);
         writer.WriteNull("value");
-    }
-
-    private void RequireDocument(string name)
-    {
-        if (!Capabilities.AllowsDocument(name))
-        {
-            throw Deny($"read '{name}'", $"\"documents\": [\"{name}\"]");
-        }
     }
 
     /// <param name="changes">The reader can apply changes to the version that it has.</param>
@@ -74,20 +178,6 @@ internal sealed partial class ModuleCalls
             writer.WritePropertyName("value");
             writer.WriteRawValue(document.Json.Span, skipInputValidation: true);
         };
-    }
-
-    private Action<Utf8JsonWriter> GetCounters(JsonElement parameters)
-    {
-        RequireDocument(CountersDocument);
-        var priority = parameters.TryGetProperty("prio_limit", out var limit) && limit.ValueKind == JsonValueKind.Number
-            ? limit.GetInt32()
-            : 5;
-        HashSet<string>? services = parameters.TryGetProperty("services", out var given) && given.ValueKind == JsonValueKind.Array
-            ? [.. given.EnumerateArray().Select(service => service.GetString() ?? "")]
-            : null;
-        var filter = $"{CountersDocument} {priority} {(services is null ? "" : string.Join(' ', services.Order(StringComparer.Ordinal)))}";
-        return WriteDocument(
-            context.CountersDocument(filter, () => SerializeCounters(priority, services)), Number(parameters, "have"), changes: false);
     }
 
     private ReadOnlyMemory<byte> SerializeCounters(int priority, HashSet<string>? services)
@@ -146,83 +236,6 @@ internal sealed partial class ModuleCalls
         writer.WriteString("description", schema.Description);
     }
 
-    private Action<Utf8JsonWriter> GetCounter(JsonElement parameters)
-    {
-        RequireDocument(CountersDocument);
-        var counter = Backend.FindDaemon(Key(parameters))?.Counters.GetValueOrDefault(Text(parameters, "path"));
-        var samples = counter?.Samples() ?? [];
-        return writer =>
-        {
-            writer.WriteStartArray("samples");
-            foreach (var sample in samples)
-            {
-                writer.WriteStartArray();
-                writer.WriteNumberValue(sample.Time);
-                writer.WriteNumberValue(sample.Value);
-                if (counter!.Schema.IsAverage)
-                {
-                    writer.WriteNumberValue(sample.Count);
-                }
-
-                writer.WriteEndArray();
-            }
-
-            writer.WriteEndArray();
-        };
-    }
-
-    private Action<Utf8JsonWriter> GetPerfSchema(JsonElement parameters)
-    {
-        RequireDocument(CountersDocument);
-        var key = Key(parameters);
-        var daemons = Backend.Daemons.Where(daemon =>
-            (key.Type.Length == 0 || daemon.Key.Type == key.Type) && (key.Id.Length == 0 || daemon.Key.Id == key.Id));
-        return writer =>
-        {
-            foreach (var daemon in daemons)
-            {
-                writer.WriteStartObject(daemon.Key.ToString());
-                foreach (var counter in daemon.Counters.Values)
-                {
-                    writer.WriteStartObject(counter.Schema.Path);
-                    WriteSchema(writer, counter.Schema);
-                    writer.WriteEndObject();
-                }
-
-                writer.WriteEndObject();
-            }
-        };
-    }
-
-    private RpcAnswer GetServer(JsonElement parameters)
-    {
-        RequireDocument("servers");
-        var hostname = OptionalText(parameters, "hostname");
-        var hosts = Backend.Daemons.GroupBy(daemon => daemon.Hostname, StringComparer.Ordinal)
-            .OrderBy(host => host.Key, StringComparer.Ordinal);
-        if (hostname is not null)
-        {
-            var host = hosts.FirstOrDefault(host => host.Key == hostname)
-                ?? throw new ModuleCallException(-Errno.NotFound, $"no daemon has reported from host '{hostname}'");
-            return new RpcAnswer(writer => WriteServer(writer, host));
-        }
-
-        return new RpcAnswer(
-            writer =>
-        {
-            writer.WriteStartArray();
-            foreach (var host in hosts)
-            {
-                writer.WriteStartObject();
-                WriteServer(writer, host);
-                writer.WriteEndObject();
-            }
-
-            writer.WriteEndArray();
-        },
-            IsWhole: true);
-    }
-
     private static void WriteServer(Utf8JsonWriter writer, IGrouping<string, DaemonState> host)
     {
         writer.WriteString("hostname", host.Key);
@@ -243,20 +256,6 @@ internal sealed partial class ModuleCalls
 
         writer.WriteEndArray();
         writer.WriteString("ceph_version", host.First().Metadata.GetValueOrDefault("ceph_version", ""));
-    }
-
-    private Action<Utf8JsonWriter> GetMetadata(JsonElement parameters)
-    {
-        RequireDocument("metadata");
-        var daemon = Backend.FindDaemon(Key(parameters));
-        return writer => WriteTexts(writer, "metadata", daemon?.Metadata);
-    }
-
-    private Action<Utf8JsonWriter> GetDaemonStatus(JsonElement parameters)
-    {
-        RequireDocument("metadata");
-        var daemon = Backend.FindDaemon(Key(parameters));
-        return writer => WriteTexts(writer, "status", daemon?.Status);
     }
 
     private static void WriteTexts(Utf8JsonWriter writer, string name, IReadOnlyDictionary<string, string>? texts)

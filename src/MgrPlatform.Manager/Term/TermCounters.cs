@@ -1,26 +1,34 @@
+using System.Collections.Immutable;
 using System.Diagnostics;
+using System.Globalization;
+using System.Text.Json.Nodes;
+using System.Threading.Channels;
 using MgrPlatform.Manager.Server;
 using MgrPlatform.Manager.Tell;
+using MgrPlatform.Messenger;
+using MgrPlatform.Messenger.Protocol;
+using MgrPlatform.Modules;
 using MgrPlatform.Modules.Lifecycle;
+using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Manager.Term;
 
 /// <summary>What <c>perf dump</c> shows of a manager: what it has done in this term, and what it and its modules cost.</summary>
-internal sealed partial class ActiveTerm
+internal static class TermCounters
 {
-    public IReadOnlyList<CounterGroup> Counters() =>
-        [OfServer(), OfProcess(), .. Host.Modules.Where(static module => module.Runs > 0).Select(OfModule)];
+    public static IReadOnlyList<CounterGroup> Of(DaemonServer server, MessengerEndpoint endpoint, ModuleHost host) =>
+        [OfServer(server, endpoint), OfProcess(), .. host.Modules.Where(static module => module.Runs > 0).Select(OfModule)];
 
-    private CounterGroup OfServer() => new("mgr", [
-        OwnCounter.Count("reports", _server.Counters.Reports, "Reports of daemons taken in"),
-        OwnCounter.Count("pg_reports", _server.Counters.GroupReports, "Reports of OSDs on their placement groups taken in"),
+    private static CounterGroup OfServer(DaemonServer server, MessengerEndpoint endpoint) => new("mgr", [
+        OwnCounter.Count("reports", server.Counters.Reports, "Reports of daemons taken in"),
+        OwnCounter.Count("pg_reports", server.Counters.GroupReports, "Reports of OSDs on their placement groups taken in"),
         OwnCounter.Gauge(
             "daemons",
-            _endpoint.Connections.Count(static connection => connection.Tag is ServerPeer { Session.Key: not null }),
+            endpoint.Connections.Count(static connection => connection.Tag is ServerPeer { Session.Key: not null }),
             "Daemons that report now"),
         OwnCounter.Latency(
-            "command_latency", _server.Counters.Commands, _server.Counters.CommandTime, "Commands answered over the network"),
-        OwnCounter.Count("commands_failed", _server.Counters.FailedCommands, "Commands answered with an error"),
+            "command_latency", server.Counters.Commands, server.Counters.CommandTime, "Commands answered over the network"),
+        OwnCounter.Count("commands_failed", server.Counters.FailedCommands, "Commands answered with an error"),
     ]);
 
     private static CounterGroup OfProcess()

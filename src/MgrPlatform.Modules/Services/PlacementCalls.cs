@@ -1,20 +1,27 @@
+using System.Buffers;
+using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.PluginSdk;
+using Microsoft.Extensions.Logging;
+using static MgrPlatform.Modules.Services.CallParameters;
 
 namespace MgrPlatform.Modules.Services;
 
-/// <content>Arithmetic with the OSD map: done here, for it is the same for modules of every language, and fast.</content>
-internal sealed partial class ModuleCalls
+/// <summary>Arithmetic with the OSD map: done here, for it is the same for modules of every language, and fast.</summary>
+internal sealed class PlacementCalls(HostContext context, CapabilityGuard guard)
 {
     private const int MostMoves = 10_000;
 
     // What a search has found by then is an answer: the next one goes on from there.
     private static readonly TimeSpan LongestSearch = TimeSpan.FromSeconds(20);
 
-    private async Task<Action<Utf8JsonWriter>> GetPlacementAsync(JsonElement parameters, CancellationToken cancellationToken)
+    private IModuleBackend Backend => context.Backend;
+
+    public async Task<Action<Utf8JsonWriter>> GetPlacementAsync(JsonElement parameters, CancellationToken cancellationToken)
     {
         var placement = RequirePlacement();
         var pool = Number(parameters, "pool");
@@ -39,7 +46,7 @@ internal sealed partial class ModuleCalls
         };
     }
 
-    private async Task<Action<Utf8JsonWriter>> GetUpmapsAsync(JsonElement parameters, CancellationToken cancellationToken)
+    public async Task<Action<Utf8JsonWriter>> GetUpmapsAsync(JsonElement parameters, CancellationToken cancellationToken)
     {
         var placement = RequirePlacement();
         if (!parameters.TryGetProperty("pools", out var given) || given.ValueKind != JsonValueKind.Array
@@ -84,7 +91,7 @@ internal sealed partial class ModuleCalls
 
     private IPlacement RequirePlacement()
     {
-        RequireDocument("osd_map");
+        guard.RequireDocument("osd_map");
         return Backend.Placement ?? throw new ModuleCallException(
             -Errno.NotSupported, "this host has a recorded cluster to try modules on: there is no OSD map to reckon with");
     }

@@ -1,0 +1,83 @@
+using System.Collections.Immutable;
+using System.Diagnostics;
+using System.Globalization;
+using System.Text.Json.Nodes;
+using System.Threading.Channels;
+using MgrPlatform.Client.Monitors;
+using MgrPlatform.Manager.Daemons;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Manager.Term;
+
+/// <summary>What the monitors know of daemons: asked for all at the beginning, and for those that come later.</summary>
+internal sealed partial class MetadataFetcher(
+    MonitorClient monitors, DaemonStateIndex daemons, Action<TermInput> post, ILogger logger, CancellationToken stopping)
+{
+    private const int AskedOneByOne = 16;
+
+    private static readonly TimeSpan MetadataRetry = TimeSpan.FromSeconds(10);
+
+    private readonly Dictionary<string, DateTimeOffset> _asked = new(StringComparer.Ordinal);
+
+    public async Task AskAllMetadataAsync()
+    {
+        foreach (var type in MetadataQuery.Types)
+        {
+            await AskMetadataAsync(type, null);
+        }
+    }
+
+    public async Task AskMissingMetadataAsync(DateTimeOffset now)
+    {
+        foreach (var type in daemons.WithoutMetadata
+            .Where(static key => MetadataQuery.Types.Contains(key.Type))
+            .GroupBy(static key => key.Type, StringComparer.Ordinal))
+        {
+            // After a fail-over all daemons come at once.
+            foreach (var id in type.Skip(AskedOneByOne).Any() ? [null] : type.Select(static string? (key) => key.Id).ToArray())
+            {
+                var what = $"{type.Key}.{id}";
+                if (!_asked.TryGetValue(what, out var last) || now - last > MetadataRetry)
+                {
+                    _asked[what] = now;
+                    await AskMetadataAsync(type.Key, id);
+                }
+            }
+        }
+    }
+
+    public void TakeMetadata(TermInput.MetadataKnown known)
+    {
+        foreach (var (key, metadata) in MetadataQuery.Read(known.Type, known.Id, known.Answer))
+        {
+            daemons.SetMetadata(key, metadata);
+        }
+    }
+
+    private async Task AskMetadataAsync(string type, string? id)
+    {
+        try
+        {
+            var answer = await monitors.CommandAsync(
+                MetadataQuery.Command(type, id).ToJsonString(), default, TimeSpan.FromSeconds(30), stopping);
+            if (answer.IsSuccess)
+            {
+                post(new TermInput.MetadataKnown(type, id, answer.Output));
+            }
+            else if (id is null)
+            {
+                MetadataRefused(logger, type, answer.Status);
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            // The term ends.
+        }
+    }
+
+    [LoggerMessage(
+        EventId = 3306,
+        Level = LogLevel.Warning,
+        Message = "The monitors do not tell the metadata of {Type} daemons: {Reason}")]
+    private static partial void MetadataRefused(ILogger logger, string type, string reason);
+}

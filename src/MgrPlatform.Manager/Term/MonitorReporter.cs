@@ -1,0 +1,75 @@
+using System.Collections.Immutable;
+using System.Diagnostics;
+using System.Globalization;
+using System.Text.Json.Nodes;
+using System.Threading.Channels;
+using MgrPlatform.Client.Monitors;
+using MgrPlatform.Manager.Backend;
+using MgrPlatform.Manager.Daemons;
+using MgrPlatform.Manager.Pg;
+using MgrPlatform.Manager.Pg.Digest;
+using MgrPlatform.Manager.Pg.Health;
+using MgrPlatform.Manager.State;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Wire.Primitives;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Manager.Term;
+
+/// <summary>What the active manager tells the monitors: the digest of all groups, health, services, progress.</summary>
+internal sealed partial class MonitorReporter(
+    MonitorClient monitors, ManagerBackend backend, ClusterState state, DaemonStateIndex daemons, ServiceRegistry services, ILogger logger)
+{
+    private readonly MapLog _mapLog = new(line => backend.WriteClusterLog(new ClusterLogEntry("cluster", "debug", line)));
+    private string _heldBack = ""; // Why the last report to the monitors was not sent.
+
+    public async Task ReportAsync(PgMapSnapshot map, DateTimeOffset now)
+    {
+        if (!map.IsReady)
+        {
+            return; // The monitors keep what the manager before us told until we know better.
+        }
+
+        backend.Health.Set("daemons", DaemonHealth.Checks(daemons.HealthMetrics()));
+        var health = TermOptions.Health(state.Config) with { Release = state.Release };
+        var digest = DigestBuilder.Build(map, state.Release, UTime.From(now), health.StuckThreshold);
+        if (!DigestGuard.TryEncode(digest, Features.Default, out var bytes, out var problem))
+        {
+            HoldBack(problem);
+            return;
+        }
+
+        var report = ReportBuilder.Build(
+            monitors.GlobalId,
+            backend.Health.All,
+            PgHealth.Check(map, UTime.From(now), health),
+            services.Next(ActiveTerm.Seconds(now)),
+            backend.Progress.ToWire(now),
+            bytes,
+            out problem);
+        if (problem.Length > 0)
+        {
+            HoldBack(problem);
+            return;
+        }
+
+        _heldBack = "";
+        await monitors.SendLatestAsync(report);
+        _mapLog.Follow(map);
+    }
+
+    private void HoldBack(string problem)
+    {
+        if (problem != _heldBack)
+        {
+            _heldBack = problem; // Every two seconds, most likely, until what causes it is gone.
+            ReportHeldBack(logger, problem);
+        }
+    }
+
+    [LoggerMessage(
+        EventId = 3303,
+        Level = LogLevel.Error,
+        Message = "The report to the monitors is not sent, for it does not come out as it was written: {Problem}")]
+    private static partial void ReportHeldBack(ILogger logger, string problem);
+}
