@@ -60,6 +60,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
             [PluginLanguage.Python] = new ChildRuntime(new PythonPlanner(options), options, _runFolder.FullName),
             [PluginLanguage.JavaScript] = new ChildRuntime(new NodePlanner(options), options, _runFolder.FullName),
             [PluginLanguage.DotNet] = new ChildRuntime(new DotNetPlanner(options, _builds), options, _runFolder.FullName),
+            [PluginLanguage.Executable] = new ChildRuntime(new ExecutablePlanner(), options, _runFolder.FullName),
         };
         _scanner = new PluginScanner(_context, AgentFor);
         _health = new HostHealth(_context);

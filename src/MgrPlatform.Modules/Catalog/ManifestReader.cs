@@ -68,7 +68,7 @@ public static partial class ManifestReader
 
             RefuseUnknown(
                 root, "",
-                ["$schema", "name", "version", "description", "language", "entry", "interpreter",
+                ["$schema", "name", "version", "description", "language", "command", "entry", "interpreter",
                     "isolation", "standby", "capabilities", "limits"]);
             var name = Text(root, "name", required: true) ?? "";
             if (name.Length > 0 && !NamePattern().IsMatch(name))
@@ -76,11 +76,12 @@ public static partial class ManifestReader
                 _problems.Add($"name: '{name}' must be small letters, digits and _, and begin with a letter");
             }
 
-            var language = Choice(root, "language", required: true, "python", "javascript", "dotnet") switch
+            var hasCommand = root.TryGetProperty("command", out var command);
+            var language = (hasCommand ? null : Choice(root, "language", required: true, "python", "javascript", "dotnet")) switch
             {
                 "javascript" => PluginLanguage.JavaScript,
                 "dotnet" => PluginLanguage.DotNet,
-                _ => PluginLanguage.Python,
+                _ => hasCommand ? PluginLanguage.Executable : PluginLanguage.Python,
             };
             var isInHost = Choice(root, "isolation", required: false, "child", "host") == "host";
             if (isInHost && language != PluginLanguage.DotNet)
@@ -110,8 +111,33 @@ public static partial class ManifestReader
                 isInHost,
                 Choice(root, "standby", required: false, "cold", "warm") == "warm",
                 Capabilities(root),
-                Limits(root, language));
+                Limits(root, language))
+            {
+                Command = hasCommand ? Command(root, command) : [],
+            };
             return _problems.Count == 0 ? (manifest, []) : (null, [.. _problems]);
+        }
+
+        private ImmutableArray<string> Command(JsonElement root, JsonElement command)
+        {
+            _problems.AddRange(((string[])["language", "entry", "interpreter"])
+                .Where(name => root.TryGetProperty(name, out _))
+                .Select(static name => $"{name}: is for the runners of the SDKs, and 'command' starts a program itself; leave one out"));
+            if (command.ValueKind != JsonValueKind.Array || command.GetArrayLength() == 0
+                || command.EnumerateArray().Any(static word => word.ValueKind != JsonValueKind.String || word.GetString()!.Contains('\0'))
+                || command[0].GetString() is not { Length: > 0 } program)
+            {
+                _problems.Add("command: must be a list of the program and its arguments, such as [\"./hello\"]");
+                return [];
+            }
+
+            // Only the folder is looked at for who may write to it.
+            if (program.Split('/').Contains(".."))
+            {
+                _problems.Add($"command: '{program}' must be inside the plugin's folder, an absolute path, or a name in PATH");
+            }
+
+            return [.. command.EnumerateArray().Select(static word => word.GetString()!)];
         }
 
         private PluginCapabilities Capabilities(JsonElement root)
@@ -140,8 +166,8 @@ public static partial class ManifestReader
 
         private PluginLimits Limits(JsonElement root, PluginLanguage language)
         {
-            // Modules of Ceph rely on one command at a time.
-            var defaults = new PluginLimits { Concurrency = language == PluginLanguage.Python ? 1 : 64 };
+            // Modules of Ceph rely on one command at a time, and so may a simple program.
+            var defaults = new PluginLimits { Concurrency = language is PluginLanguage.Python or PluginLanguage.Executable ? 1 : 64 };
             if (Section(root, "limits") is not { } section)
             {
                 return defaults;

@@ -25,11 +25,12 @@ public sealed record Plugin(string Name, string Folder, PluginManifest? Manifest
     /// <summary>A folder without a manifest: written for ceph-mgr.</summary>
     public bool IsCephPlugin => Manifest is null && Problem is null;
 
-    /// <summary>What <c>module ls</c> shows: <c>python</c>, <c>javascript</c>, <c>dotnet</c> or <c>dotnet (in host)</c>.</summary>
+    /// <summary>What <c>module ls</c> shows: <c>python</c>, <c>javascript</c>, <c>dotnet (in host)</c>, <c>executable</c> …</summary>
     public string Kind => Language switch
     {
         PluginLanguage.JavaScript => "javascript",
         PluginLanguage.DotNet => IsInHost ? "dotnet (in host)" : "dotnet",
+        PluginLanguage.Executable => "executable",
         _ => IsCephPlugin ? "python (ceph)" : "python",
     };
 

@@ -5,4 +5,7 @@ public enum PluginLanguage
     Python,
     JavaScript,
     DotNet,
+
+    /// <summary>Any other: a program that speaks the runner protocol itself.</summary>
+    Executable,
 }

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace MgrPlatform.Modules.Catalog;
 
 /// <summary>A plugin's <c>plugin.json</c>, validated; the schema is plugin-sdk/protocol/manifest.schema.json.</summary>
@@ -18,4 +20,7 @@ public sealed record PluginManifest(
     PluginLimits Limits)
 {
     public const string FileName = "plugin.json";
+
+    /// <summary>The program and its arguments, for <see cref="PluginLanguage.Executable"/>.</summary>
+    public ImmutableArray<string> Command { get; init; } = [];
 }

@@ -82,7 +82,7 @@ public sealed class ManifestReaderTests
         "\"limits\": {\"shutdown_timeout_s\": true}", "limits.shutdown_timeout_s: must be a number of seconds above 0 and at most 3600")]
     [InlineData(
         "\"lenguage\": \"x\"",
-        "lenguage: no such field; known are name, version, description, language, entry, "
+        "lenguage: no such field; known are name, version, description, language, command, entry, "
         + "interpreter, isolation, standby, capabilities, limits")]
     public void Each_error_names_its_field(string field, string problem)
     {

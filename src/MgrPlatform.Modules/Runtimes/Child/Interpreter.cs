@@ -49,7 +49,7 @@ internal sealed record Interpreter(string Path, Version Version)
             .FirstOrDefault(IsExecutable);
     }
 
-    private static bool IsExecutable(string path) =>
+    public static bool IsExecutable(string path) =>
         File.Exists(path)
         && (File.GetUnixFileMode(path) & (UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute)) != 0;
 

@@ -1,0 +1,33 @@
+using System.Collections.Immutable;
+using MgrPlatform.Modules.Catalog;
+
+namespace MgrPlatform.Modules.Runtimes.Child;
+
+/// <summary>Starts the program that a manifest names as its <c>command</c>.</summary>
+internal sealed class ExecutablePlanner : ILaunchPlanner
+{
+    // A program of the machine that is missing is no fault of the plugin, as with an interpreter; one of its own folder is.
+    public string? FindObstacle(RunnerStart start)
+    {
+        var program = start.Plugin.Manifest!.Command[0];
+        return IsInFolder(program) || Interpreter.Resolve(program) is not null ? null
+            : File.Exists(Path.Combine(start.Plugin.Folder, program)) ? $"{program} is not in PATH; the plugin's own is \"./{program}\""
+            : $"{program} is not installed; install it, or change \"command\" in {PluginManifest.FileName}";
+    }
+
+    public Task<LaunchPlan> PlanAsync(RunnerStart start, CancellationToken cancellationToken)
+    {
+        var command = start.Plugin.Manifest!.Command;
+        var path = (IsInFolder(command[0]) ? null : Interpreter.Resolve(command[0])) ?? Path.GetFullPath(command[0], start.Plugin.Folder);
+        if (!Interpreter.IsExecutable(path))
+        {
+            throw new RunnerStartException(
+                File.Exists(path) ? $"{path} may not be run; 'chmod +x' it" : $"there is no program {path}; build it first",
+                isPermanent: true);
+        }
+
+        return Task.FromResult(new LaunchPlan(path, command[1..], ImmutableDictionary<string, string>.Empty, null, CanDumpStacks: false));
+    }
+
+    private static bool IsInFolder(string program) => program.Contains('/', StringComparison.Ordinal) && !Path.IsPathRooted(program);
+}

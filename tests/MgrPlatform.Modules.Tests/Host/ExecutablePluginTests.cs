@@ -1,0 +1,83 @@
+using System.Diagnostics;
+using System.Text.Json;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.TestKit;
+using MgrPlatform.TestKit.Hosting;
+using MgrPlatform.TestKit.Processes;
+
+namespace MgrPlatform.Modules.Tests.Host;
+
+/// <summary>A program without an SDK as a plugin: the example of the protocol's docs, as it stands there.</summary>
+public sealed class ExecutablePluginTests
+{
+    private static readonly string Page = File.ReadAllText(RepositoryFolder.File("plugin-sdk/protocol/any-language.md"));
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task The_example_answers_is_replaced_live_and_is_held_to_its_manifest()
+    {
+        Assert.SkipUnless(
+            File.Exists("/usr/include/jansson.h") || Environment.GetEnvironmentVariable("CI") == "true", "needs cc and libjansson-dev");
+        await using var test = await StartAsync(Block("json"));
+        test.Backend.Documents.Replace("osd_map", static () => """{"osds": [{}, {}], "features": 18446744073709551615}"""u8.ToArray());
+
+        await BuildAsync(test, Block("c"));
+        Assert.Equal("Hello, Ada! There are 2 OSDs.", (await test.CallAsync("hello", ("person", "Ada"))).OutputText);
+        Assert.Equal("executable", test.Module("hello").Kind);
+
+        var building = BuildAsync(test, Block("c").Replace("Hello, ", "Hi, ", StringComparison.Ordinal));
+        while (!building.IsCompleted)
+        {
+            Assert.EndsWith(", world! There are 2 OSDs.", (await test.CallAsync("hello")).OutputText, StringComparison.Ordinal);
+        }
+
+        await building;
+        test.Backend.Documents.Replace("osd_map", static () => JsonSerializer.SerializeToUtf8Bytes(new { osds = new int[500_000] }));
+        Assert.Equal("Hi, world! There are 500000 OSDs.", (await test.CallAsync("hello")).OutputText);
+
+        test.WriteFile("hello", "plugin.json", Block("json").Replace("osd_map", "health", StringComparison.Ordinal));
+        Assert.Null(await test.Host.ReloadAsync("hello", Token));
+        Assert.Contains("module 'hello' may not", (await test.CallAsync("hello")).Status, StringComparison.Ordinal);
+        Assert.Equal(0, test.Module("hello").Restarts);
+    }
+
+    [Theory]
+    [InlineData("""["./hello"]""", "build it first")]
+    [InlineData("""["./plugin.json"]""", "'chmod +x' it")]
+    [InlineData("""["plugin.json"]""", "the plugin's own is \"./plugin.json\"")]
+    [InlineData("""["no-such-interpreter", "x"]""", "no-such-interpreter is not installed")]
+    [InlineData("""["../other/hello"]""", "must be inside the plugin's folder")]
+    [InlineData("\"./hello\"", "must be a list")]
+    [InlineData("[]", "must be a list")]
+    [InlineData("""["./hello"], "language": "go" """, "leave one out")]
+    [InlineData("""["cat", "-", "/dev/null/x"]""", "/dev/null/x")]
+    [InlineData("""["tail", "-f", "/dev/null"], "limits": {"start_timeout_s": 1}""", "did not say hello within 1 s")]
+    public async Task A_command_that_gives_no_module_is_told_with_the_reason(string command, string reason)
+    {
+        await using var test = await StartAsync($$"""{"name": "hello", "command": {{command}} }""");
+
+        var status = await test.UntilAsync(
+            "hello", static status => status.State is ModuleState.Failed or ModuleState.Backoff or ModuleState.Unsupported, "refused");
+
+        Assert.Contains(reason, status.Reason + status.LastError + test.Logs("hello"), StringComparison.Ordinal);
+    }
+
+    private static string Block(string language) => Page.Split($"```{language}\n")[1].Split("```")[0];
+
+    private static Task<TestModuleHost> StartAsync(string manifest) => TestModuleHost.StartAsync(
+        (plugins, backend) =>
+        {
+            TestModuleHost.WriteFile(plugins, "hello", "plugin.json", manifest);
+            backend.Enable("hello");
+        },
+        static options => options with { ScanInterval = TimeSpan.Zero });
+
+    private static async Task BuildAsync(TestModuleHost test, string code)
+    {
+        test.WriteFile("hello", "hello.c", code);
+        var run = await ToolRun.RunAsync(new ProcessStartInfo("sh", ["-c", Block("sh")]) { WorkingDirectory = test.Plugins }, Token);
+        Assert.True(run.ExitCode == 0, run.Everything);
+        Assert.Null(await test.Host.ReloadAsync("hello", Token));
+    }
+}
