@@ -268,6 +268,33 @@ export interface Mgr<O extends OptionTable = any> {
   remote<T = any>(module: string, method: string, args?: unknown[], settings?: { kwargs?: Record<string, unknown>; timeout?: number }): Promise<T>;
   /** Tells where the module serves, for `ceph mgr services`; null withdraws it. */
   setUri(uri: string | null): Promise<void>;
+
+  /** Where the groups of a pool lie, by their number; only the one of `seed` when that is given. Needs the document `osd_map`. */
+  placement(pool: number, settings?: { seed?: number; draft?: OsdMapDraft }): Promise<GroupPlacement[]>;
+  /** Exceptions from CRUSH by which the groups of these pools lie more evenly. Changes nothing. Needs the document `osd_map`. */
+  upmaps(pools: string[], settings?: { maxDeviation?: number; maxMoves?: number; draft?: OsdMapDraft }): Promise<{ moves: number; upmap_items: UpmapItems }>;
+  /** What a librados client is to log in with: paths, never a key. Needs the capability `rados`. */
+  radosLogin(): Promise<{ name: string; cluster: string; conf: string | null; options: Record<string, string> }>;
+  /** Has the monitors shut out a client of the module when this manager is replaced. Call it as soon as the client is connected. */
+  registerClient(addresses: string, settings?: { name?: string; replace?: boolean }): Promise<void>;
+  unregisterClient(addresses: string, settings?: { name?: string }): Promise<void>;
+}
+
+/** By placement group (`1.a`) all its exceptions: from which OSD to which. */
+export type UpmapItems = Record<string, [from: number, to: number][]>;
+
+/** Changes to reckon with, as if the OSD map had them. */
+export interface OsdMapDraft {
+  weights?: Record<number, number>;
+  compat_weights?: Record<number, number>;
+  upmap_items?: UpmapItems;
+}
+
+export interface GroupPlacement {
+  up: number[];
+  up_primary: number;
+  acting: number[];
+  acting_primary: number;
 }
 
 // ---- Modules.

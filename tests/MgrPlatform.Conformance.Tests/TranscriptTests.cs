@@ -1,4 +1,5 @@
 using MgrPlatform.Conformance.Tests.Replay;
+using MgrPlatform.Conformance.Tests.Schema;
 using MgrPlatform.Conformance.Tests.Transcripts;
 
 namespace MgrPlatform.Conformance.Tests;
@@ -23,6 +24,18 @@ public sealed class TranscriptTests
             return all;
         }
     }
+
+    [Fact]
+    public void Each_sdk_is_asked_for_every_method_of_the_schema() => Assert.All(SdkUnderTest.All, sdk =>
+    {
+        var played = Transcript.Names.Select(Transcript.Load)
+            .Where(transcript => transcript.Languages.IsEmpty || transcript.Languages.Contains(sdk.Language))
+            .SelectMany(transcript => transcript.Lines.Select(line => line.Content))
+            .Select(line => line.ContainsKey("log") ? "runner.log" : $"{line["from"]}.{line["message"]?["method"]}");
+
+        Assert.Contains("runner.get", ProtocolSchema.Methods);
+        Assert.Empty(ProtocolSchema.Methods.Except(played));
+    });
 
     [Theory]
     [MemberData(nameof(Conversations))]

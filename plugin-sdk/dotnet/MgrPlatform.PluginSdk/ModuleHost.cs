@@ -182,6 +182,71 @@ public sealed class ModuleHost
     public async Task SetUriAsync(Uri? uri, CancellationToken cancellationToken) =>
         await _channel.CallAsync("set_uri", new JsonObject { ["uri"] = uri?.ToString() }, cancellationToken).ConfigureAwait(false);
 
+    /// <summary>Reckons where the placement groups of a pool lie. Needs the document <c>osd_map</c>.</summary>
+    /// <param name="pool">The pool's number.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <param name="seed">Only the group of this number.</param>
+    /// <param name="draft">Changes to reckon with: <c>{"weights": {"3": 0.5}}</c>. The callee owns it from now on.</param>
+    /// <returns>A list of <c>{"up": [2, 0], "up_primary": 2, "acting": [2, 0], "acting_primary": 2}</c>, by the group's number.</returns>
+    public async ValueTask<JsonElement> GetPlacementAsync(
+        long pool, CancellationToken cancellationToken, uint? seed = null, JsonObject? draft = null)
+    {
+        var parameters = new JsonObject { ["pool"] = pool, ["draft"] = draft ?? [] };
+        if (seed is not null)
+        {
+            parameters["seed"] = seed;
+        }
+
+        return (await _channel.CallAsync("get_placement", parameters, cancellationToken).ConfigureAwait(false)).GetProperty("groups");
+    }
+
+    /// <summary>Finds exceptions from CRUSH by which groups lie more evenly; changes nothing. Needs the document <c>osd_map</c>.</summary>
+    /// <param name="pools">Their names.</param>
+    /// <param name="maxDeviation">So many groups an OSD may be off its share.</param>
+    /// <param name="maxMoves">At most so many changes.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <param name="draft">Changes to reckon with: <c>{"weights": {"3": 0.5}}</c>. The callee owns it from now on.</param>
+    /// <returns><c>{"moves": 1, "upmap_items": {"1.a": [[0, 4]]}}</c>, for <c>osd pg-upmap-items</c>.</returns>
+    public ValueTask<JsonElement> GetUpmapsAsync(
+        IEnumerable<string> pools, int maxDeviation, int maxMoves, CancellationToken cancellationToken, JsonObject? draft = null) =>
+        _channel.CallAsync(
+            "get_upmaps",
+            new JsonObject
+            {
+                ["pools"] = new JsonArray([.. pools.Select(static pool => (JsonNode)pool)]),
+                ["max_deviation"] = maxDeviation,
+                ["max_moves"] = maxMoves,
+                ["draft"] = draft ?? [],
+            },
+            cancellationToken);
+
+    /// <summary>Reads what a librados client is to log in with: paths, never a key. Needs the capability <c>rados</c>.</summary>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <returns><c>{"name": "mgr.y", "cluster": "ceph", "conf": …, "options": {"keyring": …}}</c>.</returns>
+    public ValueTask<JsonElement> GetRadosLoginAsync(CancellationToken cancellationToken) =>
+        _channel.CallAsync("get_rados", [], cancellationToken);
+
+    /// <summary>Has the monitors shut out a client of the module when this manager is replaced; call it once that is connected.</summary>
+    /// <param name="addresses">As librados tells them: <c>10.0.0.1:0/123</c>.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <param name="name">The module's unless told.</param>
+    /// <param name="replace">Takes off this run's other clients of that name.</param>
+    /// <returns>A task that completes when the host has it.</returns>
+    public async Task RegisterClientAsync(
+        string addresses, CancellationToken cancellationToken, string? name = null, bool replace = false) =>
+        await _channel.CallAsync(
+            "register_client", new JsonObject { ["name"] = name, ["addresses"] = addresses, ["replace"] = replace }, cancellationToken)
+            .ConfigureAwait(false);
+
+    /// <summary>Takes back <see cref="RegisterClientAsync"/>, for a client that has ended.</summary>
+    /// <param name="addresses">As they were registered.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <param name="name">As it was registered.</param>
+    /// <returns>A task that completes when the host has it.</returns>
+    public async Task UnregisterClientAsync(string addresses, CancellationToken cancellationToken, string? name = null) =>
+        await _channel.CallAsync("unregister_client", new JsonObject { ["name"] = name, ["addresses"] = addresses }, cancellationToken)
+            .ConfigureAwait(false);
+
     internal async ValueTask<bool> IsAuthorizedAsync(
         long session, IReadOnlyDictionary<string, string> arguments, CancellationToken cancellationToken)
     {

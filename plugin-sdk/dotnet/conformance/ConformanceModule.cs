@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.PluginSdk.Conformance;
@@ -94,6 +95,24 @@ public sealed class ConformanceModule : MgrModule
     [ModuleCommand("conformance health", Description = "Raise a health check")]
     public Task HealthAsync(CancellationToken cancellationToken) =>
         Host.Health.SetAsync([new ModuleHealthCheck("CONFORMANCE", "one thing") { Detail = ["a detail"] }], cancellationToken);
+
+    [ModuleCommand("conformance call", Description = "Call the SDK")]
+    public async Task<string> CallAsync(string python, string javascript, string dotnet, CancellationToken cancellationToken)
+    {
+        var open = dotnet.IndexOf('(', StringComparison.Ordinal);
+        var path = dotnet[..open].Split('.');
+        var target = path[1..^1].Aggregate((object)Host, static (owner, name) => owner.GetType().GetProperty(name)!.GetValue(owner)!);
+        var method = target.GetType().GetMethod(path[^1])!;
+        var given = new Queue<JsonElement>(JsonElement.Parse($"[{dotnet[(open + 1)..^1]}]").EnumerateArray());
+        var options = new JsonSerializerOptions { Converters = { new JsonStringEnumConverter() } };
+        var arguments = method.GetParameters().Select(parameter => parameter.ParameterType == typeof(CancellationToken) ? cancellationToken
+            : given.TryDequeue(out var value) ? value.Deserialize(parameter.ParameterType, options)
+            : parameter.DefaultValue);
+        var pending = method.Invoke(target, [.. arguments])!;
+        var task = pending as Task ?? (Task)pending.GetType().GetMethod("AsTask")!.Invoke(pending, null)!;
+        await task;
+        return JsonSerializer.Serialize(method.ReturnType.IsGenericType ? task.GetType().GetProperty("Result")!.GetValue(task) : null);
+    }
 
     [ModuleCommand("conformance log", Permission = "r", Description = "Write one line of each level")]
     public void WriteLog()

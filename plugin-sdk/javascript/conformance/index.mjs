@@ -78,6 +78,10 @@ export default defineModule({
       desc: 'Raise a health check', perm: 'rw',
       handler: (args, mgr) => mgr.setHealthChecks({ CONFORMANCE: { severity: 'warning', summary: 'one thing', count: 1, detail: ['a detail'] } }),
     },
+    'conformance call name=python,type=CephString name=javascript,type=CephString name=dotnet,type=CephString': {
+      desc: 'Call the SDK', perm: 'rw',
+      handler: async ({ javascript }, mgr) => JSON.stringify(await new Function('mgr', `return ${javascript}`)(mgr) ?? null),
+    },
     'conformance log': {
       desc: 'Write one line of each level', perm: 'r',
       handler(args, mgr) {

@@ -117,6 +117,26 @@ class Mgr {
     return this.#do('set_uri', { uri });
   }
 
+  async placement(pool, { seed, draft } = {}) {
+    return (await this.#call('get_placement', { pool, seed, draft })).groups;
+  }
+
+  upmaps(pools, { maxDeviation = 5, maxMoves = 10, draft } = {}) {
+    return this.#call('get_upmaps', { pools, max_deviation: maxDeviation, max_moves: maxMoves, draft });
+  }
+
+  radosLogin() {
+    return this.#call('get_rados', {});
+  }
+
+  registerClient(addresses, { name = null, replace = false } = {}) {
+    return this.#do('register_client', { name, addresses, replace });
+  }
+
+  unregisterClient(addresses, { name = null } = {}) {
+    return this.#do('unregister_client', { name, addresses });
+  }
+
   #setOption(module, name, value, localized) {
     return this.#do('set_module_option', { module, name, value: value === null || value === undefined ? null : String(value), localized });
   }

@@ -4,7 +4,7 @@ import json
 import threading
 from typing import Any, List, Optional, Union
 
-from mgr_module import CLICommand, CLIReadCommand, HandleCommandResult, MgrModule, NotifyType, Option
+from mgr_module import CLICommand, CLIReadCommand, HandleCommandResult, MgrModule, NotifyType, Option, OSDMap
 
 NONE = "(none)"
 
@@ -101,6 +101,11 @@ class Module(MgrModule):
         """Raise a health check"""
         self.set_health_checks({"CONFORMANCE": {"severity": "warning", "summary": "one thing", "count": 1, "detail": ["a detail"]}})
         return HandleCommandResult(0, "", "")
+
+    @CLICommand("conformance call", perm="rw")
+    def call(self, python: str, javascript: str, dotnet: str) -> HandleCommandResult:
+        """Call the SDK"""
+        return HandleCommandResult(0, json.dumps(eval(python, {"self": self, "OSDMap": OSDMap})), "")
 
     @CLIReadCommand("conformance log")
     def write_log(self) -> HandleCommandResult:

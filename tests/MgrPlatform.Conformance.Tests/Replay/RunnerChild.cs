@@ -48,6 +48,7 @@ internal sealed class RunnerChild : IAsyncDisposable
             RedirectStandardError = true,
             RedirectStandardInput = true
         };
+        start.Environment.Remove("CEPH_CONF"); // With it Python would not ask the host where the cluster is.
         foreach (var (name, value) in environment)
         {
             start.Environment[name] = value;

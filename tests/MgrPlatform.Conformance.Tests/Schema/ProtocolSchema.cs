@@ -13,6 +13,11 @@ internal sealed class ProtocolSchema
 
     private readonly Dictionary<(string Asker, long Id), string> _asked = [];
 
+    /// <summary>Each with who sends it: <c>runner.get</c>.</summary>
+    public static IEnumerable<string> Methods =>
+        Validator.Value.Definitions.Where(name => name.EndsWith(".params", StringComparison.Ordinal))
+            .Select(name => name[..^".params".Length]);
+
     /// <summary>Whether the schema knows the method at all: transcripts also send methods of later versions.</summary>
     public static bool Knows(string side, string method) => Validator.Value.Has($"{side}.{method}.params");
 

@@ -14,6 +14,8 @@ internal sealed class SchemaValidator(JsonObject root)
 
     private readonly JsonObject _definitions = root["$defs"]?.AsObject() ?? [];
 
+    public IEnumerable<string> Definitions => _definitions.Select(definition => definition.Key);
+
     public bool Has(string definition) => _definitions.ContainsKey(definition);
 
     public string? CheckMessage(JsonNode? message) => Check(root, message, "message");
