@@ -50,6 +50,7 @@ public sealed class RealWorkTests(ITestOutputHelper output)
             osds.Add(await cluster.MakeOsdAsync(id));
         }
 
+        await cluster.AskAsync("config", "set", "mds", "mds_log_max_segments", "8"); // Else each new disk gets half a gigabyte of journal.
         await cluster.StartMdsAsync("m");
         await cluster.AskAsync("config", "set", "global", "osd_pool_default_pg_autoscale_mode", "off");
         await cluster.AskAsync("config", "set", "mgr", "mgr/pg_autoscaler/sleep_interval", "10", "--force");
@@ -95,10 +96,11 @@ public sealed class RealWorkTests(ITestOutputHelper output)
     {
         const string Store = """
             osd_objectstore = bluestore
-            bluestore_block_size = 2147483648
+            bluestore_block_size = 8589934592
             osd_memory_target = 939524096
             osd_recovery_sleep_hdd = 0
             osd_snap_trim_sleep_hdd = 0
+            osd_max_backfills = 8
             osd_beacon_report_interval = 10
             """;
         var text = await File.ReadAllTextAsync(cluster.Conf, Token);

@@ -11,6 +11,7 @@ import os
 import random
 import sys
 import threading
+import time
 import traceback
 
 import cephfs
@@ -19,6 +20,7 @@ import rbd
 
 SIZE = 1 << 20
 KEPT = 6  # snapshots and files that live at a time
+PACE = 0.1  # seconds between two rounds of a worker, in which OSDs on the same processors can recover
 
 
 def digest(data: bytes) -> str:
@@ -177,6 +179,7 @@ def main() -> None:
             while not os.path.exists(stop):
                 worker.round()
                 rounds[name] += 1
+                time.sleep(PACE)
             worker.verify()
         except Exception:  # the test shows it
             wrong.append(f'{name}: {traceback.format_exc()}')
