@@ -259,7 +259,7 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
         return self._ceph_have_mon_connection()
 
     def get_osdmap(self) -> OSDMap:
-        """The OSD map as an object. What needs CRUSH arithmetic raises NotImplementedError."""
+        """The OSD map as an object."""
         return cast(OSDMap, self._ceph_get_osdmap())
 
     def get_server(self, hostname: str) -> ServerInfoT:

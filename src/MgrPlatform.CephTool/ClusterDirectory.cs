@@ -10,8 +10,6 @@ public sealed record ClusterDirectory(string FullPath)
 
     public string ClusterFile => Path.Combine(FullPath, "cluster.json");
 
-    public string LogFile => Path.Combine(FullPath, "mgr.x.log");
-
     /// <summary>Where the socket is, or would be when there is none.</summary>
     public string FindAdminSocket() => File.Exists(AdminSocket) ? AdminSocket : CephTool.ClusterFile.TryRead(this)?.Socket ?? AdminSocket;
 

@@ -65,7 +65,7 @@ public static class CommandDescriptions
             var signature = new JsonArray([.. entry.Signature.Words.Select(static word => (JsonNode)word)]);
             foreach (var argument in entry.Signature.Arguments)
             {
-                signature.Add(ToJson(argument, forReef));
+                signature.Add((JsonNode)ToJson(argument, forReef));
             }
 
             commands[Key(number++)] = new JsonObject

@@ -75,7 +75,7 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
             _socket = new AdminSocketServer(
                 new AdminSocketOptions { Path = path, CephVersion = facts.Version },
                 // Clients look here first: a standby is to say that it is one.
-                () => TellWords.With((_term ?? _next)?.Commands ?? CommandTable.Empty),
+                () => TellWords.With(Commands),
                 ExecuteAsync,
                 loggers.CreateLogger<AdminSocketServer>(),
                 _time);
@@ -112,6 +112,9 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
 
     /// <summary>The modules of the present term; none on a standby.</summary>
     public IReadOnlyList<ModuleStatus> Modules => _term?.Host.Modules ?? [];
+
+    /// <summary>What it answers while it is active, each command with its owner.</summary>
+    public CommandTable Commands => (_term ?? _next)?.Commands ?? CommandTable.Empty;
 
     public string? AdminSocketPath => _options.AdminSocket;
 

@@ -19,8 +19,7 @@ public sealed class ReferenceTests
             "MgrPlatform.Wire",
         ],
         ["MgrPlatform.Modules"] = ["MgrPlatform.Commands", "MgrPlatform.PluginSdk"],
-        ["MgrPlatform.DevCluster"] =
-            ["MgrPlatform.Client", "MgrPlatform.Commands", "MgrPlatform.Messenger", "MgrPlatform.Modules", "MgrPlatform.Wire"],
+        ["MgrPlatform.DevCluster"] = ["MgrPlatform.Client", "MgrPlatform.Commands", "MgrPlatform.Messenger", "MgrPlatform.Wire"],
         ["MgrPlatform.CephTool"] = ["MgrPlatform.Client", "MgrPlatform.Commands", "MgrPlatform.Wire"],
         ["MgrPlatform.Cli.Native"] = ["MgrPlatform.CephTool"],
         ["MgrPlatform.Cli"] =

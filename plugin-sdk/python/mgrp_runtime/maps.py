@@ -1,7 +1,7 @@
 """OSDMap, its incrementals and the CRUSH map as objects, over the documents `osd_map` and `osd_map_crush`.
 
 What is data is here. Where placement groups lie is reckoned by the host, with the cluster's newest OSD map and with what the module has
-applied to its own. A recorded cluster has none: there a question for placements fails, and an optimizer proposes nothing.
+applied to its own. A test's host has none: there a question for placements fails, and an optimizer proposes nothing.
 """
 
 from __future__ import annotations

@@ -56,7 +56,6 @@ internal static class MgrVerb
         {
             try
             {
-                var interpreters = options.Read(parsed);
                 return await RunAsync(
                     Configuration(parsed.GetRequiredValue(id), parsed.GetValue(conf), parsed.GetValue(keyring)),
                     parsed.GetValue(address),
@@ -70,8 +69,8 @@ internal static class MgrVerb
                             .. parsed.GetRequiredValue(pluginPaths).Select(Path.GetFullPath),
                             Path.Combine(AppContext.BaseDirectory, "plugins"),
                         ],
-                        Python = interpreters.Python,
-                        Node = interpreters.Node,
+                        Python = options.PythonOf(parsed),
+                        Node = options.NodeOf(parsed),
                         AdminSocket = AdminSocket(configuration),
                     },
                     parsed.GetValue(log),

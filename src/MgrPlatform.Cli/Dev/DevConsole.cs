@@ -1,3 +1,4 @@
+using System.Globalization;
 using MgrPlatform.Cli.Dev.Cluster;
 using MgrPlatform.Monitor.Store;
 using Microsoft.Extensions.Logging;
@@ -5,13 +6,24 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Cli.Dev;
 
 /// <summary>Lines that are typed while a dev cluster runs: they stop and start daemons, all else is sent to the cluster.</summary>
-internal sealed class DevConsole(IReadOnlyList<IDaemonGroup> groups, string directory, DevTerminal terminal)
+internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
 {
     public const string Help =
-        "Type 'stop osd.2' and 'start osd.2' here (or mgr.y, mon.a …), or any command of the cluster; Ctrl-C stops it.";
+        "Type 'stop osd.2' and 'start osd.2' here (or mgr.y, mon.a …), or any command of the cluster; Ctrl-C stops it.\n"
+        + "'latency osd.2 250' makes an OSD slow, in ms; 'hold' lets counters and traffic stand still, 'play' go on.";
+
+    /// <summary>A module that is being tried: its commands go before the words of the prompt.</summary>
+    public string? Module { get; init; }
+
+    /// <summary>Until it is cancelled, also when the input ends before.</summary>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        await Task.Run(() => ReadAsync(cancellationToken), CancellationToken.None).WaitAsync(cancellationToken);
+        await Task.Delay(Timeout.Infinite, cancellationToken);
+    }
 
     /// <summary>Ends with the input or with the process: a read from a terminal cannot be cancelled.</summary>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    private async Task ReadAsync(CancellationToken cancellationToken)
     {
         while (!cancellationToken.IsCancellationRequested && await Console.In.ReadLineAsync(CancellationToken.None) is { } line)
         {
@@ -36,23 +48,43 @@ internal sealed class DevConsole(IReadOnlyList<IDaemonGroup> groups, string dire
         {
             case []:
                 break;
+            case [var first, ..] when IsOfModule(first):
+                await cluster.WhenCommandsAreKnownAsync(cancellationToken);
+                goto default;
             case ["stop", var name]:
                 terminal.Say(LogLevel.Information, await GroupOf(name).StopAsync(name, cancellationToken));
                 break;
             case ["start", var name]:
                 terminal.Say(LogLevel.Information, await GroupOf(name).StartAsync(name, cancellationToken));
                 break;
+            case ["latency", var name, var figure]:
+                terminal.Say(LogLevel.Information, cluster.Storage.SetLatency(name, Milliseconds(figure)));
+                break;
+            case ["hold" or "play"]:
+                var isHeld = cluster.Storage.Playback.IsHeld = words[0] == "hold";
+                terminal.Say(LogLevel.Information, $"counters and traffic {(isHeld ? "stand still" : "go on")}");
+                break;
             case ["help"]:
                 terminal.Say(Help);
                 break;
             default:
-                await CephVerb.RunAsync(["--dir", directory, .. words], TemplateAnswer.Render, cancellationToken);
+                await CephVerb.RunAsync(["--dir", cluster.Directory.FullPath, .. words], TemplateAnswer.Render, cancellationToken);
                 break;
         }
     }
 
+    private static uint Milliseconds(string figure) =>
+        uint.TryParse(figure, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number <= 3_600_000
+            ? number
+            : throw new CommandLineException($"'{figure}' is no latency; give whole milliseconds up to an hour: latency osd.2 250");
+
+    // Other modules may have the same words as the prompt too, but for those that stop and start daemons.
+    private bool IsOfModule(string word) => cluster.Managers.Active?.Commands.Entries.Any(entry => entry.Signature.Words[0] == word
+        && (entry.Owner == Module || word is "latency" or "hold" or "play")) == true;
+
     private IDaemonGroup GroupOf(string name)
     {
+        IDaemonGroup[] groups = [cluster.Monitors, cluster.Managers, cluster.Storage];
         var all = string.Join(", ", groups.Where(static group => group.Names.Count > 0).Select(static group => group.Summary));
         return groups.FirstOrDefault(group => group.Names.Contains(name))
             ?? throw new CommandLineException($"there is no {name} here; there are {all}");

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Dev;
 
-/// <summary>What <c>mgrp dev</c> was asked for.</summary>
+/// <summary>What a cluster in this process consists of.</summary>
 /// <param name="Directory">Absolute.</param>
 /// <param name="Monitors">Null for as many as there are, or one.</param>
 /// <param name="Osds">Null for as many as there are, or three.</param>
@@ -16,4 +16,11 @@ internal sealed record DevOptions(
     ImmutableArray<string> PluginPaths,
     string Python,
     string Node,
-    LogLevel LogLevel);
+    LogLevel LogLevel)
+{
+    /// <summary>False where one plugin is tried alone.</summary>
+    public bool HasBundledModules { get; init; } = true;
+
+    /// <summary>The recorded daemons hold their moment from the beginning.</summary>
+    public bool IsHeld { get; init; }
+}

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.CommandLine;
+using MgrPlatform.Cli.Dev.Cluster;
 
 namespace MgrPlatform.Cli.Dev;
 
@@ -40,6 +41,7 @@ internal static class DevVerb
             directory, monitors, managers, osds, pluginPaths,
         };
         options.AddTo(command);
+        options.AddHold(command);
         command.SetAction((parsed, cancellationToken) => RunAsync(
             new DevOptions(
                 Path.GetFullPath(parsed.GetRequiredValue(directory)),
@@ -49,7 +51,10 @@ internal static class DevVerb
                 ExistingFolders(parsed.GetRequiredValue(pluginPaths)),
                 options.PythonOf(parsed),
                 options.NodeOf(parsed),
-                options.LogLevelOf(parsed)),
+                options.LogLevelOf(parsed))
+            {
+                IsHeld = options.IsHeld(parsed),
+            },
             cancellationToken));
         return command;
     }
@@ -57,7 +62,7 @@ internal static class DevVerb
     private static Task<int> RunAsync(DevOptions options, CancellationToken cancellationToken)
     {
         Require("--mons", options.Monitors, 1, MostMonitors);
-        Require("--mgrs", options.Managers, 1, DevSession.MostManagers);
+        Require("--mgrs", options.Managers, 1, LocalCluster.MostManagers);
         Require("--osds", options.Osds, 0, MostOsds);
         return new DevSession(options, new DevTerminal(TimeProvider.System)).RunAsync(cancellationToken);
     }

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using MgrPlatform.DevCluster;
+using MgrPlatform.Modules.Catalog;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Dev;
@@ -22,11 +22,19 @@ internal sealed class RunOptions
         Description = "How much goes to the log file", HelpName = "level", DefaultValueFactory = static _ => LogLevel.Information,
     };
 
+    private readonly Option<bool> _hold = new("--hold")
+    {
+        Description = "Counters and traffic of the recorded daemons stand still, the same at every start",
+    };
+
     public void AddTo(Command command)
     {
         AddInterpreters(command);
         command.Options.Add(_logLevel);
     }
+
+    /// <summary>For verbs that have recorded daemons.</summary>
+    public void AddHold(Command command) => command.Options.Add(_hold);
 
     public void AddInterpreters(Command command)
     {
@@ -40,7 +48,9 @@ internal sealed class RunOptions
 
     public string NodeOf(ParseResult parsed) => parsed.GetRequiredValue(_node);
 
-    /// <summary>For a plugin alone on the recorded cluster.</summary>
-    public RecordedHostOptions Read(ParseResult parsed) =>
-        new() { Python = PythonOf(parsed), Node = NodeOf(parsed) };
+    public bool IsHeld(ParseResult parsed) => parsed.GetValue(_hold);
+
+    /// <summary>A cluster for one plugin alone; whoever starts it gives it a folder.</summary>
+    public DevOptions Alone(ParseResult parsed, Plugin plugin) =>
+        new("", 1, 1, null, [plugin.Folder], PythonOf(parsed), NodeOf(parsed), LogLevel.Information) { HasBundledModules = false };
 }

@@ -2,8 +2,7 @@ using System.Collections.Concurrent;
 using System.CommandLine;
 using System.Diagnostics;
 using MgrPlatform.Cli.Dev;
-using MgrPlatform.Commands;
-using MgrPlatform.DevCluster;
+using MgrPlatform.Cli.Dev.Cluster;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
 using Microsoft.Extensions.Logging;
@@ -26,49 +25,31 @@ internal static class CheckVerb
         var command = new Command("check", "Find what is wrong with a plugin: manifest, permissions, interpreter, code") { path };
         options.AddInterpreters(command);
         command.SetAction((parsed, cancellationToken) =>
-            RunAsync(parsed.GetRequiredValue(path), options.Read(parsed), parsed.InvocationConfiguration.Output, cancellationToken));
+        {
+            var plugin = SinglePlugin.Read(parsed.GetRequiredValue(path));
+            return RunAsync(plugin, options.Alone(parsed, plugin), parsed.InvocationConfiguration.Output, cancellationToken);
+        });
         return command;
     }
 
-    private static async Task<int> RunAsync(
-        string path, RecordedHostOptions options, TextWriter output, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(Plugin plugin, DevOptions options, TextWriter output, CancellationToken cancellationToken)
     {
-        var plugin = SinglePlugin.Read(path);
         var problems = FindProblems(plugin);
-        if (problems.Count > 0)
+        if (problems.Count == 0)
         {
-            foreach (var problem in problems)
-            {
-                await Console.Error.WriteLineAsync($"mgrp: {plugin.Name}: {problem}");
-            }
-
-            return ExitCode.Failure;
+            await SinglePlugin.WithClusterAsync(
+                options,
+                static (_, line) => Console.Error.WriteLine($"mgrp: {line}"),
+                async cluster => problems = await TryAsync(cluster, plugin, output, cancellationToken),
+                cancellationToken);
         }
 
-        var directory = Directory.CreateTempSubdirectory("mgrp-check-");
-        try
+        foreach (var problem in problems)
         {
-            var (status, remarks) = await TryAsync(plugin, options, directory.FullName, cancellationToken);
-            if (status.State == ModuleState.Running)
-            {
-                Print(plugin, status, output);
-            }
-            else
-            {
-                remarks = [status.Reason];
-            }
-
-            foreach (var remark in remarks)
-            {
-                await Console.Error.WriteLineAsync($"mgrp: {plugin.Name}: {remark}");
-            }
-
-            return remarks.Count == 0 ? ExitCode.Success : ExitCode.Failure;
+            await Console.Error.WriteLineAsync($"mgrp: {plugin.Name}: {problem}");
         }
-        finally
-        {
-            directory.Delete(recursive: true);
-        }
+
+        return problems.Count == 0 ? ExitCode.Success : ExitCode.Failure;
     }
 
     /// <summary>What can be seen without running it, every problem by itself.</summary>
@@ -84,42 +65,37 @@ internal static class CheckVerb
         return problems.IsEmpty ? [plugin.Problem] : [.. problems.Select(static problem => $"{PluginManifest.FileName}: {problem}")];
     }
 
-    /// <summary>Runs it for a moment.</summary>
-    /// <returns>
-    /// What became of it, with the commands that it got; and what the host remarked: commands refused, options that contradict themselves …
-    /// </returns>
-    private static async Task<(ModuleStatus Status, IReadOnlyList<string> Remarks)> TryAsync(
-        Plugin plugin, RecordedHostOptions options, string directory, CancellationToken cancellationToken)
+    /// <summary>Runs it for a moment, and prints what it declares.</summary>
+    /// <returns>Why it does not run, or what the host remarked: commands refused, options that contradict themselves …</returns>
+    private static async Task<List<string>> TryAsync(
+        LocalCluster cluster, Plugin plugin, TextWriter output, CancellationToken cancellationToken)
     {
         ConcurrentQueue<string> remarks = new();
         var remark = $"{plugin.Name}: host: ";
-        await using var log = new LogFile(Path.Combine(directory, "check.log"));
-        using var loggers = LoggerFactory.Create(
-            builder => builder.AddProvider(new DevLogProvider(log, TimeProvider.System, (level, _, line) =>
+        cluster.Managers.Echo = (level, _, line) =>
         {
             if (level >= LogLevel.Warning && line.StartsWith(remark, StringComparison.Ordinal))
             {
                 remarks.Enqueue(line[remark.Length..]);
             }
-        })));
-        await using var cluster = await RecordedHost.StartAsync(options.Alone(plugin, directory), loggers, cancellationToken);
+        };
         var watch = Stopwatch.StartNew();
         var status = await SinglePlugin.EnableAsync(cluster, plugin, cancellationToken);
         if (status.State == ModuleState.Running)
         {
             var moments = watch.Elapsed < FirstMoments ? FirstMoments : watch.Elapsed;
             await Task.Delay(moments < LongestMoments ? moments : LongestMoments, cancellationToken);
-            status = cluster.Host.Modules.Single(module => module.Name == plugin.Name);
+            status = cluster.Managers.Modules.Single(module => module.Name == plugin.Name);
         }
 
-        var commands = cluster.Host.Commands.Entries.Where(entry => entry.Owner == plugin.Name).ToList();
-        var taken = CommandTable.Empty.With(CommandTable.ClusterOwner, cluster.Cluster.Commands).Table;
-        foreach (var command in commands.Where(entry => taken.Find(entry.Prefix) is not null))
+        if (status.State != ModuleState.Running)
         {
-            remarks.Enqueue($"'{command.Prefix}' is a command of the cluster itself; choose other words");
+            return [status.Reason];
         }
 
-        return (status with { Commands = [.. commands.Select(static entry => entry.Declaration)] }, [.. remarks]);
+        var commands = cluster.Managers.Active!.Commands.Entries.Where(entry => entry.Owner == plugin.Name);
+        Print(plugin, status with { Commands = [.. commands.Select(static entry => entry.Declaration)] }, output);
+        return [.. remarks];
     }
 
     private static void Print(Plugin plugin, ModuleStatus status, TextWriter output)

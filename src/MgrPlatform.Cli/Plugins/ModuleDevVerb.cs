@@ -1,13 +1,13 @@
 using System.CommandLine;
 using MgrPlatform.Cli.Dev;
-using MgrPlatform.DevCluster;
+using MgrPlatform.Cli.Dev.Cluster;
 using MgrPlatform.Modules.Catalog;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Plugins;
 
 /// <summary>
-/// <c>mgrp module dev</c>: one plugin on a recorded cluster of its own, whether or not a dev cluster runs: what is tried here must not
+/// <c>mgrp module dev</c>: one plugin on a cluster of its own, whether or not a dev cluster runs: what is tried here must not
 /// disturb that one. Its log, reloads and errors come to the terminal; a line that is typed is sent as a command.
 /// </summary>
 internal static class ModuleDevVerb
@@ -16,75 +16,76 @@ internal static class ModuleDevVerb
     {
         var path = new Argument<string>("path") { Description = "The plugin's folder" };
         var options = new RunOptions();
-        var command = new Command("dev", "Run a plugin on a recorded cluster of its own; a change that is saved takes over at once")
+        var command = new Command("dev", "Run a plugin on a cluster of its own; a change that is saved takes over at once")
         {
             path
         };
         options.AddTo(command);
+        options.AddHold(command);
         command.SetAction((parsed, cancellationToken) =>
-            RunAsync(parsed.GetRequiredValue(path), options.Read(parsed), options.LogLevelOf(parsed), cancellationToken));
+        {
+            var plugin = SinglePlugin.Read(parsed.GetRequiredValue(path));
+            var cluster = options.Alone(parsed, plugin) with { LogLevel = options.LogLevelOf(parsed), IsHeld = options.IsHeld(parsed) };
+            return RunAsync(plugin, cluster, cancellationToken);
+        });
         return command;
     }
 
-    private static async Task<int> RunAsync(string path, RecordedHostOptions options, LogLevel level, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(Plugin plugin, DevOptions options, CancellationToken cancellationToken)
     {
-        var plugin = SinglePlugin.Read(path);
-        var temporary = Directory.CreateTempSubdirectory($"mgrp-{plugin.Name}-");
+        var terminal = new DevTerminal(TimeProvider.System);
+        using var stopping = cancellationToken.Register(() => terminal.Say("Stopping; Ctrl-C again does not wait for the modules."));
         try
         {
-            var directory = new ClusterDirectory(temporary.FullName);
-            var terminal = new DevTerminal(TimeProvider.System);
-            return await new PluginSession(directory, terminal, level) { EchoedModule = plugin.Name }.RunAsync(
-                options.Alone(plugin, temporary.FullName),
-                (cluster, token) => SinglePlugin.EnableAsync(cluster, plugin, token),
-                cluster => SayReady(cluster, plugin, directory, terminal, cancellationToken),
-                cancellationToken);
+            await SinglePlugin.WithClusterAsync(options, terminal.Say, ServeAsync, cancellationToken);
         }
-        finally
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            temporary.Delete(recursive: true);
+            // The usual way to end it.
+        }
+
+        return ExitCode.Success;
+
+        async Task ServeAsync(LocalCluster cluster)
+        {
+            var news = new StartNews(terminal.CreateProgress());
+            cluster.Managers.Echo = (level, category, line) => Echo(terminal, plugin.Name, level, category, line);
+            cluster.Managers.ModuleChanged += news.Show;
+            await news.RunAsync(async () => news.Show(
+                cluster.Managers.Names[0], await SinglePlugin.EnableAsync(cluster, plugin, cancellationToken)));
+            await cluster.WhenCommandsAreKnownAsync(cancellationToken);
+            SayReady(cluster, plugin, terminal);
+            await new DevConsole(cluster, terminal) { Module = plugin.Name }.RunAsync(cancellationToken);
         }
     }
 
-    private static void SayReady(
-        RecordedHost cluster, Plugin plugin, ClusterDirectory directory, DevTerminal terminal, CancellationToken cancellationToken)
+    private static void Echo(DevTerminal terminal, string module, LogLevel level, string category, string line)
     {
-        var commands = cluster.Host.Commands.Entries.Where(entry => entry.Owner == plugin.Name).ToList();
+        // What the host remarks of a module in passing is shown as the module's news already.
+        var isEcho = category == module && line.StartsWith($"{category}: ", StringComparison.Ordinal)
+            && !line.StartsWith($"{category}: host: ", StringComparison.Ordinal);
+        var isToldTwice = line.StartsWith($"Module {module}", StringComparison.Ordinal); // Its own log has it, and what to do.
+        if (isEcho || (level >= LogLevel.Warning && !isToldTwice))
+        {
+            terminal.Say(level, line.StartsWith($"{category}: ", StringComparison.Ordinal) ? line : $"{category}: {line}");
+        }
+    }
+
+    private static void SayReady(LocalCluster cluster, Plugin plugin, DevTerminal terminal)
+    {
+        var commands = cluster.Managers.Active?.Commands.Entries.Where(entry => entry.Owner == plugin.Name).ToList() ?? [];
         terminal.Say("");
         terminal.Say(commands.Count == 0
             ? $"Save a change in {plugin.Folder} and it takes over. "
-                + $"Its commands, from another terminal: mgrp ceph --dir {directory.FullPath} ..."
+                + $"Its commands, from another terminal: mgrp ceph --dir {cluster.Directory.FullPath} ..."
             : $"Save a change in {plugin.Folder} and it takes over. Type a command and press Enter, or send it from another terminal:");
         foreach (var command in commands)
         {
-            terminal.Say($"  {command.Signature.Usage,-30}  mgrp ceph --dir {directory.FullPath} {command.Prefix}");
+            terminal.Say($"  {command.Signature.Usage,-30}  mgrp ceph --dir {cluster.Directory.FullPath} {command.Prefix}");
         }
 
+        terminal.Say(DevConsole.Help);
         terminal.Say("");
         terminal.Say("READY");
-        _ = Task.Run(() => ReadCommandsAsync(directory, terminal, cancellationToken), CancellationToken.None);
-    }
-
-    /// <summary>Ends with the input or with the process: a read from a terminal cannot be cancelled.</summary>
-    private static async Task ReadCommandsAsync(ClusterDirectory directory, DevTerminal terminal, CancellationToken cancellationToken)
-    {
-        while (!cancellationToken.IsCancellationRequested && await Console.In.ReadLineAsync(CancellationToken.None) is { } line)
-        {
-            try
-            {
-                if (TypedLine.Words(line) is { Length: > 0 } words)
-                {
-                    await CephVerb.RunAsync(["--dir", directory.FullPath, .. words], TemplateAnswer.Render, cancellationToken);
-                }
-            }
-            catch (CommandLineException error)
-            {
-                terminal.Say(LogLevel.Error, error.Message);
-            }
-            catch (OperationCanceledException)
-            {
-                return; // Ctrl-C while a command is answered.
-            }
-        }
     }
 }

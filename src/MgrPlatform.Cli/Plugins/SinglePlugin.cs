@@ -1,16 +1,15 @@
 using System.Text.Json.Nodes;
-using MgrPlatform.Commands;
-using MgrPlatform.DevCluster;
+using MgrPlatform.Cli.Dev;
+using MgrPlatform.Cli.Dev.Cluster;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
+using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Plugins;
 
-/// <summary>One plugin alone on a recorded cluster of its own.</summary>
+/// <summary>One plugin alone on a cluster of its own.</summary>
 internal static class SinglePlugin
 {
-    private static readonly string[] Bundled = ["fsstatus", "rest", "webhook"];
-
     /// <summary>Source may have to be built first, and packages to be fetched for that.</summary>
     private static readonly TimeSpan BuildPatience = TimeSpan.FromMinutes(10);
 
@@ -19,15 +18,34 @@ internal static class SinglePlugin
         ? PluginCatalog.Read(path)
         : throw new CommandLineException($"there is no folder {path}; name the folder that has the plugin's {PluginManifest.FileName}");
 
-    public static RecordedHostOptions Alone(this RecordedHostOptions options, Plugin plugin, string directory) =>
-        options with { Directory = directory, PluginPaths = [plugin.Folder], BundledPlugins = "/dev/null" };
+    /// <summary>Starts a cluster in a folder that is gone afterwards, and works with it.</summary>
+    /// <exception cref="CommandLineException">It does not start; the message says why.</exception>
+    public static async Task WithClusterAsync(
+        DevOptions options, Action<LogLevel, string> say, Func<LocalCluster, Task> work, CancellationToken cancellationToken)
+    {
+        var folder = Directory.CreateTempSubdirectory("mgrp-plugin-");
+        try
+        {
+            await using var cluster = new LocalCluster(options with { Directory = folder.FullName }, say);
+            await cluster.StartAsync(cancellationToken);
+            await work(cluster);
+        }
+        catch (Exception error) when (LocalCluster.Explain(error, folder.FullName) is { } explained)
+        {
+            throw explained;
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
 
-    /// <summary>Enables the plugin and nothing else; returns what became of its start.</summary>
+    /// <summary>Enables the plugin; returns what became of its start.</summary>
     /// <exception cref="CommandLineException">Nothing became of it in time.</exception>
-    public static async Task<ModuleStatus> EnableAsync(RecordedHost cluster, Plugin plugin, CancellationToken cancellationToken)
+    public static async Task<ModuleStatus> EnableAsync(LocalCluster cluster, Plugin plugin, CancellationToken cancellationToken)
     {
         var settled = new TaskCompletionSource<ModuleStatus>(TaskCreationOptions.RunContinuationsAsynchronously);
-        void OnChanged(ModuleStatus status)
+        void OnChanged(string manager, ModuleStatus status)
         {
             if (status.Name == plugin.Name
                 && status.State is ModuleState.Running or ModuleState.Failed or ModuleState.Backoff or ModuleState.Unsupported)
@@ -37,21 +55,14 @@ internal static class SinglePlugin
         }
 
         var patience = plugin.Limits.StartTimeout + BuildPatience;
-        cluster.Host.ModuleChanged += OnChanged;
+        cluster.Managers.ModuleChanged += OnChanged;
         try
         {
-            foreach (var bundled in Bundled.Where(name => name != plugin.Name))
+            var enable = new JsonObject { ["prefix"] = "mgr module enable", ["module"] = plugin.Name, ["force"] = "--force" };
+            await cluster.Admin.AskAsync(enable.ToJsonString(), cancellationToken);
+            foreach (var status in cluster.Managers.Modules)
             {
-                await SendAsync(cluster, new JsonObject { ["prefix"] = "mgr module disable", ["module"] = bundled }, cancellationToken);
-            }
-
-            await SendAsync(
-                cluster,
-                new JsonObject { ["prefix"] = "mgr module enable", ["module"] = plugin.Name, ["force"] = "--force" },
-                cancellationToken);
-            foreach (var status in cluster.Host.Modules)
-            {
-                OnChanged(status); // It may have been enabled by default, and have settled before we listened.
+                OnChanged("", status); // It may be always on, and have settled before we listened.
             }
 
             return await settled.Task.WaitAsync(patience, cancellationToken);
@@ -65,17 +76,7 @@ internal static class SinglePlugin
         }
         finally
         {
-            cluster.Host.ModuleChanged -= OnChanged;
-        }
-    }
-
-    private static async Task SendAsync(RecordedHost cluster, JsonObject command, CancellationToken cancellationToken)
-    {
-        var result = await cluster.ExecuteAsync(
-            new CommandRequest(command, ReadOnlyMemory<byte>.Empty, CommandCaller.Local), cancellationToken);
-        if (!result.IsSuccess)
-        {
-            throw new CommandLineException($"the recorded cluster refused '{command["prefix"]}': {result.Status}", ExitCode.Failure);
+            cluster.Managers.ModuleChanged -= OnChanged;
         }
     }
 }

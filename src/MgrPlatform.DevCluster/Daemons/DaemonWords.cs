@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Wire.Messages;
@@ -12,8 +13,6 @@ namespace MgrPlatform.DevCluster.Daemons;
 /// <param name="words">By prefix: what it is for, and the answer.</param>
 internal sealed class DaemonWords(IReadOnlyDictionary<string, (string Help, Func<JsonNode> Answer)> words) : IPeerHandler
 {
-    private const int Invalid = -22;
-
     public ValueTask OnReadyAsync(PeerConnection connection) => ValueTask.CompletedTask;
 
     public ValueTask OnMessageAsync(PeerConnection connection, IncomingMessage message)
@@ -34,50 +33,27 @@ internal sealed class DaemonWords(IReadOnlyDictionary<string, (string Help, Func
 
     internal MCommandReply Answer(MCommand command)
     {
-        var prefix = Prefix(string.Concat(command.Command));
-        if (prefix == "get_command_descriptions")
-        {
-            return new MCommandReply(0, "") { Data = Encoding.UTF8.GetBytes(Descriptions().ToJsonString()) };
-        }
-
-        return prefix is not null && words.TryGetValue(prefix, out var word)
-            ? new MCommandReply(0, "") { Data = Encoding.UTF8.GetBytes(word.Answer().ToJsonString(Indented) + "\n") }
-            : new MCommandReply(Invalid, $"a recorded daemon answers {string.Join(", ", words.Keys.Order(StringComparer.Ordinal))}");
-    }
-
-    private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
-
-    private static string? Prefix(string json)
-    {
         try
         {
-            return JsonNode.Parse(json) is JsonObject command
-                && command["prefix"] is JsonValue prefix
-                && prefix.TryGetValue<string>(out var text)
-                ? text
-                : null;
+            return new MCommandReply(0, "") { Data = Output(CommandArguments.Parse(string.Concat(command.Command)).Prefix) };
         }
-        catch (JsonException)
+        catch (CommandException refused)
         {
-            return null;
+            return new MCommandReply(-refused.Errno, refused.Message);
         }
     }
 
-    private JsonObject Descriptions()
+    private ReadOnlyMemory<byte> Output(string prefix)
     {
-        var described = new JsonObject();
-        foreach (var (prefix, (help, _)) in words.OrderBy(static word => word.Key, StringComparer.Ordinal))
+        var known = words.Keys.Order(StringComparer.Ordinal);
+        if (prefix == CommandDescriptions.Prefix)
         {
-            described[$"cmd{described.Count:D3}"] = new JsonObject
-            {
-                ["sig"] = new JsonArray([.. prefix.Split(' ').Select(static word => JsonValue.Create(word))]),
-                ["help"] = help,
-                ["module"] = "",
-                ["perm"] = "",
-                ["flags"] = 0,
-            };
+            var declared = known.Select(word => new CommandDeclaration(word, words[word].Help, "") { Service = "" });
+            return JsonBytes.Write(json => CommandDescriptions.WriteVerbatim(json, declared, isFull: true));
         }
 
-        return described;
+        return words.TryGetValue(prefix, out var found)
+            ? JsonBytes.Write(json => found.Answer().WriteTo(json), isPretty: true, endsLine: true)
+            : throw new CommandException(Errno.Invalid, $"a recorded daemon answers {string.Join(", ", known)}");
     }
 }

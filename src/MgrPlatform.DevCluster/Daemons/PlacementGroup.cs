@@ -50,11 +50,12 @@ internal sealed class PlacementGroup(ObjectStatSum recorded, ClientRate rate, ui
     private double Objects => recorded[ObjectStat.Objects];
 
     /// <summary>What the primary tells now.</summary>
-    public PgStat Report(PgPlacement placement, PgPool pool, uint epoch, DateTimeOffset now)
+    /// <param name="isHeld">No client has worked since the last report.</param>
+    public PgStat Report(PgPlacement placement, PgPool pool, uint epoch, DateTimeOffset now, bool isHeld = false)
     {
         if (_state.HasFlag(PgState.Active))
         {
-            Work(now); // By those who had it until now.
+            Work(now, isHeld); // By those who had it until now.
         }
 
         _last = now;
@@ -104,10 +105,10 @@ internal sealed class PlacementGroup(ObjectStatSum recorded, ClientRate rate, ui
     }
 
     /// <summary>Clients go on, and what is missing is copied, one OSD after the other.</summary>
-    private void Work(DateTimeOffset now)
+    private void Work(DateTimeOffset now, bool isHeld)
     {
         var step = now - _last < LongestStep ? now - _last : LongestStep;
-        var seconds = Math.Max(0, step.TotalSeconds);
+        var seconds = isHeld ? 0 : Math.Max(0, step.TotalSeconds);
         _reads += rate.Reads * seconds;
         _readKb += rate.ReadKb * seconds;
         _writes += rate.Writes * seconds;

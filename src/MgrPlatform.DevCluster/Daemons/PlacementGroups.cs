@@ -33,7 +33,7 @@ public sealed class PlacementGroups(RecordedStorage recorded, TimeProvider time)
     }
 
     /// <summary>What an OSD tells of itself and of the groups that it leads.</summary>
-    internal MPGStats Report(int osd, OsdMap map, ulong sequence)
+    internal MPGStats Report(int osd, OsdMap map, ulong sequence, uint latencyMilliseconds, bool isHeld)
     {
         lock (_gate)
         {
@@ -47,7 +47,7 @@ public sealed class PlacementGroups(RecordedStorage recorded, TimeProvider time)
                 var pool = _map!.Client.Pools[id.Pool];
                 if (place.ActingPrimary == osd)
                 {
-                    stats[id] = Find(id, pool, now).Report(place, pool, _map.Epoch, now);
+                    stats[id] = Find(id, pool, now).Report(place, pool, _map.Epoch, now, isHeld);
                 }
 
                 if (place.Acting.Contains(osd))
@@ -57,12 +57,16 @@ public sealed class PlacementGroups(RecordedStorage recorded, TimeProvider time)
                 }
             }
 
+            var latency = latencyMilliseconds * 1_000_000UL;
             return new MPGStats
             {
                 Fsid = _map!.Client.Fsid,
                 Epoch = _map.Epoch,
                 PgStats = stats,
-                OsdStat = Describe(osd, _map, held, stored.Values.Aggregate(0UL, static (sum, each) => sum + each), sequence),
+                OsdStat = Describe(osd, _map, held, stored.Values.Aggregate(0UL, static (sum, each) => sum + each), sequence) with
+                {
+                    Performance = new ObjectStorePerformance(ObjectStorePerformance.MillisecondsVersion, latency, latency),
+                },
                 Pools = stored.ToDictionary(static pool => pool.Key, static pool => Filled(pool.Value)),
             };
         }

@@ -19,5 +19,8 @@ public sealed record RecordedDaemonOptions
     /// <summary>How long the first session with a monitor may take.</summary>
     public TimeSpan ConnectLimit { get; init; } = TimeSpan.FromMinutes(1);
 
+    /// <summary>The same for all daemons of a cluster.</summary>
+    public required Playback Playback { get; init; }
+
     public TimeProvider Time { get; init; } = TimeProvider.System;
 }

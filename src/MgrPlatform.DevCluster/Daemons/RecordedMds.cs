@@ -3,7 +3,7 @@ using System.Threading.Channels;
 using MgrPlatform.Client;
 using MgrPlatform.Client.Managers;
 using MgrPlatform.Client.Monitors;
-using MgrPlatform.Wire.Maps.Fs;
+using MgrPlatform.DevCluster.Recording;
 using MgrPlatform.Wire.Messages.Fs;
 using MgrPlatform.Wire.Messages.Mgr;
 using MgrPlatform.Wire.Primitives;
@@ -20,14 +20,13 @@ public sealed partial class RecordedMds : IRecordedDaemon, IManagerReporter
     private const int InputLimit = 1024;
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(500);
 
-    private static readonly PlayedCounters Busy = new("mds.n");
-    private static readonly PlayedCounters Idle = new("mds.m");
-
     private readonly string _name;
     private readonly RecordedDaemonOptions _options;
     private readonly ILoggerFactory _loggers;
     private readonly ILogger _logger;
     private readonly TimeProvider _time;
+    private readonly PlayedCounters _busy;
+    private readonly PlayedCounters _idle;
     private readonly long _started;
     private readonly TaskCompletionSource _known = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _stopping = new();
@@ -39,6 +38,8 @@ public sealed partial class RecordedMds : IRecordedDaemon, IManagerReporter
     {
         (_name, _options, _loggers, _time) = (options.Configuration.Name.Id, options, loggers, options.Time);
         _logger = loggers.CreateLogger<RecordedMds>();
+        _busy = new PlayedCounters(CounterRecording.Of("mds", "n"), options.Playback);
+        _idle = new PlayedCounters(CounterRecording.Of("mds", "m"), options.Playback);
         _started = _time.GetTimestamp();
     }
 
@@ -59,7 +60,7 @@ public sealed partial class RecordedMds : IRecordedDaemon, IManagerReporter
 
     public MMgrOpen Introduce() => new(_name, "", false, null, null, null, null);
 
-    public DaemonReport Collect(MMgrConfigure wanted) => new() { Counters = (_isActive ? Busy : Idle).After(Uptime) };
+    public DaemonReport Collect(MMgrConfigure wanted) => new() { Counters = (_isActive ? _busy : _idle).Read() };
 
     /// <summary>Tells the monitors, waits a little for their answer, and leaves.</summary>
     public async ValueTask DisposeAsync()
@@ -188,7 +189,7 @@ public sealed partial class RecordedMds : IRecordedDaemon, IManagerReporter
     {
         ["version"] = ("report version of the daemon", () =>
             new JsonObject { ["version"] = _options.Metadata.GetValueOrDefault("ceph_version", "") }),
-        ["perf dump"] = ("dump the counters", () => CounterJson.Dump((_isActive ? Busy : Idle).After(Uptime))),
+        ["perf dump"] = ("dump the counters", () => CounterJson.Dump((_isActive ? _busy : _idle).Read())),
         ["status"] = ("high-level status of MDS", () => new JsonObject
         {
             ["name"] = _name,

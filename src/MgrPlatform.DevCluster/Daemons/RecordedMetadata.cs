@@ -11,7 +11,7 @@ public static class RecordedMetadata
     private static readonly string[] Dropped = ["id", "name", "addr", "back_addr", "front_addr", "hb_back_addr", "hb_front_addr"];
 
     public static IReadOnlyDictionary<string, string> OfOsd(int osd, string host, string data) => new Dictionary<string, string>(
-        Of("osd_metadata", OsdLayout.Template(osd)))
+        Of("osd_metadata", osd))
     {
         ["hostname"] = host,
         ["osd_data"] = data,
@@ -22,7 +22,7 @@ public static class RecordedMetadata
         new Dictionary<string, string>(Of("mds_metadata", index)) { ["hostname"] = host };
 
     /// <summary>The host of an OSD of a cluster that is made anew: three hosts at least, so that copies can lie apart.</summary>
-    public static string HostOf(int osd, int osds) => OsdLayout.HostName(osd % Math.Max(3, (osds + 3) / 4));
+    public static string HostOf(int osd, int osds) => $"node-{(osd % Math.Max(3, (osds + 3) / 4)) + 1:D3}";
 
     internal static IReadOnlyDictionary<string, string> WithAddresses(
         IReadOnlyDictionary<string, string> metadata, EntityAddressVector addresses) =>

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using System.Threading.Channels;
 using MgrPlatform.Client.Managers;
 using MgrPlatform.Client.Monitors;
+using MgrPlatform.DevCluster.Recording;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages.Mgr;
 using MgrPlatform.Wire.Messages.Osd;
@@ -25,7 +26,6 @@ public sealed partial class RecordedOsd : IRecordedDaemon, IManagerReporter
     private readonly Guid _uuid;
     private readonly RecordedDaemonOptions _options;
     private readonly PlacementGroups _groups;
-    private readonly PlayedCounters _counters;
     private readonly OsdMachine _machine;
     private readonly ILogger _logger;
     private readonly TimeProvider _time;
@@ -36,13 +36,15 @@ public sealed partial class RecordedOsd : IRecordedDaemon, IManagerReporter
     private DaemonLink? _link;
     private Task<string> _loop = Task.FromResult("");
     private volatile OsdMap? _reported;
+    private volatile PlayedCounters _counters;
+    private volatile uint _latencyMilliseconds;
     private ulong _sequence;
 
     private RecordedOsd(Guid uuid, PlacementGroups groups, RecordedDaemonOptions options, ILoggerFactory loggers)
     {
         _osd = int.Parse(options.Configuration.Name.Id, CultureInfo.InvariantCulture);
         (_uuid, _groups, _options, _time) = (uuid, groups, options, options.Time);
-        _counters = new PlayedCounters($"osd.{_osd % 3}");
+        _counters = new PlayedCounters(CounterRecording.Of("osd", $"{_osd % 3}"), options.Playback);
         _machine = new OsdMachine(_osd, map => groups.Creating(_osd, map));
         _logger = loggers.CreateLogger<RecordedOsd>();
         _started = _time.GetTimestamp();
@@ -66,12 +68,20 @@ public sealed partial class RecordedOsd : IRecordedDaemon, IManagerReporter
         return osd;
     }
 
+    /// <summary>From now on it reports that commits and operations take so long.</summary>
+    public void SetLatency(uint milliseconds)
+    {
+        _latencyMilliseconds = milliseconds;
+        _counters = _counters.WithLatency(TimeSpan.FromMilliseconds(milliseconds));
+        _link!.Manager.ReportSoon();
+    }
+
     public MMgrOpen Introduce() => new($"{_osd}", "", false, null, null, null, null);
 
     public DaemonReport Collect(MMgrConfigure wanted) => new()
     {
-        Counters = _counters.After(Uptime),
-        PgStats = _reported is { } map ? _groups.Report(_osd, map, ++_sequence) : null,
+        Counters = _counters.Read(),
+        PgStats = _reported is { } map ? _groups.Report(_osd, map, ++_sequence, _latencyMilliseconds, _options.Playback.IsHeld) : null,
     };
 
     /// <summary>Asks to be marked down, waits for it a little, and leaves.</summary>
@@ -185,7 +195,7 @@ public sealed partial class RecordedOsd : IRecordedDaemon, IManagerReporter
     {
         ["version"] = ("report version of the daemon", () =>
             new JsonObject { ["version"] = _options.Metadata.GetValueOrDefault("ceph_version", "") }),
-        ["perf dump"] = ("dump the counters", () => CounterJson.Dump(_counters.After(Uptime))),
+        ["perf dump"] = ("dump the counters", () => CounterJson.Dump(_counters.Read())),
         ["status"] = ("high-level status of OSD", () => new JsonObject
         {
             ["whoami"] = _osd,

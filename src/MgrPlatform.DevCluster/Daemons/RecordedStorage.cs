@@ -27,7 +27,7 @@ public sealed class RecordedStorage
 
     public RecordedStorage()
     {
-        var moment = RecordedMoment.Healthy.Name;
+        var moment = RecordedFiles.Healthy;
         var names = new Dictionary<int, string>();
         List<RecordedPool> pools = [];
         foreach (var pool in RecordedFiles.Json(moment, "osd_dump")["pools"]!.AsArray())

@@ -8,6 +8,11 @@ internal static class RecordedFiles
     /// <summary>The folder of what is the same in every moment.</summary>
     public const string Cluster = "cluster";
 
+    /// <summary>The moment that is played.</summary>
+    public const string Healthy = "m1_healthy_load";
+
+    public const string Later = "m2_osd2_down_degraded";
+
     public static bool Exists(string folder, string file) =>
         typeof(RecordedFiles).Assembly.GetManifestResourceInfo($"{folder}/{file}") is not null;
 
@@ -17,11 +22,10 @@ internal static class RecordedFiles
         return reader.ReadToEnd();
     }
 
-    /// <summary>A fresh copy, with the numbers that Ceph keeps as floating point written so.</summary>
     public static JsonNode Json(string folder, string name)
     {
         using var stream = Open(folder, name + ".json");
-        return FloatFields.Restore(JsonNode.Parse(stream)!);
+        return JsonNode.Parse(stream)!;
     }
 
     private static Stream Open(string folder, string file) =>

@@ -10,23 +10,17 @@ namespace MgrPlatform.DevCluster.Recording;
 /// </summary>
 internal sealed partial class StatusFigures
 {
-    /// <param name="UsedKb">What the OSD holds.</param>
     /// <param name="WriteOps">A second, and so are the others.</param>
-    public sealed record Osd(long UsedKb, long WriteOps, long WriteBytes, long ReadOps, long ReadBytes);
+    public sealed record Osd(long WriteOps, long WriteBytes, long ReadOps, long ReadBytes);
 
-    public sealed record Pool(string Name, long Used, long Available);
-
-    private StatusFigures(ImmutableArray<Osd> osds, ImmutableArray<Pool> pools, long requests, ImmutableDictionary<string, long> mds)
+    private StatusFigures(ImmutableArray<Osd> osds, long requests, ImmutableDictionary<string, long> mds)
     {
         Osds = osds;
-        Pools = pools;
         Requests = requests;
         Mds = mds;
     }
 
     public ImmutableArray<Osd> Osds { get; }
-
-    public ImmutableArray<Pool> Pools { get; }
 
     /// <summary>Requests a second of the active MDS.</summary>
     public long Requests { get; }
@@ -34,20 +28,15 @@ internal sealed partial class StatusFigures
     /// <summary>Counters of the active MDS that the table shows.</summary>
     public ImmutableDictionary<string, long> Mds { get; }
 
-    public static StatusFigures Read(RecordedMoment moment)
+    public static StatusFigures Read(string moment)
     {
-        var osds = RecordedFiles.Text(moment.Name, "osd_status.txt").Split('\n')
+        var osds = RecordedFiles.Text(moment, "osd_status.txt").Split('\n')
             .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
             .Where(cells => cells.Length >= 9 && char.IsAsciiDigit(cells[0][0]))
-            .Select(cells => new Osd(
-                Bytes(cells[2], 1024) / 1024, Count(cells[4]), Bytes(cells[5], 1), Count(cells[6]), Bytes(cells[7], 1)))
+            .Select(cells => new Osd(Count(cells[4]), Bytes(cells[5]), Count(cells[6]), Bytes(cells[7])))
             .ToImmutableArray();
-        var table = ColourCode().Replace(RecordedFiles.Text(moment.Name, "fs_status.txt"), "").Split('\n');
+        var table = ColourCode().Replace(RecordedFiles.Text(moment, "fs_status.txt"), "").Split('\n');
         var rank = table.First(line => line.Contains("Reqs:", StringComparison.Ordinal)).Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        var pools = table.Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
-            .Where(cells => cells.Length == 4 && cells[1] is "metadata" or "data")
-            .Select(cells => new Pool(cells[0], Bytes(cells[2], 1), Bytes(cells[3], 1)))
-            .ToImmutableArray();
         var clients = table[0].Split(' ')[2];
         var mds = new Dictionary<string, long>
         {
@@ -57,15 +46,15 @@ internal sealed partial class StatusFigures
             ["mds_mem.cap"] = Count(rank[9]),
             ["mds_sessions.session_count"] = Count(clients),
         };
-        return new StatusFigures(osds, pools, Count(rank[4]), mds.ToImmutableDictionary());
+        return new StatusFigures(osds, Count(rank[4]), mds.ToImmutableDictionary());
     }
 
-    private static long Count(string cell) => Scaled(cell, 1000, 1);
+    private static long Count(string cell) => Scaled(cell, 1000);
 
-    // The table cuts digits off, so the smallest size that prints like this is rounded up, to whole blocks where Ceph counts in them.
-    private static long Bytes(string cell, long block) => Scaled(cell, 1024, block);
+    // The table cuts digits off, so the smallest size that prints like this is rounded up.
+    private static long Bytes(string cell) => Scaled(cell, 1024);
 
-    private static long Scaled(string cell, long factor, long block)
+    private static long Scaled(string cell, long factor)
     {
         var power = " kMGTPE".IndexOf(cell[^1], StringComparison.Ordinal);
         var number = power > 0 ? cell[..^1] : cell;
@@ -75,7 +64,7 @@ internal sealed partial class StatusFigures
             exact *= factor;
         }
 
-        return (long)Math.Ceiling(exact / block) * block;
+        return (long)Math.Ceiling(exact);
     }
 
     [GeneratedRegex("\u001b\\[[0-9;]*m")]

@@ -231,7 +231,9 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
 
         _lastBeacon = now;
         _hasNewClients &= !IsInCharge; // A standby's beacon has none.
-        var modules = _modules.Next(Known);
+
+        // Our own monitors take new options as they come. A module that is left out for a moment cannot be enabled in it.
+        var modules = _modules.Next(_takeTables ? [] : Known);
         effects.Add(new RoleEffect.Send(new MMgrBeacon
         {
             ServerAddresses = Role == ManagerRole.Active ? _addresses : EntityAddressVector.Empty,

@@ -300,7 +300,13 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
                     break;
                 case TermInput.PgStats stats:
                     _statsRoom.Leave(stats.Osd);
+                    var wasReady = _pgMap.IsReady;
                     _hasNewStats |= !_pgMap.Ingest(stats.Osd, stats.Report).IsRefused;
+                    if (_pgMap.IsReady && !wasReady)
+                    {
+                        _timer?.Change(TimeSpan.Zero, TickInterval); // All OSDs have reported: nobody need wait for the next tick.
+                    }
+
                     break;
                 case TermInput.MetadataKnown known:
                     _metadata.TakeMetadata(known);

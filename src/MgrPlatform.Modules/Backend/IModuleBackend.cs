@@ -5,8 +5,7 @@ using MgrPlatform.Commands;
 namespace MgrPlatform.Modules.Backend;
 
 /// <summary>
-/// All that the module host knows of a cluster. The recorded cluster of <c>mgrp module dev</c> implements it,
-/// and so does the manager daemon; the host cannot tell them apart.
+/// All that the module host knows of a cluster. The manager daemon implements it.
 /// Reads are snapshots, safe from any thread and cheap; writes complete when they are durable.
 /// </summary>
 public interface IModuleBackend
@@ -29,7 +28,7 @@ public interface IModuleBackend
     /// <summary>Changes whenever counters of any daemon change; what <c>get_counters</c> compares.</summary>
     long CountersVersion { get; }
 
-    /// <summary>Null for a recorded cluster, which has no OSD map to reckon with.</summary>
+    /// <summary>Null where there is no OSD map to reckon with.</summary>
     IPlacement? Placement { get; }
 
     /// <summary>Names of the modules that the cluster wants running, always-on ones included.</summary>

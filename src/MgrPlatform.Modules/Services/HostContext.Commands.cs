@@ -57,7 +57,7 @@ internal sealed partial class HostContext
         {
             if (FindModule(entry.Owner) is { } agent)
             {
-                Refuse(agent, TakenByMonitors(entry.Prefix));
+                Refuse(agent, TakenByCluster(entry.Prefix));
             }
         }
     }
@@ -87,7 +87,7 @@ internal sealed partial class HostContext
             Join();
         }
 
-        foreach (var reason in change.Refusals.Select(static refusal => refusal.Reason).Concat(hidden.Select(TakenByMonitors)))
+        foreach (var reason in change.Refusals.Select(static refusal => refusal.Reason).Concat(hidden.Select(TakenByCluster)))
         {
             Refuse(agent, reason);
         }
@@ -119,10 +119,11 @@ internal sealed partial class HostContext
         }
     }
 
-    private static string TakenByMonitors(string prefix) =>
-        $"'{prefix}' is a command of the cluster's monitors and is not announced for this module; choose other words";
+    private static string TakenByCluster(string prefix) =>
+        $"'{prefix}' is a command of the cluster itself and is not announced for this module; choose other words";
 
-    private bool IsHidden(CommandEntry entry) => entry.Owner != CommandTable.HostOwner && _monitors.Contains(entry.Prefix);
+    private bool IsHidden(CommandEntry entry) => entry.Owner != CommandTable.HostOwner
+        && (_monitors.Contains(entry.Prefix) || CommandCatalog.Manager.Table.Find(entry.Prefix) is not null);
 
     /// <summary>What one module has given up goes to a running one that was refused it.</summary>
     private void HandOver()

@@ -13,7 +13,7 @@ internal sealed partial class ModuleCalls
     {
         RequireRados();
         var login = context.Options.Rados ?? throw new ModuleCallException(
-            -Errno.NotSupported, "there is no cluster that librados could reach: this host has a recorded one to try modules on");
+            -Errno.NotSupported, "there is no cluster that librados could reach");
         return writer =>
         {
             writer.WriteString("name", login.Name);

@@ -93,7 +93,7 @@ internal sealed class PlacementCalls(HostContext context, CapabilityGuard guard)
     {
         guard.RequireDocument("osd_map");
         return Backend.Placement ?? throw new ModuleCallException(
-            -Errno.NotSupported, "this host has a recorded cluster to try modules on: there is no OSD map to reckon with");
+            -Errno.NotSupported, "there is no OSD map to reckon with");
     }
 
     private async Task<T> ReckonAsync<T>(Func<T> reckon, CancellationToken cancellationToken)

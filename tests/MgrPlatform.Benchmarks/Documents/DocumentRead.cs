@@ -1,10 +1,12 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
+using MgrPlatform.Benchmarks.Groups;
 using MgrPlatform.Benchmarks.Hosting;
 using MgrPlatform.Benchmarks.Measuring;
 using MgrPlatform.Commands;
-using MgrPlatform.DevCluster.Cluster;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MgrPlatform.Benchmarks.Documents;
@@ -22,27 +24,18 @@ internal sealed class DocumentRead : IBenchmark
 
     public async Task RunAsync(Report report, Pace pace)
     {
-        var folder = Directory.CreateTempSubdirectory("mgrp-bench-").FullName;
-        try
+        var map = Map();
+        var serialised = new Samples();
+        foreach (var language in (BenchLanguage[])[BenchLanguage.Python, BenchLanguage.JavaScript])
         {
-            await using var cluster = new RecordedCluster(
-                new RecordedClusterOptions { Directory = folder, Osds = Osds, Moment = "m1" }, NullLogger<RecordedCluster>.Instance);
-            var serialised = new Samples();
-            foreach (var language in (BenchLanguage[])[BenchLanguage.Python, BenchLanguage.JavaScript])
-            {
-                await ReadAsync(report, pace, cluster, language, serialised);
-            }
+            await ReadAsync(report, pace, map, language, serialised);
+        }
 
-            var size = cluster.FindDocument(Document)!.Json.Length;
-            report.Add(Name, "host serialises a new version", serialised, note: $"{size / 1e6:0.0} MB, once a version whoever asks");
-        }
-        finally
-        {
-            Directory.Delete(folder, recursive: true);
-        }
+        report.Add(
+            Name, "host serialises a new version", serialised, note: $"{Json(map).Length / 1e6:0.0} MB, once a version whoever asks");
     }
 
-    private async Task ReadAsync(Report report, Pace pace, RecordedCluster cluster, BenchLanguage language, Samples serialised)
+    private async Task ReadAsync(Report report, Pace pace, OsdMap map, BenchLanguage language, Samples serialised)
     {
         await using var host = await BenchHost.StartAsync(language.Module("bench"));
         var prefix = $"bench {language.Suffix}";
@@ -50,7 +43,7 @@ internal sealed class DocumentRead : IBenchmark
         var fresh = new Samples();
         for (var version = -WarmUps; version < pace.Versions; version++)
         {
-            var took = await PublishAsync(cluster, host.Backend.Documents, version);
+            var took = Publish(map, host.Backend.Documents, version);
             var times = await host.TimesAsync(read);
             if (version >= 0)
             {
@@ -65,7 +58,7 @@ internal sealed class DocumentRead : IBenchmark
         unchanged.AddRange(await host.TimesAsync(read));
 
         var file = Path.Combine(host.Folder, "osd_map.json");
-        await File.WriteAllBytesAsync(file, cluster.FindDocument(Document)!.Json.ToArray());
+        await File.WriteAllBytesAsync(file, Json(map).ToArray());
         var parse = new JsonObject { ["prefix"] = $"{prefix} parse", ["file"] = file, ["count"] = pace.Versions };
         var parsed = new Samples();
         await host.TimesAsync(parse); // Warm-up.
@@ -78,29 +71,41 @@ internal sealed class DocumentRead : IBenchmark
         report.Add(Name, $"{language.Title}, parser alone", parsed, note: "the same text, in the same process");
     }
 
-    /// <summary>Changes the map of the recorded cluster and hands it to the host; gives the milliseconds of its serialisation.</summary>
-    private static async Task<double> PublishAsync(RecordedCluster cluster, DocumentSet documents, int version)
+    /// <summary>Hands the host the next epoch, with another flag; gives the milliseconds of its serialisation.</summary>
+    private static double Publish(OsdMap map, DocumentSet documents, int version)
     {
-        var before = cluster.FindDocument(Document)!.Version;
-        var change = new JsonObject { ["prefix"] = version % 2 == 0 ? "osd set" : "osd unset", ["key"] = "noout" };
-        await cluster.SendCommandAsync(new CommandTarget("mon", ""), change, default, CancellationToken.None);
-        if (version == -WarmUps && cluster.FindDocument(Document)!.Version == before)
-        {
-            // The flag was as asked for already: the first version is the one that there is.
-            documents.Replace(Document, () => cluster.FindDocument(Document)!.Json);
-            return 0;
-        }
-
-        var document = cluster.FindDocument(Document)!;
-        if (document.Version == before)
-        {
-            throw new InvalidOperationException("the map did not change");
-        }
-
+        var next = map.Client with { Epoch = (uint)(version + WarmUps + 1), Flags = version % 2 == 0 ? OsdMapFlags.NoOut : 0 };
         var start = Stopwatch.GetTimestamp();
-        _ = document.Json;
+        var json = Json(new OsdMap(next, map.Daemons, 0));
         var took = Stopwatch.GetElapsedTime(start).TotalMilliseconds;
-        documents.Replace(Document, () => document.Json);
+        documents.Replace(Document, () => json);
         return took;
+    }
+
+    private static ReadOnlyMemory<byte> Json(OsdMap map) => JsonBytes.Write(json => map.Dump(json, Release.Pacific));
+
+    private static OsdMap Map()
+    {
+        EntityAddressVector[] addresses = [.. Enumerable.Range(0, Osds).Select(Addresses)];
+        return new OsdMap(
+            new PgScene(Osds).Map(UTime.Zero).Client with { ClientAddresses = addresses },
+            new OsdMapDaemonPart
+            {
+                ClusterAddresses = addresses,
+                HeartbeatBackAddresses = addresses,
+                HeartbeatFrontAddresses = addresses,
+                Infos = [.. addresses.Select(static _ => new OsdInfo())],
+                ExtraInfos = [.. addresses.Select(static _ => new OsdExtraInfo(UTime.Zero, 0, 0, Features.Default, 0, UTime.Zero, 0))],
+                Uuids = [.. addresses.Select(static _ => Guid.NewGuid())],
+            },
+            0);
+    }
+
+    private static EntityAddressVector Addresses(int osd)
+    {
+        var text = $"[v2:10.9.20.{1 + (osd / 12)}:6800/{20_000 + osd},v1:10.9.20.{1 + (osd / 12)}:6801/{20_000 + osd}]";
+        return EntityAddressParser.TryParse(text, EntityAddressType.Msgr2, out EntityAddressVector? addresses)
+            ? addresses
+            : throw new FormatException(text);
     }
 }

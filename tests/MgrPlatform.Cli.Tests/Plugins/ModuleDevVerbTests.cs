@@ -49,6 +49,21 @@ public sealed class ModuleDevVerbTests : IDisposable
         await UntilAsync("Hello again, Eve!");
     }
 
+    [Fact]
+    public async Task Its_cluster_is_a_real_one_whose_osds_can_be_slowed_and_stopped()
+    {
+        await UntilAsync("READY");
+        foreach (var (line, answer) in new[]
+        {
+            ("osd map fsdata x", "acting (["), ("latency osd.2 slow", "is no latency"), ("latency mds.m 1", "is no OSD"),
+            ("latency osd.2 250", "a latency of 250 ms"), ("hold", "stand still"), ("stop osd.2", "is stopped"), ("osd stat", "2 up"),
+        })
+        {
+            await _dev.StandardInput.WriteLineAsync(line.AsMemory(), TestContext.Current.CancellationToken);
+            await UntilAsync(answer);
+        }
+    }
+
     private async Task UntilAsync(string text)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);

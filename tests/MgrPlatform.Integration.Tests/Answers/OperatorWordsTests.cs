@@ -15,7 +15,9 @@ public sealed class OperatorWordsTests
 
         var list = await cluster.JsonAsync("mgr module ls");
         Assert.Equal(["always_on_modules", "enabled_modules", "disabled_modules"], list.AsObject().Select(pair => pair.Key));
-        Assert.Equal(["fsstatus", "rest", "webhook"], list["enabled_modules"]!.AsArray().Select(name => name!.ToString()));
+        Assert.Equal(
+            ["fsstatus", "iostat", "nfs", "rest", "restful", "webhook"], // Three are mgr_initial_modules.
+            list["enabled_modules"]!.AsArray().Select(name => name!.ToString()));
         var found = Assert.Single(list["disabled_modules"]!.AsArray())!;
         Assert.Equal("greeter_js true ", $"{found["name"]} {found["can_run"]} {found["error_string"]}");
 

@@ -18,8 +18,8 @@ public sealed class RestTests
         var address = await MoveToFreePortAsync(cluster);
         Assert.Equal("https", address.Scheme);
         var key = (await cluster.AskAsync("auth_key_create ada")).Trim();
-        using var client = Client(cluster, address, key);
-        using var stranger = Client(cluster, address, "wrong");
+        using var client = await ClientAsync(cluster, address, key);
+        using var stranger = await ClientAsync(cluster, address, "wrong");
 
         var osds = await GetAsync(client, "/api/v2/cluster/osd");
         Assert.Equal([0, 1, 2], osds.EnumerateArray().Select(osd => osd.GetProperty("id").GetInt32()));
@@ -52,7 +52,7 @@ public sealed class RestTests
         await cluster.AskAsync("mgr module disable rest");
 
         await cluster.UntilNotTextAsync("mgr services", "rest");
-        using var client = Client(cluster, address, "any");
+        using var client = await ClientAsync(cluster, address, "any");
         await Assert.ThrowsAsync<HttpRequestException>(() => client.GetAsync("/api/v2", TestContext.Current.CancellationToken));
     }
 
@@ -67,10 +67,10 @@ public sealed class RestTests
         return new Uri((await cluster.JsonAsync("mgr services"))["rest"]!.ToString());
     }
 
-    private static HttpClient Client(TestCluster cluster, Uri address, string key)
+    private static async Task<HttpClient> ClientAsync(TestCluster cluster, Uri address, string key)
     {
         // Nobody has signed the certificate that was generated: the client trusts just the one in the module's store.
-        var trusted = X509Certificate2.CreateFromPem(cluster.Dev.Cluster.Store["mgr/rest/crt"]);
+        var trusted = X509Certificate2.CreateFromPem(await cluster.AskAsync("config-key get mgr/rest/crt"));
         var client = new HttpClient(new SocketsHttpHandler
         {
             SslOptions =

@@ -10,14 +10,15 @@ public sealed class WebhookTests
     public async Task A_change_of_health_is_posted()
     {
         await using var listener = await PostListener.StartAsync();
-        await using var cluster = await TestCluster.StartAsync(
-            options => options with { Moment = null, MomentDuration = TimeSpan.FromSeconds(8) });
+        await using var cluster = await TestCluster.StartAsync();
         await cluster.AskAsync($"webhook add here {listener.Url} --kind plain --events health");
+        await cluster.Dev.Storage.StopAsync("osd.2", TestContext.Current.CancellationToken);
 
         var down = await listener.UntilAsync(body => Events(body).Any(item => Text(item, "code") == "OSD_DOWN"), "OSD_DOWN is posted");
         var happened = Events(down).First(item => Text(item, "code") == "OSD_DOWN")!;
         Assert.Equal(("health", "new", "warning"), (Text(happened, "type"), Text(happened, "change"), Text(happened, "level")));
-        Assert.Equal(cluster.Dev.Cluster.Identity.Fsid.ToString(), down["cluster"]!.GetValue<string>());
+        Assert.Equal(cluster.Dev.Managers.Active!.Identity.Fsid.ToString(), down["cluster"]!.GetValue<string>());
+        await cluster.Dev.Storage.StartAsync("osd.2", TestContext.Current.CancellationToken);
         await listener.UntilAsync(
             body => Events(body).Any(item => Text(item, "code") == "OSD_DOWN" && Text(item, "change") == "cleared"),
             "and posted again when it is over");

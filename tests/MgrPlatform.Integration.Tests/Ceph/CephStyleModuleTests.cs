@@ -29,7 +29,9 @@ public sealed class CephStyleModuleTests
     {
         await using var cluster = await StartAsync("reef_style");
 
-        Assert.True((await cluster.JsonAsync("reef hosts"))["vm"]!.GetValue<int>() > 3);
+        var hosts = (await cluster.JsonAsync("reef hosts")).AsObject();
+        Assert.Contains("node-001", hosts.Select(static host => host.Key));
+        Assert.True(hosts.Sum(static host => host.Value!.GetValue<int>()) > 3);
         Assert.Equal(-Errno.NotFound, (await cluster.SayAsync("reef hosts nosuch")).Code);
 
         Assert.Equal("2\n", await cluster.AskAsync("reef thresholds"));
@@ -37,7 +39,7 @@ public sealed class CephStyleModuleTests
         await cluster.UntilAsync("reef thresholds", result => result.OutputText == "2 4\n", "config_notify has come, once");
         var wrong = await cluster.SayAsync("config set mgr mgr/reef_style/threshold 40");
         Assert.Equal(-Errno.Invalid, wrong.Code);
-        Assert.Contains(", from 1 to 10", wrong.Status, StringComparison.Ordinal);
+        Assert.Contains("exceeds maximum 10", wrong.Status, StringComparison.Ordinal);
 
         await cluster.AskAsync("reef judge 3");
         var health = await cluster.UntilTextAsync("health detail", "REEF_TOO_FEW");

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using MgrPlatform.Integration.Tests.Kit;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.TestKit;
@@ -15,23 +16,19 @@ public sealed class CephsOwnModulesTests
     [
         "alerts", "balancer", "crash", "insights", "iostat", "localpool", "nfs", "orchestrator", "osd_support", "pg_autoscaler", "progress",
         "prometheus", "restful", "selftest", "stats", "status", "telegraf", "telemetry", "test_orchestrator", "zabbix",
+        "devicehealth", "mirroring", "rbd_support", "snap_schedule", "volumes", // With librados.
     ];
 
-    /// <summary>What cannot run outside ceph-mgr, or not on this machine, and the words that it is told with.</summary>
+    /// <summary>What cannot run on this machine, and the words that it is told with.</summary>
     private static readonly ImmutableSortedDictionary<string, string> Refused = new Dictionary<string, string>
     {
-        ["devicehealth"] = "there is no cluster that librados could reach",
         ["influx"] = "influxdb python module not found",
-        ["mirroring"] = "there is no cluster that librados could reach",
-        ["rbd_support"] = "there is no cluster that librados could reach",
-        ["snap_schedule"] = "there is no cluster that librados could reach",
-        ["volumes"] = "there is no cluster that librados could reach",
     }.ToImmutableSortedDictionary(StringComparer.Ordinal);
 
     [Fact]
     public async Task Iostat_answers()
     {
-        await using var cluster = await StartAsync();
+        await using var cluster = await StartAsync("iostat");
         await cluster.EnableAsync("iostat");
 
         var answer = await cluster.SayAsync("iostat --width 80 --print_header");
@@ -47,8 +44,13 @@ public sealed class CephsOwnModulesTests
     [Fact]
     public async Task The_balancer_goes_round_and_finds_nothing_to_move()
     {
-        await using var cluster = await StartAsync();
+        await using var cluster = await StartAsync("balancer");
         await cluster.EnableAsync("balancer");
+
+        // It is always on, so its first round may have come before the OSDs' reports.
+        await cluster.UntilAsync(
+            "pg stat", static result => Regex.IsMatch(result.OutputText, @"^(\d+) pgs: \1 active\+clean;"), "all groups are clean");
+        await cluster.AskAsync("module reload balancer");
 
         var status = await Eventually.SeeAsync(
             async () => JsonNode.Parse(await cluster.AskAsync("balancer status"))!,
@@ -64,19 +66,17 @@ public sealed class CephsOwnModulesTests
     [MemberData(nameof(RecordedText.Moments), MemberType = typeof(RecordedText))]
     public async Task Cephs_status_module_prints_what_was_recorded(string moment)
     {
-        await using var cluster = await StartAsync(moment);
-        await cluster.AskAsync("mgr module disable fsstatus");
-        await cluster.UntilAsync("fsstatus", status => status.State == ModuleState.Disabled, "disabled");
-        await cluster.EnableAsync("status");
+        OfficialCeph.NeedModules();
+        await using var host = await RecordedText.StartHostAsync(moment, Path.Combine(OfficialCeph.Modules, "status"), OfficialCeph.Python);
 
-        Assert.Equal(RecordedText.Read(moment, "fs_status.txt"), await cluster.AskAsync("fs status"));
-        Assert.Equal(RecordedText.Read(moment, "osd_status.txt"), await cluster.AskAsync("osd status"));
+        Assert.Equal(RecordedText.Read(moment, "fs_status.txt"), (await host.CallAsync("fs status")).OutputText);
+        Assert.Equal(RecordedText.Read(moment, "osd_status.txt"), (await host.CallAsync("osd status")).OutputText);
     }
 
     [Fact]
     public async Task Crashes_are_posted_listed_shown_and_removed()
     {
-        await using var cluster = await StartAsync();
+        await using var cluster = await StartAsync("crash");
         await cluster.EnableAsync("crash");
         var file = Path.Combine(cluster.Folder, "meta");
         await File.WriteAllTextAsync(
@@ -102,14 +102,17 @@ public sealed class CephsOwnModulesTests
     }
 
     [Fact]
-    public async Task Twenty_of_them_run_and_six_say_why_not()
+    public async Task Twenty_five_of_them_run_and_one_says_why_not()
     {
         await using var cluster = await StartAsync();
         var all = Running.AddRange(Refused.Keys).Order(StringComparer.Ordinal);
-        var found = (await cluster.JsonAsync("mgr module ls"))["disabled_modules"]!.AsArray();
-        Assert.Equal(all, found.Select(module => module!["name"]!.ToString()));
-        await cluster.AskAsync("mgr module disable fsstatus"); // Ceph's status has the same commands.
-        await cluster.UntilAsync("fsstatus", status => status.State == ModuleState.Disabled, "disabled");
+        Assert.Equal(all, cluster.Dev.Admin.MgrMap!.AvailableModules.Select(module => module.Name));
+
+        // At its start snap_schedule reads an object of each file system, and recorded OSDs serve none.
+        var fileSystem = (await cluster.JsonAsync("fs ls"))[0]!["name"];
+        await cluster.AskAsync($"fs fail {fileSystem}");
+        await cluster.AskAsync($"fs rm {fileSystem} --yes-i-really-mean-it");
+
         foreach (var module in all)
         {
             await cluster.AskAsync($"mgr module enable {module} --force");
@@ -129,10 +132,13 @@ public sealed class CephsOwnModulesTests
         Assert.All(Running, module => Assert.Equal((0, ""), (cluster.Module(module).Restarts, cluster.Module(module).LastError)));
     }
 
-    private static Task<TestCluster> StartAsync(string moment = "m1")
+    /// <param name="only">This one of them alone; empty for all, of which ten are always on.</param>
+    private static Task<TestCluster> StartAsync(string only = "")
     {
         OfficialCeph.NeedModules();
-        return TestCluster.StartAsync(options =>
-            options with { Moment = moment, Python = OfficialCeph.Python, PluginPaths = [OfficialCeph.Modules] });
+        return TestCluster.StartAsync(options => options with
+        {
+            Python = OfficialCeph.Python, PluginPaths = [Path.Combine(OfficialCeph.Modules, only)], HasBundledModules = false,
+        });
     }
 }

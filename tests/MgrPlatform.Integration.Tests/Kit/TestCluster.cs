@@ -1,21 +1,23 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using MgrPlatform.Cli.Dev;
+using MgrPlatform.Cli.Dev.Cluster;
 using MgrPlatform.Commands;
-using MgrPlatform.DevCluster;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 using MgrPlatform.TestKit.Processes;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MgrPlatform.Integration.Tests.Kit;
 
-/// <summary>A host on the recorded cluster with real children in a folder of its own that is gone afterwards.</summary>
+/// <summary>The cluster of <c>mgrp dev</c> in this process, with real children, in a folder of its own that is gone afterwards.</summary>
 internal sealed class TestCluster : IAsyncDisposable
 {
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
-    private TestCluster(string folder, RecordedHost dev)
+    private TestCluster(string folder, LocalCluster dev)
     {
         Folder = folder;
         Dev = dev;
@@ -28,34 +30,45 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <summary>A plugin path of the cluster, empty unless the test fills it.</summary>
     public string Plugins => Path.Combine(Folder, "plugins");
 
-    public RecordedHost Dev { get; }
+    public LocalCluster Dev { get; }
 
     /// <summary>Starts a cluster and waits until its modules have settled.</summary>
-    /// <param name="adjust">Changes the options; the defaults hold the first moment.</param>
+    /// <param name="adjust">Changes the options; the defaults hold the recorded moment.</param>
     /// <param name="prepare">Fills the plugin path first.</param>
     public static async Task<TestCluster> StartAsync(
-        Func<RecordedHostOptions, RecordedHostOptions>? adjust = null, Action<string>? prepare = null)
+        Func<DevOptions, DevOptions>? adjust = null, Action<string>? prepare = null)
     {
         var folder = Directory.CreateTempSubdirectory("mgrp-test-").FullName;
-        var options = new RecordedHostOptions
+        var options = new DevOptions(
+            Path.Combine(folder, ".mgrp"), 1, 1, null, [Path.Combine(folder, "plugins")], "python3", "node", LogLevel.Information)
         {
-            Directory = Path.Combine(folder, ".mgrp"), Moment = "m1", PluginPaths = [Path.Combine(folder, "plugins")],
+            IsHeld = true,
         };
         Directory.CreateDirectory(options.PluginPaths[0], Private);
         prepare?.Invoke(options.PluginPaths[0]);
-        var dev = await RecordedHost.StartAsync(adjust?.Invoke(options) ?? options, NullLoggerFactory.Instance, Cancelled);
-        var cluster = new TestCluster(folder, dev);
-        await dev.WhenSettledAsync(Cancelled).WaitAsync(Eventually.Limit, Cancelled);
-        return cluster;
+        var cluster = new TestCluster(folder, new LocalCluster(adjust?.Invoke(options) ?? options, static (_, _) => { }));
+        try
+        {
+            await cluster.Dev.StartAsync(Cancelled);
+            await cluster.Dev.WhenCommandsAreKnownAsync(Cancelled);
+            return cluster;
+        }
+        catch
+        {
+            await cluster.DisposeAsync();
+            throw;
+        }
     }
 
     /// <summary>Sends words as <c>mgrp ceph</c> does, without a process.</summary>
     public async Task<CommandResult> SayAsync(string words, string input = "")
     {
-        var binding = ArgumentBinder.Bind(Dev.Commands, words.Split(' '));
-        return binding.IsBound
-            ? await Dev.ExecuteAsync(new CommandRequest(binding.Command!, Encoding.UTF8.GetBytes(input), CommandCaller.Local), Cancelled)
-            : binding.Failure;
+        var binding = ArgumentBinder.Bind(CommandCatalog.Monitor.Table.Or(Dev.Managers.Active!.Commands), words.Split(' '));
+        var (client, bytes) = (Dev.Admin.Client, Encoding.UTF8.GetBytes(input));
+        return binding.Command?.ToJsonString() is not { } command ? binding.Failure
+            : binding.Entry!.Owner == CommandCatalog.Monitor.Owner
+                ? await client.Monitors.CommandAsync(command, bytes, Eventually.Limit, Cancelled)
+                : await client.Manager.CommandAsync(command, bytes, Eventually.Limit, Cancelled);
     }
 
     /// <summary>The output of words that must succeed.</summary>
@@ -82,13 +95,14 @@ internal sealed class TestCluster : IAsyncDisposable
     public async Task<string> RowAsync(string module) =>
         Assert.Single((await AskAsync("module ls")).Split('\n'), line => line.StartsWith(module, StringComparison.Ordinal));
 
-    public ModuleStatus Module(string name) => Dev.Host.Modules.Single(module => module.Name == name);
+    public ModuleStatus Module(string name) => Dev.Managers.Modules.Single(module => module.Name == name);
 
     /// <summary>Enables a module and waits until it answers; the failure shows its log.</summary>
     public async Task EnableAsync(string name)
     {
         await AskAsync($"mgr module enable {name}");
         await UntilAsync(name, status => status.State == ModuleState.Running, "running");
+        await Dev.WhenCommandsAreKnownAsync(Cancelled);
     }
 
     /// <summary>Sets a module's option; the monitors learn of the options of a module a moment after it runs.</summary>
@@ -100,7 +114,7 @@ internal sealed class TestCluster : IAsyncDisposable
         try
         {
             return (await Eventually.SeeAsync(
-                () => Dev.Host.Modules.SingleOrDefault(module => module.Name == name),
+                () => Dev.Managers.Modules.SingleOrDefault(module => module.Name == name),
                 status => status is not null && isRight(status), $"{name} is {what}", TestContext.Current.CancellationToken))!;
         }
         catch (TimeoutException error)

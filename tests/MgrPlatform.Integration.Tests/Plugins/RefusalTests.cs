@@ -92,7 +92,7 @@ public sealed class RefusalTests
         Assert.Equal(-Errno.Invalid, result.Code);
         Assert.Contains(told, result.Status, StringComparison.Ordinal);
 
-        var mgrp = await cluster.MgrpCephAsync(words.Split(' '));
+        var mgrp = await cluster.MgrpCephAsync(["--admin-daemon", cluster.Dev.Directory.AdminSocket("mgr.x"), .. words.Split(' ')]);
         Assert.Equal((Errno.Invalid, ""), (mgrp.ExitCode, mgrp.Output));
         Assert.Contains(told, Assert.Single(mgrp.Error.TrimEnd('\n').Split('\n')), StringComparison.Ordinal);
     }

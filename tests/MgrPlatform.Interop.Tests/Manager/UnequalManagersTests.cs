@@ -55,7 +55,7 @@ public sealed class UnequalManagersTests
         Assert.Equal(Path.Combine(cluster.Folder, "ours.x", "keyring"), (await cluster.AskAsync("osd", "slow", "keyring")).Trim());
         Assert.StartsWith("HEALTH_", await cluster.AskAsync("health"), StringComparison.Ordinal);
         Assert.Contains(
-            "'health' is a command of the cluster's monitors", await cluster.AskAsync("module", "ls"), StringComparison.Ordinal);
+            "'health' is a command of the cluster itself", await cluster.AskAsync("module", "ls"), StringComparison.Ordinal);
 
         await cluster.StartOwnManagerAsync("y", Directory.CreateDirectory(Path.Combine(cluster.Folder, "without")).FullName);
         await cluster.UntilManagerAsync(static map => map.GetProperty("standbys").GetArrayLength() == 1, "y stands by");

@@ -30,6 +30,19 @@ public sealed class ModuleListingTests
     }
 
     [Fact]
+    public void No_module_is_left_out_for_monitors_that_take_options_as_they_come()
+    {
+        _scene.Do(new RoleInput.MonitorsKnown(TakeTables: true));
+        _scene.Do(new RoleInput.Identified(RoleScene.Gid));
+        _scene.Do(new RoleInput.ModulesChanged([Module("hello", "place")]));
+        _scene.Map(active: 17, standbyModules: [Module("hello")]);
+
+        _scene.Wait(2);
+
+        Assert.Equal(["place"], Assert.Single(Listed()).Options.Keys);
+    }
+
+    [Fact]
     public void A_standby_s_options_reach_them_too()
     {
         _scene.Do(new RoleInput.Identified(RoleScene.Gid));

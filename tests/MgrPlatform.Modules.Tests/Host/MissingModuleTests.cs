@@ -65,7 +65,7 @@ public sealed class MissingModuleTests
         test.Host.SetClusterCommands(Described("greet py", CommandFlags.None));
 
         Assert.Null(test.Host.Commands.Find("greet py"));
-        Assert.Contains("'greet py' is a command of the cluster's monitors", test.Module("greeter_py").LastError, StringComparison.Ordinal);
+        Assert.Contains("'greet py' is a command of the cluster itself", test.Module("greeter_py").LastError, StringComparison.Ordinal);
         Assert.Equal("0", (await test.CallAsync("greet py seen")).OutputText);
     }
 

@@ -6,7 +6,7 @@ namespace MgrPlatform.Cli.Dev.Cluster;
 /// <summary>Waits until every placement group is clean, and the monitors say so too.</summary>
 internal sealed class CleanGroups(DevAdmin admin, Patience patience)
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(25);
     private static readonly TimeSpan AnswerPatience = TimeSpan.FromSeconds(20);
 
     /// <summary>Goes on for as long as something changes: a cluster that somebody broke on purpose starts all the same.</summary>

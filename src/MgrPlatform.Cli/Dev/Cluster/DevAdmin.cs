@@ -20,6 +20,8 @@ internal sealed class DevAdmin : IAsyncDisposable
     private DevAdmin(DevDirectory directory, ClusterClient client, Patience patience, Action<string>? whenAnswered) =>
         (_directory, _client, _patience, _whenAnswered) = (directory, client, patience, whenAnswered);
 
+    public ClusterClient Client => _client;
+
     /// <summary>Null before the monitors have told.</summary>
     public MgrMap? MgrMap => _client.Monitors.Maps.MgrMap;
 
@@ -56,6 +58,13 @@ internal sealed class DevAdmin : IAsyncDisposable
 
     public async Task<JsonDocument> ReadAsync(string prefix, CancellationToken cancellationToken) =>
         JsonDocument.Parse(await AskAsync($$"""{"prefix":"{{prefix}}","format":"json"}""", cancellationToken));
+
+    /// <summary>What clients are told that they can send.</summary>
+    public async Task<CommandTable> ReadCommandsAsync(CancellationToken cancellationToken)
+    {
+        using var described = await ReadAsync(CommandDescriptions.Prefix, cancellationToken);
+        return CommandDescriptions.FromJson(described.RootElement).Table;
+    }
 
     /// <summary>For whoever asks again and again, and says itself what for: null when there is no answer now.</summary>
     public async Task<JsonDocument?> TryReadAsync(string prefix, CancellationToken cancellationToken)

@@ -11,21 +11,26 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Cli.Dev.Cluster;
 
 /// <summary>The managers of a dev cluster.</summary>
-/// <param name="whenModuleChanged">Told the manager's name and what is new; called from any thread.</param>
 /// <param name="tell">Told of a manager's warnings and errors.</param>
 internal sealed class DevManagers(
-    DevDirectory directory, DevOptions options, DevAdmin admin, DevLogs logs, Patience patience,
-    Action<string, ModuleStatus> whenModuleChanged, Action<LogLevel, string> tell)
+    DevDirectory directory, DevOptions options, DevAdmin admin, DevLogs logs, Patience patience, Action<LogLevel, string> tell)
     : DaemonGroup<ManagerDaemon>(line => tell(LogLevel.Error, line))
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan StrangerPatience = TimeSpan.FromSeconds(5);
 
     private readonly ConcurrentDictionary<string, LogVerbosity> _verbosity = new(StringComparer.Ordinal);
 
-    /// <summary>The modules of the active one, when it runs here.</summary>
-    public IReadOnlyList<ModuleStatus> Modules =>
-        Running.Values.FirstOrDefault(static daemon => daemon.Role == ManagerRole.Active)?.Modules ?? [];
+    /// <summary>Told the manager's name and what is new; called from any thread.</summary>
+    public event Action<string, ModuleStatus>? ModuleChanged;
+
+    /// <summary>Gets level, category and text of every line of the logs; without it only warnings are told.</summary>
+    public Action<LogLevel, string, string>? Echo { get; set; }
+
+    /// <summary>Null when none is, or one of another process.</summary>
+    public ManagerDaemon? Active => Running.Values.FirstOrDefault(static daemon => daemon.Role == ManagerRole.Active);
+
+    public IReadOnlyList<ModuleStatus> Modules => Active?.Modules ?? [];
 
     /// <summary>
     /// Makes the managers' keys and starts them; the name of the one that serves, once its modules have settled. That may be one of another
@@ -67,7 +72,7 @@ internal sealed class DevManagers(
                 file => new DevLogProvider(file, TimeProvider.System, (level, category, line) => Remark(name, level, category, line)),
                 LogFilter.Of(verbosity)),
             cancellationToken);
-        daemon.ModuleChanged += status => whenModuleChanged(name, status);
+        daemon.ModuleChanged += status => ModuleChanged?.Invoke(name, status);
         return daemon;
     }
 
@@ -151,17 +156,24 @@ internal sealed class DevManagers(
         Configuration = directory.Load(new EntityName(EntityType.Manager, name["mgr.".Length..])),
         StateDirectory = directory.Daemon(name),
         LogDirectory = directory.FullPath,
-        PluginPaths = [.. options.PluginPaths, Path.Combine(AppContext.BaseDirectory, "plugins")],
+        PluginPaths = options.HasBundledModules
+            ? options.PluginPaths.Add(Path.Combine(AppContext.BaseDirectory, "plugins"))
+            : options.PluginPaths,
         Python = options.Python,
         Node = options.Node,
         BuildSources = true,
+        Role = new RoleOptions { TableQuiet = TimeSpan.Zero }, // Our monitors take a table at any time, and an author waits for it.
         AdminSocket = directory.AdminSocket(name),
     };
 
     /// <summary>What the host remarks of a module in passing is shown as the module's news already.</summary>
     private void Remark(string name, LogLevel level, string category, string line)
     {
-        if (level >= LogLevel.Warning && !IsStopping)
+        if (Echo is { } echo)
+        {
+            echo(level, category, line);
+        }
+        else if (level >= LogLevel.Warning && !IsStopping)
         {
             var isNamed = line.StartsWith($"{category}: ", StringComparison.Ordinal)
                 || line.StartsWith($"{name} ", StringComparison.Ordinal);

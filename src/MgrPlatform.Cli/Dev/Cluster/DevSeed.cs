@@ -47,23 +47,17 @@ internal sealed class DevSeed(DevAdmin admin)
             await admin.AskAsync(
                 $$"""{"prefix":"osd erasure-code-profile set","name":"{{Profile}}","profile":["k=2","m=1"],"force":true}""",
                 cancellationToken);
-            foreach (var pool in new RecordedStorage().Pools)
-            {
-                if (!exists.Contains(pool.Name))
-                {
-                    var kind = pool.IsErasure ? $$""","pool_type":"erasure","erasure_code_profile":"{{Profile}}" """ : "";
-                    var groups = $""" "pg_num":{pool.PgCount},"pgp_num":{pool.PgCount} """;
-                    await admin.AskAsync(
-                        $$"""{"prefix":"osd pool create","pool":"{{pool.Name}}",{{groups}}{{kind}}}""", cancellationToken);
-                }
 
-                if (pool.Application != Filesystem)
-                {
-                    await admin.AskAsync(
-                        $$"""{"prefix":"osd pool application enable","pool":"{{pool.Name}}","app":"{{pool.Application}}"}""",
-                        cancellationToken);
-                }
-            }
+            // Sent at once, the monitors take them in their order and make one epoch of them.
+            var pools = new RecordedStorage().Pools;
+            await Task.WhenAll(pools.Where(pool => !exists.Contains(pool.Name)).Select(pool =>
+            {
+                var kind = pool.IsErasure ? $$""","pool_type":"erasure","erasure_code_profile":"{{Profile}}" """ : "";
+                var groups = $""" "pg_num":{pool.PgCount},"pgp_num":{pool.PgCount} """;
+                return admin.AskAsync($$"""{"prefix":"osd pool create","pool":"{{pool.Name}}",{{groups}}{{kind}}}""", cancellationToken);
+            }));
+            await Task.WhenAll(pools.Where(static pool => pool.Application != Filesystem).Select(pool => admin.AskAsync(
+                $$"""{"prefix":"osd pool application enable","pool":"{{pool.Name}}","app":"{{pool.Application}}"}""", cancellationToken)));
 
             // By force, for the recorded groups hold objects, and the manager may have told of them by now.
             await admin.AskAsync(

@@ -18,6 +18,8 @@ internal sealed class DevStorage(DevDirectory directory, DevAdmin admin, DevLogs
     private int _count;
     private HashSet<string> _staysDown = [];
 
+    public Playback Playback { get; } = new(TimeProvider.System);
+
     /// <summary>Many OSDs are a range.</summary>
     public override string Summary => _count <= Listed
         ? base.Summary
@@ -72,7 +74,7 @@ internal sealed class DevStorage(DevDirectory directory, DevAdmin admin, DevLogs
     public async Task StartAllAsync(CancellationToken cancellationToken)
     {
         await patience.AwaitAsync(
-            token => Task.WhenAll(Names.Select(name => TryOpenAsync(name, token))),
+            token => Task.WhenAll([.. Names.Take(_count).Select(name => TryOpenAsync(name, token)), OpenServersAsync(token)]),
             () => $"the monitors to admit {string.Join(", ", Names.Where(name => !Running.ContainsKey(name)))}",
             cancellationToken);
         foreach (var name in Running.Keys.Intersect(_staysDown))
@@ -92,6 +94,15 @@ internal sealed class DevStorage(DevDirectory directory, DevAdmin admin, DevLogs
         Task WhenUpAsync(IRecordedDaemon daemon) => Task.WhenAny(daemon.WhenUpAsync(cancellationToken), daemon.Completion);
     }
 
+    /// <returns>What to tell about it.</returns>
+    /// <exception cref="CommandLineException">No such OSD runs.</exception>
+    public string SetLatency(string name, uint milliseconds)
+    {
+        var osd = Running.GetValueOrDefault(name) as RecordedOsd ?? throw new CommandLineException($"{name} is no OSD that runs here");
+        osd.SetLatency(milliseconds);
+        return $"{name} reports a latency of {milliseconds} ms until it is stopped; see 'osd perf'";
+    }
+
     protected override Task<string> EndOf(IRecordedDaemon daemon) => daemon.Completion;
 
     protected override async Task<IRecordedDaemon> CreateAsync(string name, CancellationToken cancellationToken)
@@ -100,7 +111,7 @@ internal sealed class DevStorage(DevDirectory directory, DevAdmin admin, DevLogs
         var (type, id) = name.StartsWith("osd.", StringComparison.Ordinal) ? (EntityType.Osd, name[4..]) : (EntityType.Mds, name[4..]);
         var options = new RecordedDaemonOptions
         {
-            Configuration = directory.Load(new EntityName(type, id)), ConnectLimit = Patience.Limit,
+            Configuration = directory.Load(new EntityName(type, id)), ConnectLimit = Patience.Limit, Playback = Playback,
         };
         if (type == EntityType.Osd)
         {
@@ -116,6 +127,15 @@ internal sealed class DevStorage(DevDirectory directory, DevAdmin admin, DevLogs
         var index = Array.IndexOf(MdsNames, id);
         return await RecordedMds.StartAsync(
             options with { Metadata = RecordedMetadata.OfMds(index, RecordedMetadata.HostOf(index, _count)) }, loggers, cancellationToken);
+    }
+
+    /// <summary>One after the other, so that the same one gets the rank in every new cluster.</summary>
+    private async Task OpenServersAsync(CancellationToken cancellationToken)
+    {
+        foreach (var name in Names.Skip(_count))
+        {
+            await TryOpenAsync(name, cancellationToken);
+        }
     }
 
     /// <summary>One that the cluster refuses, because somebody has removed it or its key, keeps the others from nothing.</summary>

@@ -1,7 +1,7 @@
-namespace MgrPlatform.DevCluster;
+namespace MgrPlatform.Cli.Dev.Cluster;
 
-/// <summary>Whoever holds it runs the cluster of a folder: one process at a time, whatever kind of cluster.</summary>
-public static class ClusterLock
+/// <summary>Whoever holds it runs the cluster of a folder: one process at a time.</summary>
+internal static class ClusterLock
 {
     /// <summary>EWOULDBLOCK, which .NET hands on as it is when somebody else has locked a file.</summary>
     private const int Held = 11;

@@ -1,0 +1,156 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Net.Sockets;
+using MgrPlatform.Client;
+using MgrPlatform.Monitor.Store;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Cli.Dev.Cluster;
+
+/// <summary>
+/// Monitors, managers and recorded daemons in this process, and the steps of their start in their order. Disposing stops what runs.
+/// </summary>
+/// <param name="say">Told what the start waits for, and what goes wrong with a daemon.</param>
+internal sealed class LocalCluster(DevOptions options, Action<LogLevel, string> say) : IAsyncDisposable
+{
+    private static readonly string[] ManagerNames = ["x", "y", "z", "w", "v"];
+
+    // Starting children and reading folders blocks threads; leases and beacons must not wait for the pool to notice.
+    private const int Threads = 32;
+
+    /// <summary>As many as the recording has.</summary>
+    private const int DefaultOsds = 3;
+
+    /// <summary>Groups that are not clean and do not change for so long have been broken by somebody.</summary>
+    private static readonly TimeSpan Stillness = TimeSpan.FromSeconds(20);
+
+    /// <summary>Nobody can have broken a new cluster, but its machine may be busy.</summary>
+    private static readonly TimeSpan NewStillness = TimeSpan.FromMinutes(2);
+
+    private readonly Stack<IAsyncDisposable> _parts = new();
+    private IReadOnlyList<string> _monitorNames = [];
+    private IDisposable? _published;
+    private bool _isNew;
+
+    public static int MostManagers => ManagerNames.Length;
+
+    public DevDirectory Directory { get; } = new(options.Directory);
+
+    public Patience Patience { get; } = new(line => say(LogLevel.Information, line), TimeProvider.System);
+
+    /// <summary>This and the next three: from <see cref="StartMonitorsAsync"/> on.</summary>
+    public DevMonitors Monitors { get; private set; } = null!;
+
+    public DevAdmin Admin { get; private set; } = null!;
+
+    public DevManagers Managers { get; private set; } = null!;
+
+    public DevStorage Storage { get; private set; } = null!;
+
+    /// <summary>What to tell of something that has ended a start; null for a fault of ours.</summary>
+    public static CommandLineException? Explain(Exception error, string directory) => error switch
+    {
+        AddressInUseException => new CommandLineException(
+            $"{error.Message}, where a monitor of {directory} has to listen; end what listens there, or take another --dir",
+            ExitCode.Failure),
+        ClientException or MonitorStoreException or SocketException or IOException or UnauthorizedAccessException =>
+            new CommandLineException(error.Message, ExitCode.Failure),
+        _ => null,
+    };
+
+    /// <summary>Takes the folder and makes what it lacks; whether a cluster was there already.</summary>
+    public bool Prepare()
+    {
+        ThreadPool.SetMinThreads(Threads, Threads);
+        Keep(ClusterLock.Take(options.Directory));
+        (_monitorNames, var isKept) = Directory.Prepare(options.Monitors);
+        return isKept;
+    }
+
+    public async Task StartMonitorsAsync(CancellationToken cancellationToken)
+    {
+        var logs = Keep(new DevLogs(Directory, options.LogLevel));
+        Monitors = Keep(new DevMonitors(Directory, logs, Patience, Warn));
+        await Monitors.StartAllAsync(_monitorNames, cancellationToken);
+        Admin = Keep(await DevAdmin.ConnectAsync(Directory, Patience, cancellationToken));
+        await Monitors.WhenTogetherAsync(Admin, cancellationToken);
+        Managers = Keep(new DevManagers(Directory, options, Admin, logs, Patience, say));
+        Storage = Keep(new DevStorage(Directory, Admin, logs, Patience, Warn) { Playback = { IsHeld = options.IsHeld } });
+        _published = new ClusterFile(
+            Directory.AdminSocket($"mgr.{ManagerNames[0]}"), Environment.ProcessId, Product.Version, Directory.Conf)
+            .Publish(new ClusterDirectory(options.Directory));
+    }
+
+    /// <summary>Before the managers: the first thing that modules see is a whole cluster.</summary>
+    public async Task StartStorageAsync(CancellationToken cancellationToken)
+    {
+        var osds = Directory.CountOsds(options.Osds, DefaultOsds);
+        await Admin.StepAsync(token => Storage.MakeAsync(osds, options.Osds is not null, token), cancellationToken);
+        if (osds > 0)
+        {
+            await Storage.StartAllAsync(cancellationToken);
+
+            // With fewer OSDs than copies not even new pools become clean.
+            await Admin.StepAsync(
+                async token => _isNew = await new DevSeed(Admin).PlantPoolsAsync(token) && osds >= DefaultOsds, cancellationToken);
+        }
+    }
+
+    /// <returns>The name of the one that serves, once its modules have settled.</returns>
+    public async Task<string> StartManagersAsync(CancellationToken cancellationToken)
+    {
+        if (options.HasBundledModules)
+        {
+            await Admin.StepAsync(new DevSeed(Admin).PlantModulesAsync, cancellationToken);
+        }
+
+        return await Managers.StartAllAsync(ManagerNames[..options.Managers], cancellationToken);
+    }
+
+    /// <returns>Whether all placement groups are clean.</returns>
+    public Task<bool> WhenCleanAsync(CancellationToken cancellationToken) =>
+        new CleanGroups(Admin, Patience).WaitAsync(_isNew ? NewStillness : Stillness, cancellationToken);
+
+    /// <summary>All steps, for whoever has nothing to say between them.</summary>
+    public async Task StartAsync(CancellationToken cancellationToken)
+    {
+        Prepare();
+        await StartMonitorsAsync(cancellationToken);
+        await StartStorageAsync(cancellationToken);
+        await StartManagersAsync(cancellationToken);
+        await WhenCleanAsync(cancellationToken);
+    }
+
+    /// <summary>Clients look commands up with the monitors, which learn a manager's a moment after it has them.</summary>
+    public Task WhenCommandsAreKnownAsync(CancellationToken cancellationToken) => Patience.AwaitAsync(
+        async token =>
+        {
+            using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
+            while (await Admin.ReadCommandsAsync(token) is var known
+                && Managers.Active?.Commands.Entries.Any(entry => entry.Module.Length > 0 && known.Find(entry.Prefix) is null) == true)
+            {
+                await timer.WaitForNextTickAsync(token);
+            }
+        },
+        static () => "the monitors to learn the modules' commands",
+        cancellationToken);
+
+    public async ValueTask DisposeAsync()
+    {
+        _published?.Dispose();
+        while (_parts.TryPop(out var part))
+        {
+            await part.DisposeAsync();
+        }
+    }
+
+    private void Warn(string line) => say(LogLevel.Warning, line);
+
+    private T Keep<T>(T part)
+        where T : IAsyncDisposable
+    {
+        _parts.Push(part);
+        return part;
+    }
+}

@@ -1,0 +1,39 @@
+namespace MgrPlatform.DevCluster.Daemons;
+
+/// <summary>The clock by which the recorded clients work; held, counters and traffic stand still. Safe from any thread.</summary>
+public sealed class Playback(TimeProvider time)
+{
+    private readonly Lock _gate = new();
+    private TimeSpan _before;
+    private long? _since = time.GetTimestamp();
+
+    public bool IsHeld
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _since is null;
+            }
+        }
+
+        set
+        {
+            lock (_gate)
+            {
+                (_before, _since) = (Played, value ? null : time.GetTimestamp());
+            }
+        }
+    }
+
+    internal TimeSpan Played
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _before + (_since is { } since ? time.GetElapsedTime(since) : TimeSpan.Zero);
+            }
+        }
+    }
+}
