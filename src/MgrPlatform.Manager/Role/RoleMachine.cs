@@ -25,7 +25,7 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
     private TimeSpan? _lastBeacon;
     private IReadOnlyDictionary<string, string> _services = ReadOnlyDictionary<string, string>.Empty;
     private IReadOnlyList<KeyValuePair<string, EntityAddressVector>> _clients = [];
-    private bool _hasNewClients; // Since the last beacon.
+    private bool _hasNews; // New clients or services, since the last beacon.
     private IReadOnlyDictionary<string, string>? _metadata;
     private ImmutableSortedSet<string> _running = ModuleChoice.None;
 
@@ -80,10 +80,11 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
                 _modules.Want(changed.Modules);
                 break;
             case RoleInput.ServicesChanged changed:
+                _hasNews |= changed.Services.Except(_services).Any();
                 _services = changed.Services;
                 break;
             case RoleInput.ClientsChanged changed:
-                _hasNewClients |= changed.Clients.Except(_clients).Any();
+                _hasNews |= changed.Clients.Except(_clients).Any();
                 _clients = changed.Clients;
                 break;
             case RoleInput.Described described:
@@ -215,7 +216,7 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
     {
         Advance(now, effects);
         // A client that the monitors do not know of could still write when we are replaced. Those of one tick are one beacon.
-        var isAtOnce = (Role == ManagerRole.Active && _commands.Tick(_takeTables, now)) || (IsInCharge && _hasNewClients);
+        var isAtOnce = (Role == ManagerRole.Active && _commands.Tick(_takeTables, now)) || (IsInCharge && _hasNews);
         if (isAtOnce || _lastBeacon is not { } last || now - last >= options.BeaconInterval)
         {
             Beacon(now, effects);
@@ -230,7 +231,7 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
         }
 
         _lastBeacon = now;
-        _hasNewClients &= !IsInCharge; // A standby's beacon has none.
+        _hasNews &= !IsInCharge; // A standby's beacon has none.
 
         // Our own monitors take new options as they come. A module that is left out for a moment cannot be enabled in it.
         var modules = _modules.Next(_takeTables ? [] : Known);

@@ -68,6 +68,17 @@ public sealed class RoleMachineTests
     }
 
     [Fact]
+    public void The_address_of_a_new_service_is_told_within_a_tick()
+    {
+        _scene.MakeAvailable("a");
+
+        _scene.Do(new RoleInput.ServicesChanged(new Dictionary<string, string> { ["rest"] = "https://host:8002/" }));
+        _scene.Wait(0.25);
+
+        Assert.Equal("https://host:8002/", _scene.LastBeacon.Services["rest"]);
+    }
+
+    [Fact]
     public void New_clients_of_one_tick_are_one_beacon_and_one_that_has_gone_is_not_worth_one()
     {
         _scene.Do(new RoleInput.Identified(RoleScene.Gid));
