@@ -13,8 +13,9 @@ public sealed class LongestFirst : ITestCollectionOrderer
     private static readonly string[] Longest =
     [
         nameof(Manager.Trouble.TroubleTests), nameof(Commands.OneMonitorCommandTests), nameof(Manager.TakeoverTests),
-        nameof(Manager.MainLinesTests), PacificCollection.Name, nameof(Monitors.RealManagersTests),
-        nameof(Manager.OwnAnswerTests), nameof(Monitors.OfficialToolTests), nameof(Clients.DisturbanceTests), nameof(Clients.MapTests),
+        nameof(Manager.MainLinesTests), nameof(Clients.DisturbanceTests), nameof(Monitors.RealWorkTests),
+        PacificCollection.Name, nameof(Monitors.RealManagersTests),
+        nameof(Manager.OwnAnswerTests), nameof(Monitors.OfficialToolTests), nameof(Clients.MapTests),
         nameof(Manager.Documents.DocumentTests),
     ];
 
