@@ -24,6 +24,7 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
     {
         var files = new ClusterDirectory(options.Directory);
         var isUp = false;
+        using var profile = JitProfile.Start();
         try
         {
             await using var cluster = new LocalCluster(options, terminal.Say);
@@ -38,6 +39,7 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
             await SayStorageAsync(cluster, cancellationToken);
             await SayRestAsync(cluster.Managers, cluster.Admin, cancellationToken);
             await cluster.WhenCommandsAreKnownAsync(cancellationToken);
+            profile?.Keep();
             isUp = true;
             SayReady(files, cluster.Directory, cluster.Managers.Modules, cluster.Storage);
             await new DevConsole(cluster, terminal).RunAsync(cancellationToken);

@@ -23,11 +23,13 @@ internal static class SinglePlugin
     public static async Task WithClusterAsync(
         DevOptions options, Action<LogLevel, string> say, Func<LocalCluster, Task> work, CancellationToken cancellationToken)
     {
+        using var profile = JitProfile.Start();
         var folder = Directory.CreateTempSubdirectory("mgrp-plugin-");
         try
         {
             await using var cluster = new LocalCluster(options with { Directory = folder.FullName }, say);
             await cluster.StartAsync(cancellationToken);
+            profile?.Keep();
             await work(cluster);
         }
         catch (Exception error) when (LocalCluster.Explain(error, folder.FullName) is { } explained)
