@@ -16,6 +16,8 @@ public sealed class ConfScanner(string text, bool isForCeph = false)
     private const int LongestQuote = 32; // A key has 40 letters and more.
     private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
+    // A file without a line feed may end its lines with a carriage return alone.
+    private readonly string _text = text.Contains('\n') ? text : text.Replace('\r', '\n');
     private int _position = text.StartsWith('\uFEFF') ? 1 : 0;
     private int _lineStart;
     private int _line = 1;
@@ -26,9 +28,9 @@ public sealed class ConfScanner(string text, bool isForCeph = false)
         public ConfFormatException Error(string what) => new(Line, 1, "", what);
     }
 
-    private char Current => _position < text.Length ? text[_position] : End;
+    private char Current => _position < _text.Length ? _text[_position] : End;
 
-    private bool AtEnd => _position >= text.Length;
+    private bool AtEnd => _position >= _text.Length;
 
     private bool IsLineEnd => AtEnd || Current is '\n' or '\r';
 
@@ -112,7 +114,7 @@ public sealed class ConfScanner(string text, bool isForCeph = false)
             _position++;
         }
 
-        var name = isForCeph ? text[start.._position] : text[start.._position].Trim();
+        var name = isForCeph ? _text[start.._position] : _text[start.._position].Trim();
         _position++;
         return name.Length > 0 ? name : throw Error("", "a section has no name");
     }
@@ -189,13 +191,13 @@ public sealed class ConfScanner(string text, bool isForCeph = false)
             return;
         }
 
-        if (Current == '\\' && _position + 1 < text.Length)
+        if (Current == '\\' && _position + 1 < _text.Length)
         {
             _position++;
         }
 
         value.Append(Current);
-        if (text[_position++] == '\n')
+        if (_text[_position++] == '\n')
         {
             BeginLine();
         }
@@ -209,17 +211,17 @@ public sealed class ConfScanner(string text, bool isForCeph = false)
         }
 
         var next = _position + 1;
-        if (next < text.Length && text[next] == '\r')
+        if (next < _text.Length && _text[next] == '\r')
         {
             next++;
         }
 
-        if (next < text.Length && text[next] != '\n')
+        if (next < _text.Length && _text[next] != '\n')
         {
             return false;
         }
 
-        _position = Math.Min(next + 1, text.Length);
+        _position = Math.Min(next + 1, _text.Length);
         BeginLine();
         return true;
     }

@@ -16,6 +16,7 @@ public sealed class KeyringTests
     [InlineData("\ufeff[client.t]\r\nkey=" + Key + "\r\ncaps  mon = allow r ; to look\r\nauid = 0\r\n")]
     [InlineData("[client.t]\nkey = " + Key + "\n[client.t]\ncaps-mon = allow r")]
     [InlineData("[{\"entity\":\"client.t\",\"key\":\"" + Key + "\",\"caps\":{\"mon\":\"allow r\"}}]")]
+    [InlineData("[client.t]\r\tkey = " + Key + " # old\r\tcaps mon = \"allow r\"\r")]
     public void A_keyring_keeps_its_caps_however_it_is_written(string text)
     {
         var entry = Assert.Single(AuthKeyring.Parse(Encoding.UTF8.GetBytes(text)));
