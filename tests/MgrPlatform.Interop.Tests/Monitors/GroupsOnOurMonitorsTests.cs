@@ -9,7 +9,7 @@ namespace MgrPlatform.Interop.Tests.Monitors;
 [Trait("tier", "foreign")]
 public sealed class GroupsOnOurMonitorsTests
 {
-    // Writes until it is told to stop, then reads everything again.
+    // Writes until it is told to stop, then reads everything again. It appends: ever new objects would outrun recovery.
     private const string Writer = """
         import os, rados, sys
         cluster = rados.Rados(conffile=sys.argv[1], name='client.admin', conf={'rados_osd_op_timeout': '90'})
@@ -18,9 +18,10 @@ public sealed class GroupsOnOurMonitorsTests
         text = lambda number: (b'%d ' % number) * 50
         written = 0
         while written < 100 or not os.path.exists(sys.argv[2]):
-            pool.write_full('o%d' % written, text(written))
+            pool.append('o%d' % (written % 1000), text(written))
             written += 1
-        print(written, sum(pool.read('o%d' % number) != text(number) for number in range(written)))
+        whole = lambda first: b''.join(map(text, range(first, written, 1000)))
+        print(written, sum(pool.read('o%d' % first, 1 << 22) != whole(first) for first in range(min(written, 1000))))
         """;
 
     // Writes until it is refused, and says how much was taken; then until it is let go on.
@@ -59,6 +60,10 @@ public sealed class GroupsOnOurMonitorsTests
         Process? later = null;
         try
         {
+            // Each merge waits for recovery, which Ceph slows to ten objects a second, and then for a report of the OSDs.
+            await cluster.AskAsync("config", "set", "osd", "osd_op_queue", "wpq");
+            await cluster.AskAsync("config", "set", "osd", "osd_recovery_sleep_hdd", "0");
+            await cluster.AskAsync("config", "set", "mgr", "mgr_stats_period", "1");
             await cluster.MakeOsdAsync(0);
             await cluster.MakeOsdAsync(1);
             later = await cluster.MakeOsdAsync(2, CephRelease.Reef);
