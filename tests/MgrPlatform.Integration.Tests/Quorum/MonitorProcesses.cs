@@ -12,8 +12,8 @@ namespace MgrPlatform.Integration.Tests.Quorum;
 /// <summary>Monitors of a cluster, each a process of <c>mgrp mon run</c>. Disposing ends them all and deletes the folder.</summary>
 internal sealed class MonitorProcesses : IAsyncDisposable
 {
-    // Below the ports that the kernel gives to those who connect, or one of them may sit on a port while its monitor is down.
-    private const int FirstPort = 24300;
+    // Above those of dev clusters, below those that the kernel gives to whoever connects: nobody takes a port while its monitor is down.
+    private const int FirstPort = 26000;
     private const int PortCount = 600;
     private const int LinesKept = 600;
 
@@ -114,7 +114,10 @@ internal sealed class MonitorProcesses : IAsyncDisposable
     {
         var run = await ToolRun.RunAsync(
             new ProcessStartInfo("kill", [$"-{signal}", _running[name].Id.ToString(CultureInfo.InvariantCulture)]), Token);
-        Assert.True(run.ExitCode == 0, run.Everything);
+        if (run.ExitCode != 0)
+        {
+            Assert.Fail($"mon.{name} has ended by itself with {await ExitAsync(name)}: {run.Everything}\n{Log}");
+        }
     }
 
     /// <summary>The exit code of one that ends by itself.</summary>

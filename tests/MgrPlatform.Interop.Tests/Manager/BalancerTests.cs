@@ -38,6 +38,12 @@ public sealed class BalancerTests
             $"the score is ceph-mgr's: {theirs}",
             Token);
 
+        // Our manager has devicehealth, which ceph-mgr lacked here and which makes a pool; the balancer plans only when all is clean.
+        await Eventually.SeeAsync(
+            () => cluster.AskAsync("pg stat", Token),
+            static stat => stat.Contains($": {Groups + 1} active+clean;", StringComparison.Ordinal),
+            "the pool of devicehealth is clean too",
+            Token);
         await cluster.AskAsync("balancer mode upmap", Token);
         await cluster.AskAsync("balancer optimize plan uneven", Token);
         await cluster.AskAsync("balancer execute plan", Token);

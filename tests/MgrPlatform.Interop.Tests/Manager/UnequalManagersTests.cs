@@ -43,14 +43,14 @@ public sealed class UnequalManagersTests
         await File.WriteAllTextAsync(Path.Combine(folder, "module.py"), Module, Token);
         await File.WriteAllTextAsync(Path.Combine(folder, "plugin.json"), """{"name": "slowosds", "language": "python"}""", Token);
         await cluster.AskAsync("mgr", "module", "enable", "slowosds", "--force");
-        await cluster.AskAsync("config", "set", "mgr", "ms_bind_port_min", "24200");
-        await cluster.AskAsync("config", "set", "mgr", "ms_bind_port_max", "24299");
+        await cluster.AskAsync("config", "set", "mgr", "ms_bind_port_min", "26700");
+        await cluster.AskAsync("config", "set", "mgr", "ms_bind_port_max", "26799");
 
         await UnboundManagersEndAsync(cluster, plugins.FullName);
 
         var first = await cluster.StartOwnManagerAsync("x", plugins.FullName);
         var map = await cluster.UntilManagerAsync(static map => map.GetProperty("available").GetBoolean(), "x is available");
-        Assert.InRange(PortOf(map), 24200, 24299);
+        Assert.InRange(PortOf(map), 26700, 26799);
         Assert.Equal("osd.3", (await cluster.AskAsync("osd", "slow", "ls")).Trim());
         Assert.Equal(Path.Combine(cluster.Folder, "ours.x", "keyring"), (await cluster.AskAsync("osd", "slow", "keyring")).Trim());
         Assert.StartsWith("HEALTH_", await cluster.AskAsync("health"), StringComparison.Ordinal);
@@ -95,7 +95,7 @@ public sealed class UnequalManagersTests
         taken.Start();
         foreach (var (address, reason) in new[]
         {
-            ("203.0.113.5", "the manager cannot listen at 203.0.113.5:24200"),
+            ("203.0.113.5", "the manager cannot listen at 203.0.113.5:26700"),
             (taken.LocalEndpoint.ToString()!, $"somebody listens at {taken.LocalEndpoint} already"),
         })
         {
