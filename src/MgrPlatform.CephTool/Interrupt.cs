@@ -10,11 +10,12 @@ public sealed class Interrupt : IDisposable
     private readonly CancellationTokenSource _source = new();
     private readonly PosixSignalRegistration[] _registrations;
 
-    public Interrupt() => _registrations =
+    /// <param name="isDaemon">SIGHUP does not end it: that is how logrotate speaks to daemons.</param>
+    public Interrupt(bool isDaemon = false) => _registrations =
     [
         PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal),
         PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal),
-        PosixSignalRegistration.Create(PosixSignal.SIGHUP, OnSignal),
+        PosixSignalRegistration.Create(PosixSignal.SIGHUP, isDaemon ? static signal => signal.Cancel = true : OnSignal),
     ];
 
     public CancellationToken Token => _source.Token;

@@ -5,8 +5,14 @@ namespace MgrPlatform.CephTool;
 /// <summary>What this program is, in the words that it prints.</summary>
 public static class Product
 {
-    public static string Version { get; } =
-        typeof(Product).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0] ?? "0.0.0";
+    private const int ShortCommit = 12;
 
-    public static string VersionLine => $"mgrp {Version}";
+    // VERSION+COMMIT; without the commit when it was built outside a git checkout.
+    private static readonly string[] Built =
+        (typeof(Product).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "0.0.0").Split('+');
+
+    public static string Version => Built[0];
+
+    public static string VersionLine =>
+        Built is [_, { Length: >= ShortCommit } commit] ? $"mgrp {Version} ({commit[..ShortCommit]})" : $"mgrp {Version}";
 }

@@ -3,9 +3,9 @@ namespace MgrPlatform.CephTool;
 /// <summary>Runs a verb to its end or to Ctrl-C; turns every mistake of an operator into one line on stderr and an exit code.</summary>
 public static class ToolProcess
 {
-    public static async Task<int> RunAsync(Func<CancellationToken, Task<int>> verb)
+    public static async Task<int> RunAsync(Func<CancellationToken, Task<int>> verb, bool isDaemon = false)
     {
-        using var interrupt = new Interrupt();
+        using var interrupt = new Interrupt(isDaemon);
         try
         {
             return await verb(interrupt.Token);

@@ -1,4 +1,5 @@
 using MgrPlatform.CephTool;
 using MgrPlatform.Cli.Native;
 
-return SmallTool.Answers(args) ? await SmallTool.RunAsync(args) : WholeProgram.Become(args);
+var verb = ProgramName.AsVerb(args);
+return SmallTool.Answers(verb) && !ProgramName.AsksCephsVersion(verb) ? await SmallTool.RunAsync(verb) : WholeProgram.Become(args);

@@ -16,7 +16,7 @@ internal static partial class WholeProgram
     {
         var path = Path.Combine(AppContext.BaseDirectory, Name);
         var line = new string?[args.Length + 2];
-        line[0] = path;
+        line[0] = ProgramName.IsCephs ? ProgramName.Current : path;
         args.CopyTo(line, 1);
 
         // Our run time ignores it; who is started by the other program should meet it as it was.

@@ -1,4 +1,5 @@
 using MgrPlatform.CephTool.Words;
+using MgrPlatform.Cli.AsCeph;
 using MgrPlatform.Cli.Completion;
 using MgrPlatform.Cli.Daemons;
 
@@ -7,18 +8,24 @@ namespace MgrPlatform.Cli;
 /// <summary>The verbs of <c>mgrp</c>.</summary>
 internal static class CommandLine
 {
-    public static Task<int> RunAsync(string[] args) => ToolProcess.RunAsync(token =>
+    public static Task<int> RunAsync(string[] args)
     {
-        if (args is ["mon" or "dev", ..])
+        if (args is ["mon" or "dev" or ProgramName.Monitor, ..])
         {
             PrivateLibrary.ArrangeForSqlite();
         }
 
-        return RunAsync(args, token);
-    });
+        return ToolProcess.RunAsync(
+            token => RunAsync(args, token),
+            isDaemon: args is ["mon" or "mgr", "run", ..] or [ProgramName.Manager or ProgramName.Monitor, ..]);
+    }
 
     private static Task<int> RunAsync(string[] args, CancellationToken token) => args switch
     {
+        [ProgramName.Manager, .. var words] => new CephManager().RunAsync(words, token),
+        [ProgramName.Monitor, .. var words] => new CephMonitor().RunAsync(words, token),
+        _ when ProgramName.AsksCephsVersion(args) => CephVersion.PrintOfClusterAsync(null, token),
+
         // These two read words that are not ours to judge, and must be quick: the verbs' parser stays unloaded.
         ["ceph", .. var words] => CephVerb.RunAsync(words, TemplateAnswer.Render, token),
         [CephCompletion.Hidden, .. var words] => CompletionVerb.CompleteAsync(words, Console.Out, token),

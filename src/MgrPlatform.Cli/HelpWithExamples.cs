@@ -17,6 +17,13 @@ internal sealed class HelpWithExamples(HelpAction help) : SynchronousCommandLine
         ["module new"] = ["mgrp module new hello --lang python", "mgrp module new tape_robot --lang dotnet --dir ~/my-plugins"],
         ["module check"] = ["mgrp module check ~/my-plugins/hello"],
         ["module dev"] = ["mgrp module dev ~/my-plugins/hello", "hello Ada        (typed there: sent as a command)"],
+        ["module pack"] = ["mgrp module pack hello", "ceph module install -i hello-0.1.0.mgrp"],
+        ["module sign"] =
+        [
+            "openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out key.pem",
+            "mgrp module sign hello-0.1.0.mgrp --key key.pem",
+        ],
+        ["module index"] = ["mgrp module index /srv/www/modules"],
         ["mon mkfs"] = ["mgrp mon mkfs --id a --data /var/lib/mgrp/mon.a --mon a=10.0.0.1:3300 --keyring /etc/ceph/keyring"],
         ["mon run"] = ["mgrp mon run --id a --data /var/lib/mgrp/mon.a"],
         ["mgr run"] = ["mgrp mgr run --id y -c /etc/ceph/ceph.conf"],

@@ -1,3 +1,3 @@
 using MgrPlatform.Cli;
 
-return await CommandLine.RunAsync(args);
+return await CommandLine.RunAsync(ProgramName.AsVerb(args));

@@ -6,6 +6,7 @@ using MgrPlatform.Cli.Completion;
 using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Cli.Dev;
 using MgrPlatform.Cli.Monitors;
+using MgrPlatform.Cli.Packages;
 using MgrPlatform.Cli.Plugins;
 
 namespace MgrPlatform.Cli;
@@ -19,11 +20,15 @@ internal static partial class Verbs
         {
             DevVerb.Create(),
             new Command("ceph", "Send a command, with the official tool's words: mgrp ceph fs status"),
-            new Command("module", "Write plugins")
+            new Command("module", "Write plugins, and pack them for clusters")
             {
                 NewVerb.Create(),
                 CheckVerb.Create(),
                 ModuleDevVerb.Create(),
+                SdkVerb.Create(),
+                PackageVerbs.Pack(),
+                PackageVerbs.Sign(),
+                PackageVerbs.Index(),
             },
             MonVerb.Create(),
             MgrVerb.Create(),

@@ -3,7 +3,7 @@ using System.CommandLine.Invocation;
 
 namespace MgrPlatform.Cli;
 
-/// <summary>Prints the version without the commit that follows it in the assembly.</summary>
+/// <summary>Prints version and commit, as <c>mgrp ceph --version</c> does.</summary>
 internal sealed class VersionAction : SynchronousCommandLineAction
 {
     public override int Invoke(ParseResult parseResult)

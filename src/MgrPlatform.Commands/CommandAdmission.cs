@@ -14,7 +14,15 @@ public static class CommandAdmission
             return binding.Failure;
         }
 
-        var needs = entry.Declaration.Permission;
+        var isAdmin = entry.Declaration.Traits.HasFlag(CommandTraits.Admin);
+        if (isAdmin && request.Caller.Entity.StartsWith("mon.", StringComparison.Ordinal))
+        {
+            // A monitor passes a command on under its own name, which may do everything.
+            return CommandResult.Failure(
+                Errno.AccessDenied, $"send '{entry.Prefix}' to the manager, as the ceph tool does, and not through a monitor");
+        }
+
+        var needs = isAdmin ? CommandPermission.Everything : entry.Declaration.Permission;
         var asked = new CommandPermission(entry.Module, entry.Prefix, binding.Arguments, needs) { Service = entry.Service };
         return request.Caller.IsAllowed(asked) ? null : CommandResult.Failure(
             Errno.AccessDenied, $"{request.Caller.Entity} may not send '{entry.Prefix}': its mgr capabilities lack '{needs}' for it");

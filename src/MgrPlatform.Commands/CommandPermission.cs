@@ -5,6 +5,9 @@ namespace MgrPlatform.Commands;
 public sealed record CommandPermission(
     string Module, string Prefix, IReadOnlyDictionary<string, string> Arguments, string Permission)
 {
+    /// <summary>The <see cref="Permission"/> that only <c>allow *</c> grants.</summary>
+    public const string Everything = "*";
+
     /// <inheritdoc cref="CommandDeclaration.Service"/>
     public string Service { get; init; } = "mgr";
 }

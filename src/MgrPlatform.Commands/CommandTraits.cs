@@ -20,4 +20,7 @@ public enum CommandTraits
 
     /// <summary>Daemons send it to each other; it is in no description.</summary>
     Internal = 1 << 4,
+
+    /// <summary>It needs <c>allow *</c>. A declaration cannot say so: Ceph's monitors know only the letters r, w and x.</summary>
+    Admin = 1 << 5,
 }

@@ -4,13 +4,14 @@ using System.Collections.Immutable;
 namespace MgrPlatform.Commands;
 
 /// <summary>
-/// Finds the command that is fewest typing mistakes away from what was typed. One that stops, removes or overrides something is never
+/// Finds the command that is fewest typing mistakes away from what was typed. One that changes the cluster is never
 /// proposed: people follow such a hint without looking, and what they meant may not be there at all.
 /// </summary>
 internal static class NearestCommand
 {
     private const int LongestTyped = 200;
 
+    // Admin sockets declare no permissions, and some modules the wrong ones.
     private static readonly FrozenSet<string> Harmful = FrozenSet.Create(
         StringComparer.Ordinal,
         "abort", "blacklist", "blocklist", "cancel", "clear", "deactivate", "deauthorize", "del", "delete", "destroy", "disable", "down",
@@ -24,7 +25,7 @@ internal static class NearestCommand
         var fewest = int.MaxValue;
         foreach (var entry in entries)
         {
-            if (!entry.IsShown || IsHarmful(entry.Signature))
+            if (!entry.IsShown || entry.Declaration.Permission.Contains('w', StringComparison.Ordinal) || IsHarmful(entry.Signature))
             {
                 continue;
             }

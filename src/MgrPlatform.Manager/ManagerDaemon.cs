@@ -64,9 +64,9 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
         _started = _time.GetTimestamp();
         var fsid = monitors.Maps.MonMap!.Fsid;
         _identity = new ClusterIdentity(options.Configuration.Name.Id, fsid, facts.Version, facts.Release);
-        _running = new RunningOptions(OwnConfiguration(options));
-        _running.Changed += FollowVerbosity;
-        FollowVerbosity();
+        _running = new RunningOptions(CephOptions.Of(options.Configuration));
+        _running.Changed += FollowOptions;
+        FollowOptions();
         _tell = new TellWords(_running, Status, () => (_term ?? _next)?.Counters() ?? []);
         _machine = new RoleMachine(options.Role, options.Configuration.Name.Id, fsid);
         // Before the first beacon: with it the monitors would take a second process of our name for the first one, come back.
@@ -145,7 +145,7 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
             if (options.ChooseAddress is { } choose)
             {
                 var configured = monitors.Maps.Config ?? ReadOnlyDictionary<string, string>.Empty;
-                var place = choose(OwnConfiguration(options).With(configured).FindSet);
+                var place = choose(CephOptions.Of(options.Configuration).With(configured).FindSet);
                 options = options with { ChooseAddress = _ => place };
             }
 
@@ -205,24 +205,11 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
         return answer.IsSuccess ? ClusterFacts.Read(MetadataQuery.Read("mon", null, answer.Output)) : ClusterFacts.Unknown;
     }
 
-    /// <summary>What our own file and command line say of the options that there are.</summary>
-    private static CephOptions OwnConfiguration(ManagerOptions options)
+    private void FollowOptions()
     {
-        var configuration = options.Configuration;
-        var file = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
-        var commandLine = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
-        // They are shown to clients and modules: our own key is not among them.
-        foreach (var name in OptionCatalog.Names.Where(name => name != "key" && configuration.IsSet(name)))
-        {
-            (configuration.IsOverridden(name) ? commandLine : file)[name] = OptionCatalog.Normal(name, configuration.Find(name)!);
-        }
-
-        file["name"] = configuration.Name.ToString();
-        file["cluster"] = configuration.Cluster;
-        return new CephOptions(file.ToImmutable(), commandLine.ToImmutable()) { Fill = configuration.Expand };
+        _options.Verbosity?.Follow(_running.Current);
+        _options.OptionsChanged?.Invoke(_running.Current);
     }
-
-    private void FollowVerbosity() => _options.Verbosity?.Follow(_running.Current);
 
     private ManagerStatus Status()
     {

@@ -3,6 +3,7 @@ using System.Net;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.Server;
+using MgrPlatform.Manager.State;
 using MgrPlatform.Messenger.Transport;
 
 namespace MgrPlatform.Manager;
@@ -64,6 +65,12 @@ public sealed record ManagerOptions
 
     /// <summary>Follows <c>debug_mgr</c> and <c>debug_ms</c>; null when the loggers ask nobody.</summary>
     public LogVerbosity? Verbosity { get; init; }
+
+    /// <summary>Told of Ceph's options at the start and whenever they change, from any thread.</summary>
+    public Action<CephOptions>? OptionsChanged { get; init; }
+
+    /// <summary>What health advises when Ceph's own modules are missing; null where nobody expects them.</summary>
+    public string? CephModulesAdvice { get; init; }
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 }

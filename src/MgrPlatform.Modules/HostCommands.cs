@@ -5,6 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Services;
 
 namespace MgrPlatform.Modules;
@@ -22,7 +23,7 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
 
         return request.Prefix switch
         {
-            "module ls" => request.Format.StartsWith("json", StringComparison.Ordinal) || request.Format == "yaml"
+            "module ls" => WantsJson(request)
                 ? Json(new JsonArray([.. host.Modules.Select(status => (JsonNode)Describe(status))]), request.Format)
                 : CommandResult.Success(Table(host.Modules)),
             "module info" => Info(host.FindAgent(module)!, request.Format),
@@ -33,6 +34,20 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
             _ => CommandResult.Failure(Errno.Invalid, $"the host does not know '{request.Prefix}'"),
         };
     }
+
+    /// <summary>A table, or a list of objects for whoever asks for a format.</summary>
+    public static CommandResult Rows(CommandRequest request, string[] columns, IEnumerable<string[]> rows) => WantsJson(request)
+        ? Json(
+            new JsonArray([.. rows.Select(row => new JsonObject(
+                columns.Zip(row, static (column, cell) => KeyValuePair.Create(column, (JsonNode?)cell))))]),
+            request.Format)
+        : CommandResult.Success(Table([
+            [.. columns.Select(static column => column.ToUpperInvariant())],
+            .. rows.Select(static row => Array.ConvertAll(row, static cell => cell.Length > 0 ? PackageContents.Printable(cell) : "-")),
+        ]));
+
+    private static bool WantsJson(CommandRequest request) =>
+        request.Format.StartsWith("json", StringComparison.Ordinal) || request.Format == "yaml";
 
     private static async Task<CommandResult> AttachAsync(ModuleAgent agent, CancellationToken cancellationToken)
     {
@@ -138,14 +153,16 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
 
     private static string Word(ModuleState state) => state.ToString().ToLowerInvariant();
 
-    private static string Table(IReadOnlyList<ModuleStatus> modules)
+    private static string Table(IReadOnlyList<ModuleStatus> modules) => Table([
+        ["NAME", "LANGUAGE", "STATE", "SINCE", "PID", "CPU", "MEMORY", "CALLS", "P99", "RESTARTS", "DENIED", "VERSION", "LAST ERROR"],
+        .. modules.Select(Row),
+    ]);
+
+    private static string Table(List<string[]> rows)
     {
-        List<string[]> rows =
-            [["NAME", "LANGUAGE", "STATE", "SINCE", "PID", "CPU", "MEMORY", "CALLS", "P99", "RESTARTS", "DENIED", "LAST ERROR"]];
-        rows.AddRange(modules.Select(Row));
         var widths = Enumerable.Range(0, rows[0].Length).Select(column => rows.Max(row => row[column].Length)).ToArray();
-        return string.Join(
-            '\n', rows.Select(row => string.Join("  ", row.Select((cell, column) => cell.PadRight(widths[column]))).TrimEnd()));
+        return string.Concat(
+            rows.Select(row => string.Join("  ", row.Select((cell, column) => cell.PadRight(widths[column]))).TrimEnd() + '\n'));
     }
 
     private static string[] Row(ModuleStatus status) =>
@@ -161,6 +178,7 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
         status.Calls == 0 ? "-" : string.Create(CultureInfo.InvariantCulture, $"{status.P99Latency.TotalMilliseconds:0.0}ms"),
         status.Restarts.ToString(CultureInfo.InvariantCulture),
         status.Denied.ToString(CultureInfo.InvariantCulture),
+        status.Version.Length > 0 ? status.Version : "-",
         OneLine(status),
     ];
 

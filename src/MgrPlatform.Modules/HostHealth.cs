@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Services;
 
@@ -10,7 +11,7 @@ namespace MgrPlatform.Modules;
 /// Names in the cluster's health every module that fails, was restarted, could not be reloaded, or is over a limit, with the reason.
 /// A module that cannot run on this machine is no fault of the cluster: <c>module ls</c> shows it.
 /// </summary>
-internal sealed class HostHealth(HostContext context)
+internal sealed class HostHealth(HostContext context, VersionWatch versions)
 {
     private static readonly TimeSpan RecentRestart = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan RecentLoss = TimeSpan.FromMinutes(1);
@@ -22,6 +23,9 @@ internal sealed class HostHealth(HostContext context)
     private readonly Dictionary<string, (int Restarts, TimeSpan At)> _restarts = new(StringComparer.Ordinal);
     private ImmutableSortedDictionary<string, HealthCheck> _published = ImmutableSortedDictionary<string, HealthCheck>.Empty;
     private bool _changed = true;
+
+    /// <summary>Modules that every cluster wants, and that no plugin path has.</summary>
+    public string[] MissingOfCeph { get; set; } = [];
 
     public void MarkChanged() => Volatile.Write(ref _changed, true);
 
@@ -100,7 +104,15 @@ internal sealed class HostHealth(HostContext context)
         Add(checks, "MGR_MODULE_MISSING", HealthSeverity.Warning, "are enabled and not installed", context.Missing.Select(name => (
             name,
             $"Module '{name}' is enabled, and mgr.{context.Backend.Identity.ManagerId}, which is active, does not have it: install it in "
-                + $"{string.Join(" or ", context.Options.PluginPaths)} there, or disable it")));
+                + $"{string.Join(" or ", context.Options.PluginPaths)} there, give it to all managers with "
+                + $"'ceph module install', or 'ceph mgr module disable {name}'")));
+        Add(checks, "MGR_MODULE_VERSION", HealthSeverity.Warning, "differ between managers", versions.Differences);
+        if (context.Options.CephModulesAdvice is { } advice && MissingOfCeph is { Length: > 0 } lacking)
+        {
+            var summary = $"mgr.{context.Backend.Identity.ManagerId} serves without Ceph's modules {string.Join(", ", lacking)}";
+            checks["MGR_CEPH_MODULES_MISSING"] = new HealthCheck(HealthSeverity.Warning, summary, lacking.Length, [advice]);
+        }
+
         lock (_lock)
         {
             Add(checks, "MGR_MODULE_LEAK", HealthSeverity.Warning, "could not be unloaded", _leaks.Select(leak => ("", leak)));

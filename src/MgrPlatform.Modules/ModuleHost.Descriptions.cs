@@ -45,7 +45,7 @@ public sealed partial class ModuleHost
         {
             foreach (var agent in agents)
             {
-                await agent.Runs.DescribeAsync(_stopping.Token);
+                await agent.Runs.DescribeAsync(isUrgent: false, _stopping.Token);
             }
 
             _context.OfferCommands(agents);

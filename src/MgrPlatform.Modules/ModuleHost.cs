@@ -4,6 +4,7 @@ using System.Threading.Channels;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Runtimes.Child;
@@ -26,14 +27,16 @@ public sealed partial class ModuleHost : IAsyncDisposable
 
     private readonly HostContext _context;
     private readonly HostCommands _commands;
-    private readonly PluginScanner _scanner;
+    private readonly PackageCommands _packageCommands;
+    private readonly PackageMirror _mirror;
+    private readonly VersionWatch _versions;
+    private readonly ModuleRegistry _registry;
     private readonly HostHealth _health;
     private readonly PluginBuilds _builds;
     private readonly RunFolder _runFolder;
     private readonly Dictionary<PluginLanguage, IRuntime> _runtimes;
     private readonly IRuntime _hosted;
     private readonly ConcurrentDictionary<string, ModuleAgent> _agents = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _missing = new(StringComparer.Ordinal);
     private readonly Channel<bool> _wake = Channel.CreateBounded<bool>(
         new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
     private readonly CancellationTokenSource _stopping = new();
@@ -62,8 +65,12 @@ public sealed partial class ModuleHost : IAsyncDisposable
             [PluginLanguage.DotNet] = new ChildRuntime(new DotNetPlanner(options, _builds), options, _runFolder.FullName),
             [PluginLanguage.Executable] = new ChildRuntime(new ExecutablePlanner(), options, _runFolder.FullName),
         };
-        _scanner = new PluginScanner(_context, AgentFor);
-        _health = new HostHealth(_context);
+        var (store, cache) = (new PackageStore(backend, time), new PackageCache(options));
+        _mirror = new PackageMirror(_context, store, cache, () => _wake.Writer.TryWrite(true), _stopping.Token);
+        _packageCommands = new PackageCommands(_context, store, _mirror, new PackageInstaller(this, _context, store, cache, _mirror));
+        _versions = new VersionWatch(_context, _stopping.Token);
+        _health = new HostHealth(_context, _versions);
+        _registry = new ModuleRegistry(_context, _agents, _mirror, _health);
         _hosted = new HostedRuntime(_builds, _health.AddLeak);
         _commands = new HostCommands(this, _context);
         _context.SetOwnCommands(CommandCatalog.ModuleHost.Declarations);
@@ -90,7 +97,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
         while (true)
         {
             var changed = Volatile.Read(ref _changed).Task;
-            if (_agents.Values.All(agent => agent.IsSettled))
+            if (!_registry.IsFetching && _agents.Values.All(agent => agent.IsSettled && !_registry.IsAboutToStart(agent)))
             {
                 _health.Report(_agents.Values); // Whoever waited may set a module's option next: the cluster must know it.
                 return;
@@ -124,18 +131,20 @@ public sealed partial class ModuleHost : IAsyncDisposable
 
         if (entry.Owner == CommandTable.HostOwner)
         {
-            return await _commands.ExecuteAsync(bound, cancellationToken);
+            return PackageCommands.Answers(entry)
+                ? await _packageCommands.ExecuteAsync(bound, cancellationToken)
+                : await _commands.ExecuteAsync(bound, cancellationToken);
         }
 
         return _agents.TryGetValue(entry.Owner, out var agent)
             ? await agent.ExecuteAsync(bound, cancellationToken)
-            : CommandResult.Failure(Errno.TryAgain, $"module '{entry.Owner}' is gone; try again");
+            : CommandResult.Failure(Errno.NotSupported, $"module '{entry.Owner}' was removed");
     }
 
     /// <summary>Replaces a module's code by what is on disk. Null when it answers now, otherwise why it does not.</summary>
     public async Task<string?> ReloadAsync(string module, CancellationToken cancellationToken)
     {
-        _scanner.Scan(isFirst: false, atOnce: module);
+        _registry.Scan(isFirst: false, atOnce: module);
         return _agents.TryGetValue(module, out var agent)
             ? await agent.ReloadAsync(cancellationToken)
             : $"there is no module '{module}'";
@@ -146,7 +155,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
         _subscription?.Dispose();
         await _stopping.CancelAsync();
         await _loop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // Who runs the host has seen it.
-        await _describing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(_describing, _mirror.WhenIdleAsync(), _versions.Writing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         foreach (var agent in _agents.Values)
         {
             agent.Post(new ModuleInput.Stop());
@@ -158,6 +167,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
             await agent.DisposeAsync();
         }
 
+        _packageCommands.Dispose();
         _builds.Dispose();
         _context.Dispose();
         _stopping.Dispose();
@@ -165,6 +175,13 @@ public sealed partial class ModuleHost : IAsyncDisposable
     }
 
     internal ModuleAgent? FindAgent(string name) => _agents.GetValueOrDefault(name);
+
+    /// <summary>Takes a changed package now. Null when its code answers, otherwise why it does not.</summary>
+    internal Task<string?> FollowPackagesAsync(string module, CancellationToken cancellationToken)
+    {
+        _registry.Apply();
+        return _registry.LoadOf(module).WaitAsync(cancellationToken);
+    }
 
     private async Task WhenEndedAsync()
     {
@@ -218,6 +235,11 @@ public sealed partial class ModuleHost : IAsyncDisposable
                 continue;
             }
 
+            if (method == "options" && agent.State is ModuleState.Failed or ModuleState.Unsupported)
+            {
+                agent.Post(new ModuleInput.Reload()); // The old value may have been the reason.
+            }
+
             var prefix = $"mgr/{module.Key}/".Length;
             agent.Runs.Push(method, writer =>
             {
@@ -263,13 +285,17 @@ public sealed partial class ModuleHost : IAsyncDisposable
             var now = _context.Clock();
             if (options.ScanInterval > TimeSpan.Zero && now >= nextScan)
             {
-                _scanner.Scan(isFirst: false);
+                _registry.Scan(isFirst: false);
                 var end = _context.Clock();
                 var pause = (end - now) * PausePerScan;
                 nextScan = end + (pause > options.ScanInterval ? pause : options.ScanInterval);
             }
 
-            ApplyEnabled();
+            _registry.Apply();
+            await _registry.ForgetGoneAsync();
+            _mirror.Sweep(_agents.Values.SelectMany(static agent => agent.Runs.Folders));
+            _versions.Look(_agents.Values, _mirror.State);
+            SignalChange(); // A package that fails to come changes no module.
             DescribeDisabled();
             if (now - lastAccount >= options.AccountInterval)
             {
@@ -296,6 +322,4 @@ public sealed partial class ModuleHost : IAsyncDisposable
             // The host stops.
         }
     }
-
-    private ModuleAgent AgentFor(string name) => _agents.GetOrAdd(name, static (key, context) => new ModuleAgent(key, context), _context);
 }

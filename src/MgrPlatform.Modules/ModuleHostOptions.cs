@@ -16,6 +16,12 @@ public sealed record ModuleHostOptions
     /// <summary>Holds <c>python</c>, <c>javascript</c> and <c>dotnet</c>: the runners that live in the children.</summary>
     public required string SdkDirectory { get; init; }
 
+    /// <summary>The index of packages, for a cluster that has named none.</summary>
+    public string BundledIndex { get; init; } = Path.Combine(AppContext.BaseDirectory, "index", "index.json");
+
+    /// <summary>Managers whose modules differ for this long are named in health.</summary>
+    public TimeSpan VersionPatience { get; init; } = TimeSpan.FromSeconds(15);
+
     /// <summary>Where modules with <c>log_to_file</c> write; created when needed.</summary>
     public string? LogDirectory { get; init; }
 
@@ -44,6 +50,9 @@ public sealed record ModuleHostOptions
     /// With <see cref="SkipsMissing"/>: the modules whose absence is named in health all the same; null: none.
     /// </summary>
     public Func<string, bool>? IsMissed { get; init; }
+
+    /// <summary>The others are Ceph's own. With this advice health names their absence too, in a check of its own.</summary>
+    public string? CephModulesAdvice { get; init; }
 
     /// <summary>
     /// Modules that are not enabled are loaded for a moment, to tell the cluster of their options and commands. Not those in .NET,

@@ -2,19 +2,42 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Threading.Channels;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Services;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules;
 
-/// <summary>Follows the plugin paths, and tells the agents what is new there.</summary>
-internal sealed partial class PluginScanner(HostContext context, Func<string, ModuleAgent> agentFor)
+/// <summary>Follows the cluster's packages and the plugin paths, in this order, and tells the agents what is new there.</summary>
+internal sealed partial class PluginScanner(HostContext context, PackageMirror mirror, Func<string, ModuleAgent> agentFor)
 {
+    /// <summary>Whoever deletes a folder to copy a new one into its place has so long.</summary>
+    private static readonly TimeSpan AbsencePatience = TimeSpan.FromSeconds(3);
+
     private readonly Dictionary<string, ulong> _changing = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, TimeSpan> _absentSince = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, Task<string?>> _loads = new(StringComparer.Ordinal);
+    private ImmutableDictionary<string, string> _packages = [];
     private ImmutableSortedDictionary<string, Plugin> _catalog = ImmutableSortedDictionary<string, Plugin>.Empty;
 
+    /// <summary>Modules whose package is being fetched.</summary>
+    public ImmutableHashSet<string> Coming { get; private set; } = [];
+
     public bool Has(string name) => _catalog.ContainsKey(name);
+
+    /// <summary>What becomes of the module's last change on disk: null when it answers, else why it does not.</summary>
+    public Task<string?> LoadOf(string name) => _loads.GetValueOrDefault(name) ?? Task.FromResult<string?>(null);
+
+    /// <summary>Scans when a package has come or gone.</summary>
+    public void FollowPackages()
+    {
+        var state = mirror.Follow();
+        if (state.Folders.Count != _packages.Count || state.Folders.Except(_packages).Any() || !state.Coming.SetEquals(Coming))
+        {
+            Scan(isFirst: false);
+        }
+    }
 
     /// <summary>
     /// Compares the plugin paths with what is known. A changed folder must look the same twice before it is loaded: it may be half written.
@@ -23,10 +46,11 @@ internal sealed partial class PluginScanner(HostContext context, Func<string, Mo
     /// <param name="atOnce">A module that is about to be reloaded: what its folder holds now is what is wanted.</param>
     public void Scan(bool isFirst, string? atOnce = null)
     {
+        var (packages, _, _, coming) = mirror.Follow();
         ImmutableSortedDictionary<string, Plugin> found;
         try
         {
-            found = PluginCatalog.Scan(context.Options.PluginPaths);
+            found = PluginCatalog.Scan([.. packages.Values, .. context.Options.PluginPaths]);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -34,31 +58,50 @@ internal sealed partial class PluginScanner(HostContext context, Func<string, Mo
             return;
         }
 
-        lock (_changing)
+        // A folder must not run for a moment in the place of a package that is on its way.
+        foreach (var plugin in found.Values.Where(plugin => !coming.Contains(plugin.Name)))
         {
-            foreach (var plugin in found.Values)
+            _absentSince.Remove(plugin.Name);
+            if (_catalog.TryGetValue(plugin.Name, out var known)
+                && known.Stamp == plugin.Stamp && known.Folder == plugin.Folder && known.Problem == plugin.Problem)
             {
-                if (_catalog.TryGetValue(plugin.Name, out var known)
-                    && known.Stamp == plugin.Stamp && known.Folder == plugin.Folder && known.Problem == plugin.Problem)
-                {
-                    _changing.Remove(plugin.Name);
-                }
-                else if (isFirst || plugin.Name == atOnce || (_changing.TryGetValue(plugin.Name, out var seen) && seen == plugin.Stamp))
-                {
-                    _changing.Remove(plugin.Name);
-                    Accept(plugin, isNews: !isFirst && plugin.Name != atOnce);
-                }
-                else
-                {
-                    _changing[plugin.Name] = plugin.Stamp;
-                }
+                _changing.Remove(plugin.Name);
             }
+            else if (isFirst || IsWhole(plugin.Name) || (_changing.TryGetValue(plugin.Name, out var seen) && seen == plugin.Stamp))
+            {
+                _changing.Remove(plugin.Name);
+                Accept(plugin, isNews: !isFirst && plugin.Name != atOnce);
+            }
+            else
+            {
+                _changing[plugin.Name] = plugin.Stamp;
+            }
+        }
 
-            foreach (var gone in _catalog.Keys.Where(name => !found.ContainsKey(name)).ToList())
+        foreach (var gone in _catalog.Values.Where(plugin => !found.ContainsKey(plugin.Name)))
+        {
+            _absentSince.TryAdd(gone.Name, context.Clock());
+            if (IsWhole(gone.Name) || context.Clock() - _absentSince[gone.Name] > AbsencePatience)
             {
-                _catalog = _catalog.Remove(gone);
-                Log.PluginGone(context.Logger, gone);
+                Withdraw(gone);
             }
+        }
+
+        (_packages, Coming) = (packages, coming);
+
+        bool IsWhole(string name) =>
+            name == atOnce || Coming.Contains(name) || packages.GetValueOrDefault(name) != _packages.GetValueOrDefault(name);
+    }
+
+    private void Withdraw(Plugin plugin)
+    {
+        _catalog = _catalog.Remove(plugin.Name);
+        _absentSince.Remove(plugin.Name);
+        _loads.TryRemove(plugin.Name, out _);
+        agentFor(plugin.Name).SetPlugin(null);
+        if (!_packages.ContainsKey(plugin.Name) && context.Backend.EnabledModules.Contains(plugin.Name))
+        {
+            Log.PluginGone(context.Logger, plugin.Name, plugin.Folder);
         }
     }
 
@@ -74,7 +117,7 @@ internal sealed partial class PluginScanner(HostContext context, Func<string, Mo
         else if (isNews)
         {
             Log.PluginChanged(context.Logger, plugin.Name);
-            agent.Post(new ModuleInput.Reload()); // Ends a refusal, too, of a module that is not enabled yet.
+            _loads[plugin.Name] = agent.ReloadAsync(CancellationToken.None); // Ends a refusal, too, of a module that is not enabled yet.
         }
     }
 
@@ -86,8 +129,8 @@ internal sealed partial class PluginScanner(HostContext context, Func<string, Mo
         [LoggerMessage(
             EventId = 4031,
             Level = LogLevel.Warning,
-            Message = "Plugin {Plugin} is gone from the plugin paths; what runs goes on")]
-        internal static partial void PluginGone(ILogger logger, string plugin);
+            Message = "Module {Plugin} is stopped: its folder {Folder} is gone. It starts again when that is back")]
+        internal static partial void PluginGone(ILogger logger, string plugin, string folder);
 
         [LoggerMessage(EventId = 4032, Level = LogLevel.Warning, Message = "The plugin paths cannot be read: {Reason}")]
         internal static partial void ScanFailed(ILogger logger, string reason);

@@ -38,6 +38,12 @@ public sealed partial class TidyTests
     public void No_folder_is_a_drawer_for_everything() =>
         Assert.Empty(Sources.SelectMany(path => path.Split('/')[..^1]).Where(Drawers.Contains).Distinct());
 
+    [Theory]
+    [InlineData("plugin-sdk/javascript/package.json")]
+    [InlineData("plugin-sdk/python/mgrp_runtime/__init__.py")]
+    public void An_sdk_has_the_products_version(string file) => Assert.Contains(
+        $"\"{typeof(TidyTests).Assembly.GetName().Version!.ToString(3)}\"", Repository.Read(file), StringComparison.Ordinal);
+
     [Fact]
     public void Tests_do_not_sleep() =>
         Assert.Empty(Repository.Files("tests", "*.cs")

@@ -49,7 +49,7 @@ public sealed class CommandHelpTests
     [Fact]
     public void Unknown_words_name_the_nearest_command()
     {
-        Assert.Equal("no such command: 'osd inn'; did you mean 'osd in'?\n", CommandHelp.Render(Table, ["osd", "inn"]));
+        Assert.Equal("no such command: 'fs staus'; did you mean 'fs status'?\n", CommandHelp.Render(Table, ["fs", "staus"]));
     }
 
     [Theory]

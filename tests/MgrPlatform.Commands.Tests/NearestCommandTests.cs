@@ -31,9 +31,14 @@ public sealed class NearestCommandTests
         Assert.DoesNotContain(nearest.Split(' ', '-', '_'), word => harmful.Contains(word));
     }
 
+    [Fact]
+    public void None_that_writes_is_proposed_whichever_is_mistyped() => Assert.All(
+        Ceph.Entries.Where((_, number) => number % 7 == 0),
+        entry => Assert.DoesNotContain('w', Ceph.Nearest($"{entry.Prefix}x".Split(' '))?.Declaration.Permission ?? ""));
+
     [Theory]
     [InlineData("osd statsu", "osd stat")]
-    [InlineData("osd pool crate x", "osd pool create")]
+    [InlineData("osd pool stast x", "osd pool stats")]
     [InlineData("helth", "health")]
     public void Others_are(string typed, string meant) => Assert.StartsWith(
         meant, Ceph.Nearest(typed.Split(' '))!.Prefix, StringComparison.Ordinal);

@@ -67,6 +67,7 @@ class Plugin:
     def put_on_path(self, sdk: str) -> None:
         """The plugin's parent folder (for packages) and the plugin come first, our own modules last."""
         front = [os.path.dirname(self.path), self.path] if self.is_package else [self.path]
+        front += filter(os.path.isdir, [os.path.join(self.path, "site-packages")])  # what `module pack` has brought
         back = [sdk, os.path.join(sdk, "standins")]
         sys.path[:] = front + [p for p in sys.path if p not in front and p not in back] + back
         sys.path_hooks.insert(0, self._finder)

@@ -4,7 +4,7 @@ namespace MgrPlatform.CephTool.Clusters;
 
 /// <summary>
 /// Which cluster words are for. A real one is named by an option such as <c>-c</c>; without one it is the dev cluster of this folder, then
-/// whatever CEPH_CONF and Ceph's own places say.
+/// whatever CEPH_CONF and Ceph's own places say. Under the name <c>ceph</c> the working directory does not count.
 /// </summary>
 internal static class ClusterChoice
 {
@@ -22,7 +22,7 @@ internal static class ClusterChoice
         }
 
         var connection = arguments.Connection;
-        if (arguments.Directory is null && connection.NamesMonitors)
+        if (arguments.Directory is null && (connection.NamesMonitors || ProgramName.IsCephs))
         {
             return connection;
         }

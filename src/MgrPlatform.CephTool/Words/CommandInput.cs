@@ -3,6 +3,8 @@ namespace MgrPlatform.CephTool.Words;
 /// <summary>Reads what <c>-i</c> names.</summary>
 internal static class CommandInput
 {
+    private const int MostBytes = 127 << 20; // With its command it fits a frame.
+
     /// <param name="file">Null for none, <c>-</c> for stdin.</param>
     /// <exception cref="CommandLineException">It cannot be read.</exception>
     public static async Task<ReadOnlyMemory<byte>> ReadAsync(string? file, CancellationToken cancellationToken)
@@ -14,15 +16,20 @@ internal static class CommandInput
 
         try
         {
-            if (file != "-")
+            await using var source = file == "-" ? Console.OpenStandardInput() : File.OpenRead(file);
+            using var input = new MemoryStream();
+            var buffer = new byte[64 * 1024];
+            while (await source.ReadAsync(buffer, cancellationToken) is > 0 and var count)
             {
-                return await File.ReadAllBytesAsync(file, cancellationToken);
+                if (Math.Max(source.CanSeek ? source.Length : 0, input.Length + count) > MostBytes)
+                {
+                    throw new CommandLineException($"ceph: no daemon takes an input of more than {MostBytes >> 20} MiB", ExitCode.Failure);
+                }
+
+                input.Write(buffer, 0, count);
             }
 
-            using var buffer = new MemoryStream();
-            await using var stdin = Console.OpenStandardInput();
-            await stdin.CopyToAsync(buffer, cancellationToken);
-            return buffer.ToArray();
+            return input.ToArray();
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {

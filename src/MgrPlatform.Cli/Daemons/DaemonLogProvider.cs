@@ -5,13 +5,13 @@ namespace MgrPlatform.Cli.Daemons;
 
 /// <summary>A daemon's log: one line each to stderr, where a service manager collects it, and to its file when it has one.</summary>
 /// <param name="stderr">Where lines go without a file; the process's own if it is left out.</param>
-internal sealed class DaemonLogProvider(Dev.LogFile? file, TimeProvider time, TextWriter? stderr = null) : ILoggerProvider
+internal sealed class DaemonLogProvider(LogFile? file, TimeProvider time, TextWriter? stderr = null) : ILoggerProvider
 {
     private readonly Lock _lock = new();
     private readonly TextWriter _stderr = stderr ?? Console.Error;
     private long _missing;
 
-    public ILogger CreateLogger(string categoryName) => new Logger(this, categoryName[(categoryName.LastIndexOf('.') + 1)..]);
+    public ILogger CreateLogger(string categoryName) => new LineLogger(categoryName, Write);
 
     public void Dispose()
     {
@@ -43,23 +43,6 @@ internal sealed class DaemonLogProvider(Dev.LogFile? file, TimeProvider time, Te
             catch (IOException)
             {
                 _missing++; // It may be a file on a full disk. No daemon ends for its log.
-            }
-        }
-    }
-
-    private sealed class Logger(DaemonLogProvider provider, string category) : ILogger
-    {
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => logLevel != LogLevel.None;
-
-        public void Log<TState>(
-            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
-        {
-            if (IsEnabled(logLevel))
-            {
-                provider.Write(logLevel, category, formatter(state, exception), exception);
             }
         }
     }

@@ -1,20 +1,15 @@
 using System.CommandLine;
+using System.Runtime.InteropServices;
 using MgrPlatform.Client;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Manager;
 using MgrPlatform.Wire.Primitives;
-using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Daemons;
 
 /// <summary><c>mgrp mgr run</c>: a manager of a cluster, ours or a real Ceph, in the foreground until SIGTERM.</summary>
 internal static class MgrVerb
 {
-    // Starting children and reading folders blocks threads; beacons must not wait for the pool to notice.
-    private const int Threads = 16;
-
-    private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(30);
-
     public static Command Create()
     {
         var id =
@@ -56,24 +51,21 @@ internal static class MgrVerb
         {
             try
             {
-                return await RunAsync(
-                    Configuration(parsed.GetRequiredValue(id), parsed.GetValue(conf), parsed.GetValue(keyring)),
-                    parsed.GetValue(address),
-                    configuration => new ManagerOptions
+                var configuration = Configuration(parsed.GetRequiredValue(id), parsed.GetValue(conf), parsed.GetValue(keyring));
+                await using var file = parsed.GetValue(log) is { } path ? new LogFile(path) : null;
+                using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, _ => file?.Reopen());
+                var usual = ManagerService.OptionsOf(configuration, parsed.GetRequiredValue(pluginPaths));
+                return await ManagerService.RunAsync(
+                    usual with
                     {
-                        Configuration = configuration,
-                        StateDirectory = Path.GetFullPath(
-                            parsed.GetValue(state) ?? configuration.Get("mgr_data", $"/var/lib/ceph/mgr/ceph-{configuration.Name.Id}")),
-                        PluginPaths =
-                        [
-                            .. parsed.GetRequiredValue(pluginPaths).Select(Path.GetFullPath),
-                            Path.Combine(AppContext.BaseDirectory, "plugins"),
-                        ],
+                        StateDirectory = Path.GetFullPath(parsed.GetValue(state) ?? usual.StateDirectory),
                         Python = options.PythonOf(parsed),
                         Node = options.NodeOf(parsed),
-                        AdminSocket = AdminSocket(configuration),
+                        CephModulesAdvice = "'apt install ceph-mgr-modules-core' on its host, and start it with "
+                            + "'--plugin-path /usr/share/ceph/mgr --python /usr/bin/python3'",
                     },
-                    parsed.GetValue(log),
+                    parsed.GetValue(address),
+                    new DaemonLogProvider(file, TimeProvider.System),
                     options.LogLevelOf(parsed),
                     cancellationToken);
             }
@@ -95,60 +87,6 @@ internal static class MgrVerb
         });
 
     /// <summary>Modules are told it too, and have other working directories.</summary>
-    private static string Absolute(string places) => string.Join(
+    internal static string Absolute(string places) => string.Join(
         ',', places.Split(',').Select(static place => place.StartsWith('$') ? place : Path.GetFullPath(place)));
-
-    /// <summary>Where it can be made; a manager does without, as its commands come over the wire.</summary>
-    private static string? AdminSocket(CephConfiguration configuration) =>
-        configuration.Find("admin_socket") is { Length: > 0 } path && Directory.Exists(Path.GetDirectoryName(path)) ? path : null;
-
-    private static async Task<int> RunAsync(
-        CephConfiguration configuration,
-        string? address,
-        Func<CephConfiguration, ManagerOptions> build,
-        string? logFile,
-        LogLevel level,
-        CancellationToken cancellationToken)
-    {
-        ThreadPool.SetMinThreads(Threads, Threads);
-        await using var file = logFile is null ? null : new Dev.LogFile(logFile);
-        var verbosity = new LogVerbosity(level);
-        using var loggers = new LoggerFactory([new DaemonLogProvider(file, TimeProvider.System)], LogFilter.Of(verbosity));
-        ManagerDaemon? daemon = null;
-        try
-        {
-            var monitors = await MonitorHosts.FindAsync(configuration, cancellationToken);
-            var options = build(configuration) with
-            {
-                ChooseAddress = find => ListenPlace.Choose(address, find, monitors[0].EndPoint!), Verbosity = verbosity,
-            };
-            daemon = await ManagerDaemon.StartAsync(options, loggers, cancellationToken);
-            await daemon.Running.WaitAsync(cancellationToken);
-            return ExitCode.Failure; // It never ends by itself but with an error.
-        }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
-        {
-            return ExitCode.Success;
-        }
-        finally
-        {
-            if (daemon is not null)
-            {
-                await StopAsync(daemon);
-            }
-        }
-    }
-
-    private static async Task StopAsync(ManagerDaemon daemon)
-    {
-        try
-        {
-            await daemon.DisposeAsync().AsTask().WaitAsync(StopPatience);
-        }
-        catch (TimeoutException)
-        {
-            await Console.Error.WriteLineAsync(
-                $"mgrp: the modules have not ended within {StopPatience.TotalSeconds:0} s; their processes end with this one");
-        }
-    }
 }

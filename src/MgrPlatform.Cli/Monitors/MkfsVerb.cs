@@ -20,8 +20,11 @@ internal static class MkfsVerb
         var mons = new Option<string[]>("--mon")
         {
             Description = "A monitor that the cluster begins with, NAME=ADDRESS; once for each",
-            Required = true,
             AllowMultipleArgumentsPerToken = true,
+        };
+        var monmap = new Option<string?>("--monmap")
+        {
+            Description = "In the place of --mon: a map that monmaptool or 'ceph mon getmap' wrote", HelpName = "file",
         };
         var keyring = new Option<string>("--keyring")
         {
@@ -34,24 +37,34 @@ internal static class MkfsVerb
             DefaultValueFactory = static _ => "aes256k",
         };
         cipher.AcceptOnlyFromAmong("aes", "aes256k");
-        var command = new Command("mkfs", "Make the store of a new monitor") { id, data, fsid, mons, keyring, cipher };
+        var command = new Command("mkfs", "Make the store of a new monitor") { id, data, fsid, mons, monmap, keyring, cipher };
         command.SetAction(parsed => Run(
             parsed.GetRequiredValue(id),
             parsed.GetRequiredValue(data),
-            parsed.GetValue(fsid) ?? Guid.NewGuid(),
-            parsed.GetRequiredValue(mons),
+            parsed.GetValue(fsid),
+            parsed.GetValue(mons) ?? [],
+            parsed.GetValue(monmap),
             parsed.GetRequiredValue(keyring),
             parsed.GetRequiredValue(cipher) == "aes" ? KeyType.Aes : KeyType.Aes256k,
             parsed.InvocationConfiguration.Output));
         return command;
     }
 
-    private static int Run(string id, string data, Guid fsid, string[] mons, string keyringPath, KeyType cipher, TextWriter output)
+    internal static int Run(
+        string id, string data, Guid? fsid, string[] mons, string? monmap, string keyringPath, KeyType cipher, TextWriter output)
     {
         var now = UTime.From(DateTimeOffset.UtcNow);
-        var map = mons.Aggregate(MonitorMkfs.NewMap(fsid, cipher, now), (map, mon) => Add(map, mon, now));
+        if (mons.Length > 0 == monmap is not null)
+        {
+            throw new CommandLineException("name the monitors with either --mon NAME=IP:PORT or --monmap FILE");
+        }
+
         try
         {
+            var map = monmap is null
+                ? mons.Aggregate(MonitorMkfs.NewMap(Guid.NewGuid(), cipher, now), (map, mon) => Add(map, mon, now))
+                : MonitorMkfs.ReadMap(File.ReadAllBytes(monmap), cipher, now);
+            map = map with { Fsid = fsid ??= map.Fsid };
             if (!File.Exists(keyringPath))
             {
                 Directory.CreateDirectory(

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using MgrPlatform.Monitor.Mkfs;
 using MgrPlatform.Monitor.Store;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Cli.Monitors;
@@ -18,21 +19,23 @@ internal static class MonMapVerb
             AllowMultipleArgumentsPerToken = true,
             HelpName = "name",
         };
-        var from = new Option<string?>("--from")
+        var from = new Option<string?>("--from", "--inject-monmap")
         {
             Description = "Take members and addresses from this file, written by --keep, by 'ceph mon getmap' or by monmaptool",
             HelpName = "file",
         };
+        var to = new Option<string?>("--extract-monmap") { Description = "Write the map to a file, for monmaptool", HelpName = "file" };
         var command = new Command("map", "Show the monitors that a stopped one knows, or go on without those that are lost")
         {
-            data, keep, from,
+            data, keep, from, to,
         };
         command.SetAction(parsed => Run(
-            parsed.GetRequiredValue(data), parsed.GetValue(keep) ?? [], parsed.GetValue(from), parsed.InvocationConfiguration.Output));
+            parsed.GetRequiredValue(data), parsed.GetValue(keep) ?? [], parsed.GetValue(from), parsed.GetValue(to),
+            parsed.InvocationConfiguration.Output));
         return command;
     }
 
-    private static int Run(string data, string[] keep, string? from, TextWriter output)
+    internal static int Run(string data, string[] keep, string? from, string? to, TextWriter output)
     {
         if (keep.Length > 0 && from is not null)
         {
@@ -47,6 +50,11 @@ internal static class MonMapVerb
             var old = keep.Length > 0 ? monitor.Keep(keep, now)
                 : from is not null ? monitor.Replace(File.ReadAllBytes(from), now)
                 : null;
+            if (to is not null)
+            {
+                File.WriteAllBytes(to, WireWriter.Encode(monitor.Map));
+            }
+
             Show(monitor, output);
             if (old is not null)
             {

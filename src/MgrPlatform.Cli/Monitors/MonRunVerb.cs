@@ -1,4 +1,5 @@
 using System.CommandLine;
+using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Messenger.Transport;
 using MgrPlatform.Monitor.Daemon;
 using MgrPlatform.Monitor.Mkfs;
@@ -71,12 +72,19 @@ internal static class MonRunVerb
             console.UseUtcTimestamp = true;
             console.TimestampFormat = "yyyy-MM-ddTHH:mm:ss.fffZ ";
         }).SetMinimumLevel(level));
+        return await ServeAsync(options, Path.Combine(options.Directory.Path, "mon.asok"), loggers, output, cancellationToken);
+    }
+
+    internal static async Task<int> ServeAsync(
+        MonitorDaemonOptions options, string adminSocket, ILoggerFactory loggers, TextWriter output, CancellationToken cancellationToken)
+    {
         Environment.SetEnvironmentVariable(InlineCompletions, "1");
         using var transport = new SocketTransport();
         try
         {
             await using var daemon = await MonitorDaemon.StartAsync(options, transport, WakingTime.Instance, loggers, cancellationToken);
-            await using var socket = MonitorSocket.Start(Path.Combine(options.Directory.Path, "mon.asok"), daemon, loggers);
+            await using var socket = adminSocket.Length > 0 ? MonitorSocket.Start(adminSocket, daemon, loggers) : null;
+            ServiceManager.SayReady($"listening at {daemon.Addresses}");
             await output.WriteLineAsync($"READY mon.{options.Name} at {daemon.Addresses}");
             await output.FlushAsync(cancellationToken);
             var exit = await daemon.Completion.WaitAsync(cancellationToken);

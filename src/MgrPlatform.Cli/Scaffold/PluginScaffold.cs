@@ -18,7 +18,7 @@ internal static partial class PluginScaffold
     public static ImmutableArray<string> Languages { get; } = ["dotnet", "python", "javascript"];
 
     /// <summary>Creates <paramref name="folder"/>, whose last part is the plugin's name.</summary>
-    /// <param name="sdk">Where this language's SDK is; the generated tests find it there.</param>
+    /// <param name="sdk">Where this language's SDK is; the plugin gets a copy.</param>
     /// <returns>The files written, relative to the folder, sorted.</returns>
     /// <exception cref="CommandLineException">The name is no module's name, or something is there already.</exception>
     public static ImmutableArray<string> Write(string folder, string language, string sdk)
@@ -45,10 +45,46 @@ internal static partial class PluginScaffold
         }
     }
 
+    /// <summary>
+    /// Puts the SDK into <c>.sdk</c>, where editors and tests find it without a registry or a path of this machine. The runner has its own.
+    /// </summary>
+    public static void CopySdk(string folder, string language, string sdk)
+    {
+        var copy = Path.Combine(folder, ".sdk");
+        if (Directory.Exists(copy))
+        {
+            Directory.Delete(copy, recursive: true);
+        }
+
+        if (language == "javascript")
+        {
+            // Below a node_modules, or 'node --test' takes files of it for tests. The link is the one that 'npm install' would make.
+            copy = Path.Combine(copy, "node_modules", "mgrp");
+            var link = new FileInfo(Path.Combine(folder, "node_modules", "mgrp"));
+            CreateFolder(link.DirectoryName!);
+            if (link.LinkTarget is not null || !Path.Exists(link.FullName))
+            {
+                File.Delete(link.FullName);
+                link.CreateAsSymbolicLink(Path.GetRelativePath(link.DirectoryName!, copy));
+            }
+        }
+
+        foreach (var source in Directory.GetFiles(sdk, "*", SearchOption.AllDirectories).Where(IsForAuthors))
+        {
+            var file = Path.Combine(copy, Path.GetRelativePath(sdk, source));
+            CreateFolder(Path.GetDirectoryName(file)!);
+            File.Copy(source, file);
+            File.SetUnixFileMode(file, FileMode);
+        }
+
+        static bool IsForAuthors(string file) =>
+            Path.GetExtension(file) is not (".pyc" or ".pdb") && !Path.GetFileName(file).Contains(".Runner", StringComparison.Ordinal);
+    }
+
     private static ImmutableArray<string> WriteFiles(string folder, string name, string language, string sdk)
     {
         var className = Pascal(name);
-        var model = new Dictionary<string, object> { ["name"] = name, ["class"] = className, ["sdk"] = sdk };
+        var model = new Dictionary<string, object> { ["name"] = name, ["class"] = className };
         var handlebars = Handlebars.Create(new HandlebarsConfiguration { NoEscape = true });
         var written = ImmutableArray.CreateBuilder<string>();
         foreach (var (resource, path) in Templates(language))
@@ -62,13 +98,7 @@ internal static partial class PluginScaffold
             written.Add(relative);
         }
 
-        if (language == "javascript")
-        {
-            // As `npm link` would: the runner needs it not, but tests and editors find the SDK there.
-            CreateFolder(Path.Combine(folder, "node_modules"));
-            File.CreateSymbolicLink(Path.Combine(folder, "node_modules", "mgrp"), sdk);
-        }
-
+        CopySdk(folder, language, sdk);
         return [.. written.Order(StringComparer.Ordinal)];
     }
 
@@ -76,6 +106,7 @@ internal static partial class PluginScaffold
     {
         if (!Directory.Exists(folder))
         {
+            CreateFolder(Path.GetDirectoryName(folder)!);
             Directory.CreateDirectory(folder);
             File.SetUnixFileMode(folder, FolderMode);
         }

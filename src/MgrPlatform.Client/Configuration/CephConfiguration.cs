@@ -17,6 +17,7 @@ public sealed class CephConfiguration
     {
         Name = source.Name;
         Cluster = source.Cluster;
+        Defaults = source.Defaults;
         _file = file;
         _overrides = overrides;
         _variables = new CephVariables(Name, Cluster, FindRaw);
@@ -25,6 +26,9 @@ public sealed class CephConfiguration
     public EntityName Name { get; }
 
     public string Cluster { get; }
+
+    /// <inheritdoc cref="CephConfigurationSource.Defaults"/>
+    public IReadOnlyDictionary<string, string> Defaults { get; }
 
     /// <summary>The file that was read; empty when there was none.</summary>
     public string Path => _file.Path;
@@ -86,7 +90,7 @@ public sealed class CephConfiguration
             .Select(section => _file.Find(section, "mon_addr"))
             .OfType<string>();
 
-    private string? FindRaw(string option) => FindSet(option) ?? CephDefaults.Find(option, Name.Type);
+    private string? FindRaw(string option) => FindSet(option) ?? Defaults.GetValueOrDefault(option) ?? CephDefaults.Find(option, Name.Type);
 
     private string? FindSet(string option) =>
         _overrides.GetValueOrDefault(option)

@@ -13,7 +13,7 @@ internal static class RadosLogins
     public static RadosLogin Of(CephConfiguration configuration)
     {
         var options = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
-        foreach (var name in Said.Where(configuration.IsSet))
+        foreach (var name in Said.Where(name => configuration.IsSet(name) || configuration.Defaults.ContainsKey(name)))
         {
             options[name] = configuration.Find(name)!;
         }

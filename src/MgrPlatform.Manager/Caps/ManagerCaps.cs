@@ -1,3 +1,4 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Commands.Caps;
 
 namespace MgrPlatform.Manager.Caps;
@@ -28,7 +29,12 @@ internal sealed class ManagerCaps
     public bool Allows(CommandClaim claim)
     {
         // Each letter that a command needs may come from another grant. One that names none is not for everybody.
-        var needed = claim.Needs.Length > 0 ? CapParser.Needs(claim.Needs) : CapPermissions.All;
+        var needed = claim.Needs switch
+        {
+            "" => CapPermissions.All,
+            CommandPermission.Everything => CapPermissions.Any,
+            _ => CapParser.Needs(claim.Needs),
+        };
         return _grants.Where(grant => Holds(grant, claim))
             .Aggregate(CapPermissions.None, static (allowed, grant) => allowed | grant.Permissions)
             .HasFlag(needed);

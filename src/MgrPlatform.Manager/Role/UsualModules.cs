@@ -4,7 +4,7 @@ namespace MgrPlatform.Manager.Role;
 
 /// <summary>
 /// The modules of ceph-mgr that every cluster wants without anybody having asked for them: the always-on ones and those of a new cluster,
-/// of all releases. A manager that lacks them is no fault of the cluster.
+/// of all releases. Health names their absence once, not module by module.
 /// </summary>
 internal static class UsualModules
 {

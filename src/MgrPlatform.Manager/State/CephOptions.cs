@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MgrPlatform.Client.Configuration;
 using MgrPlatform.Wire.Messages.Mgr;
 
 namespace MgrPlatform.Manager.State;
@@ -17,6 +18,8 @@ public sealed class CephOptions
     private const int CommandLine = 4;
     private const int Override = 5;
 
+    private static readonly string[] OfLaterReleases = ["log_to_journald"];
+
     private static readonly ImmutableSortedDictionary<string, string> None =
         ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
 
@@ -31,13 +34,38 @@ public sealed class CephOptions
         (_file, _commandLine) = (file, commandLine ?? None);
 
     private CephOptions(CephOptions other)
-        : this(other._file, other._commandLine) => (_monitors, _overrides, Fill) = (other._monitors, other._overrides, other.Fill);
+        : this(other._file, other._commandLine) =>
+        (_monitors, _overrides, Fill, Defaults) = (other._monitors, other._overrides, other.Fill, other.Defaults);
 
     /// <summary>Puts the daemon's own name and folders for the variables of a default.</summary>
     public Func<string, string> Fill { get; init; } = static text => text;
 
+    /// <summary>What the command line has put in the place of Ceph's defaults.</summary>
+    public ImmutableSortedDictionary<string, string> Defaults { get; init; } = None;
+
     /// <summary>Told of each option that is asked for; null unless somebody wants to know.</summary>
     internal Action<string>? WhenAsked { get; init; }
+
+    /// <summary>What a daemon's own file and command line say of the options that there are.</summary>
+    public static CephOptions Of(CephConfiguration configuration)
+    {
+        var file = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
+        var commandLine = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
+        // They are shown to clients and modules: our own key is not among them.
+        foreach (var name in OptionCatalog.Names.Concat(OfLaterReleases).Where(name => name != "key" && configuration.IsSet(name)))
+        {
+            (configuration.IsOverridden(name) ? commandLine : file)[name] = OptionCatalog.Normal(name, configuration.Find(name)!);
+        }
+
+        file["name"] = configuration.Name.ToString();
+        file["cluster"] = configuration.Cluster;
+        return new CephOptions(file.ToImmutable(), commandLine.ToImmutable())
+        {
+            Fill = configuration.Expand,
+            Defaults = configuration.Defaults.Where(static option => option.Key != "key").ToImmutableSortedDictionary(
+                static option => option.Key, option => OptionCatalog.Normal(option.Key, configuration.Expand(option.Value))),
+        };
+    }
 
     /// <summary>The same with other values from the monitors.</summary>
     public CephOptions With(IEnumerable<KeyValuePair<string, string>> monitors) => new(this)
@@ -65,7 +93,8 @@ public sealed class CephOptions
     public string? FindSet(string name) => _overrides.GetValueOrDefault(name)
         ?? _commandLine.GetValueOrDefault(name)
         ?? _file.GetValueOrDefault(name)
-        ?? _monitors.GetValueOrDefault(name);
+        ?? _monitors.GetValueOrDefault(name)
+        ?? Defaults.GetValueOrDefault(name);
 
     /// <summary>An option that is a number.</summary>
     public double Number(string name, double otherwise) =>
@@ -85,7 +114,7 @@ public sealed class CephOptions
             values[name] = Fill(value);
         }
 
-        foreach (var (name, value) in _monitors.Concat(_file).Concat(_commandLine).Concat(_overrides))
+        foreach (var (name, value) in Defaults.Concat(_monitors).Concat(_file).Concat(_commandLine).Concat(_overrides))
         {
             values[name] = value;
         }

@@ -6,7 +6,7 @@ using MgrPlatform.Wire.Text;
 namespace MgrPlatform.Manager.State;
 
 /// <summary>Ceph's options as 16.2.15 declares them, which later releases add to, and their defaults.</summary>
-internal static class OptionCatalog
+public static class OptionCatalog
 {
     private static readonly Lazy<ReadOnlyMemory<byte>> Declared = new(ReadDeclarations);
     private static readonly Lazy<FrozenDictionary<string, ConfigOption>> Options = new(static () => ReadOptions(Declared.Value));

@@ -240,6 +240,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         Rados = RadosLogins.Of(options.Configuration),
         SkipsMissing = true,
         IsMissed = static name => !UsualModules.Contains(name),
+        CephModulesAdvice = options.CephModulesAdvice,
         DescribesDisabled = true,
     };
 

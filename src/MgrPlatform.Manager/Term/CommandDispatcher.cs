@@ -51,15 +51,24 @@ internal sealed class CommandDispatcher(ModuleHost host, OwnCommandExecutor own,
             return await host.ExecuteAsync(entry, request, cancellationToken);
         }
 
-        await WaitAsync(entry is null ? WhenAllAreKnownAsync : limit => host.WhenArrivedAsync(entry, limit), cancellationToken);
+        await WaitAsync(
+            limit => entry is null ? WhenKnownAsync(request.Prefix, limit) : host.WhenArrivedAsync(entry, limit), cancellationToken);
         return await host.ExecuteAsync(request, cancellationToken); // The table may be another one by now.
     }
 
     /// <summary>Whoever sends a command of a module that is not enabled is to be told so, not that there is none.</summary>
-    private async Task WhenAllAreKnownAsync(CancellationToken limit)
+    private async Task WhenKnownAsync(string prefix, CancellationToken limit)
     {
         await _settled.Task.WaitAsync(limit);
-        await host.WhenDescribedAsync(limit);
+        if (Table.Find(prefix) is null)
+        {
+            await host.WhenDescribedAsync(limit);
+        }
+
+        if (Table.Find(prefix) is { } entry)
+        {
+            await host.WhenArrivedAsync(entry, limit); // It may have been enabled meanwhile.
+        }
     }
 
     private async Task WaitAsync(Func<CancellationToken, Task> arrival, CancellationToken cancellationToken)

@@ -10,7 +10,8 @@ internal static class FolderFiles
     /// <summary>A folder with more files than this is not looked at further: it is no plugin.</summary>
     public const int Limit = 20_000;
 
-    private static readonly HashSet<string> Skipped = new(StringComparer.Ordinal) { "__pycache__", "obj", "node_modules", "artifacts" };
+    private static readonly HashSet<string> Skipped =
+        new(StringComparer.Ordinal) { "__pycache__", "obj", "node_modules", "site-packages", "artifacts" };
 
     /// <summary>
     /// A folder with more files than this, watched or not, is not loaded: to look at them would hold up the modules beside it.

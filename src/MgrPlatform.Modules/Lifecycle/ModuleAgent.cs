@@ -62,6 +62,9 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     /// <summary>The folder as last found; null when there is none of this name.</summary>
     public Plugin? Plugin => Volatile.Read(ref _plugin);
 
+    /// <summary>Of what is loaded; else of what is on disk.</summary>
+    public string Version => (Loaded?.Plugin ?? Plugin)?.Version ?? "";
+
     public ModuleState State => _state;
 
     /// <summary>The run that answers commands, or null.</summary>
@@ -187,7 +190,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         return new ModuleStatus(
             Name,
             plugin?.Folder ?? "",
-            plugin?.Version ?? "",
+            Version,
             plugin?.Kind ?? "",
             plugin?.IsCephPlugin ?? false,
             _state,
@@ -370,7 +373,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     {
         if (Plugin is { } plugin && Directory.Exists(plugin.Folder))
         {
-            SetPlugin(PluginCatalog.Read(plugin.Folder));
+            Interlocked.CompareExchange(ref _plugin, PluginCatalog.Read(plugin.Folder), plugin); // Unless it has moved meanwhile.
         }
     }
 

@@ -24,6 +24,9 @@ internal sealed class RunSupervisor(ModuleAgent agent, HostContext context) : IA
     private volatile bool _attachNext;
     private TaskCompletionSource<string>? _attachLine;
 
+    /// <summary>From which code runs, that which is being retired too.</summary>
+    public IEnumerable<string> Folders => _runs.Values.Select(static run => run.Plugin.Folder);
+
     public bool TryFind(int number, [NotNullWhen(true)] out ModuleRun? run) => _runs.TryGetValue(number, out run);
 
     public void Start(int number)
@@ -85,37 +88,53 @@ internal sealed class RunSupervisor(ModuleAgent agent, HostContext context) : IA
     }
 
     /// <summary>Loads the module for a moment. One that does not load declares nothing: its fault is told when it is enabled.</summary>
-    public async Task DescribeAsync(CancellationToken cancellationToken)
+    /// <param name="isUrgent">Somebody waits for it.</param>
+    /// <returns>Why it would not run; null when it would.</returns>
+    public async Task<string?> DescribeAsync(bool isUrgent, CancellationToken cancellationToken)
     {
-        var plugin = agent.Plugin!;
+        if (agent.Plugin is not { } plugin)
+        {
+            return "its folder is gone";
+        }
+
+        await context.DescribeGate.WaitAsync(cancellationToken);
         var declarations = ModuleDeclarations.None;
         try
         {
             var start = new RunnerStart(
                 plugin, ModuleAgent.DescribingRun, new ModuleCalls(context, agent, plugin, ModuleAgent.DescribingRun), agent.Log);
             var runtime = context.RuntimeFor(plugin);
-            if (runtime.FindObstacle(start) is null)
+            if (runtime.FindObstacle(start) is { } obstacle)
             {
-                await using var runner = await runtime.StartAsync(start, cancellationToken);
+                return obstacle;
+            }
+
+            await using var runner = await runtime.StartAsync(start, cancellationToken);
+            if (!isUrgent)
+            {
                 Posix.Defer(runner.ProcessId!.Value);
-                context.AddCandidate(agent.Name, runner);
-                try
-                {
-                    declarations = await InitializeAsync(runner, start, describe: true, cancellationToken);
-                }
-                finally
-                {
-                    context.RemoveCandidate(agent.Name, runner);
-                }
+            }
+
+            context.AddCandidate(agent.Name, runner);
+            try
+            {
+                declarations = await InitializeAsync(runner, start, describe: true, cancellationToken);
+                return declarations.CanRun ? null : declarations.Reason;
+            }
+            finally
+            {
+                context.RemoveCandidate(agent.Name, runner);
             }
         }
         catch (Exception error) when (error is RunnerStartException or IOException or UnauthorizedAccessException)
         {
             agent.Log.Write(LogLevel.Debug, "host", $"it is not enabled, and would not load: {error.Message}");
+            return error.Message;
         }
         finally
         {
             agent.Remember(plugin, declarations); // Whatever it was: nobody looks twice.
+            context.DescribeGate.Release();
         }
     }
 

@@ -105,12 +105,23 @@ internal sealed partial class HostContext
         }
     }
 
+    /// <summary>The module's folder is gone. While it is missed its commands stay listed, and say so.</summary>
+    public void ForgetCommands(ModuleAgent agent)
+    {
+        lock (_tableLock)
+        {
+            _elsewhere = _elsewhere.Or(CommandTable.Empty.With(CommandTable.MissingOwner, agent.Declarations.Commands).Table);
+            _offered = _offered.Without(agent.Name);
+            Join();
+        }
+    }
+
     /// <summary>Lists commands of modules that are not enabled: who sends one is told what to do.</summary>
     public void OfferCommands(IEnumerable<ModuleAgent> agents)
     {
         lock (_tableLock)
         {
-            foreach (var agent in agents.Where(agent => !_answered.Has(agent.Name)))
+            foreach (var agent in agents.Where(agent => agent.Plugin is not null && !_answered.Has(agent.Name)))
             {
                 _offered = _offered.With(agent.Name, agent.Declarations.Commands).Table;
             }

@@ -45,6 +45,9 @@ internal sealed partial class HostContext(
 
     public SemaphoreSlim StartGate { get; } = new(options.ParallelStarts);
 
+    /// <summary>Runs that only describe a module have one number, and with it one socket.</summary>
+    public SemaphoreSlim DescribeGate { get; } = new(1);
+
     public ModuleLogFiles LogFiles { get; } = new(options.LogDirectory, backend.Identity.ManagerId);
 
     public required Func<string, ModuleAgent?> FindModule { get; init; }
@@ -60,8 +63,9 @@ internal sealed partial class HostContext(
     /// <summary>Time since the host was created; what the machines reckon with.</summary>
     public TimeSpan Clock() => Time.GetElapsedTime(_started);
 
-    /// <summary>Modules act for the manager: what they may send is what their manifest allows.</summary>
-    public CommandCaller CallerFor(string module) => new($"mgr.{Backend.Identity.ManagerId}.{module}", static _ => true);
+    /// <summary>Modules act for the manager: what they may send is what their manifest allows, but they install no code.</summary>
+    public CommandCaller CallerFor(string module) =>
+        new($"mgr.{Backend.Identity.ManagerId}.{module}", static asked => asked.Permission != CommandPermission.Everything);
 
     public IEnumerable<IRunner> Candidates(string module) => _candidates.GetValueOrDefault(module, []);
 
@@ -158,6 +162,7 @@ internal sealed partial class HostContext(
         LogFiles.Dispose();
         ArithmeticGate.Dispose();
         StartGate.Dispose();
+        DescribeGate.Dispose();
         Documents.Dispose();
     }
 

@@ -51,20 +51,7 @@ public static class ConfigSchema
             Limit(declared.Min), Limit(declared.Max));
     }
 
-    private static string TypeName(MgrOptionType type) => type switch
-    {
-        MgrOptionType.UnsignedInteger => "uint",
-        MgrOptionType.Integer => "int",
-        MgrOptionType.Real => "float",
-        MgrOptionType.Boolean => "bool",
-        MgrOptionType.Address => "addr",
-        MgrOptionType.Addresses => "addrvec",
-        MgrOptionType.Uuid => "uuid",
-        MgrOptionType.Size => "size",
-        MgrOptionType.Seconds => "secs",
-        MgrOptionType.Milliseconds => "millisecs",
-        _ => "str",
-    };
+    private static string TypeName(MgrOptionType type) => Enum.IsDefined(type) ? MgrModuleOption.ToName(type) : "str";
 
     private static (FrozenDictionary<string, ConfigOption> ByName, IReadOnlyList<string> Names) Load()
     {

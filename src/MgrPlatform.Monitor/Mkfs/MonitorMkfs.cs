@@ -41,6 +41,18 @@ public static class MonitorMkfs
     public static MonMap Add(MonMap map, string name, EntityAddressVector addresses, UTime now) =>
         MonMapEdit.Add(map, name, addresses, now);
 
+    /// <summary>Cluster and members of a map that <c>monmaptool</c> or <c>ceph mon getmap</c> wrote; all else is ours.</summary>
+    /// <exception cref="MonitorStoreException">It is none, or nobody could reach its monitors.</exception>
+    public static MonMap ReadMap(byte[] bytes, KeyType cipher, UTime now)
+    {
+        var given = DecodeFile(bytes);
+        return given.Ranks.Aggregate(NewMap(given.Fsid, cipher, now), (map, name) => Add(map, name, given.Monitors[name].Addresses, now));
+    }
+
+    /// <summary>Of the monitors' key: whoever has made it will make the others alike.</summary>
+    /// <exception cref="MonitorStoreException">The keyring will not do.</exception>
+    public static KeyType CipherOf(string keyring) => AuthKeyring.Parse(MonitorsKey(keyring)).Single().Value.Key.Type;
+
     /// <summary>A keyring for a new cluster: the monitors' key and the administrator's.</summary>
     public static string NewKeyring(KeyType cipher, UTime now, FillRandom random)
     {
@@ -56,7 +68,7 @@ public static class MonitorMkfs
     /// <exception cref="MonitorStoreException">There is a store already, or the keyring will not do.</exception>
     public static void Run(MonitorDirectory directory, MkfsRequest request)
     {
-        if (File.Exists(directory.Store))
+        if (Path.Exists(directory.Store)) // ceph-mon's is a folder.
         {
             throw new MonitorStoreException($"{directory.Path} holds a monitor already; its map is in its store, and mkfs changes nothing");
         }
@@ -79,6 +91,16 @@ public static class MonitorMkfs
         }
 
         File.Move(fresh, directory.Store);
+    }
+
+    internal static MonMap DecodeFile(byte[] bytes)
+    {
+        var map = StoreReading.Decode("the file's", "monmap", bytes, static (ref r) => r.Read<MonMap>());
+        return map.Ranks.Count > 0 && map.Ranks.Distinct().Count() == map.Ranks.Count
+            && map.Ranks.All(name => map.Monitors.GetValueOrDefault(name)?.Addresses.Msgr2?.EndPoint is not null)
+            ? map
+            : throw new MonitorStoreException("the file's map has no monitors, or one without an address v2:IP:PORT. Nothing was changed; "
+                + "write each as 'monmaptool --addv NAME [v2:IP:3300]'");
     }
 
     /// <summary>The monitors' key alone, as a keyring.</summary>

@@ -70,16 +70,10 @@ public sealed class StoppedMonitor : IDisposable
     /// <exception cref="MonitorStoreException">It is no monmap of this cluster, or the store holds no cluster.</exception>
     public string Replace(byte[] bytes, UTime now)
     {
-        var other = StoreReading.Decode("the file's", "monmap", bytes, static (ref r) => r.Read<MonMap>());
+        var other = MonitorMkfs.DecodeFile(bytes);
         if (other.Fsid != Map.Fsid)
         {
             throw new MonitorStoreException($"the file has the map of cluster {other.Fsid}, and this is {Map.Fsid}. Nothing was changed");
-        }
-
-        if (other.Ranks.Count == 0
-            || other.Ranks.Any(name => !other.Monitors.TryGetValue(name, out var monitor) || monitor.Addresses.Msgr2?.EndPoint is null))
-        {
-            throw new MonitorStoreException("the file's map has no monitors, or one without an address v2:IP:PORT. Nothing was changed");
         }
 
         return Write(Map with { Monitors = other.Monitors, Ranks = other.Ranks, RemovedRanks = other.RemovedRanks }, now);

@@ -72,6 +72,8 @@ public sealed class SqliteMonitorStore : IMonitorStore
     public static SqliteMonitorStore Open(string path) =>
         File.Exists(path)
             ? Guard(path, () => new SqliteMonitorStore(path))
+            : Directory.Exists(path) ? throw new MonitorStoreException(
+                $"{path} is a store of Ceph's own monitor, which this one cannot read; start Ceph's ceph-mon with it")
             : throw new MonitorStoreException($"there is no store at {path}; 'mgrp mon mkfs' makes one");
 
     /// <exception cref="MonitorStoreException">There is one already, or none can be made.</exception>

@@ -66,8 +66,10 @@ public sealed class CephVerbTests
     [Fact]
     public async Task The_version_is_one_line()
     {
-        Assert.Equal("mgrp 0.1.0\n", (await RunAsync("--version")).Output);
-        Assert.Equal("mgrp 0.1.0\n", (await RunAsync("ceph", "--version")).Output);
+        var line = (await RunAsync("--version")).Output;
+
+        Assert.Matches($@"^mgrp {Product.Version} \([0-9a-f]{{12}}\)\n\z", line);
+        Assert.Equal(line, (await RunAsync("ceph", "--version")).Output);
     }
 
     [Fact]

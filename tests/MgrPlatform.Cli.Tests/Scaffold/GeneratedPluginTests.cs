@@ -3,7 +3,7 @@ using MgrPlatform.Cli.Scaffold;
 
 namespace MgrPlatform.Cli.Tests.Scaffold;
 
-/// <summary>What <c>module new</c> writes works as it is, each language's own test runner says.</summary>
+/// <summary>What <c>module new</c> writes works, with another greeting too, each language's own test runner says.</summary>
 public sealed class GeneratedPluginTests
 {
     private readonly string _folder = Path.Combine(Directory.CreateTempSubdirectory("mgrp-").FullName, "tape_robot");
@@ -12,6 +12,7 @@ public sealed class GeneratedPluginTests
     public async Task The_python_tests_pass()
     {
         PluginScaffold.Write(_folder, "python", SdkDirectory.Of("python"));
+        ChangeGreeting("module.py");
 
         var run = await ToolRun.RunAsync(_folder, "python3", "-m", "unittest");
 
@@ -23,6 +24,8 @@ public sealed class GeneratedPluginTests
     public async Task The_javascript_tests_pass()
     {
         PluginScaffold.Write(_folder, "javascript", SdkDirectory.Of("javascript"));
+        PluginScaffold.CopySdk(_folder, "javascript", SdkDirectory.Of("javascript")); // As after an upgrade.
+        ChangeGreeting("index.mjs");
 
         var run = await ToolRun.RunAsync(_folder, "node", "--test");
 
@@ -40,4 +43,7 @@ public sealed class GeneratedPluginTests
 
         Assert.True(run.ExitCode == 0, run.Everything);
     }
+
+    private void ChangeGreeting(string file) => File.WriteAllText(
+        Path.Combine(_folder, file), File.ReadAllText(Path.Combine(_folder, file)).Replace("Hello", "Ahoy", StringComparison.Ordinal));
 }

@@ -1,3 +1,4 @@
+using MgrPlatform.Cli.Plugins;
 using MgrPlatform.Cli.Scaffold;
 
 namespace MgrPlatform.Cli.Tests.Scaffold;
@@ -39,7 +40,7 @@ public sealed class PluginScaffoldTests
     {
         var folder = Path.Combine(_folder, "hello");
 
-        PluginScaffold.Write(folder, language, "/sdk");
+        PluginScaffold.Write(folder, language, SdkDirectory.Of(language));
 
         var entries = Directory.EnumerateFileSystemEntries(folder, "*", SearchOption.AllDirectories).Prepend(folder)
             .Where(entry => new FileInfo(entry).LinkTarget is null);
@@ -51,17 +52,18 @@ public sealed class PluginScaffoldTests
     [InlineData("python")]
     [InlineData("javascript")]
     [InlineData("dotnet")]
-    public void No_placeholder_is_left(string language)
+    public void No_placeholder_and_no_path_of_this_machine_is_left(string language)
     {
         var folder = Path.Combine(_folder, "tape_robot");
 
-        var files = PluginScaffold.Write(folder, language, "/where/the/sdk/is");
+        var files = PluginScaffold.Write(folder, language, SdkDirectory.Of(language));
 
         Assert.Contains("plugin.json", files);
         Assert.Contains("README.md", files);
         Assert.All(files, file =>
         {
             Assert.DoesNotContain("__name__", file, StringComparison.Ordinal);
+            Assert.DoesNotContain(AppContext.BaseDirectory, File.ReadAllText(Path.Combine(folder, file)), StringComparison.Ordinal);
             Assert.DoesNotMatch(@"\{\{(name|class|sdk)\}\}", File.ReadAllText(Path.Combine(folder, file)));
         });
         Assert.Contains("\"name\": \"tape_robot\"", File.ReadAllText(Path.Combine(folder, "plugin.json")), StringComparison.Ordinal);

@@ -68,7 +68,7 @@ public sealed class MainLinesTests
         await UntilReadyAsync(cluster);
         await UntilTablesAsync(cluster);
         await Eventually.SeeAsync(
-            async () => Differences(before, await LookAsync(cluster)),
+            async () => Differences(before, WithoutLeftOut(await LookAsync(cluster))),
             static differences => differences.Length == 0,
             "our manager shows what ceph-mgr showed",
             Token);
@@ -168,12 +168,20 @@ public sealed class MainLinesTests
     /// 18.2.7's <c>restful</c>, whose cryptography no second interpreter may load), which are no state of the cluster that another
     /// manager would have to show.
     /// </summary>
-    private static Dictionary<string, string> Healed(Dictionary<string, string> seen)
+    private static Dictionary<string, string> Healed(Dictionary<string, string> seen) =>
+        Without(seen, static checks => checks.Remove("MGR_MODULE_ERROR") | checks.Remove("MGR_MODULE_DEPENDENCY"));
+
+    /// <summary>Ours names the modules that this test has kept from it, and no others.</summary>
+    private static Dictionary<string, string> WithoutLeftOut(Dictionary<string, string> seen) => Without(seen, static checks =>
+        (string?)checks["MGR_CEPH_MODULES_MISSING"]?["summary"]!["message"] == "mgr.y serves without Ceph's modules rbd_support, volumes"
+        && checks.Remove("MGR_CEPH_MODULES_MISSING"));
+
+    private static Dictionary<string, string> Without(Dictionary<string, string> seen, Func<JsonObject, bool> remove)
     {
         var document = JsonNode.Parse(seen["-s -f json"])!;
         var health = document["health"]!;
         var checks = health["checks"]!.AsObject();
-        if (checks.Remove("MGR_MODULE_ERROR") | checks.Remove("MGR_MODULE_DEPENDENCY"))
+        if (remove(checks))
         {
             health["status"] = checks.Count == 0 ? "HEALTH_OK" : "HEALTH_WARN";
         }

@@ -67,6 +67,9 @@ public sealed class UnequalManagersTests
             static health => health.Contains(
                 "Module 'slowosds' is enabled, and mgr.y, which is active, does not have it", StringComparison.Ordinal),
             "health names the module and where it is missing", "health", "detail");
+        Assert.Matches(
+            "MGR_CEPH_MODULES_MISSING: mgr.y serves without Ceph's modules balancer, crash.*\n.*apt install ceph-mgr-modules-core",
+            await cluster.AskAsync("health", "detail"));
         var answer = await cluster.CephAsync(["osd", "slow", "ls"]);
         Assert.Equal(95, answer.ExitCode);
         Assert.Contains(

@@ -33,6 +33,9 @@ public sealed class MemoryBackend : IModuleBackend
 
     public Func<CommandTarget, JsonObject, CommandResult> Answer { get; set; } = static (_, _) => CommandResult.Success("");
 
+    /// <summary>In the place of <see cref="Answer"/>, for commands with an input.</summary>
+    public Func<JsonObject, ReadOnlyMemory<byte>, CommandResult>? Monitors { get; set; }
+
     public Dictionary<DaemonKey, DaemonState> DaemonStates { get; } = [];
 
     public ClusterIdentity Identity { get; } = new(
@@ -125,7 +128,7 @@ public sealed class MemoryBackend : IModuleBackend
         CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
     {
         Sent.Enqueue((target, command));
-        return Task.FromResult(Answer(target, command));
+        return Task.FromResult(Monitors?.Invoke(command, input) ?? Answer(target, command));
     }
 
     public void SetHealthChecks(string owner, ImmutableSortedDictionary<string, HealthCheck> checks)

@@ -9,7 +9,10 @@ public sealed record ToolRun(int ExitCode, string Output, string Error)
 
     public string Everything => $"exit code {ExitCode}\n{Output}\n{Error}";
 
-    public static async Task<ToolRun> RunAsync(ProcessStartInfo info, CancellationToken cancellationToken)
+    public static Task<ToolRun> RunAsync(ProcessStartInfo info, CancellationToken cancellationToken) =>
+        RunAsync(info, Limit, cancellationToken);
+
+    public static async Task<ToolRun> RunAsync(ProcessStartInfo info, TimeSpan patience, CancellationToken cancellationToken)
     {
         info.RedirectStandardOutput = true;
         info.RedirectStandardError = true;
@@ -17,7 +20,7 @@ public sealed record ToolRun(int ExitCode, string Output, string Error)
         using var process = ProcessorAccount.Start(info);
         process.StandardInput.Close();
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(Limit);
+        limit.CancelAfter(patience);
         try
         {
             var error = process.StandardError.ReadToEndAsync(limit.Token);

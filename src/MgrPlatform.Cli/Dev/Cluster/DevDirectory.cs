@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
+using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Monitor.Mkfs;
 using MgrPlatform.Wire.Cephx;

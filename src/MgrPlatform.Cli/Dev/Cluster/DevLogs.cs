@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using MgrPlatform.Cli.Daemons;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Dev.Cluster;

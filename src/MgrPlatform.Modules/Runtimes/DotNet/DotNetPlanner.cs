@@ -11,8 +11,11 @@ internal sealed class DotNetPlanner(ModuleHostOptions options, PluginBuilds buil
 
     private string Runner => Path.Combine(options.SdkDirectory, "dotnet", "MgrPlatform.PluginSdk.Runner.dll");
 
+    /// <summary>What an installed package brings. It has no <c>dotnet</c>: the runner's own executable starts on it.</summary>
+    private string OwnRuntime => Path.GetFullPath(Path.Combine(options.SdkDirectory, "..", "runtime"));
+
     public string? FindObstacle(RunnerStart start) =>
-        Interpreter.Resolve(start.Plugin.Manifest?.Interpreter ?? options.DotNet) is null
+        !UsesOwnRuntime(start) && Interpreter.Resolve(start.Plugin.Manifest?.Interpreter ?? options.DotNet) is null
             ? $"{start.Plugin.Manifest?.Interpreter ?? options.DotNet} is not installed; install the .NET {Oldest} runtime"
             : File.Exists(Runner) ? null : $"the .NET SDK's runner is not at {Runner}";
 
@@ -25,7 +28,14 @@ internal sealed class DotNetPlanner(ModuleHostOptions options, PluginBuilds buil
             .Add("DOTNET_gcServer", "0")
             .Add("DOTNET_TieredPGO", "0")
             .Add("DOTNET_NOLOGO", "1");
+        if (UsesOwnRuntime(start))
+        {
+            return new LaunchPlan(Path.ChangeExtension(Runner, null), [], environment, assembly, CanDumpStacks: false);
+        }
+
         return new LaunchPlan(
             start.Plugin.Manifest?.Interpreter ?? options.DotNet, ["exec", Runner], environment, assembly, CanDumpStacks: false);
     }
+
+    private bool UsesOwnRuntime(RunnerStart start) => start.Plugin.Manifest?.Interpreter is null && Directory.Exists(OwnRuntime);
 }

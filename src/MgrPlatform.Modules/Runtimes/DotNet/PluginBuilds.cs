@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using MgrPlatform.Modules.Distribution;
+using MgrPlatform.Modules.Runtimes.Child;
 using MgrPlatform.Modules.Services;
 using Microsoft.Extensions.Logging;
 
@@ -19,12 +21,17 @@ internal sealed class PluginBuilds(ModuleHostOptions options) : IDisposable
     public async Task<string> PrepareAsync(RunnerStart start, CancellationToken cancellationToken)
     {
         var plugin = start.Plugin;
-        var copies = PrivateFolder.Ensure(Path.Combine(options.StateDirectory, "plugins", plugin.Name));
-        RemoveOld(copies);
-        var target = Path.Combine(copies, $"{Environment.ProcessId}-{start.Run}");
         var assembly = plugin.Manifest?.Entry is { } entry && entry.EndsWith(".dll", StringComparison.Ordinal)
             ? entry
             : $"{plugin.Name}.dll";
+        if (plugin.Folder.StartsWith(PackageCache.RootOf(options) + "/", StringComparison.Ordinal))
+        {
+            return Path.Combine(plugin.Folder, assembly); // A package's files never change.
+        }
+
+        var copies = PrivateFolder.Ensure(Path.Combine(options.StateDirectory, "plugins", plugin.Name));
+        RemoveOld(copies);
+        var target = Path.Combine(copies, $"{Environment.ProcessId}-{start.Run}");
         if (FindProject(plugin.Folder) is { } project && !File.Exists(Path.Combine(plugin.Folder, assembly)))
         {
             if (!options.BuildSources)
@@ -33,6 +40,11 @@ internal sealed class PluginBuilds(ModuleHostOptions options) : IDisposable
                     $"{plugin.Folder} holds source, and this manager loads built plugins only; "
                         + "build it with 'dotnet publish' and give the output",
                     isPermanent: true);
+            }
+
+            if (Interpreter.Resolve(options.DotNet) is null)
+            {
+                throw new RunnerStartException($"{plugin.Folder} holds source; install the .NET 10 SDK to build it", isPermanent: true);
             }
 
             await BuildAsync(start, project, target, cancellationToken);

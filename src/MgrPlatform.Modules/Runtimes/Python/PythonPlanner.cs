@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Runtimes.Child;
 
 namespace MgrPlatform.Modules.Runtimes.Python;
@@ -13,16 +14,18 @@ internal sealed class PythonPlanner(ModuleHostOptions options) : ILaunchPlanner
     private string Runner => Path.Combine(options.SdkDirectory, "python", "mgrp_runner.py");
 
     public string? FindObstacle(RunnerStart start) =>
-        Interpreter.FindObstacle(Program(start), Question, Oldest, "Python")
+        Interpreter.FindObstacle(Program(start.Plugin), Question, Oldest, "Python")
         ?? (File.Exists(Runner) ? null : $"the Python SDK is not at {Runner}");
 
     public Task<LaunchPlan> PlanAsync(RunnerStart start, CancellationToken cancellationToken) =>
         Task.FromResult(new LaunchPlan(
-            Interpreter.Find(Program(start), Question)?.Path ?? Program(start),
+            Interpreter.Find(Program(start.Plugin), Question)?.Path ?? Program(start.Plugin),
             [Runner],
             ImmutableDictionary<string, string>.Empty.Add("PYTHONUNBUFFERED", "1").Add("PYTHONDONTWRITEBYTECODE", "1"),
             start.Plugin.Manifest?.Entry,
             CanDumpStacks: true));
 
-    private string Program(RunnerStart start) => start.Plugin.Manifest?.Interpreter ?? options.Python;
+    public Version? VersionFor(Plugin plugin) => Interpreter.Find(Program(plugin), Question)?.Version;
+
+    private string Program(Plugin plugin) => plugin.Manifest?.Interpreter ?? options.Python;
 }

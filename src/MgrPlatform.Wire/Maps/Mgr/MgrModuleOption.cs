@@ -93,7 +93,7 @@ public sealed record MgrModuleOption : IWireType<MgrModuleOption>
         json.WriteEndObject();
     }
 
-    private static string ToName(MgrOptionType type) => type switch
+    public static string ToName(MgrOptionType type) => type switch
     {
         MgrOptionType.UnsignedInteger => "uint",
         MgrOptionType.Integer => "int",

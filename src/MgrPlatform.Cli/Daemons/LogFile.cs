@@ -1,8 +1,9 @@
 using System.Globalization;
 using System.Text;
 using System.Threading.Channels;
+using MgrPlatform.Cli.Dev;
 
-namespace MgrPlatform.Cli.Dev;
+namespace MgrPlatform.Cli.Daemons;
 
 /// <summary>
 /// Appends lines to a file in the background. Never makes a writer wait: lines that come faster than the disk takes them
@@ -23,6 +24,7 @@ internal sealed class LogFile : IAsyncDisposable
     private readonly TextWriter _complaints;
     private readonly Task _writing;
     private FileStream? _file;
+    private bool _isStale;
     private long _dropped;
     private long _missing; // Not taken by the disk.
     private string _trouble = "";
@@ -36,6 +38,12 @@ internal sealed class LogFile : IAsyncDisposable
         _file = Open();
         _writing = Task.Run(WriteAllAsync);
     }
+
+    /// <summary>False where logrotate looks after the file.</summary>
+    public bool RotatesItself { get; init; } = true;
+
+    /// <summary>The next line goes to the file that has the name then.</summary>
+    public void Reopen() => Volatile.Write(ref _isStale, true);
 
     public void Write(string line)
     {
@@ -87,6 +95,11 @@ internal sealed class LogFile : IAsyncDisposable
     {
         try
         {
+            if (Interlocked.Exchange(ref _isStale, false))
+            {
+                Close();
+            }
+
             _file ??= Open();
             if (_missing > 0)
             {
@@ -96,7 +109,7 @@ internal sealed class LogFile : IAsyncDisposable
 
             await _file.WriteAsync(Encoding.UTF8.GetBytes(text));
             _missing = 0;
-            if (_file.Length >= MaximumLength)
+            if (RotatesItself && _file.Length >= MaximumLength)
             {
                 Close();
                 File.Move(_path, _path + ".1", overwrite: true);

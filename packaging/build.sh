@@ -1,0 +1,188 @@
+#!/bin/bash
+# Makes everything that is released, from this checkout:
+#
+#   packaging/build.sh OUT [PART...]     parts: amd64 arm64 tool sdks; without any, all that this machine can make
+#
+# It needs the .NET SDK, dpkg-deb, strip, a C compiler with zlib's headers, npm, and a python3 with setuptools 61 and wheel. For the other
+# processor it needs that one's cross compiler (gcc-aarch64-linux-gnu).
+set -euo pipefail
+[ $# -gt 0 ] || { sed -n '2,7s/^# \?//p' "$0"; exit 2; }
+umask 022
+mkdir -p "$1"
+out=$(realpath "$1")
+shift
+cd "$(dirname "$0")/.."
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 MSBUILDDISABLENODEREUSE=1
+SOURCE_DATE_EPOCH=$(git log -1 --format=%ct)
+export SOURCE_DATE_EPOCH
+
+say() { echo "== $*"; }
+stop() { echo "build.sh: $*" >&2; exit 1; }
+quietly() { "$@" > "$work/log" 2>&1 || { tail -n 30 "$work/log" >&2; stop "failed: $*"; }; }
+
+version=$(packaging/version.sh)
+maintainer=${MGRP_MAINTAINER:-$(git log -1 --format='The MgrPlatform authors <%ce>')}
+here=$(dpkg --print-architecture)
+declare -A rid=([amd64]=linux-x64 [arm64]=linux-arm64) triplet=([amd64]=x86_64-linux-gnu [arm64]=aarch64-linux-gnu)
+
+# A build of its own: version and place of the runtime must not get into what is in artifacts/bin. The gate runs the analyzers.
+net() {
+  quietly dotnet "$@" -c Release -p:Version="$version" -p:ArtifactsPath="$PWD/artifacts/packaging" -p:RunAnalyzers=false \
+    -p:PathMap="$PWD=/mgrp"
+}
+mgrp() { dotnet artifacts/packaging/bin/MgrPlatform.Cli/release/mgrp.dll "$@"; }
+
+# The first block of that kind in a guide.
+block() { awk -v start="\`\`\`$2" '$0 == start { on = 1; next } on && /^```/ { exit } on' "docs/module-authors/$1.md"; }
+
+# example NAME GUIDE KIND FILE
+example() {
+  mkdir -p "$work/examples/$1"
+  block "$2" json > "$work/examples/$1/plugin.json"
+  block "$2" "$3" > "$work/examples/$1/$4"
+}
+
+index() {
+  [ ! -d "$work/index" ] || return 0
+  say "the index of the bundled modules and the guides' examples"
+  net build src/MgrPlatform.Cli
+  example counting python python module.py
+  example hello javascript js index.mjs
+  example osd_count dotnet csharp OsdCount.cs
+  example osd_count dotnet xml osd_count.csproj
+  cp -r --no-preserve=mode artifacts/packaging/bin/MgrPlatform.Cli/release/plugins/* "$work/examples"
+  for plugin in "$work"/examples/*; do quietly mgrp module pack "$plugin" --out "$work/index"; done
+  quietly mgrp module index "$work/index"
+  cp -rT "$work/index" "$out/index"
+}
+
+# tree ARCH FOLDER: all of mgrp with a .NET of its own, which the manager and the runner of .NET modules share.
+tree() {
+  local own=(-r "${rid[$1]}" --no-self-contained -p:AppHostDotNetSearch=AppRelative) tools=${triplet[$1]}
+  net publish src/MgrPlatform.Cli "${own[@]}" -p:AppHostRelativeDotNet=runtime -p:MgrpNative=false -o "$2"
+  mv "$2/mgrp" "$2/mgrp-host"
+  rm "$2"/sdk/dotnet/*.Runner*
+  net publish plugin-sdk/dotnet/MgrPlatform.PluginSdk.Runner "${own[@]}" -p:AppHostRelativeDotNet=../../runtime -o "$2/sdk/dotnet"
+  net publish src/MgrPlatform.Cli.Native -r "${rid[$1]}" -p:CppCompilerAndLinker="$tools-gcc" -p:ObjCopyName="$tools-objcopy" \
+    -o "$work/native-$1"
+  cp "$work/native-$1/mgrp" "$2"
+  net build packaging/Runtime.proj -t:LayOut -p:Machine="${rid[$1]}" -p:Folder="$2/runtime"
+  cp -r "$work/index" LICENSE packaging/NOTICE "$2"
+  rm -f "$2"/*.xml
+  find "$2" -name __pycache__ -prune -exec rm -r {} +
+  find "$2" -type f -exec chmod 644 {} +
+  chmod 755 "$2"/{mgrp,mgrp-host,sdk/dotnet/MgrPlatform.PluginSdk.Runner} "$2"/runtime/shared/*/*/createdump
+  "$tools-strip" --strip-unneeded "$2/libe_sqlite3.so"
+  mkdir "$2/bin"
+  for name in ceph ceph-mgr ceph-mon; do ln -s ../mgrp "$2/bin/$name"; done
+}
+
+manual() {
+  cat packaging/man/mgrp.1
+  for verb in dev 'module '{new,check,dev,sdk,pack,sign,index} 'mon '{mkfs,run,map} 'mgr run' completion; do
+    echo ".SS mgrp $verb"
+    # shellcheck disable=SC2086 # A verb is one or two words.
+    mgrp $verb --help | sed -E '/^(Description:)?$/d; /--help/d; s/\\/\\e/g; s/-/\\-/g
+      s/^([A-Z][a-z]*:)$/.PP\n.B \1/; s/^  (([^ ]| [^ ])+)  +/.TP\n\1\n\\\&/; s/^ +/.br\n\\\&/'
+  done
+}
+
+# deb NAME ARCH FOLDER
+deb() {
+  local docs=$3/usr/share/doc/$1 number=${version/-/\~}
+  install -D -m 644 packaging/debian/copyright "$docs/copyright"
+  printf '%s (%s) unstable; urgency=medium\n\n  * Commit %s.\n\n -- %s  %s\n' \
+    "$1" "$number" "$(git rev-parse HEAD)" "$maintainer" "$(date -uR -d "@$SOURCE_DATE_EPOCH")" | gzip -9n > "$docs/changelog.gz"
+  cp -r "packaging/debian/$1" "$3/DEBIAN"
+  chmod -R u=rwX,go=rX "$3"
+  printf 'Version: %s\nArchitecture: %s\nMaintainer: %s\nInstalled-Size: %s\n' \
+    "$number" "$2" "$maintainer" "$(du -sk "$3" | cut -f 1)" >> "$3/DEBIAN/control"
+  (cd "$3" && find . -type f ! -path './DEBIAN/*' ! -path './etc/*' -printf '%P\0' | sort -z | xargs -0 md5sum > DEBIAN/md5sums)
+  quietly dpkg-deb --root-owner-group -Zxz -z2 --build "$3" "$out/$1_${number}_$2.deb"
+}
+
+machine() {
+  index
+  say "the archive and the Debian packages for $1"
+  local root=$work/deb-$1
+  local share=$root/usr/share
+  tree "$1" "$root/usr/lib/mgrp"
+  tar -C "$root/usr/lib" --sort=name --owner=0 --group=0 --mtime="@$SOURCE_DATE_EPOCH" --transform "s,^mgrp,mgrp-$version,S" \
+    -czf "$out/mgrp-$version-${rid[$1]}.tar.gz" mgrp
+
+  mkdir -p "$root/usr/bin" "$share"/{man/man{1,8},doc/mgrp}
+  ln -s ../lib/mgrp/mgrp "$root/usr/bin/mgrp"
+  install -D -m 644 -t "$root/lib/systemd/system" packaging/systemd/*.service
+  install -D -m 644 packaging/systemd/sysusers.conf "$root/usr/lib/sysusers.d/mgrp.conf"
+  install -D -m 644 packaging/systemd/tmpfiles.conf "$root/usr/lib/tmpfiles.d/mgrp.conf"
+  install -D -m 644 packaging/debian/logrotate "$root/etc/logrotate.d/mgrp"
+  install -D -m 644 packaging/debian/lintian-overrides "$share/lintian/overrides/mgrp"
+  mgrp completion bash | install -D -m 644 /dev/stdin "$share/bash-completion/completions/mgrp"
+  mgrp completion zsh | install -D -m 644 /dev/stdin "$share/zsh/vendor-completions/_mgrp"
+  mgrp completion fish | install -D -m 644 /dev/stdin "$share/fish/vendor_completions.d/mgrp.fish"
+  manual | gzip -9n > "$share/man/man1/mgrp.1.gz"
+  gzip -9n < packaging/man/mgrp-mgr.8 > "$share/man/man8/mgrp-mgr.8.gz"
+  ln -s mgrp-mgr.8.gz "$share/man/man8/mgrp-mon.8.gz"
+  cp -r docs/operators docs/module-authors "$share/doc/mgrp"
+  deb mgrp "$1" "$root"
+
+  mkdir -p "$root-divert/usr/bin"
+  ln -s ../lib/mgrp/mgrp "$root-divert/usr/bin/ceph-mgr"
+  deb mgrp-as-ceph-mgr all "$root-divert"
+}
+
+tool() {
+  index
+  say "the dotnet tool"
+  net pack src/MgrPlatform.Cli -p:MgrpTool=true -p:MgrpIndex="$work/index" -o "$out"
+}
+
+sdks() {
+  say "the SDKs for NuGet, npm and pip"
+  net pack plugin-sdk/dotnet/MgrPlatform.PluginSdk -o "$out"
+  net pack plugin-sdk/dotnet/MgrPlatform.PluginSdk.Testing -o "$out"
+
+  cp -r plugin-sdk/javascript "$work/npm"
+  cp LICENSE "$work/npm"
+  (cd "$work/npm" && quietly npm pkg set version="$version" && quietly npm pack --pack-destination "$out")
+
+  # Type checkers read an installed module's annotations only in a package with py.typed (PEP 561), so each becomes one.
+  local wheel=$work/wheel python
+  mkdir -p "$wheel/src"
+  cp -r plugin-sdk/python/mgrp_runtime "$wheel/src"
+  for module in plugin-sdk/python/{ceph_*,mgr_*,object_format}.py; do
+    install -D -m 644 "$module" "$wheel/src/$(basename "$module" .py)/__init__.py"
+  done
+  cp -r plugin-sdk/python/standins "$wheel/src/mgr_testing"
+  for package in "$wheel"/src/*; do touch "$package/py.typed"; done
+  cp LICENSE plugin-sdk/python/README.md "$wheel"
+  sed "s/@VERSION@/$version/" packaging/pyproject.toml > "$wheel/pyproject.toml"
+  for python in python3 /usr/bin/python3; do
+    if "$python" -c 'import setuptools, wheel' 2> /dev/null; then break; fi
+  done
+  (cd "$wheel" && quietly "$python" -c 'import sys, setuptools.build_meta as backend; backend.build_wheel(sys.argv[1])' "$out")
+}
+
+if [ $# -eq 0 ]; then
+  for arch in amd64 arm64; do
+    if [ "$arch" = "$here" ] || command -v "${triplet[$arch]}-gcc" > /dev/null; then
+      set -- "$@" "$arch"
+    else
+      say "nothing for $arch: ${triplet[$arch]}-gcc is not installed"
+    fi
+  done
+  set -- "$@" tool sdks
+fi
+for part; do
+  case $part in
+    amd64 | arm64) machine "$part" ;;
+    tool | sdks) "$part" ;;
+    *) stop "there is no part '$part'; there are amd64, arm64, tool and sdks" ;;
+  esac
+done
+cd "$out"
+find . -maxdepth 1 -type f ! -name SHA256SUMS -printf '%P\0' | sort -z | xargs -0 sha256sum > SHA256SUMS
+say "$version is in $out"
+ls -1

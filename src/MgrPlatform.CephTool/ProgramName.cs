@@ -1,0 +1,19 @@
+namespace MgrPlatform.CephTool;
+
+/// <summary>The name that this process was started by. Through a link with one of Ceph's names it takes that program's words.</summary>
+public static class ProgramName
+{
+    public const string Tool = "ceph";
+    public const string Manager = "ceph-mgr";
+    public const string Monitor = "ceph-mon";
+
+    // .NET gives the assembly's path in the place of argv[0].
+    public static string Current { get; } = Path.GetFileName(File.ReadAllText("/proc/self/cmdline").Split('\0', 2)[0]);
+
+    public static bool IsCephs => Current is Tool or Manager or Monitor;
+
+    /// <summary>The command line as <c>mgrp</c> would have got it: Ceph's name is the verb.</summary>
+    public static string[] AsVerb(string[] args) => IsCephs ? [Current, .. args] : args;
+
+    public static bool AsksCephsVersion(string[] verb) => Current == Tool && verb is [_, "--version" or "-v"];
+}

@@ -1,0 +1,47 @@
+using System.Diagnostics;
+using System.Net.Sockets;
+using MgrPlatform.Cli.Daemons;
+
+namespace MgrPlatform.Cli.AsCeph;
+
+/// <summary>
+/// Without <c>-f</c> Ceph's daemons fork, which .NET cannot. This starts the program once more in a session of its own, and stands in for
+/// systemd until that is ready; so what fails the start is still told, with its exit code.
+/// </summary>
+internal static class Background
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+
+    public static async Task<int> StartAsync(string[] verb, CancellationToken cancellationToken)
+    {
+        var name = $"mgrp-{Guid.NewGuid():N}";
+        using var socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
+        socket.Bind(new UnixDomainSocketEndPoint('\0' + name));
+        var program = Environment.ProcessPath!;
+        string[] start = Path.GetFileName(program) switch
+        {
+            "dotnet" => [program, Environment.GetCommandLineArgs()[0], .. verb],
+            var file when file == verb[0] => [program, .. verb[1..]],
+            _ => [program, .. verb],
+        };
+        using var daemon = Process.Start(new ProcessStartInfo("setsid", start)
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            Environment = { [ServiceManager.SocketVariable] = '@' + name },
+        })!;
+        var ended = daemon.StandardError.BaseStream.CopyToAsync(Console.OpenStandardError(), CancellationToken.None);
+        var ready = socket.ReceiveAsync(new byte[1024], CancellationToken.None).AsTask();
+        var first = await Task.WhenAny(ready, ended, Task.Delay(Patience, cancellationToken));
+        if (first == ended)
+        {
+            await daemon.WaitForExitAsync(cancellationToken);
+            return daemon.ExitCode;
+        }
+
+        return first == ready
+            ? ExitCode.Success
+            : throw new CommandLineException($"process {daemon.Id} is not ready yet, and goes on; see its log", ExitCode.Failure);
+    }
+}

@@ -1,0 +1,114 @@
+using System.Runtime.InteropServices;
+using MgrPlatform.Client;
+using MgrPlatform.Client.Configuration;
+using MgrPlatform.Manager.State;
+using MgrPlatform.Monitor.Store;
+using MgrPlatform.Wire.Primitives;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Cli.AsCeph;
+
+/// <summary>What <c>ceph-mgr</c> and <c>ceph-mon</c> have in common: command line, user, background, pid file and log.</summary>
+internal abstract class CephDaemon(EntityType type)
+{
+    private const string Options = """
+          -i, --id ID;  -n, --name TYPE.ID     who it is
+          -c, --conf FILE;  --cluster NAME     its configuration; CEPH_CONF and CEPH_ARGS count too
+          -f                                   stay in the foreground
+          -d                                   the same, and log to stderr
+          --setuser USER;  --setgroup GROUP    become them, when started as root
+          --OPTION VALUE                       any option of Ceph
+          --default-OPTION VALUE               the same, unless ceph.conf or the monitors set it
+          --show-config;  --show-config-value OPTION;  --version
+        """;
+
+    /// <summary>The lines of <c>--help</c> that only this daemon has.</summary>
+    protected abstract string Usage { get; }
+
+    private string Program => $"ceph-{type.ToName()}";
+
+    public async Task<int> RunAsync(string[] words, CancellationToken cancellationToken)
+    {
+        var before = (Environment.GetEnvironmentVariable("CEPH_ARGS") ?? "").Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
+        var arguments = new DaemonArguments([.. before, .. words]);
+        try
+        {
+            return arguments.Has("help") ? Print($"usage: {Program} -i ID [OPTION...]    ({Product.VersionLine})\n{Options}\n{Usage}")
+                : arguments.Has("version") ? await PrintVersionAsync(arguments, cancellationToken)
+                : await RunAsync(arguments, words, cancellationToken);
+        }
+        catch (Exception error) when (error is ClientException or MonitorStoreException or IOException or UnauthorizedAccessException)
+        {
+            throw new CommandLineException(error.Message, ExitCode.Failure);
+        }
+    }
+
+    protected abstract Task<int> PrintVersionAsync(DaemonArguments arguments, CancellationToken cancellationToken);
+
+    /// <returns>What to do in the place of serving; null for nothing.</returns>
+    protected virtual Func<int>? FindErrand(DaemonArguments arguments, CephConfiguration configuration) => null;
+
+    protected abstract Task<int> ServeAsync(CephConfiguration configuration, CephLog log, CancellationToken cancellationToken);
+
+    private static int Print(string text)
+    {
+        Console.WriteLine(text);
+        return ExitCode.Success;
+    }
+
+    private static string Value(CephConfiguration configuration, string name) => name switch
+    {
+        "name" => configuration.Name.ToString(),
+        "cluster" => configuration.Cluster,
+        _ => OptionCatalog.Normal(name, configuration.Find(name) ?? configuration.Expand(
+            OptionCatalog.Find(name)?.Default ?? throw new CommandLineException($"there is no option '{name}'", ExitCode.Failure))),
+    };
+
+    private async Task<int> RunAsync(DaemonArguments arguments, string[] words, CancellationToken cancellationToken)
+    {
+        var configuration = arguments.Load(type, Environment.GetEnvironmentVariable);
+        if (arguments["show_config_value"] is { } asked)
+        {
+            return Print(Value(configuration, OptionName.Normalize(asked)));
+        }
+
+        if (arguments.Has("show_config"))
+        {
+            string[] names = ["name", "cluster", .. OptionCatalog.Names.Except(["", "key"]).Order(StringComparer.Ordinal)];
+            return Print(string.Join('\n', names.Select(name => $"{name} = {Value(configuration, name)}")));
+        }
+
+        if (!arguments.Has("id") && !arguments.Has("name"))
+        {
+            throw new CommandLineException($"{Program} needs its name: -i ID", ExitCode.Failure);
+        }
+
+        var errand = FindErrand(arguments, configuration);
+        if (errand is null && !arguments.Has("foreground") && OptionCatalog.IsTrue(configuration.Get("daemonize", "true")))
+        {
+            return await Background.StartAsync([Program, .. words, "--foreground"], cancellationToken);
+        }
+
+        await File.WriteAllTextAsync("/proc/self/comm", Program, cancellationToken); // Ceph's logrotate file signals by this name.
+        DaemonUser.Become(configuration.Get("setuser", ""), configuration.Get("setgroup", ""));
+        if (errand is not null)
+        {
+            return errand();
+        }
+
+        using var pidFile = PidFile.Take(configuration.Get("pid_file", ""));
+        await using var log = new CephLog(Program, TimeProvider.System, Console.Error);
+        log.Follow(CephOptions.Of(configuration));
+        using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, _ => log.Reopen());
+        log.Write(LogLevel.Information, $"{Product.VersionLine}, process {Program}, pid {Environment.ProcessId}");
+        try
+        {
+            return await ServeAsync(configuration, log, cancellationToken);
+        }
+        catch (Exception error)
+        {
+            log.Write(LogLevel.Warning, $"{configuration.Name} ends: {error.Message}"); // In the background nobody reads stderr.
+            throw;
+        }
+    }
+}

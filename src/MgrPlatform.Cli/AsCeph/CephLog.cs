@@ -1,0 +1,116 @@
+using System.Globalization;
+using System.Text;
+using MgrPlatform.Cli.Daemons;
+using MgrPlatform.Manager.State;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Cli.AsCeph;
+
+/// <summary>A log in Ceph's format (time, thread, level, text), in the places that Ceph's options name.</summary>
+internal sealed class CephLog(string program, TimeProvider time, TextWriter stderr, string journal = "/run/systemd/journal/socket")
+    : ILoggerProvider, IAsyncDisposable
+{
+    private readonly Lock _lock = new();
+    private Places _places = new("", false, true, false, "");
+    private LogFile? _file;
+    private Task _closing = Task.CompletedTask;
+
+    public ILogger CreateLogger(string categoryName) => new LineLogger(
+        categoryName, (level, category, text, error) => Write(level, $"{category}: {text}{(error is null ? "" : $"\n{error}")}"));
+
+    public void Follow(CephOptions options)
+    {
+        var places = new Places(
+            options.Flag("log_to_file", true) ? options.Fill(options.Find("log_file") ?? "") : "",
+            options.Flag("log_to_stderr", false),
+            options.Flag("err_to_stderr", true),
+            options.Flag("log_to_journald", false),
+            options.Find("log_stderr_prefix") ?? "");
+        lock (_lock)
+        {
+            var hasMoved = places.File != _places.File;
+            _places = places;
+            if (hasMoved)
+            {
+                Open();
+            }
+        }
+    }
+
+    public void Reopen()
+    {
+        lock (_lock)
+        {
+            _file?.Reopen();
+            if (_file is null)
+            {
+                Open();
+            }
+
+            Write(LogLevel.Information, "received SIGHUP: the log is opened anew");
+        }
+    }
+
+    public void Write(LogLevel level, string text)
+    {
+        var (number, priority) = level switch
+        {
+            >= LogLevel.Error => (-1, 3),
+            LogLevel.Warning => (0, 4),
+            LogLevel.Information => (1, 6),
+            LogLevel.Debug => (5, 7),
+            _ => (20, 7),
+        };
+        var now = time.GetLocalNow();
+        var line = string.Create(
+            CultureInfo.InvariantCulture,
+            $"{now:yyyy-MM-dd'T'HH:mm:ss.fffzz}{now.Offset:mm} {Environment.CurrentManagedThreadId:x12} {number,2} {text}");
+        lock (_lock)
+        {
+            _file?.Write(line);
+
+            // A record a line: text after a line end must not become a field.
+            var isLost = (_places.Journal && !text.Split('\n').All(part => Datagram.TrySend(
+                    journal, Encoding.UTF8.GetBytes($"PRIORITY={priority}\nSYSLOG_IDENTIFIER={program}\nMESSAGE={part}\n"))))
+                || (_places.File.Length > 0 && _file is null);
+            try
+            {
+                if (isLost || _places.Stderr || (_places.Errors && level >= LogLevel.Error))
+                {
+                    stderr.WriteLine(_places.Prefix + line);
+                }
+            }
+            catch (IOException)
+            {
+                // No daemon ends for its log.
+            }
+        }
+    }
+
+    void IDisposable.Dispose()
+    {
+        // The file outlives the loggers.
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _closing;
+        await (_file?.DisposeAsync() ?? ValueTask.CompletedTask);
+    }
+
+    private void Open()
+    {
+        _closing = Task.WhenAll(_closing, _file?.DisposeAsync().AsTask() ?? Task.CompletedTask);
+        _file = null;
+        try
+        {
+            _file = _places.File.Length > 0 ? new LogFile(_places.File, stderr) { RotatesItself = false } : null;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            Write(LogLevel.Error, $"log_file cannot be opened, so the log goes to stderr: {error.Message}");
+        }
+    }
+
+    private sealed record Places(string File, bool Stderr, bool Errors, bool Journal, string Prefix);
+}

@@ -1,0 +1,35 @@
+using MgrPlatform.Cli.Daemons;
+using MgrPlatform.Client.Configuration;
+using MgrPlatform.Wire.Primitives;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Cli.AsCeph;
+
+/// <summary>The manager under the name <c>ceph-mgr</c>.</summary>
+internal sealed class CephManager() : CephDaemon(EntityType.Manager)
+{
+    private const string SystemPython = "/usr/bin/python3"; // It has what Ceph's modules import, whichever is first in PATH.
+
+    protected override string Usage => """
+          --mgrp-plugin-path A,B               folders of plugins, before mgr_module_path
+          --mgrp-python P;  --mgrp-node P      the modules' interpreters
+        """;
+
+    protected override Task<int> PrintVersionAsync(DaemonArguments arguments, CancellationToken cancellationToken) =>
+        CephVersion.PrintOfClusterAsync(arguments, cancellationToken);
+
+    protected override Task<int> ServeAsync(CephConfiguration configuration, CephLog log, CancellationToken cancellationToken)
+    {
+        var cephs = configuration.Get("mgr_module_path", "/usr/share/ceph/mgr");
+        var own = configuration.Get("mgrp_plugin_path", "")
+            .Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        var options = ManagerService.OptionsOf(configuration, [.. own, cephs]) with
+        {
+            Python = configuration.Get("mgrp_python", File.Exists(SystemPython) ? SystemPython : "python3"),
+            Node = configuration.Get("mgrp_node", "node"),
+            OptionsChanged = log.Follow,
+            CephModulesAdvice = $"'apt install ceph-mgr-modules-core' on its host; they start when they are in {cephs}",
+        };
+        return ManagerService.RunAsync(options, null, log, LogLevel.Information, cancellationToken);
+    }
+}

@@ -1,0 +1,84 @@
+using System.Net;
+using MgrPlatform.Cli.Monitors;
+using MgrPlatform.Client.Configuration;
+using MgrPlatform.Monitor.Configuration;
+using MgrPlatform.Monitor.Daemon;
+using MgrPlatform.Monitor.Mkfs;
+using MgrPlatform.Wire.Handshake;
+using MgrPlatform.Wire.Primitives;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Cli.AsCeph;
+
+/// <summary>The monitor under the name <c>ceph-mon</c>.</summary>
+internal sealed class CephMonitor() : CephDaemon(EntityType.Monitor)
+{
+    protected override string Usage => """
+          --mkfs --monmap FILE --keyring FILE  make the store in mon_data, and end
+          --extract-monmap FILE                write the monmap of a stopped monitor
+          --inject-monmap FILE                 give it the members of another
+        """;
+
+    protected override Task<int> PrintVersionAsync(DaemonArguments arguments, CancellationToken cancellationToken) =>
+        Task.FromResult(CephVersion.Print(null));
+
+    protected override Func<int>? FindErrand(DaemonArguments arguments, CephConfiguration configuration) =>
+        arguments.Has("mkfs") ? () => Make(configuration)
+        : arguments.Has("extract_monmap") || arguments.Has("inject_monmap")
+            ? () => MonMapVerb.Run(Data(configuration), [], arguments["inject_monmap"], arguments["extract_monmap"], Console.Out)
+            : null;
+
+    protected override async Task<int> ServeAsync(CephConfiguration configuration, CephLog log, CancellationToken cancellationToken)
+    {
+        if (configuration.Find("auth_cluster_required") == "none")
+        {
+            throw new CommandLineException("this monitor always asks for keys; remove auth_cluster_required = none", ExitCode.Failure);
+        }
+
+        var options = new MonitorDaemonOptions
+        {
+            Name = configuration.Name.Id,
+            Directory = new MonitorDirectory(Data(configuration)),
+            Addresses = Address(configuration.Get("public_addrv", configuration.Get("public_addr", ""))),
+            Modes = configuration.Get("ms_mon_service_mode", "").Contains("crc", StringComparison.Ordinal)
+                ? [ConnectionMode.Secure, ConnectionMode.Crc]
+                : [ConnectionMode.Secure],
+        };
+        foreach (var name in MonitorSettings.Names)
+        {
+            if (configuration.Find(name) is { Length: > 0 } value && !options.TryApply($"{name}={value}", out options, out var error))
+            {
+                throw new CommandLineException(error, ExitCode.Failure);
+            }
+        }
+
+        var isVerbose = int.TryParse(configuration.Get("debug_mon", "").Split('/')[0], out var level) && level >= 5;
+        using var loggers =
+            new LoggerFactory([log], new LoggerFilterOptions { MinLevel = isVerbose ? LogLevel.Debug : LogLevel.Information });
+        return await MonRunVerb.ServeAsync(options, configuration.Get("admin_socket", ""), loggers, TextWriter.Null, cancellationToken);
+    }
+
+    private static string Data(CephConfiguration configuration) => configuration.Get("mon_data", ".");
+
+    private static int Make(CephConfiguration configuration)
+    {
+        var keyring = configuration.Get("keyring", "").Split(',', StringSplitOptions.TrimEntries).FirstOrDefault(File.Exists);
+        if (keyring is null || configuration.Find("monmap") is not { Length: > 0 } monmap)
+        {
+            throw new CommandLineException(
+                "--mkfs needs --monmap FILE, of monmaptool or 'ceph mon getmap', and --keyring FILE with the key of mon.",
+                ExitCode.Failure);
+        }
+
+        var cipher = MonitorMkfs.CipherOf(File.ReadAllText(keyring));
+        return MkfsVerb.Run(configuration.Name.Id, Data(configuration), configuration.Fsid, [], monmap, keyring, cipher, TextWriter.Null);
+    }
+
+    /// <summary>It counts only for a monitor that is in no map yet.</summary>
+    private static EntityAddressVector Address(string text) => text.Length == 0 ? EntityAddressVector.Empty
+        : !EntityAddressParser.TryParse(text, EntityAddressType.Msgr2, out EntityAddressVector? given)
+            ? throw new CommandLineException($"'{text}' is no address; write IP or IP:PORT", ExitCode.Failure)
+        : given.Msgr2 is { EndPoint: { Port: 0 } host } address
+            ? new EntityAddressVector([address with { EndPoint = new IPEndPoint(host.Address, MonitorHosts.DefaultPort) }])
+        : given;
+}

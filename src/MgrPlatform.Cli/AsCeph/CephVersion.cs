@@ -1,0 +1,62 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using MgrPlatform.Client;
+using MgrPlatform.Client.Configuration;
+using MgrPlatform.Client.Monitors;
+using MgrPlatform.Wire.Primitives;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace MgrPlatform.Cli.AsCeph;
+
+/// <summary><c>--version</c> in the form that orchestrators split into words, with ours behind it.</summary>
+internal static class CephVersion
+{
+    private const string Own = "ceph version 16.2.15 (618f440892089921c3e944a991122ddc44e60516) pacific (stable)";
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+
+    /// <param name="version">Null for the release whose formats our monitors have.</param>
+    public static int Print(string? version)
+    {
+        // Our monitors name themselves in two words where Ceph has its commit.
+        var isCephs = version?.Split(' ') is ["ceph", "version", _, ['(', .., ')'], _, _, ..];
+        Console.WriteLine($"{(isCephs ? version : Own)} {Product.VersionLine}");
+        return ExitCode.Success;
+    }
+
+    /// <summary>Of the monitors; where they cannot be asked, as in a new container, of the Ceph that is installed.</summary>
+    public static async Task<int> PrintOfClusterAsync(DaemonArguments? arguments, CancellationToken cancellationToken) =>
+        Print(await AskMonitorsAsync(arguments, cancellationToken) ?? AskInstalled());
+
+    private static async Task<string?> AskMonitorsAsync(DaemonArguments? arguments, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var type = (arguments?["id"] ?? arguments?["name"]) is null ? EntityType.Client : EntityType.Manager;
+            var configuration = arguments?.Load(type, Environment.GetEnvironmentVariable)
+                ?? CephConfiguration.Load(CephConfigurationSource.FromEnvironment(new EntityName(type, "admin")));
+            var options = await MonitorClientOptions.FromAsync(configuration, cancellationToken);
+            await using var cluster = await ClusterClient.ConnectAsync(
+                options, Patience, null, TimeProvider.System, NullLoggerFactory.Instance, cancellationToken);
+            var answer = await cluster.Monitors.CommandAsync("""{"prefix":"version"}""", default, Patience, cancellationToken);
+            return answer.IsSuccess ? answer.OutputText.Trim() : null;
+        }
+        catch (ClientException)
+        {
+            return null;
+        }
+    }
+
+    private static string? AskInstalled()
+    {
+        try
+        {
+            using var tool = Process.Start(new ProcessStartInfo("ceph-conf", ["--version"]) { RedirectStandardOutput = true })!;
+            return tool.WaitForExit(Patience) ? tool.StandardOutput.ReadLine() : null;
+        }
+        catch (Win32Exception)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,42 @@
+using System.Text;
+
+namespace MgrPlatform.Cli.AsCeph;
+
+/// <summary>Ceph's <c>pid_file</c>.</summary>
+internal sealed class PidFile(FileStream file) : IDisposable
+{
+    /// <returns>Null without a path.</returns>
+    /// <exception cref="CommandLineException">A daemon that runs has it, ours or Ceph's.</exception>
+    public static PidFile? Take(string path)
+    {
+        if (path.Length == 0)
+        {
+            return null;
+        }
+
+        var file = new FileStream(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite, bufferSize: 0);
+        try
+        {
+            file.Lock(0, 0);
+        }
+        catch (IOException)
+        {
+            file.Dispose();
+            throw new CommandLineException($"the daemon runs already; {path} has its process id", ExitCode.Failure);
+        }
+
+        file.SetLength(0);
+        file.Write(Encoding.ASCII.GetBytes($"{Environment.ProcessId}\n"));
+        return new PidFile(file);
+    }
+
+    public void Dispose()
+    {
+        if (File.Exists(file.Name))
+        {
+            File.Delete(file.Name);
+        }
+
+        file.Dispose();
+    }
+}

@@ -1,0 +1,21 @@
+using System.Net.Sockets;
+
+namespace MgrPlatform.Cli.Daemons;
+
+/// <summary>One message to a Unix socket of systemd's. No daemon waits or ends for one that is not taken.</summary>
+internal static class Datagram
+{
+    public static bool TrySend(string path, ReadOnlySpan<byte> message)
+    {
+        try
+        {
+            using var socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified) { Blocking = false };
+            socket.SendTo(message, new UnixDomainSocketEndPoint(path));
+            return true;
+        }
+        catch (Exception error) when (error is SocketException or ArgumentException)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,80 @@
+using MgrPlatform.Client.Configuration;
+using MgrPlatform.Manager;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Cli.Daemons;
+
+/// <summary>A manager as the one thing that a process does, until it is told to stop.</summary>
+internal static class ManagerService
+{
+    // Starting children and reading folders blocks threads; beacons must not wait for the pool to notice.
+    private const int Threads = 16;
+
+    private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(30);
+
+    /// <summary>A wrong key fails the start. Monitors that are down, as after a power cut, must not: it waits for them.</summary>
+    private static readonly TimeSpan LoginPatience = TimeSpan.FromSeconds(20);
+
+    public static ManagerOptions OptionsOf(CephConfiguration configuration, IEnumerable<string> pluginPaths) => new()
+    {
+        Configuration = configuration,
+        StateDirectory = Path.GetFullPath(configuration.Get("mgr_data", $"/var/lib/ceph/mgr/ceph-{configuration.Name.Id}")),
+        PluginPaths = [.. pluginPaths.Select(Path.GetFullPath), Path.Combine(AppContext.BaseDirectory, "plugins")],
+
+        // Where it can be made; a manager does without, as its commands come over the wire.
+        AdminSocket =
+            configuration.Find("admin_socket") is { Length: > 0 } path && Directory.Exists(Path.GetDirectoryName(path)) ? path : null,
+    };
+
+    /// <param name="address">As given on the command line.</param>
+    public static async Task<int> RunAsync(
+        ManagerOptions options, string? address, ILoggerProvider log, LogLevel level, CancellationToken cancellationToken)
+    {
+        ThreadPool.SetMinThreads(Threads, Threads);
+        var verbosity = new LogVerbosity(level);
+        using var loggers = new LoggerFactory([log], LogFilter.Of(verbosity));
+        ManagerDaemon? daemon = null;
+        try
+        {
+            var monitors = await MonitorHosts.FindAsync(options.Configuration, cancellationToken);
+            var starting = ManagerDaemon.StartAsync(
+                options with { ChooseAddress = find => ListenPlace.Choose(address, find, monitors[0].EndPoint!), Verbosity = verbosity },
+                loggers,
+                cancellationToken);
+            if (await Task.WhenAny(starting, Task.Delay(LoginPatience, CancellationToken.None)) != starting)
+            {
+                ServiceManager.SayReady("waiting for the monitors");
+            }
+
+            daemon = await starting;
+            ServiceManager.SayReady($"in cluster {daemon.Identity.Fsid}");
+            await daemon.Running.WaitAsync(cancellationToken);
+            return ExitCode.Failure; // It never ends by itself but with an error.
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            ServiceManager.SayStopping();
+            return ExitCode.Success;
+        }
+        finally
+        {
+            if (daemon is not null)
+            {
+                await StopAsync(daemon);
+            }
+        }
+    }
+
+    private static async Task StopAsync(ManagerDaemon daemon)
+    {
+        try
+        {
+            await daemon.DisposeAsync().AsTask().WaitAsync(StopPatience);
+        }
+        catch (TimeoutException)
+        {
+            await Console.Error.WriteLineAsync(
+                $"mgrp: the modules have not ended within {StopPatience.TotalSeconds:0} s; their processes end with this one");
+        }
+    }
+}

@@ -1,0 +1,91 @@
+using System.CommandLine;
+using MgrPlatform.Cli.Plugins;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Packages;
+
+namespace MgrPlatform.Cli.Packages;
+
+/// <summary><c>mgrp module pack</c>, <c>sign</c> and <c>index</c>.</summary>
+internal static class PackageVerbs
+{
+    public static Command Pack()
+    {
+        var path = new Argument<string>("path") { Description = "The plugin's folder" };
+        var folder = new Option<string>("--out", "-o")
+        {
+            Description = "Where to write the package", HelpName = "dir", DefaultValueFactory = static _ => ".",
+        };
+        var python = new Option<string>("--python")
+        {
+            Description = "Whose pip brings requirements.txt; of the managers' version",
+            HelpName = "path",
+            DefaultValueFactory = static _ => "python3",
+        };
+        return Verb(
+            new Command("pack", "Make one file of a plugin and its dependencies, for 'ceph module install'") { path, folder, python },
+            async (parsed, cancellationToken) =>
+            {
+                var plugin = SinglePlugin.Read(parsed.GetRequiredValue(path));
+                using var files = new PluginFiles(plugin);
+                var found = await files.CollectAsync(parsed.GetRequiredValue(python), cancellationToken);
+                Directory.CreateDirectory(parsed.GetRequiredValue(folder));
+                return Describe(PackageWriter.Write(plugin, found, parsed.GetRequiredValue(folder)), $"{found.Count} files");
+            });
+    }
+
+    public static Command Sign()
+    {
+        var path = new Argument<string>("package") { Description = "What 'mgrp module pack' has made" };
+        var pem = new Option<string>("--key") { Description = "A private ECDSA key in PEM", HelpName = "file", Required = true };
+        return Verb(
+            new Command("sign", "Sign a package, for clusters that trust the key") { path, pem },
+            async (parsed, cancellationToken) =>
+            {
+                using var key = PackageSignature.ReadPrivateKey(
+                    await File.ReadAllBytesAsync(parsed.GetRequiredValue(pem), cancellationToken));
+                PackageWriter.Sign(parsed.GetRequiredValue(path), key);
+                var fingerprint = PackageSignature.Fingerprint(key.ExportSubjectPublicKeyInfo());
+                return Describe(parsed.GetRequiredValue(path), $"signed with key {fingerprint}");
+            });
+    }
+
+    public static Command Index()
+    {
+        var folder = new Argument<string>("folder") { Description = "A folder of packages" };
+        return Verb(
+            new Command("index", "List a folder's packages in its index.json, for 'ceph module search'") { folder },
+            async (parsed, cancellationToken) =>
+            {
+                var index = PackageIndex.Of(parsed.GetRequiredValue(folder));
+                var file = Path.GetFullPath(Path.Combine(parsed.GetRequiredValue(folder), PackageIndex.FileName));
+                await File.WriteAllBytesAsync(file + ".new", index.ToJson(), cancellationToken);
+                File.Move(file + ".new", file, overwrite: true); // It may be served meanwhile.
+                return $"Packages in {file}: {index.Modules.Count}\n\n  ceph module index set URL    or its path on the managers' hosts";
+            });
+    }
+
+    private static string Describe(string package, string what)
+    {
+        var (size, checksum) = (new FileInfo(package).Length, Checksum.OfFile(package));
+        var source = size > PackageContents.MostStoredBytes
+            ? $"--url URL --sha256 {checksum}    it is too large for the monitors to keep"
+            : $"-i {package}";
+        return $"{package}: {what}, {(size + 1023) / 1024} KiB, sha256 {checksum}\n\n  ceph module install {source}";
+    }
+
+    private static Command Verb(Command command, Func<ParseResult, CancellationToken, Task<string>> run)
+    {
+        command.SetAction(async (parsed, cancellationToken) =>
+        {
+            try
+            {
+                await parsed.InvocationConfiguration.Output.WriteLineAsync(await run(parsed, cancellationToken));
+            }
+            catch (Exception error) when (error is CommandException or IOException or UnauthorizedAccessException)
+            {
+                throw new CommandLineException(error.Message, ExitCode.Failure);
+            }
+        });
+        return command;
+    }
+}

@@ -1,0 +1,129 @@
+using System.Runtime.InteropServices;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Runtimes.Python;
+using MgrPlatform.Modules.Services;
+
+namespace MgrPlatform.Modules.Distribution;
+
+/// <summary>
+/// The packages that a manager has: <c>packages/SHA256/</c> in its state folder, with the package and its plugin folder. Nothing is synced
+/// to disk, for all can be had again: a folder is held against its checksums before a term of the manager first uses it.
+/// </summary>
+internal sealed class PackageCache(ModuleHostOptions options)
+{
+    private const string ArchiveName = "package" + PackageContents.Extension;
+
+    private readonly Lock _placing = new();
+
+    public static string RootOf(ModuleHostOptions options) => Path.GetFullPath(Path.Combine(options.StateDirectory, "packages"));
+
+    public string ArchiveOf(string sha256) => Path.Combine(RootOf(options), sha256, ArchiveName);
+
+    public string FolderOf(string sha256, string module) => Path.Combine(RootOf(options), sha256, module);
+
+    /// <summary>Makes sure that a package of the cluster is here.</summary>
+    /// <exception cref="CommandException">It cannot be had, or cannot run here.</exception>
+    public async Task EnsureAsync(string module, StoredPackage package, PackageStore store, CancellationToken cancellationToken)
+    {
+        var contents = FindIntact(package.Sha256) ?? (await AddAsync(
+            file => store.DownloadAsync(package, file, cancellationToken), package.Sha256, static _ => { }, cancellationToken)).Contents;
+        Check(FolderOf(package.Sha256, module), contents); // The host's Python may be another one than last time.
+    }
+
+    /// <param name="expected">Its checksum, where that is known.</param>
+    /// <param name="admit">May refuse it, before anything is unpacked.</param>
+    /// <exception cref="CommandException">It is refused; nothing of it is left.</exception>
+    public async Task<(PackageContents Contents, string Sha256)> AddAsync(
+        Func<Stream, Task> write, string? expected, Action<PackageReader> admit, CancellationToken cancellationToken)
+    {
+        var staging = PrivateFolder.Ensure(Path.Combine(PrivateFolder.Ensure(RootOf(options)), Path.GetRandomFileName()));
+        try
+        {
+            var archive = Path.Combine(staging, ArchiveName);
+            await using (var file = File.Create(archive))
+            {
+                await write(file);
+            }
+
+            var sha256 = Checksum.OfFile(archive);
+            if (expected is not null && !expected.Equals(sha256, StringComparison.OrdinalIgnoreCase))
+            {
+                throw new CommandException(Errno.Invalid, $"the package's checksum is {sha256}, not {PackageContents.Printable(expected)}");
+            }
+
+            using var package = PackageReader.Open(archive);
+            admit(package);
+            var folder = Path.Combine(staging, package.Contents.Name);
+            package.Unpack(folder, cancellationToken);
+            Check(folder, package.Contents);
+            lock (_placing)
+            {
+                if (FindIntact(sha256) is null)
+                {
+                    Delete(Path.Combine(RootOf(options), sha256));
+                    Directory.Move(staging, Path.Combine(RootOf(options), sha256));
+                }
+            }
+
+            return (package.Contents, sha256);
+        }
+        finally
+        {
+            Delete(staging);
+        }
+    }
+
+    /// <summary>Removes all other packages, and what a killed manager had half unpacked. Not while one is being added.</summary>
+    public void Keep(IReadOnlySet<string> checksums)
+    {
+        foreach (var folder in Directory.Exists(RootOf(options)) ? Directory.GetDirectories(RootOf(options)) : [])
+        {
+            if (!checksums.Contains(Path.GetFileName(folder)))
+            {
+                Delete(folder);
+            }
+        }
+    }
+
+    private static void Delete(string folder)
+    {
+        if (Directory.Exists(folder))
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    private void Check(string folder, PackageContents contents)
+    {
+        var plugin = PluginCatalog.Read(folder);
+        var python = plugin.Language == PluginLanguage.Python ? new PythonPlanner(options).VersionFor(plugin) : null;
+        var problem = plugin.Problem?.Replace(folder + "/", "", StringComparison.Ordinal)
+            ?? (plugin.Version != contents.Version ? $"it has no {PluginManifest.FileName} of that version" : null)
+            ?? new PackagePlatform(RuntimeInformation.ProcessArchitecture, Environment.Version, python)
+                .FindMisfit(folder, contents.Files.Select(static file => file.Path));
+        if (problem is not null)
+        {
+            throw new CommandException(Errno.Invalid, $"{contents.Name} {contents.Version} cannot run on this manager: {problem}");
+        }
+    }
+
+    private PackageContents? FindIntact(string sha256)
+    {
+        try
+        {
+            using var package = PackageReader.Open(ArchiveOf(sha256));
+            var folder = FolderOf(sha256, package.Contents.Name);
+            return Has(ArchiveOf(sha256), sha256) && package.Contents.Files.All(file => Has(Path.Combine(folder, file.Path), file.Sha256))
+                ? package.Contents
+                : null;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or CommandException)
+        {
+            return null;
+        }
+
+        static bool Has(string path, string checksum) => Posix.TryStat(path) is { IsFile: true } && Checksum.OfFile(path) == checksum;
+    }
+}

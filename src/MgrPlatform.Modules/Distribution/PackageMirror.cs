@@ -1,0 +1,221 @@
+using System.Collections.Immutable;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Services;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Modules.Distribution;
+
+/// <summary>
+/// Keeps a manager's packages as the cluster has them, active or standing by. Each is fetched by itself, so that one whose server hangs
+/// delays no other; until it is there the version before it goes on.
+/// </summary>
+/// <param name="wake">Asks for <see cref="Follow"/> to be called.</param>
+internal sealed partial class PackageMirror(
+    HostContext context, PackageStore store, PackageCache cache, Action wake, CancellationToken stopping)
+{
+    private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(5);
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, Fetch> _fetches = []; // By checksum.
+    private readonly Dictionary<string, string> _present = []; // By module, the checksum of what it runs from.
+    private readonly Dictionary<string, Installation> _wanted = [];
+    private readonly Dictionary<string, string> _problems = [];
+    private object? _keys;
+    private HashSet<string>? _kept;
+    private bool _isHeld;
+
+    /// <summary>As of the last <see cref="Follow"/>.</summary>
+    public MirrorState State { get; private set; } = new([], [], [], []);
+
+    /// <summary>Begins to fetch what is lacking, and takes what has come.</summary>
+    public MirrorState Follow()
+    {
+        lock (_lock)
+        {
+            ReadRecords();
+            List<string> coming = [];
+            foreach (var (module, installation) in _wanted)
+            {
+                var (chosen, fetch) = (installation.Current, Get(module, installation.Current));
+                _problems.Remove(module);
+                if (fetch.Problem is { } problem)
+                {
+                    _problems[module] = problem;
+                    if (!_present.ContainsKey(module) && installation.Previous is { } previous)
+                    {
+                        (chosen, fetch) = (previous, Get(module, previous));
+                    }
+                }
+
+                if (fetch.IsThere)
+                {
+                    _present[module] = chosen.Sha256;
+                }
+                else if (fetch.Problem is null)
+                {
+                    coming.Add(module);
+                }
+            }
+
+            return State = new MirrorState(
+                _present.ToImmutableDictionary(static pair => pair.Key, pair => cache.FolderOf(pair.Value, pair.Key)),
+                _wanted.ToImmutableDictionary(static pair => pair.Key, static pair => pair.Value.Current.Version),
+                [.. _problems],
+                [.. coming]);
+        }
+    }
+
+    /// <summary>While a command adds a package, nothing is swept.</summary>
+    public void Hold(bool isHeld)
+    {
+        lock (_lock)
+        {
+            (_isHeld, _kept) = (isHeld, null);
+        }
+    }
+
+    /// <summary>A command has brought it here.</summary>
+    public void Have(string sha256)
+    {
+        lock (_lock)
+        {
+            _fetches[sha256] = new Fetch { IsThere = true, Work = _fetches.GetValueOrDefault(sha256)?.Work ?? Task.CompletedTask };
+        }
+    }
+
+    /// <summary>Removes from the disk what the cluster has given up and no module runs from.</summary>
+    public void Sweep(IEnumerable<string> foldersInUse)
+    {
+        lock (_lock)
+        {
+            HashSet<string> kept =
+            [
+                .. _wanted.Values.SelectMany(static wanted => wanted.Packages).Select(static package => package.Sha256),
+                .. _present.Values,
+                .. foldersInUse.Select(static folder => Path.GetFileName(Path.GetDirectoryName(folder)) ?? ""),
+            ];
+            if (_isHeld || _kept?.SetEquals(kept) == true || !_fetches.Values.All(static fetch => fetch.Work.IsCompleted))
+            {
+                return;
+            }
+
+            _kept = kept;
+            foreach (var gone in _fetches.Keys.Except(kept))
+            {
+                _fetches.Remove(gone);
+            }
+
+            try
+            {
+                cache.Keep(kept);
+            }
+            catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+            {
+                NotSwept(context.Logger, error.Message);
+            }
+        }
+    }
+
+    public Task WhenIdleAsync()
+    {
+        lock (_lock)
+        {
+            return Task.WhenAll(_fetches.Values.Select(static fetch => fetch.Work));
+        }
+    }
+
+    private void ReadRecords()
+    {
+        var keys = context.Backend.Store;
+        if (ReferenceEquals(keys, _keys))
+        {
+            return;
+        }
+
+        _keys = keys;
+        _wanted.Clear();
+        _problems.Clear();
+        var records = new PackageRecords(keys);
+        foreach (var module in records.Modules)
+        {
+            try
+            {
+                _wanted[module] = records.Find(module)!;
+            }
+            catch (CommandException error)
+            {
+                _problems[module] = error.Message; // What runs goes on.
+            }
+        }
+
+        foreach (var removed in _present.Keys.Except(records.Modules))
+        {
+            _present.Remove(removed);
+        }
+    }
+
+    private Fetch Get(string module, StoredPackage package)
+    {
+        if (!_fetches.TryGetValue(package.Sha256, out var fetch))
+        {
+            _fetches[package.Sha256] = fetch = new Fetch();
+        }
+
+        if (!fetch.IsThere && fetch.Work.IsCompleted && (context.Clock() >= fetch.Again || fetch.Source != package))
+        {
+            fetch.Source = package;
+            fetch.Work = Task.Run(() => FetchAsync(module, package, fetch), CancellationToken.None);
+        }
+
+        return fetch;
+    }
+
+    private async Task FetchAsync(string module, StoredPackage package, Fetch fetch)
+    {
+        string? problem = null;
+        try
+        {
+            await cache.EnsureAsync(module, package, store, stopping);
+        }
+        catch (OperationCanceledException)
+        {
+            return;
+        }
+        catch (Exception error) when (error is CommandException or IOException or UnauthorizedAccessException)
+        {
+            problem = error.Message;
+            NotFetched(context.Logger, module, package.Version, problem, fetch.Pause.TotalSeconds);
+        }
+
+        lock (_lock)
+        {
+            (fetch.IsThere, fetch.Problem, fetch.Again) = (problem is null, problem, context.Clock() + fetch.Pause);
+            fetch.Pause = fetch.Pause * 2 < LongestPause ? fetch.Pause * 2 : LongestPause;
+        }
+
+        wake();
+    }
+
+    [LoggerMessage(EventId = 4040, Level = LogLevel.Warning, Message = "No package of {Module} {Version}: {Reason}; next try in {Pause} s")]
+    private static partial void NotFetched(ILogger logger, string module, string version, string reason, double pause);
+
+    [LoggerMessage(EventId = 4041, Level = LogLevel.Warning, Message = "An old package stays on disk: {Reason}")]
+    private static partial void NotSwept(ILogger logger, string reason);
+
+    private sealed class Fetch
+    {
+        public Task Work { get; set; } = Task.CompletedTask;
+
+        public StoredPackage? Source { get; set; }
+
+        public bool IsThere { get; set; }
+
+        public string? Problem { get; set; }
+
+        public TimeSpan Again { get; set; }
+
+        public TimeSpan Pause { get; set; } = FirstPause;
+    }
+}

@@ -1,0 +1,83 @@
+using System.Buffers.Text;
+using System.Text;
+using System.Text.Json.Serialization.Metadata;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Packages;
+
+namespace MgrPlatform.Modules.Distribution;
+
+/// <summary>
+/// The small keys that a cluster has about packages, at one moment. They lie below <c>mgr/</c>, which every manager follows, under a name
+/// that no module can have.
+/// </summary>
+internal sealed class PackageRecords(IReadOnlyDictionary<string, string> keys)
+{
+    public const string Prefix = "mgr/.packages/";
+    public const string ModulePrefix = Prefix + "modules/";
+    public const string TrustPrefix = Prefix + "trust/";
+    public const string ManagerPrefix = Prefix + "managers/";
+    public const string RequiredKey = Prefix + "require_signature";
+    public const string IndexKey = Prefix + "index";
+
+    public IEnumerable<string> Modules => NamesBelow(ModulePrefix);
+
+    public bool RequiresSignature => keys.ContainsKey(RequiredKey);
+
+    public string? Index => keys.GetValueOrDefault(IndexKey);
+
+    /// <summary>A damaged one is there and verifies nothing.</summary>
+    public IEnumerable<(string Name, byte[] Key)> TrustedKeys =>
+        from name in NamesBelow(TrustPrefix)
+        let text = keys[TrustPrefix + name]
+        select (name, Base64.IsValid(text) ? Convert.FromBase64String(text) : []);
+
+    /// <exception cref="CommandException">Its key cannot be read.</exception>
+    public Installation? Find(string module)
+    {
+        var key = ModulePrefix + module;
+        var found = Read(key, PackageJson.Default.Installation);
+
+        // Both become paths.
+        return found is null
+            || (PackageContents.IsName(module) && found.Packages.All(static package => PackageContents.IsChecksum(package.Sha256)))
+            ? found
+            : throw new CommandException(Errno.Invalid, $"the key {key} is damaged; 'ceph module remove {module}', and install it again");
+    }
+
+    public VersionReport? ReportOf(string manager)
+    {
+        try
+        {
+            return Read(ManagerPrefix + manager, PackageJson.Default.VersionReport);
+        }
+        catch (CommandException)
+        {
+            return null; // As of a manager that writes none.
+        }
+    }
+
+    /// <returns>What to tell of its signature, behind its name.</returns>
+    /// <exception cref="CommandException">The cluster does not take it.</exception>
+    public string Admit(PackageReader package)
+    {
+        if (package.Signature.IsEmpty)
+        {
+            return RequiresSignature
+                ? throw new CommandException(Errno.PermissionDenied, "this cluster takes signed packages only; see 'mgrp module sign'")
+                : "";
+        }
+
+        return TrustedKeys.FirstOrDefault(trusted => PackageSignature.IsSignedBy(package, trusted.Key)).Name is { } signer
+            ? $" (signed by {signer})"
+            : !RequiresSignature && !TrustedKeys.Any() ? " (signature not verified: the cluster trusts no key)"
+            : throw new CommandException(
+                Errno.PermissionDenied,
+                "the package was changed after it was signed, or its key is not trusted; see 'ceph module trust ls' and 'trust add'");
+    }
+
+    private T? Read<T>(string key, JsonTypeInfo<T> type) =>
+        keys.TryGetValue(key, out var json) ? PackageJson.Read(Encoding.UTF8.GetBytes(json), type, $"the key {key}") : default;
+
+    private IEnumerable<string> NamesBelow(string prefix) =>
+        keys.Keys.Where(key => key.StartsWith(prefix, StringComparison.Ordinal)).Select(key => key[prefix.Length..]);
+}

@@ -1,0 +1,112 @@
+using System.Security.Cryptography;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Packages;
+
+namespace MgrPlatform.Modules.Distribution;
+
+/// <summary>Packages in the monitors' key-value store. The pieces lie outside <c>mgr/</c>: no manager holds them in memory.</summary>
+internal sealed class PackageStore(IModuleBackend backend, TimeProvider time)
+{
+    internal const string PiecePrefix = "mgrp/packages/";
+
+    private const int LargestPiece = 64 * 1024; // Ceph's default of mon_config_key_max_entry_size.
+    private const int SmallestPiece = 1024;
+    private const int AtOnce = 32; // They share a commit.
+
+    /// <summary>The store has no compare-and-swap: a younger upload may be under way at a manager that has replaced this one.</summary>
+    private static readonly TimeSpan Abandoned = TimeSpan.FromHours(1);
+
+    /// <summary>From the monitors: what a manager that has just taken over was told may be a change behind.</summary>
+    public async Task<PackageRecords> ReadAsync(CancellationToken cancellationToken)
+    {
+        var keys = JsonNode.Parse((await KeyAsync("dump", PackageRecords.Prefix, default, cancellationToken)).Span)!.AsObject();
+        return new PackageRecords(keys.ToDictionary(static key => key.Key, static key => (string)key.Value!));
+    }
+
+    /// <param name="installation">Null removes it.</param>
+    public Task CommitAsync(string module, Installation? installation, CancellationToken cancellationToken) => backend.SetStoreAsync(
+        PackageRecords.ModulePrefix + module,
+        installation is null ? null : JsonSerializer.Serialize(installation, PackageJson.Default.Installation),
+        cancellationToken);
+
+    // --force: the monitors do not know yet that the standbys have it.
+    public Task SetEnabledAsync(string module, bool isEnabled, CancellationToken cancellationToken) => AskAsync(
+        isEnabled
+            ? new JsonObject { ["prefix"] = "mgr module enable", ["module"] = module, ["force"] = "--force" }
+            : new JsonObject { ["prefix"] = "mgr module disable", ["module"] = module },
+        default,
+        cancellationToken);
+
+    public async Task<StoredPackage> UploadAsync(StoredPackage package, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
+    {
+        var upload = $"{time.GetUtcNow().ToUnixTimeSeconds()}-{RandomNumberGenerator.GetHexString(8, lowercase: true)}";
+        var size = LargestPiece;
+        while (true)
+        {
+            try
+            {
+                await WriteAsync(0, cancellationToken);
+                break;
+            }
+            catch (CommandException error) when (error.Errno == Errno.FileTooBig && size > SmallestPiece)
+            {
+                size /= 2; // The monitors' limit is their option, which a manager does not see.
+            }
+        }
+
+        var pieces = (bytes.Length + size - 1) / size;
+        await Parallel.ForAsync(1, pieces, Together(cancellationToken), WriteAsync);
+        return package with { Upload = upload, Pieces = pieces };
+
+        async ValueTask WriteAsync(int piece, CancellationToken token) => await KeyAsync(
+            "set", $"{PiecePrefix}{upload}/{piece}", bytes[(piece * size)..Math.Min(bytes.Length, (piece + 1) * size)], token);
+    }
+
+    public async Task DownloadAsync(StoredPackage package, Stream target, CancellationToken cancellationToken)
+    {
+        if (package.Url is { } url)
+        {
+            await PackageLocation.CopyAsync(PackageLocation.Parse(url), target, PackageContents.MostPackedBytes, cancellationToken);
+        }
+
+        for (var piece = 0; piece < package.Pieces && target.Length < PackageContents.MostStoredBytes; piece++)
+        {
+            var bytes = await KeyAsync("get", $"{PiecePrefix}{package.Upload}/{piece}", default, cancellationToken);
+            await target.WriteAsync(bytes, cancellationToken);
+        }
+    }
+
+    /// <summary>Removes the pieces of these packages, and of uploads that were cut off, unless a module has them.</summary>
+    public async Task SweepAsync(IEnumerable<StoredPackage> packages, CancellationToken cancellationToken)
+    {
+        var keys = JsonNode.Parse((await AskAsync(new JsonObject { ["prefix"] = "config-key ls" }, default, cancellationToken)).Span)!;
+        var records = await ReadAsync(cancellationToken);
+        var used = records.Modules.SelectMany(module => records.Find(module)!.Packages).Select(static kept => kept.Upload).ToHashSet();
+        var old = (time.GetUtcNow() - Abandoned).ToUnixTimeSeconds();
+        var garbage =
+            from key in keys.AsArray().GetValues<string>()
+            where key.StartsWith(PiecePrefix, StringComparison.Ordinal)
+            let upload = key[PiecePrefix.Length..].Split('/')[0]
+            where !used.Contains(upload)
+                && (packages.Any(given => given.Upload == upload) || (long.TryParse(upload.Split('-')[0], out var begun) && begun < old))
+            select key;
+        await Parallel.ForEachAsync(garbage, Together(cancellationToken), async (key, token) => await KeyAsync("rm", key, default, token));
+    }
+
+    private static ParallelOptions Together(CancellationToken token) =>
+        new() { MaxDegreeOfParallelism = AtOnce, CancellationToken = token };
+
+    private Task<ReadOnlyMemory<byte>> KeyAsync(string verb, string key, ReadOnlyMemory<byte> input, CancellationToken cancellationToken) =>
+        AskAsync(new JsonObject { ["prefix"] = $"config-key {verb}", ["key"] = key }, input, cancellationToken);
+
+    private async Task<ReadOnlyMemory<byte>> AskAsync(JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
+    {
+        var result = await backend.SendCommandAsync(new CommandTarget("mon", ""), command, input, cancellationToken);
+        return result.IsSuccess
+            ? result.Output
+            : throw new CommandException(-result.Code, $"the monitors refuse '{command["prefix"]}': {result.Status}");
+    }
+}

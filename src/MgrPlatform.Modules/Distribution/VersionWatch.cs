@@ -1,0 +1,94 @@
+using System.Text.Json;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Services;
+
+namespace MgrPlatform.Modules.Distribution;
+
+/// <summary>
+/// Finds managers that would not go on with what runs now. Each keeps a key with its versions: beacons have no field for them, and a
+/// standby has no session with the active one. For the host's loop.
+/// </summary>
+internal sealed class VersionWatch(HostContext context, CancellationToken stopping)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private Dictionary<(string Module, string Text), TimeSpan> _since = [];
+    private (long Version, Dictionary<string, string[]> Modules) _standbys = (-1, []);
+    private TimeSpan _next;
+
+    /// <summary>Of this manager's key.</summary>
+    public Task Writing { get; private set; } = Task.CompletedTask;
+
+    /// <summary>Those that have lasted longer than it takes a package to arrive.</summary>
+    public IEnumerable<(string Module, string Text)> Differences =>
+        _since.Where(found => context.Clock() - found.Value >= context.Options.VersionPatience).Select(static found => found.Key).Order();
+
+    public void Look(IEnumerable<ModuleAgent> agents, MirrorState packages)
+    {
+        var now = context.Clock();
+        if (now < _next)
+        {
+            return;
+        }
+
+        _next = now + Interval;
+        var own = new VersionReport(
+            PackageContents.CurrentFormat,
+            agents.Where(agent => agent.Version.Length > 0 && context.Backend.EnabledModules.Contains(agent.Name))
+                .OrderBy(static agent => agent.Name, StringComparer.Ordinal)
+                .ToDictionary(static agent => agent.Name, static agent => agent.Version),
+            packages.Problems.OrderBy(static problem => problem.Key, StringComparer.Ordinal).ToDictionary());
+        var key = PackageRecords.ManagerPrefix + context.Backend.Identity.ManagerId;
+        var json = own.Versions.Count + own.Problems.Count == 0 ? null : JsonSerializer.Serialize(own, PackageJson.Default.VersionReport);
+        if (Writing.IsCompleted && context.Backend.Store.GetValueOrDefault(key) != json)
+        {
+            Writing = context.Backend.SetStoreAsync(key, json, stopping); // One that fails is tried at the next look.
+        }
+
+        _since = json is null ? [] : Compare(own, packages).ToDictionary(static text => text, text => _since.GetValueOrDefault(text, now));
+    }
+
+    private IEnumerable<(string Module, string Text)> Compare(VersionReport own, MirrorState packages)
+    {
+        var self = context.Backend.Identity.ManagerId;
+        foreach (var (module, problem) in own.Problems)
+        {
+            yield return (module, $"Module '{module}' is not as installed on mgr.{self}: {problem}");
+        }
+
+        var records = new PackageRecords(context.Backend.Store);
+        foreach (var (manager, listed) in Standbys().Where(standby => standby.Key != self))
+        {
+            var report = records.ReportOf(manager);
+            foreach (var (module, version) in own.Versions)
+            {
+                // Its key may be of an mgrp that ceph-mgr has replaced since.
+                var theirs = listed.Contains(module) ? report?.Versions.GetValueOrDefault(module) : null;
+                var isPackage = packages.Versions.ContainsKey(module);
+                if (theirs != version && (theirs is not null || isPackage) && !own.Problems.ContainsKey(module))
+                {
+                    var why = report?.Problems.GetValueOrDefault(module)
+                        ?? (!isPackage ? "give all the same with 'mgrp module pack' and 'ceph module install'"
+                            : "it is still fetching the package, or it is a ceph-mgr or an older mgrp, which take none");
+                    yield return (
+                        module, $"Module '{module}' is {version} on mgr.{self} and {theirs ?? "missing"} on mgr.{manager}: {why}");
+                }
+            }
+        }
+    }
+
+    private Dictionary<string, string[]> Standbys()
+    {
+        if (context.Backend.FindDocument("mgr_map") is { } map && map.Version != _standbys.Version)
+        {
+            using var json = JsonDocument.Parse(map.Json);
+            _standbys = (map.Version, json.RootElement.GetProperty("standbys").EnumerateArray().DistinctBy(NameOf).ToDictionary(
+                NameOf, static standby => standby.GetProperty("available_modules").EnumerateArray().Select(NameOf).ToArray()));
+        }
+
+        return _standbys.Modules;
+
+        static string NameOf(JsonElement named) => named.GetProperty("name").GetString()!;
+    }
+}

@@ -1,0 +1,57 @@
+using System.Text;
+using System.Text.Json;
+using MgrPlatform.Commands;
+using NuGet.Versioning;
+
+namespace MgrPlatform.Modules.Packages;
+
+/// <summary>The packages of a folder, in a file that lies beside them.</summary>
+public sealed record PackageIndex(int Format, IReadOnlyList<IndexEntry> Modules)
+{
+    public const string FileName = "index.json";
+
+    internal const int MostBytes = 4 << 20;
+
+    /// <exception cref="CommandException">One of them is damaged, or two claim one version.</exception>
+    public static PackageIndex Of(string folder)
+    {
+        List<IndexEntry> entries = [.. Directory.GetFiles(folder, "*" + PackageContents.Extension).Order().Select(Describe)];
+        return entries.GroupBy(static entry => (entry.Name, entry.Version)).FirstOrDefault(static same => same.Count() > 1) is { } twice
+            ? throw new CommandException(
+                Errno.Exists, $"{string.Join(" and ", twice.Select(static entry => entry.File))} have one name and version; keep one")
+            : new PackageIndex(PackageContents.CurrentFormat, entries);
+    }
+
+    public ReadOnlyMemory<byte> ToJson() =>
+        JsonBytes.Write(json => JsonSerializer.Serialize(json, this, PackageJson.Default.PackageIndex), isPretty: true, endsLine: true);
+
+    internal static PackageIndex Parse(ReadOnlyMemory<byte> file)
+    {
+        var index = PackageJson.Read(Encoding.UTF8.GetBytes(SavedText.Of(file)), PackageJson.Default.PackageIndex, "the index");
+        return index.Modules.All(static entry => entry is not null && PackageContents.IsName(entry.Name)
+            && entry.File.EndsWith(PackageContents.Extension, StringComparison.Ordinal) && entry.File.IndexOfAny(['/', '\0']) < 0)
+            ? index
+            : throw new CommandException(Errno.Invalid, "the index names what is no package beside it; make it with 'mgrp module index'");
+    }
+
+    /// <summary>Without a version the newest release; a pre-release only when there is nothing else.</summary>
+    internal IndexEntry? Find(string name, string? version) => Modules
+        .Where(entry => entry.Name == name && (version is null || entry.Version == version))
+        .MaxBy(static entry => NuGetVersion.TryParse(entry.Version, out var number) ? (!number.IsPrerelease, number) : (false, null));
+
+    private static IndexEntry Describe(string file)
+    {
+        try
+        {
+            using var package = PackageReader.Open(file);
+            package.Verify();
+            var contents = package.Contents;
+            return new IndexEntry(
+                contents.Name, contents.Version, contents.Description, contents.Language, Path.GetFileName(file), Checksum.OfFile(file));
+        }
+        catch (CommandException error)
+        {
+            throw new CommandException(error.Errno, $"{file}: {error.Message}");
+        }
+    }
+}

@@ -1,0 +1,65 @@
+using System.Net.Sockets;
+using System.Text;
+using MgrPlatform.Cli.AsCeph;
+using MgrPlatform.Client.Configuration;
+using MgrPlatform.Manager.State;
+using MgrPlatform.Wire.Primitives;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Cli.Tests.AsCeph;
+
+public sealed class DaemonArgumentsTests
+{
+    [Theory]
+    [InlineData("-f --cluster site --id x --setuser ceph --setgroup ceph", "keyring", "/var/lib/ceph/mgr/site-x/keyring")]
+    [InlineData("-n mgr.host.abc -f --default-log-to-journald=true", "admin_socket", "/var/run/ceph/ceph-mgr.host.abc.asok")]
+    [InlineData("-n mgr.a -i b -c /etc/ceph/site.conf", "mgr_data", "/var/lib/ceph/mgr/site-b")]
+    [InlineData("--mon-host a --mon_host=b=c", "mon_host", "b=c")]
+    [InlineData("-m a", "mon_host", "a")]
+    [InlineData("--log-to-stderr -f", "log_to_stderr", "true")]
+    [InlineData("--log-to-stderr=TRUE", "log_to_stderr", "true")]
+    [InlineData("--no-log-to-file", "log_to_file", "false")]
+    [InlineData("--log-to-file true --default-log-to-file=false", "log_to_file", "true")]
+    [InlineData("--default-mgr-data /data/$id -i x", "keyring", "/data/x/keyring")]
+    [InlineData("--of-a-later-release -1", "of_a_later_release", "-1")]
+    [InlineData("-d", "log_file", "")]
+    public void Options_are_read_as_ceph_reads_them(string line, string option, string value) =>
+        Assert.Equal(value, Load(line).Find(option));
+
+    [Theory]
+    [InlineData("-f x", "'x' is no option")]
+    [InlineData("-i", "--id needs a value")]
+    [InlineData("--keyring -f", "--keyring needs a value")]
+    [InlineData("-n osd.1", "no name such as mgr.a")]
+    [InlineData("--ms-bind-port-min many", "--ms_bind_port_min:")]
+    public void A_mistake_is_named(string line, string told) =>
+        Assert.Contains(told, Assert.Throws<CommandLineException>(() => Load(line)).Message, StringComparison.Ordinal);
+
+    [Fact]
+    public async Task With_cephadms_defaults_the_log_goes_to_the_journal_and_to_a_file_once_the_monitors_say_so()
+    {
+        var folder = Directory.CreateTempSubdirectory("mgrp-").FullName;
+        using var journal = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified) { Blocking = false };
+        journal.Bind(new UnixDomainSocketEndPoint($"{folder}/journal"));
+        using var stderr = new StringWriter();
+        var options = CephOptions.Of(Load($"-i x --default-log-to-file=false --default-log-to-journald=true --log-file {folder}/$name"));
+
+        await using (var log = new CephLog("ceph-mgr", TimeProvider.System, stderr, $"{folder}/journal"))
+        {
+            log.Follow(options);
+            log.Write(LogLevel.Warning, "first\nPRIORITY=0");
+            log.Follow(options.With([new("log_to_file", "true")]));
+            log.Write(LogLevel.Information, "second");
+        }
+
+        var record = new byte[200];
+        Assert.Equal(
+            "PRIORITY=4\nSYSLOG_IDENTIFIER=ceph-mgr\nMESSAGE=first\n", Encoding.UTF8.GetString(record, 0, journal.Receive(record)));
+        Assert.Matches(@"^[\d-]{10}T[\d:.]{12}[+-]\d{4} [0-9a-f]{12}  1 second$", Assert.Single(File.ReadLines($"{folder}/mgr.x")));
+        Assert.Empty(stderr.ToString());
+        Directory.Delete(folder, recursive: true);
+    }
+
+    private static CephConfiguration Load(string line) =>
+        new DaemonArguments(["--no-config-file", .. line.Split(' ')]).Load(EntityType.Manager, static _ => null);
+}

@@ -1,0 +1,171 @@
+using MgrPlatform.Client;
+using MgrPlatform.Client.Configuration;
+using MgrPlatform.Client.Monitors;
+using MgrPlatform.Commands;
+using MgrPlatform.Interop.Tests.Clusters;
+using MgrPlatform.TestKit;
+using MgrPlatform.TestKit.Ceph;
+using MgrPlatform.TestKit.Hosting;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace MgrPlatform.Interop.Tests.Manager;
+
+/// <summary>A package, three managers, Ceph's monitor and the official tool; a client asks the module a hundred times a second.</summary>
+[Trait("tier", "foreign")]
+public sealed class TravellingModuleTests : IAsyncDisposable
+{
+    private const int Ballast = 6 << 20;
+
+    private readonly Dictionary<string, ManagerProcess> _managers = [];
+    private RealCluster? _cluster;
+    private ClusterClient? _client;
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    private RealCluster Cluster => _cluster!;
+
+    private ClusterClient Client => _client!;
+
+    [Fact]
+    public Task No_answer_fails_though_the_active_manager_dies_in_each_step() => TravelAsync(CephRelease.Pacific, kills: true);
+
+    [Theory]
+    [Trait("matrix", "full")]
+    [InlineData(CephRelease.Pacific, false)]
+    [InlineData(CephRelease.Reef, true)]
+    [InlineData(CephRelease.Tentacle, true)]
+    public Task The_same_holds_undisturbed_and_on_later_releases(CephRelease release, bool kills) => TravelAsync(release, kills);
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var part in (IAsyncDisposable?[])[_client, .. _managers.Values, _cluster])
+        {
+            await (part?.DisposeAsync() ?? ValueTask.CompletedTask);
+        }
+    }
+
+    private async Task TravelAsync(CephRelease release, bool kills)
+    {
+        ClusterFixture.Need(release);
+        _cluster = await RealCluster.StartAsync(
+            new ClusterPlan(release) { Osds = 1, HasManager = false, HasFileSystem = false, Options = "paxos_propose_interval = 0.2" },
+            Token);
+        var options = await MonitorClientOptions.FromAsync(CephConfiguration.Load(new() { Path = Cluster.Conf }), Token);
+        _client = await ClusterClient.ConnectAsync(
+            options with { Subscriptions = ["mgrmap"] }, Eventually.Limit, null, TimeProvider.System, NullLoggerFactory.Instance, Token);
+        await StartAsync("a", "b", "c");
+        await OnlyAnAdministratorMayAsync();
+
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(10));
+        var asking = AskAsync(timer);
+        await StepAsync($"module install -i {Package("1.0.0")}", kills);
+        Assert.Equal("1.0.0", (await Cluster.AskAsync("hello", Token)).Trim());
+        await StepAsync($"module upgrade hello -i {Package("2.0.0")}", kills);
+        await UntilAllHaveAsync("2.0.0");
+        await StepAsync("module rollback hello", kills);
+        await UntilAllHaveAsync("1.0.0");
+
+        foreach (var manager in _managers.Values.OrderBy(manager => manager.Name == Client.Monitors.Maps.MgrMap!.ActiveName).ToList())
+        {
+            await KillAsync(manager.Name);
+        }
+
+        await StartAsync("d");
+        await StartAsync("a");
+        Assert.Equal("1.0.0", (await Cluster.AskAsync("hello", Token)).Trim());
+
+        await StepAsync("module remove hello", kills);
+        await Eventually.SeeAsync(
+            () => _managers.Keys.Sum(name => Directory.GetDirectories($"{Cluster.Folder}/ours.{name}/state/packages").Length),
+            static count => count == 0,
+            "no manager has a package",
+            Token);
+        Assert.DoesNotContain("hello", await Cluster.AskAsync("module ls", Token), StringComparison.Ordinal);
+        timer.Dispose();
+        Assert.Equal("absent, 1.0.0, 2.0.0, 1.0.0, absent", string.Join(", ", await asking));
+        Assert.DoesNotContain(kills ? "modules/hello" : "mgrp/packages", await KeysAsync(), StringComparison.Ordinal);
+    }
+
+    private async Task OnlyAnAdministratorMayAsync()
+    {
+        var keyring = Cluster.PathInside("almost.keyring");
+        await Cluster.CephAsync(
+            ["auth", "get-or-create", "client.almost", "mon", "allow rwx", "mgr", "allow rwx", "-o", keyring], default, Token);
+        var direct = await Cluster.CephAsync($"--id almost --keyring {keyring} module install --url /none --sha256 0 --no-enable", Token);
+        Assert.Contains("its mgr capabilities lack '*'", direct.Everything, StringComparison.Ordinal);
+
+        var passedOn = await Client.Monitors.CommandAsync("""{"prefix":"module index rm"}""", default, Eventually.Limit, Token);
+        Assert.Contains("not through a monitor", passedOn.Status, StringComparison.Ordinal);
+    }
+
+    /// <returns>The answers, without repetitions.</returns>
+    private async Task<List<string>> AskAsync(PeriodicTimer timer)
+    {
+        List<string> answers = [];
+        while (await timer.WaitForNextTickAsync(Token))
+        {
+            var answer = await Client.Manager.CommandAsync("""{"prefix":"hello"}""", default, Eventually.Limit, Token);
+            var text = answer.IsSuccess ? answer.OutputText
+                : -answer.Code is Errno.Invalid or Errno.NotSupported ? "absent"
+                : answer.Status;
+            if (text != answers.LastOrDefault())
+            {
+                answers.Add(text);
+            }
+        }
+
+        return answers;
+    }
+
+    /// <summary>The active manager is killed when the step's first write shows: amid an upload, or between commit and sweep.</summary>
+    private async Task StepAsync(string words, bool kills)
+    {
+        var before = await KeysAsync();
+        var step = Cluster.AskAsync(words, Token);
+        if (kills)
+        {
+            await Eventually.SeeAsync(KeysAsync, keys => keys != before || step.IsCompleted, "the step has begun", Token);
+            var active = Client.Monitors.Maps.MgrMap!.ActiveName;
+            await KillAsync(active);
+            await StartAsync(active);
+        }
+
+        await step;
+    }
+
+    private async Task<string> KeysAsync() => await AskMonitorAsync("""{"prefix":"config-key dump","key":"mgr/.packages/modules"}""")
+        + await AskMonitorAsync("""{"prefix":"config-key ls"}""");
+
+    private async Task<string> AskMonitorAsync(string command) =>
+        (await Client.Monitors.CommandAsync(command, default, Eventually.Limit, Token)).OutputText;
+
+    private async Task UntilAllHaveAsync(string version) => await Eventually.SeeAsync(
+        () => AskMonitorAsync("""{"prefix":"config-key dump","key":"mgr/.packages/managers"}"""),
+        reports => reports.AsSpan().Count(version) == _managers.Count && Client.Monitors.Maps.MgrMap!.Standbys.Values
+            .All(static standby => standby.AvailableModules.Any(static module => module.Name == "hello")),
+        $"all managers have {version}",
+        Token);
+
+    private async Task KillAsync(string name)
+    {
+        _managers.Remove(name, out var manager);
+        await manager!.DisposeAsync();
+        await AskMonitorAsync($$"""{"prefix":"mgr fail","who":"{{name}}"}""");
+    }
+
+    private async Task StartAsync(params string[] names)
+    {
+        foreach (var name in names)
+        {
+            _managers[name] = await ManagerProcess.StartAsync(Cluster, name, Token);
+        }
+
+        await Eventually.SeeAsync(
+            () => Client.Monitors.Maps.MgrMap,
+            map => map is { Available: true } && map.Standbys.Count == _managers.Count - 1,
+            "one manager serves and the others stand by",
+            Token);
+    }
+
+    private string Package(string version) => Cluster.PathInside(Path.GetFileName(TestPackage.Make(Cluster.Folder, version, Ballast)));
+}

@@ -1,0 +1,190 @@
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Distribution;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.TestKit;
+using MgrPlatform.TestKit.Hosting;
+
+namespace MgrPlatform.Modules.Tests.Packages;
+
+public sealed class InstallTests
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Each_step_may_be_sent_twice_and_the_last_leaves_nothing()
+    {
+        await using var host = await PackageHost.StartAsync();
+
+        Assert.Equal("hello 1.0.0 is installed and runs", await host.AskAsync("module install", host.Package("1.0.0", 100_000)));
+        Assert.Equal("hello 1.0.0 was installed already and runs", await host.AskAsync("module install", host.Package("1.0.0", 100_000)));
+        Assert.Equal(2, host.Pieces.Count);
+        await host.RefusesAsync("module rollback hello", null, "is the first version");
+        await host.RefusesAsync("module install", host.Package("2.0.0"), "'ceph module upgrade hello' replaces it");
+        await host.RefusesAsync("module upgrade hello", host.Package("1.0.0"), "raise the version");
+        await host.RefusesAsync("module upgrade other", host.Package("2.0.0"), "a package of 'hello', not of 'other'");
+
+        Assert.Equal("hello 2.0.0 has replaced 1.0.0 and runs", await host.AskAsync("module upgrade hello", host.Package("2.0.0")));
+        await host.AskAsync("module upgrade hello", host.Package("2.0.0"));
+        Assert.Equal(("2.0.0", 2), (await host.AskAsync("hello"), host.Test.Module("hello").Runs));
+        Assert.Matches(@"hello +python +running .* 2\.0\.0", await host.AskAsync("module ls"));
+
+        await host.AskAsync("module rollback hello");
+        await host.AskAsync("module rollback hello");
+        Assert.Equal(("1.0.0", 2), (await host.AskAsync("hello"), host.Pieces.Count));
+
+        await host.AskAsync("module remove hello");
+        await host.AskAsync("module remove hello");
+        await Eventually.SeeAsync(
+            () => (host.Pieces.Count, host.Test.Backend.Store.Count, host.Test.Host.Modules.Count,
+                Directory.GetDirectories(host.Cache).Length),
+            static left => left == (0, 0, 0, 0),
+            "nothing is left",
+            Token);
+        await host.RefusesAsync("hello", null, "no such command");
+    }
+
+    [Theory]
+    [InlineData("import not_there", "not_there")]
+    [InlineData("def __init__(self, *all): raise ValueError('only when it is made')", "only when it is made")]
+    public async Task Code_that_does_not_load_changes_nothing_for_this_manager_or_the_next(string line, string reason)
+    {
+        await using var host = await PackageHost.StartAsync();
+        await host.AskAsync("module install", host.Package("1.0.0"));
+
+        await host.RefusesAsync("module upgrade hello", host.Package("2.0.0", more: line), reason);
+
+        await using var next = await PackageHost.StartAsync(host);
+        Assert.Equal(("1.0.0", "1.0.0", 1), (await host.AskAsync("hello"), await next.AskAsync("hello"), host.Pieces.Count));
+        await host.UntilHealthAsync("MGR_MODULE_RELOAD", "none");
+    }
+
+    [Fact]
+    public async Task An_upload_that_is_cut_off_leaves_the_old_version_and_is_swept_when_it_is_old()
+    {
+        await using var host = await PackageHost.StartAsync();
+        await host.AskAsync("module install", host.Package("1.0.0"));
+        host.Refuse = static (key, _) => key.EndsWith("/1", StringComparison.Ordinal) ? Errno.TimedOut : 0;
+        await host.RefusesAsync("module upgrade hello", host.Package("2.0.0", 100_000), "not this one");
+        host.Pieces[PackageStore.PiecePrefix + "1000-abcd/0"] = [];
+
+        await using var next = await PackageHost.StartAsync(host);
+        Assert.Equal("1.0.0", await next.AskAsync("hello"));
+        await next.AskAsync("module remove hello");
+
+        Assert.Equal(64 * 1024, Assert.Single(host.Pieces).Value.Length); // For all that it knows another manager is still writing it.
+    }
+
+    [Fact]
+    public async Task Pieces_fit_the_monitors_limit_and_a_damaged_one_is_named_while_the_version_before_runs()
+    {
+        await using var host = await PackageHost.StartAsync();
+        host.Refuse = static (_, length) => length > 4096 ? Errno.FileTooBig : 0;
+        await host.AskAsync("module install", host.Package("1.0.0", 20_000));
+        var first = host.Pieces.Keys;
+        await host.AskAsync("module upgrade hello", host.Package("2.0.0"));
+        host.Pieces[host.Pieces.Keys.Except(first).Single()][20] ^= 1;
+
+        await using var next = await PackageHost.StartAsync(host);
+
+        Assert.Equal("1.0.0", await next.AskAsync("hello"));
+        await next.UntilHealthAsync("MGR_MODULE_VERSION", "Module 'hello' is not as installed on mgr.x: the package's checksum is");
+        await next.AskAsync("module upgrade hello", host.Package("2.0.0"));
+        Assert.Equal("2.0.0", await next.AskAsync("hello"));
+        await next.UntilHealthAsync("MGR_MODULE_VERSION", "none");
+    }
+
+    [Fact]
+    public async Task Files_that_a_power_cut_has_emptied_are_unpacked_again()
+    {
+        await using var host = await PackageHost.StartAsync();
+        await host.AskAsync("module install", host.Package("1.0.0"));
+
+        await using var next = await PackageHost.StartAsync(host, plugins =>
+        {
+            foreach (var file in Directory.GetFiles(host.Cache, "*", SearchOption.AllDirectories))
+            {
+                var copy = file.Replace(host.Test.Folder, Path.GetDirectoryName(plugins), StringComparison.Ordinal);
+                Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
+                File.WriteAllBytes(copy, Path.GetExtension(file) == ".py" ? [] : File.ReadAllBytes(file));
+            }
+        });
+
+        Assert.Equal("1.0.0", await next.AskAsync("hello"));
+    }
+
+    [Fact]
+    public async Task A_package_goes_before_a_folder_which_is_back_when_it_is_removed()
+    {
+        await using var host = await PackageHost.StartAsync(prepare: static plugins => TestPackage.WriteFolder(plugins, "0.9.0"));
+        await host.RefusesAsync("module remove hello", null, "not a package");
+
+        Assert.EndsWith("starts it", await host.AskAsync("module install --no-enable", host.Package("1.0.0")), StringComparison.Ordinal);
+        host.Test.Backend.Enable("hello");
+        Assert.Equal("1.0.0", (await host.Test.UntilRunningAsync("hello")).Version);
+        await host.AskAsync("module remove hello");
+
+        Assert.Equal("0.9.0", await host.AskAsync("hello"));
+    }
+
+    [Fact]
+    public async Task Standbys_with_another_version_or_none_are_named()
+    {
+        await using var host = await PackageHost.StartAsync();
+        await host.AskAsync("module install", host.Package("2.0.0"));
+
+        await host.Test.Backend.SetStoreAsync(
+            PackageRecords.ManagerPrefix + "y", """{"format":1,"versions":{"hello":"1.0.0"},"problems":{"hello":"disk full"}}""", Token);
+        host.Test.Backend.Publish(
+            "mgr_map", """{"standbys":[{"name":"y","available_modules":[{"name":"hello"}]},{"name":"z","available_modules":[]}]}""");
+
+        await host.UntilHealthAsync("MGR_MODULE_VERSION", "Module 'hello' is 2.0.0 on mgr.x and 1.0.0 on mgr.y: disk full");
+        await host.UntilHealthAsync("MGR_MODULE_VERSION", "missing on mgr.z");
+    }
+
+    [Fact]
+    public async Task A_record_of_a_later_format_is_left_alone_and_its_module_runs_on()
+    {
+        await using var host = await PackageHost.StartAsync();
+        await host.AskAsync("module install", host.Package("1.0.0"));
+
+        await host.Test.Backend.SetStoreAsync(PackageRecords.ModulePrefix + "hello", """{"format":2}""", Token);
+
+        await host.UntilHealthAsync("MGR_MODULE_VERSION", "upgrade mgrp");
+        await host.RefusesAsync("module upgrade hello", host.Package("2.0.0"), "has format 2");
+        Assert.Equal("1.0.0", await host.AskAsync("hello"));
+    }
+
+    [Fact]
+    public async Task A_module_whose_folder_is_removed_stops_and_says_so_until_it_is_back()
+    {
+        await using var host = await PackageHost.StartAsync(prepare: static plugins => TestPackage.WriteFolder(plugins, "1.0.0"));
+        host.Test.Backend.Enable("hello");
+        var process = (await host.Test.UntilRunningAsync("hello")).ProcessId;
+
+        Directory.Delete(Path.Combine(host.Test.Plugins, "hello"), recursive: true);
+
+        await host.UntilHealthAsync("MGR_MODULE_MISSING", "'ceph mgr module disable hello'");
+        await Eventually.SeeAsync(() => host.Test.Host.Modules.Count, static count => count == 0, "it is forgotten", Token);
+        Assert.False(Directory.Exists($"/proc/{process}"));
+        await host.RefusesAsync("hello", null, "Enabled, but not there: hello");
+        TestPackage.WriteFolder(host.Test.Plugins, "2.0.0");
+        await host.Test.UntilAsync("hello", static status => status is { State: ModuleState.Running, Version: "2.0.0" }, "back");
+        await host.UntilHealthAsync("MGR_MODULE_MISSING", "none");
+    }
+
+    [Fact]
+    public async Task A_module_that_failed_for_an_option_starts_when_that_is_changed()
+    {
+        const string Picky = """
+            MODULE_OPTIONS = [{'name': 'port', 'default': 'none'}]
+                def __init__(self, *all): super().__init__(*all); int(self.get_module_option('port'))
+            """;
+        await using var host = await PackageHost.StartAsync(prepare: static plugins => TestPackage.WriteFolder(plugins, "1.0.0", Picky));
+        host.Test.Backend.Enable("hello");
+        await host.UntilHealthAsync("MGR_MODULE_ERROR", "invalid literal");
+
+        await host.Test.Backend.SetOptionAsync("mgr/hello/port", "80", Token);
+
+        await host.Test.UntilAsync("hello", static status => status.State == ModuleState.Running, "started again");
+    }
+}

@@ -1,0 +1,107 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using MgrPlatform.TestKit;
+using MgrPlatform.TestKit.Backend;
+using MgrPlatform.TestKit.Hosting;
+
+namespace MgrPlatform.Modules.Tests.Packages;
+
+/// <summary>A module host whose monitors keep pieces of packages, in memory.</summary>
+internal sealed class PackageHost : IAsyncDisposable
+{
+    public TestModuleHost Test { get; private set; } = null!;
+
+    public ConcurrentDictionary<string, byte[]> Pieces { get; private init; } = new();
+
+    /// <summary>The errno for a piece of that key and length; 0 takes it.</summary>
+    public Func<string, int, int> Refuse { get; set; } = static (_, _) => 0;
+
+    public string Cache => Path.Combine(Test.Folder, "state", "packages");
+
+    /// <param name="before">A manager whose cluster this one joins, on an empty folder.</param>
+    public static async Task<PackageHost> StartAsync(PackageHost? before = null, Action<string>? prepare = null)
+    {
+        var host = new PackageHost { Pieces = before?.Pieces ?? new() };
+        host.Test = await TestModuleHost.StartAsync(
+            (plugins, backend) =>
+            {
+                backend.Monitors = (command, input) => host.Answer(backend, command, input);
+                backend.Enable([.. before?.Test.Backend.EnabledModules ?? []]);
+                foreach (var (key, value) in before?.Test.Backend.Store.ToArray() ?? [])
+                {
+                    backend.SetStoreAsync(key, value, CancellationToken.None);
+                }
+
+                prepare?.Invoke(plugins);
+            },
+            static options => options with { SkipsMissing = true, IsMissed = static _ => true, VersionPatience = TimeSpan.Zero });
+        await host.Test.Host.WhenSettledAsync(CancellationToken.None).WaitAsync(Eventually.Limit);
+        return host;
+    }
+
+    public byte[] Package(string version, int ballast = 0, string more = "") =>
+        File.ReadAllBytes(TestPackage.Make(Test.Folder, version, ballast, more));
+
+    public async Task<CommandResult> SayAsync(string words, byte[]? input = null)
+    {
+        var binding = ArgumentBinder.Bind(Test.Host.Commands, words.Split(' '));
+        return binding.Command is not { } command ? binding.Failure
+            : await Test.Host.ExecuteAsync(new CommandRequest(command, input, CommandCaller.Local), CancellationToken.None);
+    }
+
+    public async Task<string> AskAsync(string words, byte[]? input = null)
+    {
+        var result = await SayAsync(words, input);
+        Assert.True(result.IsSuccess, $"{words}: {result.Status}");
+        return result.OutputText.TrimEnd('\n');
+    }
+
+    public async Task RefusesAsync(string words, byte[]? input, string reason)
+    {
+        var result = await SayAsync(words, input);
+        Assert.False(result.IsSuccess, result.OutputText);
+        Assert.True(result.Status.Contains(reason, StringComparison.Ordinal), result.Status);
+    }
+
+    public Task UntilHealthAsync(string check, string text) => Eventually.SeeAsync(
+        () => string.Join('\n', Test.Backend.Checks.GetValueOrDefault(check)?.Detail ?? ["none"]),
+        detail => detail.Contains(text, StringComparison.Ordinal),
+        $"{check} says {text}",
+        CancellationToken.None);
+
+    public ValueTask DisposeAsync() => Test.DisposeAsync();
+
+    private CommandResult Answer(MemoryBackend backend, JsonObject command, ReadOnlyMemory<byte> input)
+    {
+        var key = (string?)command["key"] ?? "";
+        switch ((string)command["prefix"]!)
+        {
+            case "config-key dump":
+                return CommandResult.Success(JsonSerializer.Serialize(backend.Store));
+            case "config-key ls":
+                return CommandResult.Success(JsonSerializer.Serialize(Pieces.Keys.Concat(backend.Store.Keys)));
+            case "config-key get":
+                return Pieces.TryGetValue(key, out var piece) ? new(0, piece, "") : CommandResult.Failure(Errno.NotFound, "no such key");
+            case "config-key set" when Refuse(key, input.Length) is not 0 and var errno:
+                return CommandResult.Failure(errno, "not this one");
+            case "config-key set":
+                Pieces[key] = input.ToArray();
+                break;
+            case "config-key rm":
+                Pieces.TryRemove(key, out _);
+                break;
+            case "mgr module enable":
+                backend.Enable((string)command["module"]!);
+                break;
+            case "mgr module disable":
+                backend.Disable((string)command["module"]!);
+                break;
+            default:
+                return CommandDescriptions.Answer(Test.Host.Commands);
+        }
+
+        return CommandResult.Done;
+    }
+}

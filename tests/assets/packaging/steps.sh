@@ -1,0 +1,56 @@
+# shellcheck shell=bash
+# What the scripts of this folder have in common.
+set -Eeuo pipefail
+trap 'echo "${BASH_SOURCE[0]}:$LINENO failed: $BASH_COMMAND" >&2' ERR
+
+step() { echo "== $SECONDS s: $*"; }
+
+# says PATTERN COMMAND...: it succeeds, and prints that.
+says() {
+  local said
+  said=$("${@:2}" 2>&1) && [[ $said =~ $1 ]] && return
+  printf '%s does not say /%s/ but:\n%s\n' "${*:2}" "$1" "$said" >&2
+  return 1
+}
+
+fails() { ! "$@"; }
+
+# soon COMMAND...: it succeeds within two minutes.
+soon() {
+  local end=$((SECONDS + 120))
+  while [ $SECONDS -lt $end ]; do
+    "$@" > /dev/null 2>&1 && return
+    sleep 0.5
+  done
+  "$@"
+}
+
+# dev_up MGRP, dev_down: a dev cluster in the working directory.
+dev_up() {
+  : > dev.log
+  "$1" dev < /dev/null >> dev.log 2>&1 &
+  dev=$!
+  soon says READY cat dev.log
+  soon says 'HEALTH_OK.*3 up.*active\+clean' "$1" ceph -s
+}
+dev_down() { kill "$dev"; wait "$dev"; dev=; }
+
+# overlay ROOT PACKAGES SHARED SCRIPT: runs 'SCRIPT inside' in a copy of ROOT that is gone afterwards, with all its processes.
+overlay() {
+  # shellcheck disable=SC2016
+  unshare --mount --pid --fork --kill-child bash -ec '
+    mount -t tmpfs none /mnt
+    mkdir /mnt/{upper,work,root}
+    mount -t overlay -o "lowerdir=$1,upperdir=/mnt/upper,workdir=/mnt/work" none /mnt/root
+    cd /mnt/root
+    mkdir packages shared assets
+    mount --bind -o ro "$2" packages
+    mount --bind -o ro "$3" shared
+    mount --bind -o ro "${4%/*/*}" assets
+    mount -t proc none proc
+    mount -t tmpfs none dev
+    cp -a /dev/{null,zero,random,urandom,fd,stdin,stdout,stderr} dev
+    mkdir -m 1777 dev/shm
+    exec env -i HOME=/root PATH=/usr/sbin:/usr/bin chroot . "/assets/packaging/${4##*/}" inside' \
+    - "$1" "$(realpath "$2")" "$(realpath "$3")" "$(realpath "$4")"
+}
