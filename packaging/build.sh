@@ -66,7 +66,7 @@ tree() {
   rm "$2"/sdk/dotnet/*.Runner*
   net publish plugin-sdk/dotnet/MgrPlatform.PluginSdk.Runner "${own[@]}" -p:AppHostRelativeDotNet=../../runtime -o "$2/sdk/dotnet"
   net publish src/MgrPlatform.Cli.Native -r "${rid[$1]}" -p:CppCompilerAndLinker="$tools-gcc" -p:ObjCopyName="$tools-objcopy" \
-    -o "$work/native-$1"
+    -p:CrossCompileRid= -o "$work/native-$1"
   cp "$work/native-$1/mgrp" "$2"
   net build packaging/Runtime.proj -t:LayOut -p:Machine="${rid[$1]}" -p:Folder="$2/runtime"
   cp -r "$work/index" LICENSE packaging/NOTICE "$2"

@@ -54,6 +54,9 @@ public sealed record ModuleHostOptions
     /// <summary>The others are Ceph's own. With this advice health names their absence too, in a check of its own.</summary>
     public string? CephModulesAdvice { get; init; }
 
+    /// <summary>Those of them that health leaves out.</summary>
+    public ImmutableArray<string> Dispensable { get; init; } = [];
+
     /// <summary>
     /// Modules that are not enabled are loaded for a moment, to tell the cluster of their options and commands. Not those in .NET,
     /// which may have to be built first.

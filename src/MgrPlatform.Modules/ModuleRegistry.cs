@@ -117,7 +117,7 @@ internal sealed partial class ModuleRegistry
         if (_context.Options is { SkipsMissing: true, IsMissed: { } isMissed })
         {
             var missing = absent.Where(isMissed).ToImmutableSortedSet(StringComparer.Ordinal);
-            _health.MissingOfCeph = [.. absent.Except(missing)];
+            _health.MissingOfCeph = [.. absent.Except(missing).Except(_context.Options.Dispensable)];
             if (!missing.SetEquals(_context.Missing))
             {
                 _context.Missing = missing;

@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using System.Collections.Immutable;
 
 namespace MgrPlatform.Manager.Role;
 
@@ -12,6 +13,9 @@ internal static class UsualModules
         StringComparer.Ordinal,
         "balancer", "crash", "devicehealth", "iostat", "nfs", "nvmeof", "orchestrator", "pg_autoscaler", "progress", "rbd_support",
         "restful", "status", "telemetry", "volumes");
+
+    /// <summary>Enabled in clusters whose packages lack them, where ceph-mgr says nothing: no command would bring them.</summary>
+    public static ImmutableArray<string> NotAlwaysShipped { get; } = ["nvmeof", "restful"];
 
     public static bool Contains(string name) => Names.Contains(name);
 }

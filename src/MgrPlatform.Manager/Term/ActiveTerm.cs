@@ -241,6 +241,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         SkipsMissing = true,
         IsMissed = static name => !UsualModules.Contains(name),
         CephModulesAdvice = options.CephModulesAdvice,
+        Dispensable = UsualModules.NotAlwaysShipped,
         DescribesDisabled = true,
     };
 
