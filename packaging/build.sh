@@ -65,15 +65,20 @@ tree() {
   mv "$2/mgrp" "$2/mgrp-host"
   rm "$2"/sdk/dotnet/*.Runner*
   net publish plugin-sdk/dotnet/MgrPlatform.PluginSdk.Runner "${own[@]}" -p:AppHostRelativeDotNet=../../runtime -o "$2/sdk/dotnet"
-  net publish src/MgrPlatform.Cli.Native -r "${rid[$1]}" -p:CppCompilerAndLinker="$tools-gcc" -p:ObjCopyName="$tools-objcopy" \
-    -p:CrossCompileRid= -o "$work/native-$1"
-  cp "$work/native-$1/mgrp" "$2"
+  rm -r "$2"/sdk/{jint,shared}/*
+  net publish src/MgrPlatform.SharedRunner "${own[@]}" -p:AppHostRelativeDotNet=../../runtime -o "$2/sdk/shared"
+  for program in Cli Script; do
+    net publish "src/MgrPlatform.$program.Native" -r "${rid[$1]}" -p:CppCompilerAndLinker="$tools-gcc" -p:ObjCopyName="$tools-objcopy" \
+      -p:CrossCompileRid= -o "$work/$program-$1"
+  done
+  cp "$work/Cli-$1/mgrp" "$2"
+  cp "$work/Script-$1/mgrp-js" "$2/sdk/jint"
   net build packaging/Runtime.proj -t:LayOut -p:Machine="${rid[$1]}" -p:Folder="$2/runtime"
   cp -r "$work/index" LICENSE packaging/NOTICE "$2"
-  rm -f "$2"/*.xml
+  rm -f "$2"/*.xml "$2"/sdk/shared/*.{xml,Runner}
   find "$2" -name __pycache__ -prune -exec rm -r {} +
   find "$2" -type f -exec chmod 644 {} +
-  chmod 755 "$2"/{mgrp,mgrp-host,sdk/dotnet/MgrPlatform.PluginSdk.Runner} "$2"/runtime/shared/*/*/createdump
+  chmod 755 "$2"/{mgrp,mgrp-host} "$2"/sdk/{dotnet/*.Runner,jint/mgrp-js,shared/mgrp-shared} "$2"/runtime/shared/*/*/createdump
   "$tools-strip" --strip-unneeded "$2/libe_sqlite3.so"
   mkdir "$2/bin"
   for name in ceph ceph-mgr ceph-mon; do ln -s ../mgrp "$2/bin/$name"; done

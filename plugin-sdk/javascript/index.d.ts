@@ -275,6 +275,8 @@ export interface Mgr<O extends OptionTable = any> {
   upmaps(pools: string[], settings?: { maxDeviation?: number; maxMoves?: number; draft?: OsdMapDraft }): Promise<{ moves: number; upmap_items: UpmapItems }>;
   /** What a librados client is to log in with: paths, never a key. Needs the capability `rados`. */
   radosLogin(): Promise<{ name: string; cluster: string; conf: string | null; options: Record<string, string> }>;
+  /** Has the host fill in a Scriban template. A HostError says what is wrong with it. */
+  renderTemplate(template: string, values?: object): Promise<string>;
   /** Has the monitors shut out a client of the module when this manager is replaced. Call it as soon as the client is connected. */
   registerClient(addresses: string, settings?: { name?: string; replace?: boolean }): Promise<void>;
   unregisterClient(addresses: string, settings?: { name?: string }): Promise<void>;

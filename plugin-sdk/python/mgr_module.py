@@ -469,6 +469,10 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
         """Whether the caller of the command being answered may do this, for example `{"pool": "rbd"}`."""
         return current().is_authorized(arguments)
 
+    def render_template(self, template: str, values: Mapping[str, Any]) -> str:
+        """Have the host fill in a Scriban template. HostError says what is wrong with it."""
+        return current().render(template, values)
+
     def tool_exec(self, args: List[str], timeout: int = 10, stdin: Optional[bytes] = None) -> Tuple[int, str, str]:
         """Run a program on this host: (exit code, stdout, stderr)."""
         from mgrp_runtime.tools import run_tool

@@ -29,8 +29,6 @@ def main() -> None:
     sys.setswitchinterval(0.001)  # a busy module must not keep a ping or a command waiting for long
 
     import socket
-    from mgrp_runtime import PROTOCOL, VERSION
-    from mgrp_runtime.errors import HostError
     from mgrp_runtime.runner import Runner
 
     sock = socket.socket(socket.AF_UNIX, socket.SOCK_STREAM)
@@ -39,16 +37,7 @@ def main() -> None:
     except OSError as e:
         sys.exit("cannot connect to the host at %s: %s. Is the manager running?" % (os.environ["MGRP_SOCKET"], e.strerror))
     runner = Runner(sock, SDK)
-
-    def greeted(result: object, error: object) -> None:
-        if error is not None:
-            sys.stderr.write("the host refused this runner: %s\n" % HostError.from_wire("hello", error))
-            sys.stderr.flush()
-            os._exit(1)
-
-    runner.connection.post("hello", {
-        "token": token, "protocol": {"min": PROTOCOL, "max": PROTOCOL}, "sdk": "python/" + VERSION,
-        "language": "python", "module": os.environ["MGRP_MODULE"], "pid": os.getpid()}, greeted)
+    runner.greet(token, os.environ["MGRP_MODULE"])
     try:
         runner.run()
     except KeyboardInterrupt:

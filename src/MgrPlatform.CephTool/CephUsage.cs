@@ -21,7 +21,7 @@ internal static class CephUsage
           --NAME=VALUE           Any other option of ceph.conf, before the command
           --dir <dir>            The dev cluster in this directory
           --admin-socket <path>  Ask this socket instead
-          -f, --format <format>  json, json-pretty, yaml, plain, template=TEXT or template=@FILE (Handlebars over the JSON answer)
+          -f, --format <format>  json, json-pretty, yaml, plain, scriban=TEXT|@FILE or template=TEXT|@FILE (Handlebars)
           -i, --in-file <file>   Send this file with the command; - for stdin
           -o, --out-file <file>  Write the answer there; - for stdout
           -s, --status           The same as the words: status
@@ -45,7 +45,7 @@ internal static class CephUsage
           mgrp ceph -s
           mgrp ceph fs status
           mgrp ceph osd tree -f json-pretty
-          mgrp ceph osd dump -f 'template={{#each pools}}{{pool_name}} {{/each}}'
+          mgrp ceph osd dump -f 'scriban={{ for p in pools }}{{ p.pool_name }} {{ end }}'
           mgrp ceph osd pool create x --pg_num 8
           mgrp ceph -h module
           mgrp ceph -c /etc/ceph/ceph.conf tell osd.0 version

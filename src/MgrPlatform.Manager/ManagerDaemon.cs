@@ -51,6 +51,7 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
     private volatile ActiveTerm? _term; // While we serve.
     private volatile ActiveTerm? _next; // While we stand by: the term that would begin.
     private ImmutableSortedSet<string> _modules = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
+    private int _turns;
     private Task _changing = Task.CompletedTask;
     private CancellationTokenSource? _starting;
     private CancellationTokenSource _standby;
@@ -167,6 +168,17 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
     /// <summary>Completes when every enabled module runs, or has failed, or cannot run here; at once on a standby.</summary>
     public Task WhenSettledAsync(CancellationToken cancellationToken) => _term?.WhenSettledAsync(cancellationToken) ?? Task.CompletedTask;
 
+    /// <summary>Completes when its loop and its term's have each taken an input; never while one is stuck.</summary>
+    public async Task WhenAliveAsync(CancellationToken cancellationToken)
+    {
+        var (own, term) = (Volatile.Read(ref _turns), _term);
+        var its = term?.Turns;
+        while (Volatile.Read(ref _turns) == own || (Role == ManagerRole.Active && term is not null && _term == term && term.Turns == its))
+        {
+            await Task.Delay(TickInterval, _time, cancellationToken);
+        }
+    }
+
     /// <summary>Carries out a command as the manager's own user.</summary>
     public Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken) =>
         _term is { } term
@@ -267,6 +279,7 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
                 await broken; // It follows nothing any more: another manager must take over, and sees to it when we are gone.
             }
 
+            _turns++;
             effects.Clear();
             _machine.Step(input, _time.GetElapsedTime(_started), effects);
             foreach (var effect in effects)

@@ -6,6 +6,7 @@ using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Runtimes.Sharing;
 using MgrPlatform.Modules.Services;
 
 namespace MgrPlatform.Modules;
@@ -124,6 +125,8 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
         ["name"] = status.Name,
         ["version"] = status.Version,
         ["language"] = status.Kind,
+        ["engine"] = status.Engine,
+        ["group"] = status.IsShared ? SharedGroup.Name : null,
         ["folder"] = status.Folder,
         ["unrestricted"] = status.IsCephPlugin,
         ["state"] = Word(status.State),
@@ -168,7 +171,7 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
     private static string[] Row(ModuleStatus status) =>
     [
         status.Name,
-        status.Kind,
+        status.IsShared ? $"{status.Kind} (shared)" : status.Kind,
         Word(status.State),
         status.Since.ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture),
         status.ProcessId?.ToString(CultureInfo.InvariantCulture) ?? "-",

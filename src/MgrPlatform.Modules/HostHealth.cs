@@ -3,6 +3,7 @@ using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Runtimes.Sharing;
 using MgrPlatform.Modules.Services;
 
 namespace MgrPlatform.Modules;
@@ -11,7 +12,7 @@ namespace MgrPlatform.Modules;
 /// Names in the cluster's health every module that fails, was restarted, could not be reloaded, or is over a limit, with the reason.
 /// A module that cannot run on this machine is no fault of the cluster: <c>module ls</c> shows it.
 /// </summary>
-internal sealed class HostHealth(HostContext context, VersionWatch versions)
+internal sealed class HostHealth(HostContext context, VersionWatch versions, SharedGroup group)
 {
     private static readonly TimeSpan RecentRestart = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan RecentLoss = TimeSpan.FromMinutes(1);
@@ -106,6 +107,7 @@ internal sealed class HostHealth(HostContext context, VersionWatch versions)
             $"Module '{name}' is enabled, and mgr.{context.Backend.Identity.ManagerId}, which is active, does not have it: install it in "
                 + $"{string.Join(" or ", context.Options.PluginPaths)} there, give it to all managers with "
                 + $"'ceph module install', or 'ceph mgr module disable {name}'")));
+        Add(checks, "MGR_MODULE_SHARED", HealthSeverity.Warning, "may have broken their shared process", group.Culprits);
         Add(checks, "MGR_MODULE_VERSION", HealthSeverity.Warning, "differ between managers", versions.Differences);
         if (context.Options.CephModulesAdvice is { } advice && MissingOfCeph is { Length: > 0 } lacking)
         {

@@ -11,6 +11,7 @@ using MgrPlatform.Modules.Runtimes.Child;
 using MgrPlatform.Modules.Runtimes.DotNet;
 using MgrPlatform.Modules.Runtimes.JavaScript;
 using MgrPlatform.Modules.Runtimes.Python;
+using MgrPlatform.Modules.Runtimes.Sharing;
 using MgrPlatform.Modules.Services;
 using Microsoft.Extensions.Logging;
 
@@ -32,10 +33,8 @@ public sealed partial class ModuleHost : IAsyncDisposable
     private readonly VersionWatch _versions;
     private readonly ModuleRegistry _registry;
     private readonly HostHealth _health;
-    private readonly PluginBuilds _builds;
     private readonly RunFolder _runFolder;
-    private readonly Dictionary<PluginLanguage, IRuntime> _runtimes;
-    private readonly IRuntime _hosted;
+    private readonly ModuleRuntimes _runtimes;
     private readonly ConcurrentDictionary<string, ModuleAgent> _agents = new(StringComparer.Ordinal);
     private readonly Channel<bool> _wake = Channel.CreateBounded<bool>(
         new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
@@ -48,7 +47,6 @@ public sealed partial class ModuleHost : IAsyncDisposable
     {
         PrivateFolder.Ensure(options.StateDirectory);
         _runFolder = new RunFolder(Path.Combine(options.StateDirectory, "run"));
-        _builds = new PluginBuilds(options);
         var documents = new DocumentFiles(PrivateFolder.Ensure(Path.Combine(_runFolder.FullName, "documents")), time);
         _context = new HostContext(options, backend, time, loggers, documents)
         {
@@ -56,22 +54,16 @@ public sealed partial class ModuleHost : IAsyncDisposable
             ExecuteAsync = ExecuteAsync,
             Notify = Notify,
             OnModuleChanged = OnModuleChanged,
-            RuntimeFor = plugin => plugin.IsInHost ? _hosted! : _runtimes![plugin.Language],
-        };
-        _runtimes = new Dictionary<PluginLanguage, IRuntime>
-        {
-            [PluginLanguage.Python] = new ChildRuntime(new PythonPlanner(options), options, _runFolder.FullName),
-            [PluginLanguage.JavaScript] = new ChildRuntime(new NodePlanner(options), options, _runFolder.FullName),
-            [PluginLanguage.DotNet] = new ChildRuntime(new DotNetPlanner(options, _builds), options, _runFolder.FullName),
-            [PluginLanguage.Executable] = new ChildRuntime(new ExecutablePlanner(), options, _runFolder.FullName),
+            RuntimeFor = plugin => _runtimes!.For(plugin),
         };
         var (store, cache) = (new PackageStore(backend, time), new PackageCache(options));
         _mirror = new PackageMirror(_context, store, cache, () => _wake.Writer.TryWrite(true), _stopping.Token);
         _packageCommands = new PackageCommands(_context, store, _mirror, new PackageInstaller(this, _context, store, cache, _mirror));
         _versions = new VersionWatch(_context, _stopping.Token);
-        _health = new HostHealth(_context, _versions);
+        var group = new SharedGroup(_context, _runFolder.FullName);
+        _health = new HostHealth(_context, _versions, group);
         _registry = new ModuleRegistry(_context, _agents, _mirror, _health);
-        _hosted = new HostedRuntime(_builds, _health.AddLeak);
+        _runtimes = new ModuleRuntimes(_context, _runFolder.FullName, group, _health.AddLeak);
         _commands = new HostCommands(this, _context);
         _context.SetOwnCommands(CommandCatalog.ModuleHost.Declarations);
     }
@@ -168,7 +160,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
         }
 
         _packageCommands.Dispose();
-        _builds.Dispose();
+        await _runtimes.DisposeAsync();
         _context.Dispose();
         _stopping.Dispose();
         _runFolder.Dispose();

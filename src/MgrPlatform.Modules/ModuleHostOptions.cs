@@ -32,6 +32,12 @@ public sealed record ModuleHostOptions
 
     public string DotNet { get; init; } = "dotnet";
 
+    /// <summary>Python modules without an interpreter of their own are forked from one parent.</summary>
+    public bool ForksPython { get; init; } = true;
+
+    /// <summary>How long a module without a process of its own may compute on after it was ended.</summary>
+    public TimeSpan EndPatience { get; init; } = TimeSpan.FromSeconds(5);
+
     /// <summary>What modules with a librados of their own log in with; null: there is no cluster for them.</summary>
     public RadosLogin? Rados { get; init; }
 

@@ -7,23 +7,20 @@ namespace MgrPlatform.Conformance.Tests;
 /// <summary>Each SDK's real runner, held to each conversation of plugin-sdk/protocol/transcripts.</summary>
 public sealed class TranscriptTests
 {
-    public static TheoryData<string, string> Conversations
-    {
-        get
-        {
-            var all = new TheoryData<string, string>();
-            foreach (var name in Transcript.Names)
-            {
-                var languages = Transcript.Load(name).Languages;
-                foreach (var sdk in SdkUnderTest.All.Where(sdk => languages.IsEmpty || languages.Contains(sdk.Language)))
-                {
-                    all.Add(sdk.Language, name);
-                }
-            }
+    private static readonly string[] Main = ["calls-that-read", "documents", "load-error", "opening"];
 
-            return all;
-        }
-    }
+    /// <summary>Each SDK plays all of them in the gate; its other runtimes, which have the same runner, play the main ones.</summary>
+    public static IEnumerable<TheoryDataRow<string, string>> Conversations(bool inGate) =>
+        from name in Transcript.Names
+        let languages = Transcript.Load(name).Languages
+        from sdk in SdkUnderTest.All.Concat(SdkUnderTest.Others)
+        where (languages.IsEmpty || languages.Contains(sdk.Language)) && inGate == (SdkUnderTest.All.Contains(sdk) || Main.Contains(name))
+        select new TheoryDataRow<string, string>(sdk.Name, name);
+
+    [Theory]
+    [Trait("matrix", "full")]
+    [MemberData(nameof(Conversations), false)]
+    public Task It_does_on_every_runtime(string runtime, string transcript) => The_runner_keeps_to_the_transcript(runtime, transcript);
 
     [Fact]
     public void Each_sdk_is_asked_for_every_method_of_the_schema() => Assert.All(SdkUnderTest.All, sdk =>
@@ -38,7 +35,7 @@ public sealed class TranscriptTests
     });
 
     [Theory]
-    [MemberData(nameof(Conversations))]
+    [MemberData(nameof(Conversations), true)]
     public async Task The_runner_keeps_to_the_transcript(string language, string transcript)
     {
         var sdk = SdkUnderTest.Of(language);

@@ -110,6 +110,19 @@ internal sealed class Connection : IHostChannel, IDisposable
         }
     }
 
+    /// <summary>Ends <see cref="Read"/>.</summary>
+    public void HangUp()
+    {
+        try
+        {
+            _socket.Shutdown(SocketShutdown.Both);
+        }
+        catch (Exception error) when (error is SocketException or ObjectDisposedException)
+        {
+            // It has ended already.
+        }
+    }
+
     public void Dispose() => _socket.Dispose();
 
     private static void Complete(TaskCompletionSource<JsonElement> waiting, JsonElement message)

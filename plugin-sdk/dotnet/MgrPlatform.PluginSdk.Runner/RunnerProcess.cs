@@ -23,6 +23,7 @@ internal sealed class RunnerProcess : IDisposable
     private int _waitingCommands;
     private int _replyBytes = 16 * 1024 * 1024;
     private ModuleInstance? _instance;
+    private PluginCode? _code;
 
     private RunnerProcess(RunnerSettings settings, Connection connection)
     {
@@ -30,7 +31,8 @@ internal sealed class RunnerProcess : IDisposable
         _connection = connection;
     }
 
-    public static int Run(RunnerSettings settings)
+    /// <param name="hangUp">Ends the connection from this side.</param>
+    public static int Run(RunnerSettings settings, CancellationToken hangUp = default)
     {
         var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
@@ -45,6 +47,7 @@ internal sealed class RunnerProcess : IDisposable
 
         using var connection = new Connection(socket);
         using var runner = new RunnerProcess(settings, connection);
+        using var hanging = hangUp.Register(connection.HangUp);
         return runner.Run();
     }
 
@@ -65,7 +68,25 @@ internal sealed class RunnerProcess : IDisposable
         }
 
         // A refusal and the end of the connection come together: the refusal is still being told on another thread.
-        return Leave(hello.Wait(ExitLimit) && hello.Result ? code : 1);
+        code = hello.Wait(ExitLimit) && hello.Result ? code : 1;
+        if (!_settings.IsShared)
+        {
+            return Leave(code);
+        }
+
+        // The process goes on: the module is asked to let go of all, and its code is unloaded when it has.
+        Task.WaitAny([Task.Run(EndModuleAsync)], ExitLimit / 2);
+        _code?.Unload();
+        return code;
+    }
+
+    private async Task EndModuleAsync()
+    {
+        _running.Values.ToList().ForEach(Cancel);
+        if (Interlocked.Exchange(ref _instance, null) is { } instance)
+        {
+            await instance.DisposeAsync().ConfigureAwait(false);
+        }
     }
 
     /// <summary>Ends the process; what of the module hangs on the way out is cut off.</summary>
@@ -175,7 +196,7 @@ internal sealed class RunnerProcess : IDisposable
         if (method == "shutdown")
         {
             _connection.WaitUntilSent(ExitLimit);
-            Leave(0);
+            _connection.HangUp(); // The reading thread leaves.
         }
     }
 
@@ -230,7 +251,7 @@ internal sealed class RunnerProcess : IDisposable
 
         try
         {
-            return new PluginLoadContext(path).LoadPlugin(path);
+            return (_code = new PluginCode(path, isUnloadable: _settings.IsShared)).Assembly;
         }
         catch (Exception error) when (error is BadImageFormatException or FileLoadException or IOException or InvalidOperationException)
         {

@@ -3,6 +3,9 @@ namespace MgrPlatform.PluginSdk.Runner;
 /// <summary>What the host tells a child through its environment.</summary>
 internal sealed record RunnerSettings(string SocketPath, string Token, string Module, string PluginPath)
 {
+    /// <summary>Other modules live in this process too.</summary>
+    public bool IsShared { get; init; }
+
     /// <summary>Reads the four variables; null when one is missing. The token is gone from the environment afterwards.</summary>
     public static RunnerSettings? FromEnvironment()
     {

@@ -226,6 +226,13 @@ public sealed class ModuleHost
     public ValueTask<JsonElement> GetRadosLoginAsync(CancellationToken cancellationToken) =>
         _channel.CallAsync("get_rados", [], cancellationToken);
 
+    /// <summary>Has the host fill in a Scriban template; a <see cref="ModuleCallException"/> says what is wrong with it.</summary>
+    public async ValueTask<string> RenderTemplateAsync(string template, JsonObject values, CancellationToken cancellationToken)
+    {
+        var parameters = new JsonObject { ["template"] = template, ["values"] = values.DeepClone() };
+        return Answers.Text(await _channel.CallAsync("render", parameters, cancellationToken).ConfigureAwait(false), "text") ?? "";
+    }
+
     /// <summary>Has the monitors shut out a client of the module when this manager is replaced; call it once that is connected.</summary>
     /// <param name="addresses">As librados tells them: <c>10.0.0.1:0/123</c>.</param>
     /// <param name="cancellationToken">Ends the wait.</param>

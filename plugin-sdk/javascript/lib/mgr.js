@@ -125,6 +125,10 @@ class Mgr {
     return this.#call('get_upmaps', { pools, max_deviation: maxDeviation, max_moves: maxMoves, draft });
   }
 
+  async renderTemplate(template, values = {}) {
+    return (await this.#call('render', { template, values })).text;
+  }
+
   radosLogin() {
     return this.#call('get_rados', {});
   }

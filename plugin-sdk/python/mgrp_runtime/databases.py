@@ -103,11 +103,13 @@ def prepare(host: "Host") -> None:
     sqlite3: "Optional[Any]" = sys.modules.get("sqlite3")
     if sqlite3 is None:
         return
-    plain = sqlite3.connect
+    plain = getattr(sqlite3.connect, "plain", sqlite3.connect)  # where modules share a process this is done for each
 
     def connect(database: "Any", *args: "Any", **kwargs: "Any") -> "Any":
         if MARK in str(database):
-            host.databases.connect()
+            from .scope import current
+            (current().host or host).databases.connect()
         return plain(database, *args, **kwargs)
 
+    setattr(connect, "plain", plain)
     sqlite3.connect = sqlite3.dbapi2.connect = connect

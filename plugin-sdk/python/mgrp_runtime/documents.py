@@ -51,11 +51,12 @@ class Documents:
     Shared: everybody gets the same object, to be treated as read-only. Private: each caller gets its own.
     """
 
-    def __init__(self, request: "Callable[[str, Any], Any]", shared: bool):
+    _lock = threading.Lock()  # one for all, for they may have one `kept`
+
+    def __init__(self, request: "Callable[[str, Any], Any]", shared: bool, kept: "Optional[Dict[Any, Any]]" = None):
         self._request = request
         self._shared = shared
-        self._lock = threading.Lock()
-        self._kept: "Dict[Any, Tuple[int, Any, Optional[bytes]]]" = {}
+        self._kept: "Dict[Any, Tuple[int, Any, Optional[bytes]]]" = {} if kept is None else kept
 
     def get(self, method: str, params: "Dict[str, Any]", key: "Any", mutable: bool) -> "Any":
         private = mutable or not self._shared

@@ -7,7 +7,7 @@ import json
 import threading
 import time
 
-from . import transfer
+from . import scope, transfer
 from .ceph_options import CephOptions
 from .databases import Databases
 from .documents import Documents
@@ -68,7 +68,7 @@ class Host:
         self.store = LocalCopy(init.get("store") or {})
         self.is_ceph_module: bool = init.get("documents") == "private"
         """Written for ceph-mgr, without a manifest: it is allowed everything, and expects of every call what ceph-mgr does."""
-        self._documents = Documents(channel.request, not self.is_ceph_module)
+        self._documents = Documents(channel.request, not self.is_ceph_module, scope.current().documents())
         self._session = threading.local()
         self.librados = Librados(self)
         self.databases = Databases(self)
@@ -225,6 +225,9 @@ class Host:
 
     # -- clients of the cluster that the module has itself
 
+    def render(self, template: str, values: "Any") -> str:
+        return self._channel.request("render", {"template": template, "values": values})["text"]
+
     def rados_login(self) -> "Dict[str, Any]":
         """Who librados is to be, and where it finds the cluster and the key."""
         return self._channel.request("get_rados", {})
@@ -318,16 +321,13 @@ def _output(result: "Mapping[str, Any]") -> "Any":
     return result.get("stdout") or ""
 
 
-_current: "Optional[Host]" = None
-
-
 def current() -> Host:
-    """The host of this process's module."""
-    if _current is None:
+    """The host of the calling module."""
+    host = scope.current().host
+    if host is None:
         raise RuntimeError("there is no host yet: modules may call it from their constructor on, not while they are imported")
-    return _current
+    return host
 
 
 def use(host: "Optional[Host]") -> None:
-    global _current
-    _current = host
+    scope.current().host = host

@@ -8,6 +8,8 @@ import threading
 import time
 from collections import deque
 
+from . import scope
+
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any, Callable, Deque, Dict, List, Optional
@@ -28,6 +30,7 @@ class LogSender:
         self._wake = threading.Semaphore(0)
         self._dropped = 0
         self._started = False
+        self._closed = False
 
     def add(self, level: str, message: str, name: str) -> None:
         if len(message) > LINE_CHARACTERS:
@@ -61,8 +64,12 @@ class LogSender:
                 return
             self._notify("log", {"lines": batch, "dropped": dropped})
 
+    def close(self) -> None:
+        self._closed = True
+        self._wake.release()
+
     def _run(self) -> None:
-        while True:
+        while not self._closed:
             self._wake.acquire()
             time.sleep(BATCH_SECONDS)
             try:
@@ -123,24 +130,18 @@ def already_logged() -> bool:
     return False
 
 
-_handler: "Optional[HostLogHandler]" = None
-
-
-def use(handler: "Optional[HostLogHandler]") -> None:
-    global _handler
-    _handler = handler
-
-
 def set_level(name: "Optional[str]") -> None:
-    """Follow the option `log_level`. The root logger lets the same through, so that a filtered record costs nothing."""
-    if _handler is not None:
-        _handler.setLevel(level_number(name))
-        logging.getLogger().setLevel(_handler.level)
+    """Follow the option `log_level`."""
+    own = scope.current()
+    if own.log is not None:
+        own.log.setLevel(level_number(name))
+        own.follow_log(own.log)
 
 
 def write(level: str, message: str, name: str) -> None:
     """A line that does not come through `logging`."""
-    if _handler is None:
+    handler = scope.current().log
+    if handler is None:
         sys.stderr.write("%s %s: %s\n" % (level, name, message))
-    elif level_number(level) >= _handler.level:
-        _handler.sender.add(level, message, name)
+    elif level_number(level) >= handler.level:
+        handler.sender.add(level, message, name)

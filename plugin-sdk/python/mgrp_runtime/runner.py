@@ -10,10 +10,10 @@ import threading
 import time
 
 from . import host as host_module
-from . import databases, logs, transfer
+from . import PROTOCOL, VERSION, databases, logs, scope, transfer
 from .declarations import Declarations
 from .errors import BAD_PARAMS, METHOD_NOT_FOUND, HostError, NoClusterAccess, ProtocolFailure
-from .loader import Plugin, trimmed_traceback
+from .loader import trimmed_traceback
 from .wire import Connection, encode
 from .workers import Workers
 
@@ -46,6 +46,7 @@ class Runner:
         self._commands = Workers("mgr.command")
         self._notifies = Workers("mgr.notify")
         self._remotes = Workers("mgr.remote", _REMOTE_THREADS)
+        self._completions = Workers("mgr.complete")
         self._open: "Set[int]" = set()
         self._requests: "Dict[str, Callable[[int, Any], None]]" = {
             "ping": self._on_ping,
@@ -56,6 +57,24 @@ class Runner:
             "start": self._on_start,
             "shutdown": self._on_shutdown,
         }
+
+    def greet(self, token: str, module: str) -> None:
+        def greeted(result: object, error: object) -> None:
+            if error is not None:
+                sys.stderr.write("the host refused this runner: %s\n" % HostError.from_wire("hello", error))
+                sys.stderr.flush()
+                self._leave(1)
+
+        self.connection.post("hello", {
+            "token": token, "protocol": {"min": PROTOCOL, "max": PROTOCOL}, "sdk": "python/" + VERSION,
+            "language": "python", "module": module, "pid": os.getpid()}, greeted)
+
+    def close(self) -> None:
+        """Let its threads go, where the process does not end with it."""
+        self._stopping = True
+        self._open.clear()
+        for part in (self._commands, self._notifies, self._remotes, self._completions, self._log):
+            part.close()
 
     def run(self) -> "NoReturn":
         """Serve the host until it closes the connection; the process ends with it."""
@@ -169,11 +188,9 @@ class Runner:
         limits = params.get("limits") or {}
         self.connection.message_bytes = limits.get("message_bytes") or self.connection.message_bytes
         self._reply_bytes = limits.get("reply_bytes") or self._reply_bytes
-        self._host = host_module.Host(self.connection, params, Workers("mgr.complete").submit)
+        self._host = host_module.Host(self.connection, params, self._completions.submit)
         host_module.use(self._host)
-        handler = logs.HostLogHandler(self._log)
-        logs.use(handler)
-        logging.getLogger().addHandler(handler)
+        scope.current().use_log(logs.HostLogHandler(self._log))
         self._follow_log_level()
         self._work(self._commands, number, lambda: self._initialize(params))
         self._commands.limit = max(1, limits.get("concurrency") or 1)
@@ -181,7 +198,7 @@ class Runner:
     def _initialize(self, params: "Any") -> "Dict[str, Any]":
         assert self._host is not None
         name = params["module"]
-        plugin = Plugin(name, params["path"], params.get("entry"))
+        plugin = scope.current().plugin(name, params["path"], params.get("entry"))
         plugin.put_on_path(self._sdk_path)
         try:
             loaded = plugin.load()

@@ -22,6 +22,7 @@ class Workers:
         self._threads = 0
         self._busy = 0
         self._waiting = 0
+        self._closed = False
 
     def submit(self, job: "Callable[[], None]") -> bool:
         with self._lock:
@@ -36,9 +37,15 @@ class Workers:
         self._jobs.put(job)
         return True
 
+    def close(self) -> None:
+        """Each thread ends after the job that it has."""
+        self._closed = True
+        for _ in range(self.limit):
+            self._jobs.put(lambda: None)
+
     def _run(self) -> None:
         get = self._jobs.get
-        while True:
+        while not self._closed:
             job = get()
             with self._lock:
                 self._waiting -= 1

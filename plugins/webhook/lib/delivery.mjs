@@ -1,3 +1,5 @@
+import { TemplateError } from './templates.mjs';
+
 const FIRST_DELAY_MS = 1000;
 const MAX_DELAY_MS = 5 * 60_000;
 const BATCH = 64;
@@ -22,7 +24,7 @@ export class Delivery {
 
   /**
    * @param send posts a batch of events: gives `{status, message, retryAfter}`, or rejects.
-   * @param settings a function: `{queueLength, retryForMs}` as they are now.
+   * @param settings a function: `{queueLength, retryForMs, isOneByOne}` as they are now.
    * @param delivered is called with the events that the receiver has taken.
    */
   constructor({ clock, send, settings, delivered = async () => {} }) {
@@ -64,7 +66,7 @@ export class Delivery {
   /** @returns the pause before the next attempt, in ms. */
   async #attempt(signal) {
     this.#dropOld();
-    const batch = this.#queue.slice(0, BATCH);
+    const batch = this.#queue.slice(0, this.#settings().isOneByOne ? 1 : BATCH);
     if (batch.length === 0) {
       return 0;
     }
@@ -72,6 +74,9 @@ export class Delivery {
     try {
       answer = await this.#send(batch, signal);
     } catch (error) {
+      if (error instanceof TemplateError) {
+        return this.#drop(batch, `${error.message}: dropped`);
+      }
       return signal.aborted ? 0 : this.#failed(reasonOf(error), this.#backoff());
     }
     if (answer.status >= 200 && answer.status < 300) {
@@ -85,13 +90,17 @@ export class Delivery {
     }
     const reason = `${answer.status} ${answer.message}`.trim();
     if (!isRetried(answer.status)) {
-      this.#remove(batch);
-      this.dropped += batch.length;
-      this.#failed(`${reason}: dropped, for the receiver would refuse it again`, 0);
-      this.#failures = 0;
-      return 0;
+      return this.#drop(batch, `${reason}: dropped, for the receiver would refuse it again`);
     }
     return this.#failed(reason, Math.max(this.#backoff(), retryAfterMs(answer.retryAfter, this.#clock.now())));
+  }
+
+  #drop(batch, message) {
+    this.#remove(batch);
+    this.dropped += batch.length;
+    this.#failed(message, 0);
+    this.#failures = 0;
+    return 0;
   }
 
   #failed(message, pause) {

@@ -15,7 +15,7 @@ export function format(kind, events, { fsid, now, resendMs }) {
   return JSON.stringify(kind === 'alertmanager' ? alerts(events, fsid, now, resendMs) : plain(events, fsid, now));
 }
 
-function plain(events, fsid, now) {
+export function plain(events, fsid, now) {
   return {
     cluster: fsid,
     sent_at: iso(now),

@@ -2,6 +2,7 @@ import { Delivery } from './delivery.mjs';
 import { format, logEvent } from './formats.mjs';
 import { HealthTracker, told } from './health.mjs';
 import { isAtLeast, levelOfPriority } from './levels.mjs';
+import { isTemplated, render } from './templates.mjs';
 
 const STATE = 'state/';
 
@@ -23,7 +24,9 @@ export class Receiver {
     this.delivery = new Delivery({
       clock,
       send: (events, signal) => this.send(events, signal),
-      settings: () => ({ queueLength: mgr.options.queue_length, retryForMs: mgr.options.retry_for * 1000 }),
+      settings: () => ({
+        queueLength: mgr.options.queue_length, retryForMs: mgr.options.retry_for * 1000, isOneByOne: isTemplated(this.target),
+      }),
       delivered: (events) => this.#remember(events),
     });
   }
@@ -69,9 +72,10 @@ export class Receiver {
   }
 
   /** Posts at once, past the queue. */
-  send(events, signal) {
+  async send(events, signal) {
     const { fsid, options } = this.#mgr;
-    const body = format(this.target.kind, events, { fsid, now: this.#clock.now(), resendMs: options.resend_interval * 1000 });
+    const body = isTemplated(this.target) ? await render(this.target, events[0], this.#mgr)
+      : format(this.target.kind, events, { fsid, now: this.#clock.now(), resendMs: options.resend_interval * 1000 });
     return this.#post(this.target, body, { timeoutMs: options.timeout * 1000, signal });
   }
 

@@ -1,7 +1,8 @@
 import { CommandError } from 'mgrp';
 import { LEVELS } from './levels.mjs';
+import { TEMPLATED } from './templates.mjs';
 
-export const KINDS = ['alertmanager', 'plain'];
+export const KINDS = ['alertmanager', 'plain', ...TEMPLATED];
 export const EVENTS = ['health', 'clog'];
 
 const ALERTS_PATH = '/api/v2/alerts';
@@ -20,6 +21,9 @@ export function makeTarget({ name, url, kind = 'alertmanager', events = EVENTS.j
   }
   if (Buffer.byteLength(secret) > MAX_SECRET_BYTES) {
     throw new CommandError('E2BIG', `the secret is longer than ${MAX_SECRET_BYTES} bytes`);
+  }
+  if (kind === 'pagerduty' && secret === '') {
+    throw new CommandError('EINVAL', 'PagerDuty needs its integration key: give a file that holds it with -i');
   }
   return { name, url: checkedUrl(url, kind), kind, events: checkedEvents(events), minLevel, secret };
 }
@@ -50,9 +54,12 @@ function checkedEvents(text) {
   return events;
 }
 
-/** The URL for human eyes: a password in it is not shown. */
-export function shownUrl(text) {
+/** The URL for human eyes: a password in it is not shown, nor a path that is one. */
+export function shownUrl(text, kind) {
   const url = new URL(text);
+  if (kind === 'slack' || kind === 'teams') {
+    return `${url.origin}/***`;
+  }
   if (url.password !== '') {
     url.password = '***';
   }

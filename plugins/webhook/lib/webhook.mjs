@@ -5,12 +5,13 @@ import { firingChecks } from './health.mjs';
 import { Receiver } from './receiver.mjs';
 import { table } from './table.mjs';
 import { makeTarget, shownUrl } from './target.mjs';
+import { render, savedText } from './templates.mjs';
 
 const TARGET = 'target/';
 const MAX_TARGETS = 32;
 
 const ADD = 'webhook add name=name,type=CephString name=url,type=CephString'
-  + ' name=kind,type=CephChoices,strings=alertmanager|plain,req=false name=events,type=CephString,req=false'
+  + ' name=kind,type=CephChoices,strings=alertmanager|plain|slack|teams|pagerduty,req=false name=events,type=CephString,req=false'
   + ' name=min_level,type=CephChoices,strings=debug|info|sec|warning|error,req=false';
 
 /** The module. @param clock `now`, `sleep`, `random`. @param post sends one body to one target. */
@@ -96,6 +97,21 @@ export function webhook({ clock, post }) {
           return `webhook ${name} removed\n`;
         },
       },
+      'webhook template name=name,type=CephString': {
+        desc: 'Post each event through the Scriban template that is read with -i; without one, as the kind says again',
+        perm: 'rw',
+        async handler({ name }, mgr, { inbuf }) {
+          const receiver = find(name);
+          const target = { ...receiver.target, template: savedText(inbuf) || undefined };
+          const example = target.template && await render(target, testEvent(clock.now()), mgr).catch((error) => {
+            throw new CommandError('EINVAL', error.message);
+          });
+          await mgr.store.setJson(TARGET + name, target);
+          receiver.target = target;
+          return `webhook ${name} ${example ? `would post a test as\n${example}` : `posts as ${target.kind}`}\n`;
+        },
+      },
+
       'webhook test name=name,type=CephString': {
         desc: 'Post a test now, and tell what the receiver answered',
         perm: 'rw',
@@ -159,7 +175,7 @@ export function webhook({ clock, post }) {
 function describe({ target, delivery }) {
   return {
     name: target.name,
-    url: shownUrl(target.url),
+    url: shownUrl(target.url, target.kind),
     kind: target.kind,
     events: target.events,
     min_level: target.minLevel,

@@ -227,7 +227,7 @@ for (const [title, url, more, sentence] of [
   ['another scheme', 'ftp://x/', {}, /http or https URL, and this one starts with "ftp:"/],
   ['a file', 'file:///etc/passwd', {}, /starts with "file:"/],
   ['no URL', 'ops', {}, /no URL: use one like https:/],
-  ['an unknown kind', 'http://x/', { kind: 'slack' }, /use alertmanager or plain/],
+  ['an unknown kind', 'http://x/', { kind: 'pigeon' }, /use alertmanager or plain/],
   ['unknown events', 'http://x/', { events: 'health,osd' }, /use health, clog or both/],
   ['no events', 'http://x/', { events: ',' }, /use health, clog or both/],
   ['an unknown level', 'http://x/', { min_level: 'high' }, /use one of debug, info/],

@@ -1,15 +1,17 @@
 using System.Text;
 using System.Text.Json;
+using MgrPlatform.Commands;
 
 namespace MgrPlatform.CephTool.Answers;
 
 /// <summary>What <c>-f</c> asks for: what the cluster is asked to answer in, and what becomes of its answer here.</summary>
 /// <param name="Requested">The <c>format</c> sent with the command, or null when the command decides.</param>
 /// <param name="Rendering">What is done with the answer before it is printed.</param>
-/// <param name="Template">The Handlebars text of <see cref="AnswerRendering.Template"/>.</param>
+/// <param name="Template">The text of <see cref="AnswerRendering.Template"/>.</param>
 public sealed record AnswerFormat(string? Requested, AnswerRendering Rendering, string Template = "")
 {
     private const string TemplatePrefix = "template=";
+    private const string ScribanPrefix = "scriban=";
 
     /// <summary>Fills in <see cref="Template"/>.</summary>
     private TemplateRenderer? Templates { get; init; }
@@ -29,11 +31,13 @@ public sealed record AnswerFormat(string? Requested, AnswerRendering Rendering, 
 
         return text switch
         {
+            not null when text.StartsWith(ScribanPrefix, StringComparison.Ordinal) =>
+                new AnswerFormat("json", AnswerRendering.Template, ReadTemplate(text[ScribanPrefix.Length..])) { Templates = Scriban },
             null => new AnswerFormat(null, AnswerRendering.AsIs),
             "plain" or "json" or "json-pretty" => new AnswerFormat(text, AnswerRendering.AsIs),
             "yaml" => new AnswerFormat("json", AnswerRendering.Yaml),
             _ => throw new CommandLineException(
-                $"ceph: no format '{text}'; use json, json-pretty, yaml, plain or template='{{{{key}}}}'"),
+                $"ceph: no format '{text}'; use json, json-pretty, yaml, plain, scriban='{{{{ key }}}}' or template='{{{{key}}}}'"),
         };
     }
 
@@ -58,6 +62,18 @@ public sealed record AnswerFormat(string? Requested, AnswerRendering Rendering, 
         {
             note = "mgrp: this command does not answer in JSON; its answer is printed as it came";
             return output;
+        }
+    }
+
+    private static string Scriban(string template, JsonElement answer)
+    {
+        try
+        {
+            return ScribanTemplate.RenderAsync(template, answer, TimeSpan.FromSeconds(30), 2L << 30).GetAwaiter().GetResult();
+        }
+        catch (CommandException error)
+        {
+            throw new CommandLineException($"ceph: {error.Message}");
         }
     }
 

@@ -24,7 +24,7 @@ public static class CephCompletion
     private static readonly string[] Files =
         ["-i", "-o", "-c", "-k", "--in-file", "--out-file", "--conf", "--keyring", "--dir", "--admin-socket"];
 
-    private static readonly string[] Formats = ["json", "json-pretty", "plain", "template=", "yaml"];
+    private static readonly string[] Formats = ["json", "json-pretty", "plain", "scriban=", "template=", "yaml"];
 
     /// <param name="words">What follows <see cref="Hidden"/>.</param>
     /// <returns>What was typed after <c>mgrp ceph</c>; null when that is no word or another verb's.</returns>

@@ -29,7 +29,7 @@ internal static class Background
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
-            Environment = { [ServiceManager.SocketVariable] = '@' + name },
+            Environment = { [ServiceNotices.SocketVariable] = '@' + name },
         })!;
         var ended = daemon.StandardError.BaseStream.CopyToAsync(Console.OpenStandardError(), CancellationToken.None);
         var ready = socket.ReceiveAsync(new byte[1024], CancellationToken.None).AsTask();

@@ -1,5 +1,7 @@
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Manager;
+using MgrPlatform.Manager.Role;
+using MgrPlatform.Modules.Lifecycle;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Daemons;
@@ -27,8 +29,27 @@ internal static class ManagerService
     };
 
     /// <param name="address">As given on the command line.</param>
-    public static async Task<int> RunAsync(
-        ManagerOptions options, string? address, ILoggerProvider log, LogLevel level, CancellationToken cancellationToken)
+    public static Task<int> RunAsync(
+        ManagerOptions options, string? address, ILoggerProvider log, LogLevel level, CancellationToken cancellationToken) =>
+        DaemonHost.RunAsync((notices, stopping) => ServeAsync(options, address, log, level, notices, stopping), cancellationToken);
+
+    private static async Task<string> StatusAsync(ManagerDaemon daemon, CancellationToken cancellationToken)
+    {
+        await daemon.WhenAliveAsync(cancellationToken);
+        var states = daemon.Modules.ToLookup(static module => module.State);
+        var (running, failed) = (states[ModuleState.Running].Count(), states[ModuleState.Failed].Count());
+        return daemon.Role != ManagerRole.Active
+            ? daemon.Role.ToString().ToLowerInvariant()
+            : $"active, {running} module{(running == 1 ? "" : "s")}{(failed > 0 ? $", {failed} failed" : "")}";
+    }
+
+    private static async Task<int> ServeAsync(
+        ManagerOptions options,
+        string? address,
+        ILoggerProvider log,
+        LogLevel level,
+        ServiceNotices notices,
+        CancellationToken cancellationToken)
     {
         ThreadPool.SetMinThreads(Threads, Threads);
         var verbosity = new LogVerbosity(level);
@@ -43,17 +64,16 @@ internal static class ManagerService
                 cancellationToken);
             if (await Task.WhenAny(starting, Task.Delay(LoginPatience, CancellationToken.None)) != starting)
             {
-                ServiceManager.SayReady("waiting for the monitors");
+                notices.SayReady(static _ => Task.FromResult("waiting for the monitors"));
             }
 
             daemon = await starting;
-            ServiceManager.SayReady($"in cluster {daemon.Identity.Fsid}");
+            notices.SayReady(token => StatusAsync(daemon, token));
             await daemon.Running.WaitAsync(cancellationToken);
             return ExitCode.Failure; // It never ends by itself but with an error.
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            ServiceManager.SayStopping();
             return ExitCode.Success;
         }
         finally

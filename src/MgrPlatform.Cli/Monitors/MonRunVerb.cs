@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.Json;
 using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Messenger.Transport;
 using MgrPlatform.Monitor.Daemon;
@@ -75,8 +76,22 @@ internal static class MonRunVerb
         return await ServeAsync(options, Path.Combine(options.Directory.Path, "mon.asok"), loggers, output, cancellationToken);
     }
 
-    internal static async Task<int> ServeAsync(
-        MonitorDaemonOptions options, string adminSocket, ILoggerFactory loggers, TextWriter output, CancellationToken cancellationToken)
+    internal static Task<int> ServeAsync(
+        MonitorDaemonOptions options, string adminSocket, ILoggerFactory loggers, TextWriter output, CancellationToken cancellationToken) =>
+        DaemonHost.RunAsync((notices, stopping) => ServeAsync(options, adminSocket, loggers, output, notices, stopping), cancellationToken);
+
+    private static async Task<string> StatusAsync(MonitorDaemon daemon, CancellationToken cancellationToken) =>
+        await daemon.AskAsync("""{"prefix":"mon_status"}""", cancellationToken) is { Result: 0 } answer
+            ? JsonElement.Parse(answer.Data.Span).GetProperty("state").ToString()
+            : "ending";
+
+    private static async Task<int> ServeAsync(
+        MonitorDaemonOptions options,
+        string adminSocket,
+        ILoggerFactory loggers,
+        TextWriter output,
+        ServiceNotices notices,
+        CancellationToken cancellationToken)
     {
         Environment.SetEnvironmentVariable(InlineCompletions, "1");
         using var transport = new SocketTransport();
@@ -84,7 +99,7 @@ internal static class MonRunVerb
         {
             await using var daemon = await MonitorDaemon.StartAsync(options, transport, WakingTime.Instance, loggers, cancellationToken);
             await using var socket = adminSocket.Length > 0 ? MonitorSocket.Start(adminSocket, daemon, loggers) : null;
-            ServiceManager.SayReady($"listening at {daemon.Addresses}");
+            notices.SayReady(token => StatusAsync(daemon, token));
             await output.WriteLineAsync($"READY mon.{options.Name} at {daemon.Addresses}");
             await output.FlushAsync(cancellationToken);
             var exit = await daemon.Completion.WaitAsync(cancellationToken);

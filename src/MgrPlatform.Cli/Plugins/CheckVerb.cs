@@ -5,6 +5,7 @@ using MgrPlatform.Cli.Dev;
 using MgrPlatform.Cli.Dev.Cluster;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Runtimes.JavaScript;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Plugins;
@@ -14,6 +15,8 @@ namespace MgrPlatform.Cli.Plugins;
 /// </summary>
 internal static class CheckVerb
 {
+    private const double MuchCpuPercent = 25;
+
     /// <summary>A serve that fails mostly does so at once; on a busy machine that is as long as its start took.</summary>
     private static readonly TimeSpan FirstMoments = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestMoments = TimeSpan.FromSeconds(5);
@@ -95,6 +98,11 @@ internal static class CheckVerb
 
         var commands = cluster.Managers.Active!.Commands.Entries.Where(entry => entry.Owner == plugin.Name);
         Print(plugin, status with { Commands = [.. commands.Select(static entry => entry.Declaration)] }, output);
+        foreach (var warning in JintAdvice.For(plugin, computes: status.CpuPercent > MuchCpuPercent))
+        {
+            await Console.Error.WriteLineAsync($"mgrp: {plugin.Name}: warning: {warning}");
+        }
+
         return [.. remarks];
     }
 

@@ -117,6 +117,9 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
 
     public ModuleHost Host { get; }
 
+    /// <summary>Inputs that its loop has taken.</summary>
+    public int Turns { get; private set; }
+
     /// <summary>
     /// What follows the cluster and looks after the modules, from <see cref="StandByAsync"/> on.
     /// It ends before the term does only when it fails.
@@ -288,6 +291,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     {
         await foreach (var input in _inputs.Reader.ReadAllAsync())
         {
+            Turns++;
             switch (input)
             {
                 case TermInput.Told told:

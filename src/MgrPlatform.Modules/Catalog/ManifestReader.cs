@@ -69,7 +69,7 @@ public static partial class ManifestReader
             RefuseUnknown(
                 root, "",
                 ["$schema", "name", "version", "description", "language", "command", "entry", "interpreter",
-                    "isolation", "standby", "capabilities", "limits"]);
+                    "isolation", "engine", "standby", "capabilities", "limits"]);
             var name = Text(root, "name", required: true) ?? "";
             if (name.Length > 0 && !NamePattern().IsMatch(name))
             {
@@ -83,11 +83,7 @@ public static partial class ManifestReader
                 "dotnet" => PluginLanguage.DotNet,
                 _ => hasCommand ? PluginLanguage.Executable : PluginLanguage.Python,
             };
-            var isInHost = Choice(root, "isolation", required: false, "child", "host") == "host";
-            if (isInHost && language != PluginLanguage.DotNet)
-            {
-                _problems.Add("isolation: 'host' is for language 'dotnet' only; leave it out");
-            }
+            var (isolation, engine) = Placement(root, language);
 
             var entry = Text(root, "entry", required: false);
             if (entry is not null && (Path.IsPathRooted(entry) || entry.Split('/').Contains("..")))
@@ -108,14 +104,35 @@ public static partial class ManifestReader
                 language,
                 entry,
                 interpreter,
-                isInHost,
+                isolation == "host",
                 Choice(root, "standby", required: false, "cold", "warm") == "warm",
                 Capabilities(root),
                 Limits(root, language))
             {
                 Command = hasCommand ? Command(root, command) : [],
+                IsShared = isolation == "shared",
+                Engine = engine,
             };
             return _problems.Count == 0 ? (manifest, []) : (null, [.. _problems]);
+        }
+
+        private (string Isolation, ScriptEngine Engine) Placement(JsonElement root, PluginLanguage language)
+        {
+            var isolation = Choice(root, "isolation", required: false, "child", "shared", "host") ?? "child";
+            var engine = Choice(root, "engine", required: false, "auto", "node", "jint");
+            var isJint = language == PluginLanguage.JavaScript && (engine == "jint" || isolation != "child");
+            var problem = (isolation, language) switch
+            {
+                (not "child", PluginLanguage.Executable) => "isolation: a 'command' has a process of its own; leave it out",
+                ("host", PluginLanguage.Python) => "isolation: 'host' is not for Python, which could stop the manager; take 'shared'",
+                (_, not PluginLanguage.JavaScript) when engine is not null => "engine: is for language 'javascript' only; leave it out",
+                _ when isJint && engine == "node" => $"engine: with isolation '{isolation}' it is Jint; leave one out",
+                _ when (isJint || isolation == "shared") && root.TryGetProperty("interpreter", out _) =>
+                    "interpreter: is for a module with a process of its own, and not for Jint; leave it out",
+                _ => null,
+            };
+            _problems.AddRange(problem is null ? [] : [problem]);
+            return (isolation, isJint ? ScriptEngine.Jint : engine == "node" ? ScriptEngine.Node : ScriptEngine.Auto);
         }
 
         private ImmutableArray<string> Command(JsonElement root, JsonElement command)

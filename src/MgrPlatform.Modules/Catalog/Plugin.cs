@@ -28,7 +28,7 @@ public sealed record Plugin(string Name, string Folder, PluginManifest? Manifest
     /// <summary>What <c>module ls</c> shows: <c>python</c>, <c>javascript</c>, <c>dotnet (in host)</c>, <c>executable</c> …</summary>
     public string Kind => Language switch
     {
-        PluginLanguage.JavaScript => "javascript",
+        PluginLanguage.JavaScript => IsInHost ? "javascript (in host)" : "javascript",
         PluginLanguage.DotNet => IsInHost ? "dotnet (in host)" : "dotnet",
         PluginLanguage.Executable => "executable",
         _ => IsCephPlugin ? "python (ceph)" : "python",

@@ -5,7 +5,7 @@ namespace MgrPlatform.Modules.Catalog;
 /// <summary>A plugin's <c>plugin.json</c>, validated; the schema is plugin-sdk/protocol/manifest.schema.json.</summary>
 /// <param name="Entry">A file inside the folder, or null for the language's default.</param>
 /// <param name="Interpreter">An absolute path, or null for the host's.</param>
-/// <param name="IsInHost">Runs inside the manager instead of in a child (.NET only).</param>
+/// <param name="IsInHost">Runs inside the manager instead of in a child.</param>
 /// <param name="IsWarm">Kept loaded on a standby manager.</param>
 public sealed record PluginManifest(
     string Name,
@@ -23,4 +23,9 @@ public sealed record PluginManifest(
 
     /// <summary>The program and its arguments, for <see cref="PluginLanguage.Executable"/>.</summary>
     public ImmutableArray<string> Command { get; init; } = [];
+
+    /// <summary>Runs in one child with all others that say so.</summary>
+    public bool IsShared { get; init; }
+
+    public ScriptEngine Engine { get; init; }
 }

@@ -220,7 +220,10 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             run?.Notifications.Dropped ?? 0,
             Declarations.Commands,
             Declarations.Options,
-            run?.Declarations.NotifyTypes ?? []);
+            run?.Declarations.NotifyTypes ?? [])
+        {
+            Engine = run?.Runner.Engine ?? "", IsShared = run?.Runner.IsShared ?? false,
+        };
     }
 
     public async ValueTask DisposeAsync()

@@ -32,8 +32,8 @@ public abstract record ModuleInput
     /// <summary>The run did not come up. Permanent: only a change of the code helps.</summary>
     public sealed record RunNotStarted(int Run, string Reason, bool IsPermanent) : ModuleInput;
 
-    /// <summary>A run that was up has ended and everything of it is gone.</summary>
-    public sealed record RunEnded(int Run, string Reason) : ModuleInput;
+    /// <summary>A run that was up has ended and everything of it is gone. Blameless: another module took it along.</summary>
+    public sealed record RunEnded(int Run, string Reason, bool IsBlameless = false) : ModuleInput;
 
     /// <summary>The run must not go on: its serve threw, it hangs, it is over a limit.</summary>
     public sealed record RunFaulted(int Run, string Reason) : ModuleInput;

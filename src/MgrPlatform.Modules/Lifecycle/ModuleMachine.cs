@@ -272,7 +272,15 @@ public sealed class ModuleMachine(RestartBudget budget)
         else if (ended.Run == _current)
         {
             _current = null;
-            Fail(ended.Reason, now, effects);
+            if (ended.IsBlameless && _candidate is null)
+            {
+                effects.Add(new ModuleEffect.Withdraw(ended.Reason));
+                Start(ended.Reason, effects); // At once, and not from its budget.
+            }
+            else
+            {
+                Fail(ended.Reason, now, effects);
+            }
         }
         else if (ended.Run == _candidate)
         {

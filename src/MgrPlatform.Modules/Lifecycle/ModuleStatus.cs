@@ -46,4 +46,11 @@ public sealed record ModuleStatus(
     long NotificationsDropped,
     ImmutableArray<CommandDeclaration> Commands,
     ImmutableArray<OptionDeclaration> Options,
-    ImmutableArray<string> NotifyTypes);
+    ImmutableArray<string> NotifyTypes)
+{
+    /// <summary>Of the code that is loaded.</summary>
+    public string Engine { get; init; } = "";
+
+    /// <summary>That lives in mgrp-shared.</summary>
+    public bool IsShared { get; init; }
+}

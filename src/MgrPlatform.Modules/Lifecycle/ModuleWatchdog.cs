@@ -17,7 +17,7 @@ internal sealed class ModuleWatchdog(HostContext context)
         foreach (var agent in agents)
         {
             var run = agent.Loaded;
-            var usage = run?.Runner.ProcessId is { } processId ? ProcessTable.UsageOfFamily(processId) : null;
+            var usage = run?.Runner.Usage;
             agent.Account.Update(usage, elapsed, now);
             EndGreedyCandidates(agent);
             if (run is null)
@@ -27,7 +27,7 @@ internal sealed class ModuleWatchdog(HostContext context)
 
             var mib = run.Limits.MemoryMib;
             var limit = (long)mib << 20;
-            if (usage is { } used && used.ResidentBytes > limit)
+            if (usage is { } used && used.ResidentBytes > limit && !run.Runner.IsShared)
             {
                 agent.Fault(
                     run.Number,
@@ -47,7 +47,7 @@ internal sealed class ModuleWatchdog(HostContext context)
         var limit = (long)(agent.Plugin is { } plugin ? agent.LimitsOf(plugin, agent.Declarations).MemoryMib : int.MaxValue) << 20;
         foreach (var runner in context.Candidates(agent.Name))
         {
-            if (runner.ProcessId is { } processId && ProcessTable.UsageOfFamily(processId) is { } usage && usage.ResidentBytes > limit)
+            if (runner is { IsShared: false, Usage: { } usage } && usage.ResidentBytes > limit)
             {
                 runner.Kill(
                     $"it used {usage.ResidentBytes >> 20} MiB of memory while it was loading; "

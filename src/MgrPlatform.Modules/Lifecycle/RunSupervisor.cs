@@ -364,6 +364,6 @@ internal sealed class RunSupervisor(ModuleAgent agent, HostContext context) : IA
         _runs.TryRemove(run.Number, out _);
         context.Told.Forget(agent.Name, run.Number);
         agent.Log.Write(LogLevel.Information, "host", $"run {run.Number} ended{ModuleAgent.Because(reason)}");
-        agent.Post(new ModuleInput.RunEnded(run.Number, reason.Length > 0 ? reason : "it ended"));
+        agent.Post(new ModuleInput.RunEnded(run.Number, reason.Length > 0 ? reason : "it ended", run.Runner.IsBlameless));
     }
 }

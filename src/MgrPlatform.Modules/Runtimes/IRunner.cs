@@ -1,4 +1,5 @@
 using System.Text.Json;
+using MgrPlatform.Modules.Accounts;
 
 namespace MgrPlatform.Modules.Runtimes;
 
@@ -9,6 +10,18 @@ public interface IRunner : IAsyncDisposable
 {
     /// <summary>The child's process id, or null when the module runs inside the host.</summary>
     int? ProcessId { get; }
+
+    /// <summary><c>node</c>, <c>jint</c>, <c>python</c>, <c>python.net</c>, <c>dotnet</c>; empty for any other program.</summary>
+    string Engine => "";
+
+    /// <summary>Its process is mgrp-shared, which has one limit of memory for all.</summary>
+    bool IsShared => false;
+
+    /// <summary>It has ended for another module's fault.</summary>
+    bool IsBlameless => false;
+
+    /// <summary>Null where nobody can tell.</summary>
+    ProcessUsage? Usage => null;
 
     /// <summary>Completes with the reason when the run has ended, whoever ended it.</summary>
     Task<string> Ended { get; }

@@ -27,6 +27,8 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
 
     private PlacementCalls Placement => field ??= new(context, _guard);
 
+    private TemplateCall Templates { get; } = new();
+
     private IModuleBackend Backend => context.Backend;
 
     private PluginCapabilities Capabilities => plugin.Capabilities;
@@ -35,7 +37,7 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
     {
         // Its clients change nothing, but must be known when they might: from the first moment in charge.
         if ((agent.IsStandby || run == ModuleAgent.DescribingRun) && !method.StartsWith("get", StringComparison.Ordinal)
-            && method is not ("register_client" or "unregister_client"))
+            && method is not ("render" or "register_client" or "unregister_client"))
         {
             throw new ModuleCallException(
                 -Errno.TryAgain,
@@ -67,6 +69,7 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
             "is_authorized" => IsAuthorized(parameters),
             "get_placement" => await Placement.GetPlacementAsync(parameters, cancellationToken),
             "get_upmaps" => await Placement.GetUpmapsAsync(parameters, cancellationToken),
+            "render" => await Templates.RenderAsync(parameters, cancellationToken),
             "get_rados" => GetRados(),
             "register_client" => RegisterClient(parameters),
             "unregister_client" => UnregisterClient(parameters),

@@ -15,7 +15,7 @@ internal sealed class WholeProcess : IBenchmark
 
     public async Task RunAsync(Report report, Pace pace)
     {
-        var tool = FindTool();
+        var tool = Environment.GetEnvironmentVariable("MGRP") ?? FindTool();
         var folder = Directory.CreateTempSubdirectory("mgrp-bench-").FullName;
         var info = new ProcessStartInfo(tool, ["dev", "--dir", folder]) { RedirectStandardOutput = true };
         using var cluster = Tool.Start(info);
@@ -23,6 +23,9 @@ internal sealed class WholeProcess : IBenchmark
         {
             await UntilReadyAsync(cluster);
             await MeasureAsync(report, pace, "mgrp ceph fs status", tool, ["ceph", "--dir", folder, "fs", "status"]);
+            var scriban = await ProcessorTimeAsync(tool, folder, "scriban={{ for p in pools }}{{ p.pool_name }} {{ end }}");
+            var handlebars = await ProcessorTimeAsync(tool, folder, "template={{#each pools}}{{pool_name}} {{/each}}");
+            report.AddFigure(Name, "processor, scriban= : template=", scriban / handlebars, "x", 0.1, $"{scriban:0} ms to {handlebars:0}");
             if (Tool.Find("ceph") is { } official)
             {
                 await MeasureAsync(report, pace, "ceph fs status", official, ["-c", Path.Combine(folder, "ceph.conf"), "fs", "status"]);
@@ -54,6 +57,21 @@ internal sealed class WholeProcess : IBenchmark
         }
 
         report.Add(Name, title, samples);
+    }
+
+    /// <summary>In milliseconds, of one <c>osd dump</c>. The kernel adds up the time of children that have ended.</summary>
+    private static async Task<double> ProcessorTimeAsync(string tool, string folder, string format)
+    {
+        const int Runs = 40;
+        var before = Ticks();
+        for (var i = 0; i < Runs; i++)
+        {
+            await Tool.RunAsync(tool, ["ceph", "--dir", folder, "osd", "dump", "-f", format]);
+        }
+
+        return (Ticks() - before) * 10.0 / Runs;
+
+        static long Ticks() => File.ReadAllText("/proc/self/stat").Split(") ")[^1].Split(' ')[13..15].Sum(long.Parse);
     }
 
     private static async Task UntilReadyAsync(Process cluster)

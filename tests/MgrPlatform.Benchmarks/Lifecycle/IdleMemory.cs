@@ -55,7 +55,7 @@ internal sealed class IdleMemory : IBenchmark
         throw new TimeoutException("the memory of idle modules does not settle");
     }
 
-    private static double Mebibytes(int process, params string[] fields)
+    internal static double Mebibytes(int process, params string[] fields)
     {
         var lines = File.ReadAllLines($"/proc/{process}/smaps_rollup")
             .Select(static line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries));

@@ -41,7 +41,7 @@ internal sealed class Conversation : IAsyncDisposable
         };
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(Limit);
-        var runner = await RunnerChild.StartAsync(interpreter, sdk.Runner, environment, limit.Token);
+        var runner = await RunnerChild.StartAsync(interpreter, sdk, environment, limit.Token);
         var values = environment.ToDictionary(pair => pair.Key, JsonNode? (pair) => JsonValue.Create(pair.Value));
         values["MGRP_LANGUAGE"] = sdk.Language;
         values["MGRP_ENTRY"] = sdk.EntryOf(transcript.Plugin);

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net.Sockets;
 using System.Text;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Threading.Channels;
 
@@ -14,18 +15,29 @@ internal sealed class RunnerChild : IAsyncDisposable
     private readonly Process _process;
     private readonly NetworkStream _stream;
     private readonly Task _reading;
+    private readonly Task<int>? _toldExit;
     private readonly StringBuilder _output;
     private readonly Channel<string> _lines = Channel.CreateBounded<string>(MaxWaiting);
 
-    private RunnerChild(Process process, Socket socket, StringBuilder output)
+    private RunnerChild(Process process, Socket socket, StringBuilder output, Task<int>? toldExit)
     {
+        _toldExit = toldExit;
         _process = process;
         _stream = new NetworkStream(socket, ownsSocket: true);
         _output = output;
         _reading = ReadAsync();
     }
 
-    public int ProcessId => _process.Id;
+    /// <summary>Of whoever has connected: SO_PEERCRED.</summary>
+    public int ProcessId
+    {
+        get
+        {
+            var credentials = new byte[12];
+            _stream.Socket.GetRawSocketOption(1, 17, credentials);
+            return BitConverter.ToInt32(credentials);
+        }
+    }
 
     /// <summary>What the runner wrote to stdout and stderr so far.</summary>
     public string Output
@@ -40,9 +52,9 @@ internal sealed class RunnerChild : IAsyncDisposable
     }
 
     public static async Task<RunnerChild> StartAsync(
-        string interpreter, string runner, IReadOnlyDictionary<string, string> environment, CancellationToken cancellationToken)
+        string interpreter, SdkUnderTest sdk, IReadOnlyDictionary<string, string> environment, CancellationToken cancellationToken)
     {
-        var start = new ProcessStartInfo(interpreter, [runner])
+        var start = new ProcessStartInfo(interpreter, [sdk.Runner, sdk.Folder])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
@@ -59,7 +71,20 @@ internal sealed class RunnerChild : IAsyncDisposable
         listener.Listen(1);
         var output = new StringBuilder();
         var process = Process.Start(start) ?? throw new InvalidOperationException($"{interpreter} did not start");
-        process.StandardInput.Close();
+        TaskCompletionSource<int>? exit = sdk.IsLauncher ? new(TaskCreationOptions.RunContinuationsAsynchronously) : null;
+        if (sdk.IsLauncher)
+        {
+            await process.StandardInput.WriteLineAsync(JsonSerializer.Serialize(new
+            {
+                id = 1, language = sdk.Language, sdk = sdk.Folder, environment, stdout = "/dev/stderr", stderr = "/dev/stderr",
+                python = SdkUnderTest.Of("python").RequireInterpreter(),
+            }));
+        }
+        else
+        {
+            process.StandardInput.Close();
+        }
+
         process.OutputDataReceived += Keep;
         process.ErrorDataReceived += Keep;
         process.BeginOutputReadLine();
@@ -67,7 +92,7 @@ internal sealed class RunnerChild : IAsyncDisposable
         try
         {
             var socket = await listener.AcceptAsync(cancellationToken);
-            return new RunnerChild(process, socket, output);
+            return new RunnerChild(process, socket, output, exit?.Task);
         }
         catch (OperationCanceledException)
         {
@@ -77,6 +102,11 @@ internal sealed class RunnerChild : IAsyncDisposable
 
         void Keep(object sender, DataReceivedEventArgs line)
         {
+            if (exit is not null && line.Data is ['{', ..] && JsonNode.Parse(line.Data)!["exit"] is { } code)
+            {
+                exit.TrySetResult((int)code);
+            }
+
             lock (output)
             {
                 output.AppendLine(line.Data);
@@ -97,6 +127,11 @@ internal sealed class RunnerChild : IAsyncDisposable
 
     public async Task<int> WaitForExitAsync(CancellationToken cancellationToken)
     {
+        if (_toldExit is not null)
+        {
+            return await _toldExit.WaitAsync(cancellationToken);
+        }
+
         await _process.WaitForExitAsync(cancellationToken);
         return _process.ExitCode;
     }

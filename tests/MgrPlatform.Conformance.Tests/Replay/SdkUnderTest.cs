@@ -17,7 +17,24 @@ internal sealed record SdkUnderTest(
             Repository.OutputOf, static plugin => plugin + ".dll"),
     ];
 
-    public static SdkUnderTest Of(string language) => All.Single(sdk => sdk.Language == language);
+    /// <summary>Jint, in the host too, and the launchers, which are told on their stdin what to run.</summary>
+    public static IReadOnlyList<SdkUnderTest> Others { get; } =
+    [
+        All[0] with { Name = "jint", Interpreter = "dotnet", Runner = Built("Script.Native", "mgrp-js") },
+        All[1] with { Name = "python, forked", Runner = InSdk("python", "mgrp_parent.py"), IsLauncher = true },
+        .. All.Select(static sdk => sdk with
+        {
+            Name = $"{sdk.Language}, shared", Interpreter = "dotnet", Runner = Built("SharedRunner", "mgrp-shared"), IsLauncher = true,
+        }),
+    ];
+
+    public string Name { get; private init; } = Language;
+
+    public bool IsLauncher { get; private init; }
+
+    public string Folder => Path.Combine(Repository.Root, "plugin-sdk", Language);
+
+    public static SdkUnderTest Of(string name) => All.Concat(Others).Single(sdk => sdk.Name == name);
 
     /// <summary>The interpreter's full path. Without one the test is skipped; in CI, where it must be there, it fails.</summary>
     public string RequireInterpreter()
@@ -29,6 +46,8 @@ internal sealed record SdkUnderTest(
             $"there is no {Interpreter} on this machine's PATH");
         return found ?? throw new Xunit.Sdk.XunitException($"there is no {Interpreter} on PATH, and this is CI: install it");
     }
+
+    private static string Built(string room, string program) => Path.Combine(Repository.OutputOf($"MgrPlatform.{room}"), program + ".dll");
 
     private static string InSdk(string language, string name) => Path.Combine(Repository.Root, "plugin-sdk", language, name);
 }

@@ -41,6 +41,33 @@ public sealed class WebhookTests
         Assert.False((await cluster.SayAsync("webhook test here")).IsSuccess);
     }
 
+    [Fact]
+    public async Task Without_node_each_service_gets_its_own_json_in_which_text_stays_text()
+    {
+        const string Words = """a "quote", <!channel> and {{ 1 }}""";
+        await using var listener = await PostListener.StartAsync();
+        await using var cluster = await TestCluster.StartAsync(static options => options with { Node = "/no/node" });
+        foreach (var kind in (string[])["slack", "teams", "pagerduty", "plain"])
+        {
+            await cluster.AskAsync($"webhook add {kind} {listener.Url} --kind {kind} --events clog --min_level info", "key");
+        }
+
+        Assert.Contains("no JSON", (await cluster.SayAsync("webhook template plain", "{{ title }}")).Status, StringComparison.Ordinal);
+        Assert.Contains("line(1,", (await cluster.SayAsync("webhook template plain", "{{ for }}")).Status, StringComparison.Ordinal);
+        await cluster.AskAsync("webhook template plain", "\uFEFF{\"own\": {{ event.message | object.to_json }} }\r\n");
+
+        await cluster.MgrpCephAsync("log", Words);
+
+        await listener.UntilAsync(body => Text(body, "own") == Words, "its own");
+        await listener.UntilAsync(body => Text(body, "text") == """Ceph info: a "quote", &lt;!channel&gt; and {{ 1 }}""", "Slack's");
+        await listener.UntilAsync(
+            body => Text(body["attachments"]?[0]!["content"]!["body"]![0]!["inlines"]![0], "text") == $"Ceph info: {Words}", "Teams'");
+        await listener.UntilAsync(
+            body => (Text(body, "routing_key"), Text(body["payload"], "summary")) == ("key", $"Ceph info: {Words}"), "PagerDuty's");
+        var listed = await cluster.MgrpCephAsync("webhook", "ls", "-f", "scriban={{ data[2].name }} {{ data[2].url }}");
+        Assert.Matches(@"^slack http://[\d.:]+/\*\*\*$", listed.Output);
+    }
+
     private static JsonArray Events(JsonNode body) => body["events"]?.AsArray() ?? [];
 
     private static string? Text(JsonNode? item, string name) => item?[name]?.ToString();

@@ -18,11 +18,18 @@ public sealed class BundledModulesTests
     }
 
     [Fact]
-    public async Task Without_node_the_JavaScript_module_says_why_and_all_else_works()
+    public async Task Without_node_only_a_module_that_asks_for_it_is_unsupported()
     {
-        await using var cluster = await TestCluster.StartAsync(options => options with { Node = "/nowhere/node" });
+        await using var cluster = await TestCluster.StartAsync(options => options with { Node = "/nowhere/node" }, static plugins =>
+        {
+            TestModules.Copy("greeter_js", plugins);
+            TestModules.Place("greeter_js", plugins, "child", static manifest => manifest["engine"] = "node");
+        });
 
-        await AssertUnsupportedAsync(cluster, "webhook", "/nowhere/node", "Node");
+        Assert.Equal("jint", cluster.Module("webhook").Engine);
+        await cluster.AskAsync("mgr module enable greeter_js --force");
+        await cluster.UntilAsync("greeter_js", static status => status.State == ModuleState.Unsupported, "refused");
+        await AssertUnsupportedAsync(cluster, "greeter_js", "/nowhere/node", "Node");
         await AssertAnswersAsync(cluster, "fs status", "auth_key_list", "status");
     }
 

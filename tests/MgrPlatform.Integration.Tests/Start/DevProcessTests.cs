@@ -69,7 +69,7 @@ public sealed class DevProcessTests : IDisposable
         await using var dev = await DevProcess.StartAsync(_folder, "--node", "/nowhere/node", "--python", "/nowhere/python3");
 
         var modules = (await DevProcess.JsonAsync(_folder, "module", "ls")).AsArray();
-        Assert.Equal(["unsupported", "running", "unsupported"], modules.Select(module => module!["state"]!.ToString()));
+        Assert.Equal(["unsupported", "running", "running"], modules.Select(module => module!["state"]!.ToString()));
         Assert.Contains("/nowhere/node is not installed", dev.Printed, StringComparison.Ordinal);
         Assert.Equal(0, (await Mgrp.RunAsync(_folder, "ceph", "-s")).ExitCode);
         Assert.Equal(0, await dev.SignalAsync("INT"));

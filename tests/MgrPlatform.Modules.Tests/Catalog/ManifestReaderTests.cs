@@ -58,8 +58,12 @@ public sealed class ManifestReaderTests
     [InlineData("\"entry\": \"/etc/passwd\"", "entry: '/etc/passwd' must be a file inside the plugin's folder")]
     [InlineData("\"entry\": \"a/../../b\"", "entry: 'a/../../b' must be a file inside the plugin's folder")]
     [InlineData("\"interpreter\": \"python3\"", "interpreter: 'python3' must be an absolute path")]
-    [InlineData("\"isolation\": \"host\"", "isolation: 'host' is for language 'dotnet' only; leave it out")]
-    [InlineData("\"isolation\": \"none\"", "isolation: 'none' is not one of child, host")]
+    [InlineData("\"isolation\": \"host\"", "isolation: 'host' is not for Python, which could stop the manager; take 'shared'")]
+    [InlineData("\"engine\": \"jint\"", "engine: is for language 'javascript' only; leave it out")]
+    [InlineData(
+        "\"isolation\": \"shared\", \"interpreter\": \"/p\"",
+        "interpreter: is for a module with a process of its own, and not for Jint; leave it out")]
+    [InlineData("\"isolation\": \"none\"", "isolation: 'none' is not one of child, shared, host")]
     [InlineData("\"standby\": \"hot\"", "standby: 'hot' is not one of cold, warm")]
     [InlineData("\"capabilities\": []", "capabilities: must be an object")]
     [InlineData(
@@ -83,7 +87,7 @@ public sealed class ManifestReaderTests
     [InlineData(
         "\"lenguage\": \"x\"",
         "lenguage: no such field; known are name, version, description, language, command, entry, "
-        + "interpreter, isolation, standby, capabilities, limits")]
+        + "interpreter, isolation, engine, standby, capabilities, limits")]
     public void Each_error_names_its_field(string field, string problem)
     {
         var json = JsonNode.Parse("""{"name": "a", "language": "python"}""")!.AsObject();

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Runtimes.Child;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 
@@ -27,6 +28,20 @@ public sealed class ReloadUnderLoadTests
 
     [Fact]
     public Task DotNet_in_the_host() => ReloadBuiltAsync("greeter_inhost", "greet inhost");
+
+    [Theory]
+    [Trait("matrix", "full")]
+    [InlineData("py", "module.py", "shared")]
+    [InlineData("js", "index.js", "shared")]
+    [InlineData("js", "index.js", "host")]
+    public Task Without_a_process_of_its_own(string language, string file, string isolation) => ReloadAsync(
+        $"greeter_{language}",
+        $"greet {language}",
+        (test, version) =>
+        {
+            TestModules.Place($"greeter_{language}", test.Plugins, isolation);
+            Edit(test, $"greeter_{language}", file, version);
+        });
 
     private static void Edit(TestModuleHost test, string module, string file, int version)
     {
@@ -132,18 +147,18 @@ public sealed class ReloadUnderLoadTests
 
     private static int Threads() => Directory.GetDirectories("/proc/self/task").Length;
 
-    private static int Children() =>
-        Directory.GetDirectories("/proc/self/task").Sum(thread =>
+    /// <summary>Python's forking parent is none.</summary>
+    private static int Children() => ChildFamily.Descendants(Environment.ProcessId).Skip(1).Count(static id =>
+    {
+        try
         {
-            try
-            {
-                return File.ReadAllText(Path.Combine(thread, "children")).Split(' ', StringSplitOptions.RemoveEmptyEntries).Length;
-            }
-            catch (IOException)
-            {
-                return 0;
-            }
-        });
+            return !File.ReadAllText($"/proc/{id}/cmdline").Contains("mgrp_parent.py", StringComparison.Ordinal);
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+    });
 
     private sealed record Resources(long HeapBytes, int OpenFiles, int Threads, int Children);
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace MgrPlatform.TestKit.Hosting;
 
 /// <summary>The modules of tests/assets/modules.</summary>
@@ -12,5 +14,19 @@ public static class TestModules
             Directory.CreateDirectory(Path.GetDirectoryName(target)!);
             File.Copy(file, target);
         }
+    }
+
+    /// <summary>Gives a module that was copied another isolation, and JavaScript the engine Jint.</summary>
+    public static void Place(string name, string plugins, string isolation, Action<JsonNode>? change = null)
+    {
+        var manifest = JsonNode.Parse(File.ReadAllText(Path.Combine(plugins, name, "plugin.json")))!;
+        manifest["isolation"] = isolation;
+        if ((string?)manifest["language"] == "javascript")
+        {
+            manifest["engine"] = "jint";
+        }
+
+        change?.Invoke(manifest);
+        TestModuleHost.WriteFile(plugins, name, "plugin.json", manifest.ToJsonString());
     }
 }

@@ -36,8 +36,10 @@ step "the archive, with no interpreter at all"
 fails command -v dotnet python3 node
 tar -xf /packages/mgrp-*-"linux-${arch/amd/x}".tar.gz -C /opt
 cd "$(mktemp -d)"
-dev_up /opt/mgrp-*/mgrp
-says 'fsstatus +python +unsupported.*rest +dotnet +running' /opt/mgrp-*/mgrp ceph module ls
+mkdir plugins
+dev_up /opt/mgrp-*/mgrp --plugin-path plugins
+says 'fsstatus +python +unsupported.*rest +dotnet +running.*webhook +javascript +running' /opt/mgrp-*/mgrp ceph module ls
+PATH=$(echo /opt/mgrp-*):$PATH /assets/packaging/without-node.sh
 dev_down
 
 step "the first release makes a cluster"

@@ -19,6 +19,11 @@ step "the packages"
 dpkg -i /packages/mgrp_*_"$(dpkg --print-architecture)".deb /packages/mgrp-as-ceph-mgr_*.deb
 [[ $(ceph-mgr --version) = "$theirs mgrp "* && $(ceph-mgr --no-config-file --version) = "$theirs mgrp "* ]]
 
+# devicehealth of Debian's 20.2.4 cannot open its database under ceph-mgr either.
+troubles() {
+  { ceph health detail; ceph module ls; } | sed -nE '/devicehealth.*disk I.O error/d; /MGR_| (failed|unsupported|backoff) /p'
+}
+
 serves() {
   step "$*"
   ceph mgr fail x
@@ -35,8 +40,7 @@ serves() {
   soon ceph osd pool autoscale-status
   says 'installed.* and runs' ceph module install osd_count
   says '^3$' ceph osd count
-  soon fails says MGR_ ceph health detail || { ceph health detail; false; }
-  fails says ' (failed|unsupported|backoff) ' ceph module ls 2> /dev/null
+  soon says '^$' troubles
   kill $!
   wait $!
 }

@@ -25,10 +25,10 @@ soon() {
   "$@"
 }
 
-# dev_up MGRP, dev_down: a dev cluster in the working directory.
+# dev_up MGRP [OPTION...], dev_down: a dev cluster in the working directory.
 dev_up() {
   : > dev.log
-  "$1" dev < /dev/null >> dev.log 2>&1 &
+  "$1" dev "${@:2}" < /dev/null >> dev.log 2>&1 &
   dev=$!
   soon says READY cat dev.log
   soon says 'HEALTH_OK.*3 up.*active\+clean' "$1" ceph -s

@@ -15,6 +15,8 @@ internal static class ChildFamily
     private const int LooksForMarked = 50;
     private static readonly TimeSpan PauseBetweenLooks = TimeSpan.FromMilliseconds(20);
 
+    public static string MarkOf(string runDirectory, string run) => $"{runDirectory}:{Environment.ProcessId}:{run};";
+
     /// <summary>The process and its descendants.</summary>
     public static List<int> Descendants(int processId)
     {
@@ -88,7 +90,7 @@ internal static class ChildFamily
         return false;
     }
 
-    private static bool IsInSession(int processId, int leader)
+    public static bool IsInSession(int processId, int leader)
     {
         try
         {

@@ -1,17 +1,17 @@
-using System.Diagnostics;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using MgrPlatform.Modules.Accounts;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Runtimes.Sharing;
 using MgrPlatform.PluginSdk;
-using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Runtimes.Child;
 
-/// <summary>A module in a child process. When the process or its connection ends, the run has ended, and nothing of it stays.</summary>
-internal sealed class ChildRunner(RunnerStart start, LaunchPlan plan, string folder) : IRunner, IRpcHandler
+/// <summary>A runner behind a socket. When the process or its connection ends, the run has ended, and nothing of it stays.</summary>
+internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IRpcHandler
 {
     private const int Protocol = 1;
     private static readonly TimeSpan LeaveTime =
@@ -19,12 +19,8 @@ internal sealed class ChildRunner(RunnerStart start, LaunchPlan plan, string fol
 
     private readonly TaskCompletionSource<string> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<JsonElement> _hello = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly Queue<string> _lastErrors = new();
-    private readonly Lock _signals = new();
-    private Process? _process;
-    private bool _isBuried;
+    private IRunProcess? _process; // Null when it was started by hand: not ours to kill, it leaves when the connection ends.
     private RpcConnection? _connection;
-    private Task _pumps = Task.CompletedTask;
     private Task _watch = Task.CompletedTask;
     private string? _killReason;
     private string _token = "";
@@ -34,17 +30,19 @@ internal sealed class ChildRunner(RunnerStart start, LaunchPlan plan, string fol
     public Task<string> Ended => _ended.Task;
 
     /// <summary>What <c>initialize</c> names as the file to load.</summary>
-    public string? Entry => plan.Entry;
+    public string? Entry => launch.Plan.Entry;
 
-    public void StartProcess(ProcessStartInfo info)
-    {
-        _process = Process.Start(info) ?? throw new IOException($"{info.FileName} was not started");
-        ProcessId = _process.Id;
-        _process.StandardInput.Close();
-        _pumps = Task.WhenAll(
-            PumpAsync(_process.StandardOutput.BaseStream, LogLevel.Information, "stdout", keep: false),
-            PumpAsync(_process.StandardError.BaseStream, LogLevel.Warning, "stderr", keep: true));
-    }
+    public string Engine => IsShared && launch.Start.Plugin.Language == PluginLanguage.Python ? "python.net" : launch.Plan.Engine;
+
+    public bool IsShared => _process is SharedTenant;
+
+    public bool IsBlameless => _process is SharedTenant { IsBlameless: true };
+
+    public ProcessUsage? Usage => _process is null && ProcessId is { } id ? ProcessTable.UsageOfFamily(id) : _process?.Usage;
+
+    private string LastWords => launch.Errors.LastWords;
+
+    public void Own(IRunProcess process) => (_process, ProcessId) = (process, process.Id);
 
     /// <summary>Waits for the child's connection and hello.</summary>
     public async Task ConnectAsync(Socket listener, string token, RpcLimits limits, CancellationToken cancellationToken)
@@ -52,13 +50,13 @@ internal sealed class ChildRunner(RunnerStart start, LaunchPlan plan, string fol
         _token = token;
         using var waiting = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var accept = listener.AcceptAsync(waiting.Token).AsTask();
-        var exit = _process?.WaitForExitAsync(waiting.Token) ?? Task.Delay(Timeout.Infinite, waiting.Token);
+        var exit = _process?.Exited ?? Task.Delay(Timeout.Infinite, waiting.Token);
         if (await Task.WhenAny(accept, exit) == exit && !accept.IsCompletedSuccessfully)
         {
             await waiting.CancelAsync();
             cancellationToken.ThrowIfCancellationRequested();
-            await WaitForPumpsAsync();
-            throw new IOException(DescribeExit());
+            await WaitForOutputAsync();
+            throw new IOException(await _process!.Exited);
         }
 
         var socket = await accept;
@@ -68,7 +66,7 @@ internal sealed class ChildRunner(RunnerStart start, LaunchPlan plan, string fol
         var hello = await Task.WhenAny(_hello.Task, _connection.Ended).WaitAsync(cancellationToken);
         if (hello != _hello.Task)
         {
-            await WaitForPumpsAsync();
+            await WaitForOutputAsync();
             throw new IOException($"it ended before it said hello{Suffix(await _connection.Ended)}");
         }
 
@@ -84,7 +82,8 @@ internal sealed class ChildRunner(RunnerStart start, LaunchPlan plan, string fol
     public RunnerCall Begin(string method, Action<Utf8JsonWriter> writeParameters)
     {
         var call = _connection!.Begin(method, writeParameters);
-        return start.Plugin.Language switch
+        (_process as SharedTenant)?.NoteCall(method, call.Answer);
+        return launch.Start.Plugin.Language switch
         {
             PluginLanguage.DotNet => call, // Answers what was cancelled, too.
             // A command in Python cannot be stopped. Only its answer, however late, tells that the module is free again.
@@ -95,21 +94,12 @@ internal sealed class ChildRunner(RunnerStart start, LaunchPlan plan, string fol
 
     public void Notify(string method, Action<Utf8JsonWriter> writeParameters) => _connection!.Notify(method, writeParameters);
 
-    public void DumpStacks()
-    {
-        lock (_signals)
-        {
-            if (plan.CanDumpStacks && !_isBuried && ProcessId is { } id && _process is { HasExited: false })
-            {
-                Posix.Signal(id, Posix.SignalUser1);
-            }
-        }
-    }
+    public void DumpStacks() => _process?.DumpStacks();
 
     public void Kill(string reason)
     {
         Interlocked.CompareExchange(ref _killReason, reason, null);
-        KillFamily();
+        _process?.Kill();
         _connection?.End(reason);
         if (_connection is null)
         {
@@ -126,17 +116,8 @@ internal sealed class ChildRunner(RunnerStart start, LaunchPlan plan, string fol
             await _connection.DisposeAsync();
         }
 
-        KillFamily();
-        await WaitForPumpsAsync();
-        await Task.WhenAny(_process?.WaitForExitAsync() ?? Task.CompletedTask, Task.Delay(LeaveTime));
-        await ChildFamily.EndMarkedAsync(MarkPrefix(), _process?.Id);
+        await (_process?.DisposeAsync() ?? ValueTask.CompletedTask);
         _ended.TrySetResult(_killReason ?? "");
-        lock (_signals)
-        {
-            _isBuried = true; // From here on its number may be another process's.
-            _process?.Dispose();
-        }
-
         try
         {
             Directory.Delete(folder, recursive: true);
@@ -144,15 +125,6 @@ internal sealed class ChildRunner(RunnerStart start, LaunchPlan plan, string fol
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             // Somebody looked into it; the host removes what is left at its next start.
-        }
-    }
-
-    /// <summary>The end of what the child wrote to stderr, for the reason of a failure; empty when it wrote nothing.</summary>
-    public string LastWords()
-    {
-        lock (_lastErrors)
-        {
-            return _lastErrors.Count == 0 ? "" : $": {string.Join(" | ", _lastErrors.TakeLast(3))}";
         }
     }
 
@@ -168,14 +140,14 @@ internal sealed class ChildRunner(RunnerStart start, LaunchPlan plan, string fol
             throw new ModuleCallException(-13, "say hello first");
         }
 
-        return await start.Calls.CallAsync(method, parameters, cancellationToken);
+        return await launch.Start.Calls.CallAsync(method, parameters, cancellationToken);
     }
 
     void IRpcHandler.Notify(string method, JsonElement parameters)
     {
         if (_hello.Task.IsCompleted)
         {
-            start.Calls.Notify(method, parameters);
+            launch.Start.Calls.Notify(method, parameters);
         }
     }
 
@@ -222,122 +194,18 @@ internal sealed class ChildRunner(RunnerStart start, LaunchPlan plan, string fol
     /// <summary>Sees the run's end: the connection first or the process first, and then sees to it that both are gone.</summary>
     private async Task WatchAsync()
     {
-        var exit = _process?.WaitForExitAsync() ?? Task.Delay(Timeout.Infinite);
-        await Task.WhenAny(_connection!.Ended, exit);
-        if (_connection.Ended.IsCompleted && _process is not null)
-        {
-            await Task.WhenAny(exit, Task.Delay(LeaveTime));
-        }
-
-        var exited = _process?.HasExited ?? true;
+        await Task.WhenAny(_connection!.Ended, _process?.Exited ?? _connection.Ended);
+        await Task.WhenAny(_process?.Exited ?? Task.CompletedTask, Task.Delay(LeaveTime));
+        var exit = _process?.Exited is { IsCompleted: true } exited ? await exited : "it closed its connection";
         _connection.End("");
-        KillFamily();
-        await WaitForPumpsAsync();
+        _process?.Kill();
+        await WaitForOutputAsync();
         var said = await _connection.Ended;
-        _ended.TrySetResult(
-            _killReason
-            ?? (said.Length > 0 ? said + LastWords()
-            : exited && _process is not null ? DescribeExit()
-            : "it closed its connection" + LastWords()));
+        _ended.TrySetResult(_killReason ?? (said.Length > 0 && !IsBlameless ? said : exit) + LastWords);
     }
 
-    private string DescribeExit()
-    {
-        var code = _process!.HasExited ? _process.ExitCode : 0;
-        var how = code > 128 ? $"it was ended by signal {code - 128}" : $"it exited with {code}";
-        return how + LastWords();
-    }
-
-    private void KillFamily()
-    {
-        lock (_signals)
-        {
-            if (_isBuried || _process is null || ProcessId is not { } id)
-            {
-                return; // Started by hand: not ours to kill; it leaves when the connection ends.
-            }
-
-            foreach (var member in ChildFamily.Descendants(id))
-            {
-                if (member != id || !_process.HasExited)
-                {
-                    Posix.Signal(member, Posix.SignalKill);
-                }
-            }
-        }
-    }
-
-    private string MarkPrefix() => $"{Path.GetDirectoryName(folder)}:{Environment.ProcessId}:{start.Plugin.Name}.{start.Run};";
-
-    /// <summary>A grandchild may keep the pipes open: the output is not worth waiting for.</summary>
-    private async Task WaitForPumpsAsync()
-    {
-        await Task.WhenAny(_pumps, Task.Delay(LeaveTime));
-        if (!_pumps.IsCompleted)
-        {
-            _process!.StandardOutput.Close();
-            _process.StandardError.Close();
-        }
-    }
-
-    /// <summary>
-    /// Reads lines however long and however fast they come: what is too long is cut, what is too much is dropped by the log.
-    /// </summary>
-    private async Task PumpAsync(Stream stream, LogLevel level, string source, bool keep)
-    {
-        var buffer = new byte[16 * 1024];
-        var line = new MemoryStream();
-        try
-        {
-            int read;
-            while ((read = await stream.ReadAsync(buffer)) > 0)
-            {
-                var rest = buffer.AsMemory(0, read);
-                int end;
-                while ((end = rest.Span.IndexOf((byte)'\n')) >= 0)
-                {
-                    Append(line, rest.Span[..end]);
-                    WriteLine(line, level, source, keep);
-                    rest = rest[(end + 1)..];
-                }
-
-                Append(line, rest.Span);
-            }
-        }
-        catch (Exception error) when (error is IOException or ObjectDisposedException)
-        {
-            // Closed: see WaitForPumpsAsync.
-        }
-
-        if (line.Length > 0)
-        {
-            WriteLine(line, level, source, keep);
-        }
-    }
-
-    private static void Append(MemoryStream line, ReadOnlySpan<byte> bytes)
-    {
-        var room = (Logs.ModuleLog.LineLength * 2) - (int)line.Length;
-        line.Write(bytes[..Math.Clamp(room, 0, bytes.Length)]);
-    }
-
-    private void WriteLine(MemoryStream line, LogLevel level, string source, bool keep)
-    {
-        var text = Encoding.UTF8.GetString(line.GetBuffer(), 0, (int)line.Length);
-        line.SetLength(0);
-        start.Log.Write(level, source, text);
-        if (keep && text.Trim().Length > 0)
-        {
-            lock (_lastErrors)
-            {
-                _lastErrors.Enqueue(text.Length > 300 ? text[..300] : text);
-                if (_lastErrors.Count > 10)
-                {
-                    _lastErrors.Dequeue();
-                }
-            }
-        }
-    }
+    /// <summary>A grandchild may keep the pipes open: the output is not worth waiting for long.</summary>
+    private Task<Task> WaitForOutputAsync() => Task.WhenAny(_process?.Drained ?? Task.CompletedTask, Task.Delay(LeaveTime));
 
     private static string Suffix(string reason) => reason.Length == 0 ? "" : $": {reason}";
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text.Json;
@@ -9,13 +8,13 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Modules.Runtimes.Child;
 
 /// <summary>
-/// Starts modules as child processes: a private folder with a socket and a one-time token, the child in a session of its own, its output
-/// to the module's log, and its hello within the start time-out.
+/// Starts a runner that connects: a private folder with a socket and a one-time token, and its hello within the start time-out.
 /// </summary>
-internal sealed class ChildRuntime(ILaunchPlanner planner, ModuleHostOptions options, string runDirectory) : IRuntime
+internal sealed class ChildRuntime(
+    ILaunchPlanner planner, ModuleHostOptions options, string runDirectory, Func<RunLaunch, CancellationToken, Task<IRunProcess>> place)
+    : IRuntime
 {
     private static readonly TimeSpan AttachPatience = TimeSpan.FromMinutes(15);
-    private static readonly string? SessionLauncher = Interpreter.Resolve("setsid");
 
     public string? FindObstacle(RunnerStart start) => planner.FindObstacle(start);
 
@@ -28,16 +27,18 @@ internal sealed class ChildRuntime(ILaunchPlanner planner, ModuleHostOptions opt
 
         var folder = Path.Combine(runDirectory, $"{start.Plugin.Name}.{start.Run}");
         CreatePrivate(folder);
-        var runner = new ChildRunner(start, plan, folder);
+        var (path, token) = (Path.Combine(folder, "s"), Convert.ToHexString(RandomNumberGenerator.GetBytes(16)));
+        var launch = new RunLaunch(start, plan, OwnProcess.Inherited.SetItems(plan.Environment)
+            .Add("MGRP_SOCKET", path).Add("MGRP_TOKEN", token).Add("MGRP_MODULE", start.Plugin.Name).Add("MGRP_PATH", start.Plugin.Folder)
+            .Add(ChildFamily.Mark, ChildFamily.MarkOf(runDirectory, Path.GetFileName(folder))));
+        var runner = new ChildRunner(launch, folder);
         try
         {
             using var listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-            var path = Path.Combine(folder, "s");
             listener.Bind(new UnixDomainSocketEndPoint(path));
             File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
             listener.Listen(4);
 
-            var token = Convert.ToHexString(RandomNumberGenerator.GetBytes(16));
             if (start.Attach)
             {
                 start.Log.Write(
@@ -46,7 +47,7 @@ internal sealed class ChildRuntime(ILaunchPlanner planner, ModuleHostOptions opt
             }
             else
             {
-                runner.StartProcess(Describe(start, plan, path, token));
+                runner.Own(await place(launch, deadline.Token));
             }
 
             await runner.ConnectAsync(listener, token, options.Connection, deadline.Token);
@@ -56,13 +57,13 @@ internal sealed class ChildRuntime(ILaunchPlanner planner, ModuleHostOptions opt
         {
             runner.DumpStacks();
             await runner.DisposeAsync();
-            throw new RunnerStartException($"it did not say hello within {patience.TotalSeconds:0} s{runner.LastWords()}");
+            throw new RunnerStartException($"it did not say hello within {patience.TotalSeconds:0} s{launch.Errors.LastWords}");
         }
         catch (Exception error) when (error is RpcException or ModuleCallException or IOException or SocketException
             or System.ComponentModel.Win32Exception)
         {
             await runner.DisposeAsync();
-            throw new RunnerStartException($"{error.Message}{runner.LastWords()}");
+            throw new RunnerStartException($"{error.Message}{launch.Errors.LastWords}");
         }
         catch
         {
@@ -80,44 +81,6 @@ internal sealed class ChildRuntime(ILaunchPlanner planner, ModuleHostOptions opt
 
         Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
     }
-
-    private ProcessStartInfo Describe(RunnerStart start, LaunchPlan plan, string socket, string token)
-    {
-        // A session of its own: a Ctrl-C on the terminal is the manager's to handle, and the whole group can be ended at once.
-        var info = SessionLauncher is null ? new ProcessStartInfo(plan.Program) : new ProcessStartInfo(SessionLauncher, [plan.Program]);
-        foreach (var argument in plan.Arguments)
-        {
-            info.ArgumentList.Add(argument);
-        }
-
-        info.WorkingDirectory = start.Plugin.Folder;
-        info.RedirectStandardInput = info.RedirectStandardOutput = info.RedirectStandardError = true;
-        info.Environment.Clear();
-        foreach (var name in (string[])[
-            "PATH", "HOME", "USER", "LOGNAME", "LANG", "LC_ALL", "TZ", "TMPDIR",
-            "DOTNET_ROOT", "SSL_CERT_FILE", "SSL_CERT_DIR", "CEPH_CONF"
-        ])
-        {
-            if (Environment.GetEnvironmentVariable(name) is { } value)
-            {
-                info.Environment[name] = value;
-            }
-        }
-
-        foreach (var (name, value) in plan.Environment)
-        {
-            info.Environment[name] = value;
-        }
-
-        info.Environment["MGRP_SOCKET"] = socket;
-        info.Environment["MGRP_TOKEN"] = token;
-        info.Environment["MGRP_MODULE"] = start.Plugin.Name;
-        info.Environment["MGRP_PATH"] = start.Plugin.Folder;
-        info.Environment[ChildFamily.Mark] = MarkOf(start);
-        return info;
-    }
-
-    private string MarkOf(RunnerStart start) => $"{runDirectory}:{Environment.ProcessId}:{start.Plugin.Name}.{start.Run};";
 
     private static string AttachLine(RunnerStart start, LaunchPlan plan, string socket, string token) =>
         $"MGRP_SOCKET={socket} MGRP_TOKEN={token} MGRP_MODULE={start.Plugin.Name} MGRP_PATH={start.Plugin.Folder} "

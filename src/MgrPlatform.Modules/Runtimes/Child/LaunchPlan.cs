@@ -11,4 +11,18 @@ public sealed record LaunchPlan(
     ImmutableArray<string> Arguments,
     ImmutableDictionary<string, string> Environment,
     string? Entry,
-    bool CanDumpStacks);
+    bool CanDumpStacks)
+{
+    /// <inheritdoc cref="IRunner.Engine"/>
+    public string Engine { get; init; } = "";
+
+    /// <summary>One of our own programs beside the SDKs: by its executable where that needs no <c>dotnet</c>.</summary>
+    /// <param name="program">Its path below the SDKs' folder, without <c>.dll</c>.</param>
+    internal static LaunchPlan OfOwn(ModuleHostOptions options, string program, params string[] arguments)
+    {
+        var path = Path.Combine(options.SdkDirectory, program);
+        return !File.Exists(path + ".dll") || Directory.Exists(Path.Combine(options.SdkDirectory, "..", "runtime"))
+            ? new LaunchPlan(path, [.. arguments], [], null, CanDumpStacks: false)
+            : new LaunchPlan(options.DotNet, ["exec", path + ".dll", .. arguments], [], null, CanDumpStacks: false);
+    }
+}

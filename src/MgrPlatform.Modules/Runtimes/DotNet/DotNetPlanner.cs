@@ -11,12 +11,9 @@ internal sealed class DotNetPlanner(ModuleHostOptions options, PluginBuilds buil
 
     private string Runner => Path.Combine(options.SdkDirectory, "dotnet", "MgrPlatform.PluginSdk.Runner.dll");
 
-    /// <summary>What an installed package brings. It has no <c>dotnet</c>: the runner's own executable starts on it.</summary>
-    private string OwnRuntime => Path.GetFullPath(Path.Combine(options.SdkDirectory, "..", "runtime"));
-
     public string? FindObstacle(RunnerStart start) =>
-        !UsesOwnRuntime(start) && Interpreter.Resolve(start.Plugin.Manifest?.Interpreter ?? options.DotNet) is null
-            ? $"{start.Plugin.Manifest?.Interpreter ?? options.DotNet} is not installed; install the .NET {Oldest} runtime"
+        Plan(start).Program is var program && Interpreter.Resolve(program) is null
+            ? $"{program} is not installed; install the .NET {Oldest} runtime"
             : File.Exists(Runner) ? null : $"the .NET SDK's runner is not at {Runner}";
 
     public async Task<LaunchPlan> PlanAsync(RunnerStart start, CancellationToken cancellationToken)
@@ -28,14 +25,10 @@ internal sealed class DotNetPlanner(ModuleHostOptions options, PluginBuilds buil
             .Add("DOTNET_gcServer", "0")
             .Add("DOTNET_TieredPGO", "0")
             .Add("DOTNET_NOLOGO", "1");
-        if (UsesOwnRuntime(start))
-        {
-            return new LaunchPlan(Path.ChangeExtension(Runner, null), [], environment, assembly, CanDumpStacks: false);
-        }
-
-        return new LaunchPlan(
-            start.Plugin.Manifest?.Interpreter ?? options.DotNet, ["exec", Runner], environment, assembly, CanDumpStacks: false);
+        return Plan(start) with { Environment = environment, Entry = assembly, Engine = "dotnet" };
     }
 
-    private bool UsesOwnRuntime(RunnerStart start) => start.Plugin.Manifest?.Interpreter is null && Directory.Exists(OwnRuntime);
+    private LaunchPlan Plan(RunnerStart start) => start.Plugin.Manifest?.Interpreter is { } dotnet
+        ? new LaunchPlan(dotnet, ["exec", Runner], [], null, CanDumpStacks: false)
+        : LaunchPlan.OfOwn(options, "dotnet/MgrPlatform.PluginSdk.Runner");
 }

@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Hosting;
+using MgrPlatform.PluginSdk.Runner;
 
 namespace MgrPlatform.Modules.Runtimes.DotNet;
 
@@ -20,31 +21,33 @@ internal sealed class HostedRunner : IRunner, IHostChannel
     private readonly RunnerStart _start;
     private readonly Action<string> _reportLeak;
     private readonly TaskCompletionSource<string> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private PluginLoadContext? _context;
+    private PluginCode? _code;
     private ModuleInstance? _instance;
 
-    private HostedRunner(RunnerStart start, string assembly, Action<string> reportLeak)
+    private HostedRunner(RunnerStart start, Action<string> reportLeak)
     {
         _start = start;
         _reportLeak = reportLeak;
-        _context = new PluginLoadContext($"{start.Plugin.Name}.{start.Run}", assembly);
     }
 
     public int? ProcessId => null;
+
+    public string Engine => "dotnet";
 
     public Task<string> Ended => _ended.Task;
 
     public static HostedRunner Load(RunnerStart start, string assembly, Action<string> reportLeak)
     {
-        var runner = new HostedRunner(start, assembly, reportLeak);
+        var runner = new HostedRunner(start, reportLeak);
         try
         {
-            runner._instance = ModuleInstance.Create(runner._context!.LoadPlugin(), runner);
+            runner._code = new PluginCode(assembly, isUnloadable: true);
+            runner._instance = ModuleInstance.Create(runner._code.Assembly, runner);
             return runner;
         }
-        catch (Exception error) when (error is ModuleCallException or BadImageFormatException or IOException)
+        catch (Exception error) when (error is ModuleCallException or BadImageFormatException or IOException or InvalidOperationException)
         {
-            runner._context!.Unload();
+            runner._code?.Unload();
             throw new RunnerStartException(error.Message, isPermanent: true);
         }
     }
@@ -86,7 +89,7 @@ internal sealed class HostedRunner : IRunner, IHostChannel
     public async ValueTask DisposeAsync()
     {
         _ended.TrySetResult("");
-        if (_context is null)
+        if (_code is null)
         {
             return;
         }
@@ -146,9 +149,8 @@ internal sealed class HostedRunner : IRunner, IHostChannel
     [MethodImpl(MethodImplOptions.NoInlining)]
     private WeakReference Unload()
     {
-        var weak = new WeakReference(_context);
-        _context!.Unload();
-        _context = null;
+        var weak = _code!.Unload();
+        _code = null;
         return weak;
     }
 
@@ -169,7 +171,7 @@ internal sealed class HostedRunner : IRunner, IHostChannel
         {
             _reportLeak(
                 $"module '{_start.Plugin.Name}', run {_start.Run}: its code could not be unloaded; "
-                    + "something still holds it: a thread, a timer, a static event, a cached serializer");
+                    + "something still holds it: a thread, a timer, a static event, a library's static cache");
         }
     }
 }

@@ -25,7 +25,7 @@ internal sealed class NodePlanner(ModuleHostOptions options) : ILaunchPlanner
             [string.Create(CultureInfo.InvariantCulture, $"--max-old-space-size={heap}"), Runner],
             ImmutableDictionary<string, string>.Empty,
             start.Plugin.Manifest?.Entry,
-            CanDumpStacks: false));
+            CanDumpStacks: false) { Engine = "node" });
     }
 
     private string Program(RunnerStart start) => start.Plugin.Manifest?.Interpreter ?? options.Node;

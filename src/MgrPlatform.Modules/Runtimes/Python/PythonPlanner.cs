@@ -23,7 +23,7 @@ internal sealed class PythonPlanner(ModuleHostOptions options) : ILaunchPlanner
             [Runner],
             ImmutableDictionary<string, string>.Empty.Add("PYTHONUNBUFFERED", "1").Add("PYTHONDONTWRITEBYTECODE", "1"),
             start.Plugin.Manifest?.Entry,
-            CanDumpStacks: true));
+            CanDumpStacks: true) { Engine = "python" });
 
     public Version? VersionFor(Plugin plugin) => Interpreter.Find(Program(plugin), Question)?.Version;
 

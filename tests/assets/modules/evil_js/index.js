@@ -9,6 +9,7 @@ const command = (desc, handler) => ({ desc, perm: 'r', handler });
 
 // The runner's own socket, found among the open files.
 function rawWrite(data) {
+  fs.writeSync(2, ''); // Fails aloud where there is no such call.
   for (const fd of fs.readdirSync('/proc/self/fd').map(Number)) {
     try {
       if (fs.readlinkSync(`/proc/self/fd/${fd}`).startsWith('socket:')) {
@@ -36,6 +37,8 @@ module.exports = defineModule({
     'evil js crash': command('End in native code', () => process.abort()),
     'evil js exit': command('End without a word', () => process.reallyExit(3)),
     'evil js loop': command('Never answer', () => { for (;;); }),
+    'evil js hog': command('Never come back from a built-in', () => { const n = (1n << 400000000n) - 3n; return String(n * n % 7n); }),
+    'evil js fault': command('Load native code', () => require('./fault.node')),
     'evil js leak': command('Take memory until somebody objects', async () => {
       const hoard = [];
       for (;;) {

@@ -39,6 +39,12 @@ public sealed class Evil : MgrModule
         }
     }
 
+    [ModuleCommand("evil net hog", Permission = "r", Description = "Never come back from a library")]
+    public string Hog() => System.Text.RegularExpressions.Regex.IsMatch(new string('a', 99) + "!", "^(a|aa)+$") ? "yes" : "no";
+
+    [ModuleCommand("evil net fault", Permission = "r", Description = "Read where nothing is")]
+    public string Fault() => $"{System.Runtime.InteropServices.Marshal.ReadByte(1 << 20)}";
+
     [ModuleCommand("evil net leak", Permission = "r", Description = "Take memory until somebody objects")]
     public async Task<string> Leak()
     {

@@ -40,6 +40,17 @@ class Module(MgrModule):
         while True:
             pass
 
+    @CLIReadCommand('evil py hog')
+    def hog(self):
+        """Never come back from C"""
+        sum(range(10**15))
+
+    @CLIReadCommand('evil py fault')
+    def fault(self):
+        """Read where nothing is"""
+        import ctypes
+        ctypes.string_at(0)
+
     @CLIReadCommand('evil py leak')
     def leak(self):
         """Take memory until somebody objects"""
@@ -62,7 +73,7 @@ class Module(MgrModule):
     @CLIReadCommand('evil py garbage')
     def garbage(self):
         """Answer with what is not JSON"""
-        for fd in range(3, 64):
+        for fd in range(3, 256):
             try:
                 with socket.socket(fileno=os.dup(fd)) as s:
                     if s.family == socket.AF_UNIX:
@@ -79,7 +90,7 @@ class Module(MgrModule):
     @CLIReadCommand('evil py huge line')
     def huge_line(self):
         """Send 1 GB in one line, past the SDK"""
-        for fd in range(3, 64):
+        for fd in range(3, 256):
             try:
                 with socket.socket(fileno=os.dup(fd)) as s:
                     if s.family == socket.AF_UNIX:

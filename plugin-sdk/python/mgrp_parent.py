@@ -1,0 +1,96 @@
+"""A python3 that has the SDK loaded and forks a runner for each module, so that they share its memory and its start.
+
+The host writes a JSON line for each: `{"id", "environment", "stdout", "stderr"}`, with the paths of its pipes. It reads `{"id", "pid"}`,
+later `{"id", "exit"}`. This process ends with its stdin, and never has a second thread: a fork would copy that one's locks.
+"""
+
+from __future__ import annotations
+
+import gc
+import importlib
+import json
+import os
+import select
+import signal
+import sys
+
+import mgrp_runner
+
+
+def _overwrite(field: int, words: list[str]) -> None:
+    """Changes the arguments (48) or the environment (50) that /proc shows. The host finds a module's strays by the second."""
+    with open("/proc/self/stat", "rb") as stat:
+        start, end = map(int, stat.read().rpartition(b")")[2].split()[field - 3:field - 1])
+    with open("/proc/self/mem", "r+b", buffering=0) as memory:
+        memory.seek(start)
+        memory.write(os.fsencode("\0".join(words))[:end - start - 1].ljust(end - start, b"\0"))
+
+
+def _set_environment(variables: dict[str, str]) -> None:
+    os.environ.clear()
+    os.environ.update(variables)  # Now the C library has copies, and the old place is free.
+    _overwrite(50, [f"{name}={value}" for name, value in variables.items() if name != "MGRP_TOKEN"])
+
+
+def _become_runner(environment: dict[str, str], outputs: list[int], ahead: set[str]) -> None:
+    os.setsid()
+    signal.set_wakeup_fd(-1)
+    signal.signal(signal.SIGCHLD, signal.SIG_DFL)
+    opened = [os.open(os.devnull, os.O_RDONLY), *outputs]
+    for number, file in enumerate(opened):
+        os.dup2(file, number)
+    os.closerange(3, max(opened) + 1)
+    folder = environment["MGRP_PATH"]
+    os.chdir(folder)
+    _set_environment(environment)
+    _overwrite(48, ["mgrp_runner.py", environment["MGRP_MODULE"]])
+
+    # What was loaded ahead must not hide the plugin's file of that name: Ceph's modules have an mgr_module of their own.
+    places = filter(os.path.isdir, [".", "site-packages"] + ([os.path.dirname(folder)] if os.path.exists("__init__.py") else []))
+    for name in ahead & {file.removesuffix(".py") for place in places for file in os.listdir(place)}:
+        del sys.modules[name]
+    gc.enable()
+    mgrp_runner.main()
+
+
+def _tell(**news: int) -> None:
+    os.write(1, json.dumps(news).encode() + b"\n")
+
+
+def main() -> None:
+    _set_environment(dict(os.environ))  # Where that is forbidden it ends here, and the host starts each runner itself.
+    gc.disable()
+    importlib.import_module("mgrp_runtime.runner")
+    needed = set(sys.modules)
+    for name in ("mgr_module", "inspect"):
+        importlib.import_module(name)
+    ahead = set(sys.modules) - needed
+    gc.freeze()  # A collection would write to every object, and each child would get a copy of it.
+
+    woken, waker = os.pipe2(os.O_NONBLOCK)
+    signal.set_wakeup_fd(waker)
+    signal.signal(signal.SIGCHLD, lambda *_: None)
+    runs: dict[int, int] = {}
+    rest = b""
+    while True:
+        if woken in select.select([0, woken], [], [])[0]:
+            os.read(woken, 4096)
+            while runs and (ended := os.waitpid(-1, os.WNOHANG))[0]:
+                code = os.waitstatus_to_exitcode(ended[1])
+                _tell(id=runs.pop(ended[0]), exit=code if code >= 0 else 128 - code)
+            continue
+        if not (more := os.read(0, 65536)):
+            return
+        *lines, rest = (rest + more).split(b"\n")
+        for order in map(json.loads, lines):
+            outputs = [os.open(order[name], os.O_WRONLY) for name in ("stdout", "stderr")]
+            if (pid := os.fork()) == 0:
+                return _become_runner(order["environment"], outputs, ahead)
+            runs[pid] = order["id"]
+            _tell(id=order["id"], pid=pid)
+            for output in outputs:
+                os.close(output)
+
+
+if __name__ == "__main__":
+    main()

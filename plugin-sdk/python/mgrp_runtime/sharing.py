@@ -1,0 +1,201 @@
+"""Many modules in the one interpreter of mgrp-shared. Each has its own runner and connection, and a thread belongs to who started it."""
+
+from __future__ import annotations
+
+import builtins
+import ctypes
+import importlib
+import io
+import json
+import logging
+import os
+import socket
+import sys
+import threading
+from contextlib import suppress
+from typing import Any, Callable, NoReturn, Optional
+
+from . import commands, scope
+from .loader import Plugin
+from .logs import HostLogHandler
+from .runner import Runner
+
+_SDK = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
+_SET_THREAD_NAME = 15  # PR_SET_NAME
+_KILLED, _ABORTED = 137, 134
+
+_libc = ctypes.CDLL(None)
+_import = builtins.__import__
+_here = threading.local()
+_tenants: dict[str, Tenant] = {}
+_documents: dict[Any, Any] = {}
+
+
+class _PrivatePlugin(Plugin):
+    """Imported below its tenant's name, and on nobody's path: two plugins may each have a `table.py`."""
+
+    def put_on_path(self, sdk: str) -> None:
+        self.folders = [folder for folder in (self.path, os.path.join(self.path, "site-packages")) if os.path.isdir(folder)]
+        self.names = {file.partition(".")[0] for folder in self.folders for file in os.listdir(folder)
+                      if file.endswith((".py", ".so")) or os.path.isdir(os.path.join(folder, file))}
+        sys.path_hooks.insert(0, self._finder)
+        importlib.invalidate_caches()
+
+    def private_name(self, name: str) -> Optional[str]:
+        top, dot, rest = name.partition(".")
+        if top in self.names:
+            sys.modules[self.name].__path__ = self.folders
+            return f"{self.name}.{name}"
+        return self.name + dot + rest if top == os.path.basename(self.path) else None
+
+    def forget(self) -> None:
+        with suppress(ValueError):
+            sys.path_hooks.remove(self._finder)
+        for name in list(sys.modules):
+            if name.partition(".")[0] == self.name:
+                del sys.modules[name]
+
+
+class Tenant(scope.Scope):
+    """One run of a module. `name` is that of its threads, by which the host tells who computes."""
+
+    def __init__(self, name: str, environment: str, write: Callable[[int, str], None], exited: Callable[[int], None]):
+        self.name = name
+        self.write = write
+        self.commands: dict[type, dict[str, Any]] = {}
+        self.threads: set[int] = set()
+        self.code: Optional[_PrivatePlugin] = None
+        self._exited = exited
+        self._socket = socket.socket(socket.AF_UNIX, socket.SOCK_STREAM)
+        self._runner = Runner(self._socket, _SDK, self.exit)
+        _tenants[name] = self
+        threading.Thread(target=self.enter, args=(lambda: self._serve(json.loads(environment)),), daemon=True).start()
+
+    def plugin(self, name: str, path: str, entry: Optional[str]) -> Plugin:
+        self.code = _PrivatePlugin(self.name, path, entry)
+        return self.code
+
+    def documents(self) -> dict[Any, Any]:
+        """Parsed once for all. Each still asks the host, which knows who may read what."""
+        return _documents
+
+    def use_log(self, log: HostLogHandler) -> None:
+        self.log = log
+
+    def follow_log(self, log: HostLogHandler) -> None:
+        logging.getLogger().setLevel(min(logging.getLogger().level, log.level))
+
+    def enter(self, run: Callable[[], None]) -> None:
+        _here.tenant = self
+        _libc.prctl(_SET_THREAD_NAME, self.name.encode())
+        self.threads.add(threading.get_ident())
+        try:
+            run()
+        finally:
+            self.threads.discard(threading.get_ident())
+
+    def end(self, code: int = _KILLED) -> None:
+        """Its threads end at their next line of Python; one that waits, when it wakes."""
+        if _tenants.pop(self.name, None) is None:
+            return
+        self._exited(code)
+        with suppress(OSError):
+            self._socket.shutdown(socket.SHUT_RDWR)
+        self._runner.close()
+        if self.code is not None:
+            self.code.forget()
+        for ident, frame in sys._current_frames().items():
+            if ident in self.threads and ident != threading.get_ident() and self._is_in_module(frame):
+                ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(ident), ctypes.py_object(SystemExit))
+
+    def exit(self, code: int) -> NoReturn:
+        self.end(code)
+        raise SystemExit(code)
+
+    def _is_in_module(self, frame: Any) -> bool:
+        """The runner's own threads end by themselves, and might be holding a lock that all need."""
+        while frame is not None and str(frame.f_globals.get("__name__")).partition(".")[0] != self.name:
+            frame = frame.f_back
+        return frame is not None
+
+    def _serve(self, environment: dict[str, str]) -> None:
+        try:
+            self._socket.connect(environment["MGRP_SOCKET"])
+            self._runner.greet(environment["MGRP_TOKEN"], environment["MGRP_MODULE"])
+            self._runner.run()
+        finally:
+            self.end(1)
+
+
+def _tenant() -> Optional[Tenant]:
+    return getattr(_here, "tenant", None)
+
+
+class _Output(io.TextIOBase):
+    def __init__(self, number: int):
+        self._number = number
+
+    def write(self, text: str) -> int:
+        data = text.encode(errors="backslashreplace")
+        if tenant := _tenant():
+            tenant.write(self._number, data.decode())
+        else:
+            os.write(2, data)
+        return len(text)
+
+
+class _Log(logging.Handler):
+    def handle(self, record: logging.LogRecord) -> bool:
+        log = scope.current().log
+        return log is not None and record.levelno >= log.level and log.handle(record)
+
+
+class _Commands:
+    """In the place of a class's registry of commands."""
+
+    def __init__(self, registry: type):
+        self._registry = registry
+
+    def __get__(self, instance: Any, owner: type) -> dict[str, Any]:
+        tenant = _tenant()
+        return tenant.commands.setdefault(self._registry, {}) if tenant else {}
+
+
+def _import_privately(name: str, globals: Any = None, locals: Any = None, fromlist: Any = (), level: int = 0) -> Any:
+    tenant = _tenants.get(str(globals.get("__name__")).partition(".")[0]) if globals and level == 0 else None
+    if tenant is None or tenant.code is None or (private := tenant.code.private_name(name)) is None:
+        return _import(name, globals, locals, fromlist, level)
+    module = _import(private, globals, locals, fromlist, 0)
+    return module if fromlist else sys.modules[private.rsplit(".", name.count("."))[0]]
+
+
+def end(name: str) -> None:
+    if tenant := _tenants.get(name):
+        tenant.end()
+
+
+def install() -> None:
+    """Once, before the first tenant."""
+    start, leave, pid, nobody = threading.Thread.start, os._exit, os.getpid(), scope.Scope()
+
+    def start_for_tenant(thread: Any) -> None:
+        if tenant := _tenant():
+            enter, run = tenant.enter, thread.run
+            thread.run = lambda: enter(run)
+        start(thread)
+
+    def exit_tenant(code: int) -> NoReturn:
+        tenant = _tenant()
+        if tenant and os.getpid() == pid:
+            tenant.exit(code)
+        leave(code)
+
+    for owner, name, value in [
+            (threading.Thread, "start", start_for_tenant), (builtins, "__import__", _import_privately),
+            (os, "_exit", exit_tenant), (os, "abort", lambda: exit_tenant(_ABORTED)),
+            (sys, "stdout", _Output(1)), (sys, "stderr", _Output(2)), (scope, "current", lambda: _tenant() or nobody),
+            *((registry, "COMMANDS", _Commands(registry)) for registry in (commands.CLICommandBase, commands.CLICommand))]:
+        setattr(owner, name, value)
+    logging.getLogger().addHandler(_Log())
+    sys.path.append(os.path.join(_SDK, "standins"))
+    sys.setswitchinterval(0.001)

@@ -1,0 +1,41 @@
+using System.Text;
+using Microsoft.Extensions.Hosting;
+
+namespace MgrPlatform.Cli.Daemons;
+
+/// <summary>Tells whoever has started this daemon how it is, in the words of sd_notify(3).</summary>
+internal sealed class ServiceNotices : BackgroundService
+{
+    public const string SocketVariable = "NOTIFY_SOCKET";
+
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private volatile Func<CancellationToken, Task<string>>? _askStatus;
+
+    public static void Say(string state)
+    {
+        if (Environment.GetEnvironmentVariable(SocketVariable) is ['/' or '@', ..] path)
+        {
+            Datagram.TrySend(path[0] == '@' ? '\0' + path[1..] : path, Encoding.UTF8.GetBytes(state));
+        }
+    }
+
+    /// <param name="askStatus">Is answered by the daemon's own loops: when one is stuck, the watchdog hears nothing.</param>
+    public void SayReady(Func<CancellationToken, Task<string>> askStatus)
+    {
+        Say("READY=1");
+        _askStatus = askStatus;
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        using var timer = new PeriodicTimer(Interval);
+        while (Environment.GetEnvironmentVariable(SocketVariable) is not null && await timer.WaitForNextTickAsync(stoppingToken))
+        {
+            if (_askStatus is { } ask)
+            {
+                Say($"WATCHDOG=1\nSTATUS={await ask(stoppingToken)}");
+            }
+        }
+    }
+}

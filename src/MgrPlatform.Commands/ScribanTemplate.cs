@@ -1,0 +1,113 @@
+using System.Text.Json;
+using Scriban;
+using Scriban.Runtime;
+using Scriban.Syntax;
+
+namespace MgrPlatform.Commands;
+
+/// <summary>JSON through a Scriban template that anybody may have written: it sees no file and no object of ours, and it ends.</summary>
+public static class ScribanTemplate
+{
+    private const int LongestTemplate = 64 * 1024;
+    private const int LongestText = 4 << 20;
+    private const int StackBytes = 64 << 20; // Only reserved. Enough for the deepest expression that fits the longest template.
+
+    /// <param name="values">Its members are the variables; as a whole it is <c>data</c>.</param>
+    /// <param name="mostBytes">What it may allocate, garbage included.</param>
+    /// <exception cref="CommandException">It does not work; the message has line and column.</exception>
+    public static Task<string> RenderAsync(string template, JsonElement values, TimeSpan patience, long mostBytes)
+    {
+        var done = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        new Thread(Run, StackBytes) { IsBackground = true }.Start();
+        return done.Task;
+
+        void Run()
+        {
+            try
+            {
+                done.SetResult(Render(template, values, patience, mostBytes));
+            }
+            catch (Exception error)
+            {
+                var reason = error is ScriptAbortException ? $"it takes more than {patience.TotalSeconds} s" : error.Message.Split('\n')[0];
+                done.SetException(new CommandException(Errno.Invalid, $"the template does not work: {reason}"));
+            }
+        }
+    }
+
+    private static string Render(string text, JsonElement values, TimeSpan patience, long mostBytes)
+    {
+        var template = text.Length <= LongestTemplate
+            ? Template.Parse(text, "line")
+            : throw new FormatException($"it is longer than {LongestTemplate} characters");
+        if (template.HasErrors)
+        {
+            throw new FormatException(template.Messages[0].ToString());
+        }
+
+        using var limit = new CancellationTokenSource();
+        var data = Value(values);
+        var context = new BoundedContext(mostBytes)
+        {
+            CancellationToken = limit.Token,
+            LoopLimit = 1_000_000, // Scriban's own 1000 is fewer than a cluster has OSDs.
+            LimitToString = LongestText,
+            OutputLimit = LongestText,
+            OnStringLimit = ScriptLimitBehavior.Throw,
+            OnOutputLimit = ScriptLimitBehavior.Throw,
+            ObjectRecursionLimit = 64,
+            RegexTimeOut = patience,
+        };
+        ((ScriptObject)context.BuiltinObject["object"]!).Remove("eval"); // They would get round the limit of length.
+        ((ScriptObject)context.BuiltinObject["object"]!).Remove("eval_template");
+        context.PushGlobal(new ScriptObject { ["data"] = data });
+        context.PushGlobal(data as ScriptObject ?? []);
+        context.PushGlobal(new ScriptObject());
+        limit.CancelAfter(patience);
+        return template.Render(context);
+    }
+
+    private static object? Value(JsonElement json)
+    {
+        if (json.ValueKind == JsonValueKind.Object)
+        {
+            ScriptObject members = [];
+            foreach (var member in json.EnumerateObject())
+            {
+                members[member.Name] = Value(member.Value);
+            }
+
+            return members;
+        }
+
+        return json.ValueKind switch
+        {
+            JsonValueKind.Array => new ScriptArray(json.EnumerateArray().Select(Value)),
+            JsonValueKind.String => json.GetString(),
+            JsonValueKind.Number when json.TryGetInt64(out var whole) => whole,
+            JsonValueKind.Number when json.TryGetUInt64(out var large) => (decimal)large,
+            JsonValueKind.Number => json.GetDouble(),
+            JsonValueKind.True or JsonValueKind.False => json.GetBoolean(),
+            _ => null,
+        };
+    }
+
+    private sealed class BoundedContext(long mostBytes) : TemplateContext
+    {
+        private readonly long _before = GC.GetAllocatedBytesForCurrentThread();
+
+        public override object? Evaluate(ScriptNode? scriptNode, bool aliasReturnedFunction)
+        {
+            Check();
+            return base.Evaluate(scriptNode, aliasReturnedFunction);
+        }
+
+        private void Check()
+        {
+            if (GC.GetAllocatedBytesForCurrentThread() - _before > mostBytes)
+            {
+                throw new InvalidOperationException($"it takes more than {mostBytes >> 20} MiB");
+            }
+        }
+    }
+}

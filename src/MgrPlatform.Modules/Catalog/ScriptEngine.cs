@@ -1,0 +1,10 @@
+namespace MgrPlatform.Modules.Catalog;
+
+/// <summary>What runs a JavaScript module.</summary>
+public enum ScriptEngine
+{
+    /// <summary>Node where it is installed, else Jint.</summary>
+    Auto,
+    Node,
+    Jint,
+}

@@ -1,0 +1,123 @@
+using System.Buffers;
+using System.Collections.Concurrent;
+using System.IO.Pipelines;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Threading.Channels;
+
+namespace MgrPlatform.Modules.Runtimes.Child;
+
+/// <summary>
+/// A child that starts runners: Python's forking parent, or mgrp-shared. Orders and news are JSON lines on its stdin and stdout, each with
+/// the <c>id</c> of a run. It ends when its stdin does.
+/// </summary>
+internal sealed class Launcher : IAsyncDisposable
+{
+    private const int LongestLine = 128 * 1024;
+
+    private static long _lastId;
+
+    private readonly ConcurrentDictionary<long, Action<JsonElement>> _listeners = new();
+    private readonly Channel<JsonObject> _orders = Channel.CreateBounded<JsonObject>(4096);
+    private readonly string _mark;
+    private readonly Task<string> _exited;
+
+    /// <param name="errors">Takes its stderr.</param>
+    public Launcher(LaunchPlan plan, string runDirectory, RunOutput errors)
+    {
+        _mark = ChildFamily.MarkOf(runDirectory, $"launcher-{NextId()}");
+        var process = OwnProcess.Spawn(
+            plan.Program, plan.Arguments, OwnProcess.Inherited.SetItems(plan.Environment).Add(ChildFamily.Mark, _mark), "/");
+        Id = process.Id;
+        var (input, output, error) =
+            (process.StandardInput.BaseStream, process.StandardOutput.BaseStream, process.StandardError.BaseStream);
+        _exited = OwnProcess.ExitOfAsync(process);
+        Ended = RunAsync(input, output, error, errors);
+    }
+
+    public int Id { get; }
+
+    /// <summary>Completes with a sentence, when it is gone with all that it started in its session.</summary>
+    public Task<string> Ended { get; }
+
+    public bool HasExited => _exited.IsCompleted;
+
+    public static long NextId() => Interlocked.Increment(ref _lastId);
+
+    /// <param name="hear">Is told the run's news up to its <c>exit</c> or <c>refused</c>, in order.</param>
+    public void Order(long id, JsonObject order, Action<JsonElement>? hear = null)
+    {
+        if (hear is not null)
+        {
+            _listeners[id] = hear;
+        }
+
+        order["id"] = id;
+        if (!_orders.Writer.TryWrite(order))
+        {
+            Kill(); // It reads no more.
+        }
+    }
+
+    public void Kill()
+    {
+        if (!HasExited)
+        {
+            Posix.Signal(Id, Posix.SignalKill);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        Kill();
+        await Ended;
+    }
+
+    private async Task<string> RunAsync(Stream input, Stream output, Stream error, RunOutput errors)
+    {
+        await using Stream orders = input, news = output, complaints = error;
+        var pipes = Task.WhenAll(WriteAsync(orders), Task.Run(() => ReadAsync(PipeReader.Create(news))), errors.PumpAsync(complaints));
+        var how = await _exited;
+        _orders.Writer.TryComplete();
+        await ChildFamily.EndMarkedAsync(_mark, Id);
+        await Task.WhenAny(pipes, Task.Delay(TimeSpan.FromMilliseconds(200)));
+        return how + errors.LastWords;
+    }
+
+    private async Task WriteAsync(Stream orders)
+    {
+        await foreach (var order in _orders.Reader.ReadAllAsync())
+        {
+            await orders.WriteAsync(Encoding.UTF8.GetBytes(order.ToJsonString() + '\n'));
+        }
+    }
+
+    private async Task ReadAsync(PipeReader reader)
+    {
+        try
+        {
+            while (await reader.ReadAsync() is { IsCompleted: false, Buffer: { Length: < LongestLine } rest })
+            {
+                while (rest.PositionOf((byte)'\n') is { } end)
+                {
+                    var news = JsonElement.Parse(rest.Slice(0, end).ToArray());
+                    var id = news.GetProperty("id").GetInt64();
+                    _listeners.GetValueOrDefault(id)?.Invoke(news);
+                    if (news.TryGetProperty("exit", out _) || news.TryGetProperty("refused", out _))
+                    {
+                        _listeners.TryRemove(id, out _);
+                    }
+
+                    rest = rest.Slice(rest.GetPosition(1, end));
+                }
+
+                reader.AdvanceTo(rest.Start, rest.End);
+            }
+        }
+        finally
+        {
+            Kill(); // Also after nonsense, which a module can write there.
+        }
+    }
+}

@@ -1,0 +1,99 @@
+using System.Collections.Immutable;
+using System.Diagnostics;
+using MgrPlatform.Modules.Accounts;
+
+namespace MgrPlatform.Modules.Runtimes.Child;
+
+/// <summary>A process in a session of its own, started or forked, with all that it starts.</summary>
+internal sealed class OwnProcess : IRunProcess
+{
+    private static readonly TimeSpan LeaveTime = TimeSpan.FromSeconds(1);
+    private static readonly string? SessionLauncher = Interpreter.Resolve("setsid");
+
+    private readonly RunLaunch _launch;
+    private readonly int _id;
+    private readonly Stream[] _pipes;
+
+    public OwnProcess(RunLaunch launch, int id, Task<string> exited, Stream output, Stream errors)
+    {
+        (_launch, _id, _pipes, Exited) = (launch, id, [output, errors], exited);
+        Drained = Task.WhenAll(launch.Output.PumpAsync(output), launch.Errors.PumpAsync(errors));
+    }
+
+    /// <summary>What a child gets of the manager's environment, which may hold secrets.</summary>
+    public static ImmutableDictionary<string, string> Inherited => ((string[])[
+            "PATH", "HOME", "USER", "LOGNAME", "LANG", "LC_ALL", "TZ", "TMPDIR", "DOTNET_ROOT", "SSL_CERT_FILE", "SSL_CERT_DIR",
+            "NODE_EXTRA_CA_CERTS", "CEPH_CONF",
+        ])
+        .Where(static name => Environment.GetEnvironmentVariable(name) is not null)
+        .ToImmutableDictionary(static name => name, static name => Environment.GetEnvironmentVariable(name)!);
+
+    public int? Id => _id;
+
+    public Task<string> Exited { get; }
+
+    public Task Drained { get; }
+
+    public ProcessUsage? Usage => ProcessTable.UsageOfFamily(_id);
+
+    public static OwnProcess Start(RunLaunch launch)
+    {
+        var process = Spawn(launch.Plan.Program, launch.Plan.Arguments, launch.Environment, launch.Start.Plugin.Folder);
+        process.StandardInput.Close();
+        var (id, output, errors) = (process.Id, process.StandardOutput.BaseStream, process.StandardError.BaseStream);
+        return new OwnProcess(launch, id, ExitOfAsync(process), output, errors);
+    }
+
+    /// <summary>In a session of its own: a Ctrl-C on the terminal is the manager's to handle.</summary>
+    public static Process Spawn(
+        string program, IEnumerable<string> arguments, ImmutableDictionary<string, string> environment, string folder)
+    {
+        var info = new ProcessStartInfo(SessionLauncher ?? program, SessionLauncher is null ? arguments : arguments.Prepend(program))
+        {
+            WorkingDirectory = folder, RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
+        };
+        info.Environment.Clear();
+        foreach (var (name, value) in environment)
+        {
+            info.Environment[name] = value;
+        }
+
+        return Process.Start(info) ?? throw new IOException($"{program} was not started");
+    }
+
+    /// <summary>Takes the process over; its streams stay their reader's.</summary>
+    public static async Task<string> ExitOfAsync(Process process)
+    {
+        using (process)
+        {
+            await process.WaitForExitAsync();
+            return IRunProcess.Describe(process.ExitCode);
+        }
+    }
+
+    public void DumpStacks()
+    {
+        if (_launch.Plan.CanDumpStacks && !Exited.IsCompleted)
+        {
+            Posix.Signal(_id, Posix.SignalUser1);
+        }
+    }
+
+    public void Kill()
+    {
+        // After its end the number may be another process's.
+        foreach (var member in Exited.IsCompleted ? [] : ChildFamily.Descendants(_id))
+        {
+            Posix.Signal(member, Posix.SignalKill);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        Kill();
+        await Task.WhenAny(Exited, Task.Delay(LeaveTime));
+        await ChildFamily.EndMarkedAsync(_launch.Environment[ChildFamily.Mark], _id);
+        await Task.WhenAny(Drained, Task.Delay(LeaveTime));
+        Array.ForEach(_pipes, static pipe => pipe.Dispose());
+    }
+}

@@ -1,0 +1,19 @@
+using System.Collections.Immutable;
+using System.Text;
+using System.Text.Json.Nodes;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Modules.Runtimes.Child;
+
+/// <summary>A runner that is about to be started.</summary>
+/// <param name="Environment">All of it, with the variables of the protocol.</param>
+internal sealed record RunLaunch(RunnerStart Start, LaunchPlan Plan, ImmutableDictionary<string, string> Environment)
+{
+    public RunOutput Output { get; } = new(line => Start.Log.Write(LogLevel.Information, "stdout", line));
+
+    public RunOutput Errors { get; } = new(line => Start.Log.Write(LogLevel.Warning, "stderr", line));
+
+    public void Print(int stream, string text) => (stream == 1 ? Output : Errors).Take(Encoding.UTF8.GetBytes(text));
+
+    public JsonObject EnvironmentAsJson() => new(Environment.Select(static pair => KeyValuePair.Create(pair.Key, (JsonNode?)pair.Value)));
+}

@@ -1,0 +1,52 @@
+using System.Buffers;
+using System.Collections.Immutable;
+using System.Text;
+using MgrPlatform.Modules.Logs;
+
+namespace MgrPlatform.Modules.Runtimes.Child;
+
+/// <summary>A run's stdout or stderr, as lines. What is too long is cut; what is too much is dropped by the log.</summary>
+internal sealed class RunOutput(Action<string> write)
+{
+    private const int LongestLine = ModuleLog.LineLength * 2;
+
+    private readonly ArrayBufferWriter<byte> _line = new();
+    private ImmutableList<string> _last = [];
+
+    /// <summary>Its end, to put behind the reason of a failure; empty when there was nothing.</summary>
+    public string LastWords => _last is { IsEmpty: false } last ? $": {string.Join(" | ", last)}" : "";
+
+    public async Task PumpAsync(Stream stream)
+    {
+        var buffer = new byte[16 * 1024];
+        try
+        {
+            while (await stream.ReadAsync(buffer) is > 0 and var count)
+            {
+                Take(buffer.AsSpan(0, count));
+            }
+        }
+        catch (Exception error) when (error is IOException or ObjectDisposedException or OperationCanceledException)
+        {
+            // Closed, for a grandchild kept it open.
+        }
+
+        Take(_line.WrittenCount > 0 ? "\n"u8 : []);
+    }
+
+    /// <summary>For one thread at a time.</summary>
+    public void Take(ReadOnlySpan<byte> bytes)
+    {
+        foreach (var part in bytes.Split((byte)'\n'))
+        {
+            _line.Write(bytes[part][..Math.Min(LongestLine - _line.WrittenCount, bytes[part].Length)]);
+            if (part.End.Value < bytes.Length)
+            {
+                var text = Encoding.UTF8.GetString(_line.WrittenSpan);
+                _line.ResetWrittenCount();
+                write(text);
+                _last = string.IsNullOrWhiteSpace(text) ? _last : [.. _last.TakeLast(2), text[..Math.Min(text.Length, 300)]];
+            }
+        }
+    }
+}

@@ -1,0 +1,31 @@
+using MgrPlatform.Modules.Runtimes.Child;
+using MgrPlatform.Script;
+
+namespace MgrPlatform.Modules.Runtimes.JavaScript;
+
+/// <summary>A JavaScript module on a thread of the manager.</summary>
+internal sealed class HostedScript(RunLaunch launch, ModuleHostOptions options, Action<string> reportLeak) : IRunProcess
+{
+    private readonly ScriptRun _run = ScriptRun.Start(
+        new ScriptOptions(Path.Combine(options.SdkDirectory, "javascript"), launch.Environment, launch.Print)
+        {
+            TurnBytes = (long)launch.Start.Plugin.Limits.MemoryMib << 20,
+        });
+
+    public int? Id => null;
+
+    public Task<string> Exited => field ??= DescribeAsync();
+
+    public void Kill() => _run.Exit();
+
+    public async ValueTask DisposeAsync()
+    {
+        Kill();
+        if (await Task.WhenAny(_run.Ended, Task.Delay(options.EndPatience)) != _run.Ended)
+        {
+            reportLeak($"module '{launch.Start.Plugin.Name}', run {launch.Start.Run}: its thread cannot be ended, and computes on");
+        }
+    }
+
+    private async Task<string> DescribeAsync() => IRunProcess.Describe(await _run.ExitCode);
+}

@@ -1,0 +1,42 @@
+using System.Text.RegularExpressions;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Script;
+
+namespace MgrPlatform.Modules.Runtimes.JavaScript;
+
+/// <summary>What would go wrong with a JavaScript plugin on Jint, as far as its text and its first moments show.</summary>
+public static partial class JintAdvice
+{
+    private const int MostWarnings = 10;
+
+    /// <param name="computes">It was seen computing without being asked anything.</param>
+    public static IEnumerable<string> For(Plugin plugin, bool computes)
+    {
+        if (plugin.Manifest is not { Language: PluginLanguage.JavaScript, Engine: not ScriptEngine.Node, Interpreter: null } manifest)
+        {
+            return [];
+        }
+
+        var addons = FolderFiles.EnumerateAll(plugin.Folder).Where(static file => file.Extension == ".node")
+            .Select(static file => $"{file.Name} is a native addon, which Jint cannot load");
+        var uses =
+            from file in FolderFiles.Enumerate(plugin.Folder).OfType<FileInfo>()
+            let path = Path.GetRelativePath(plugin.Folder, file.FullName)
+            where file is { Extension: ".js" or ".mjs" or ".cjs", Length: > 0 } && !TestPath().IsMatch(path)
+            from line in File.ReadLines(file.FullName).Index()
+            from use in Use().Matches(line.Item)
+            let name = use.Groups["name"].Value
+            where name is "createServer" or "child_process" or "node:child_process" || ModuleResolver.NeedsNode(name)
+            select $"{path}:{line.Index + 1} needs {name}, which Jint lacks";
+        var when = manifest.Engine == ScriptEngine.Jint ? "its manifest puts it on Jint" : "a manager without Node.js runs it on Jint";
+        return uses.Concat(addons).Take(MostWarnings)
+            .Concat(computes ? ["it computes much, at which Jint is a hundred times slower than node"] : [])
+            .Select(warning => $"{warning}; {when}. \"engine\": \"node\" prevents that");
+    }
+
+    [GeneratedRegex(@"(^|/)tests?/|\.test\.")]
+    private static partial Regex TestPath();
+
+    [GeneratedRegex("""\b(?:from|import|require)\s*\(?['"](?<name>[^'"]+)['"]|\b(?<name>createServer)\(""")]
+    private static partial Regex Use();
+}

@@ -1,0 +1,28 @@
+using System.Collections.Immutable;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Runtimes.Child;
+
+namespace MgrPlatform.Modules.Runtimes.JavaScript;
+
+/// <summary>Chooses a JavaScript module's engine: node, or <c>mgrp-js</c>.</summary>
+internal sealed class ScriptPlanner(ModuleHostOptions options) : ILaunchPlanner
+{
+    private readonly NodePlanner _node = new(options);
+
+    public string? FindObstacle(RunnerStart start) => IsJint(start) ? null : _node.FindObstacle(start);
+
+    public Task<LaunchPlan> PlanAsync(RunnerStart start, CancellationToken cancellationToken) => !IsJint(start)
+        ? _node.PlanAsync(start, cancellationToken)
+        : Task.FromResult(LaunchPlan.OfOwn(options, "jint/mgrp-js", Path.Combine(options.SdkDirectory, "javascript")) with
+        {
+            Entry = start.Plugin.Manifest?.Entry,
+            Engine = "jint",
+            Environment = ImmutableDictionary<string, string>.Empty
+                .Add("DOTNET_GCgen0size", "100000") // 1 MiB. By itself it takes as much as the processor's cache.
+                .Add("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1")
+                .Add("DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT", "1"),
+        });
+
+    private bool IsJint(RunnerStart start) => start.Plugin.Manifest is { Engine: ScriptEngine.Jint }
+        || (start.Plugin.Manifest is { Engine: ScriptEngine.Auto, Interpreter: null } && _node.FindObstacle(start) is not null);
+}

@@ -1,0 +1,90 @@
+using System.IO.Pipes;
+using System.Text.Json.Nodes;
+using MgrPlatform.Modules.Runtimes.Child;
+using MgrPlatform.Modules.Services;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Modules.Runtimes.Python;
+
+/// <summary>For each interpreter one <c>mgrp_parent.py</c>, which forks the runners. Its children outlive it.</summary>
+internal sealed class PythonParents(HostContext context, string runDirectory) : IAsyncDisposable
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromMinutes(1);
+
+    private readonly Dictionary<string, (Launcher Launcher, DateTime Installed, TimeSpan Started)> _parents = [];
+
+    /// <returns>Null when there is no parent that does it.</returns>
+    public async Task<IRunProcess?> TryForkAsync(RunLaunch launch)
+    {
+        if (ParentOf(launch.Plan) is not { HasExited: false } parent)
+        {
+            return null;
+        }
+
+        AnonymousPipeServerStream output = new(PipeDirection.In), errors = new(PipeDirection.In);
+        TaskCompletionSource<int> forked = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource<int> exited = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        parent.Order(
+            Launcher.NextId(),
+            new JsonObject { ["environment"] = launch.EnvironmentAsJson(), ["stdout"] = PathOf(output), ["stderr"] = PathOf(errors) },
+            news => (news.TryGetProperty("pid", out var number) ? forked : news.TryGetProperty("exit", out number) ? exited : null)
+                ?.TrySetResult(number.GetInt32()));
+
+        // Not to be cancelled: the parent opens the pipes by numbers that must stay theirs until it has.
+        if (await Task.WhenAny(forked.Task, parent.Ended, Task.Delay(Patience)) != forked.Task)
+        {
+            await parent.DisposeAsync();
+        }
+
+        output.DisposeLocalCopyOfClientHandle();
+        errors.DisposeLocalCopyOfClientHandle();
+        if (forked.Task.IsCompleted)
+        {
+            return new OwnProcess(launch, await forked.Task, ExitAsync(await forked.Task, exited.Task, parent), output, errors);
+        }
+
+        launch.Start.Log.Write(LogLevel.Information, "host", $"not forked, for the parent has gone: {await parent.Ended}");
+        await output.DisposeAsync();
+        await errors.DisposeAsync();
+        return null;
+    }
+
+    public async ValueTask DisposeAsync() =>
+        await Task.WhenAll(_parents.Values.Select(static parent => parent.Launcher.DisposeAsync().AsTask()));
+
+    private static string PathOf(AnonymousPipeServerStream pipe) => $"/proc/{Environment.ProcessId}/fd/{pipe.GetClientHandleAsString()}";
+
+    private static async Task<string> ExitAsync(int id, Task<int> told, Launcher parent)
+    {
+        await Task.WhenAny(told, parent.Ended);
+        while (!told.IsCompleted && ChildFamily.IsInSession(id, id))
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(250)); // Nobody tells of an orphan.
+        }
+
+        return told.IsCompleted ? IRunProcess.Describe(await told) : "it ended";
+    }
+
+    private Launcher ParentOf(LaunchPlan plan)
+    {
+        // An interpreter that was upgraded must not meet its new library.
+        var installed = (File.ResolveLinkTarget(plan.Program, returnFinalTarget: true) ?? new FileInfo(plan.Program)).LastWriteTimeUtc;
+        lock (_parents)
+        {
+            if (!_parents.TryGetValue(plan.Program, out var known) || known.Installed != installed
+                || (known.Launcher.HasExited && context.Clock() - known.Started > RetryAfter))
+            {
+                known.Launcher?.Kill();
+                var parent = plan with
+                {
+                    Arguments = [Path.Combine(context.Options.SdkDirectory, "python", "mgrp_parent.py")],
+                    Environment = plan.Environment.Add("MGRP_ROOM", new string(' ', 8192)), // A child writes its own variables over it.
+                };
+                _parents[plan.Program] = known = (new Launcher(parent, runDirectory, new(static _ => { })), installed, context.Clock());
+            }
+
+            return known.Launcher;
+        }
+    }
+}

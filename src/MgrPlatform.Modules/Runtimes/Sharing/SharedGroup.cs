@@ -1,0 +1,99 @@
+using System.Collections.Concurrent;
+using System.Text.Json.Nodes;
+using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Runtimes.Child;
+using MgrPlatform.Modules.Services;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Modules.Runtimes.Sharing;
+
+/// <summary>The modules that share a process: starts it when one needs it, and keeps out whoever has broken it twice.</summary>
+internal sealed partial class SharedGroup(HostContext context, string runDirectory)
+{
+    public const string Name = "mgrp-shared";
+
+    private const int Chances = 2;
+
+    private static readonly TimeSpan Recent = TimeSpan.FromMinutes(10);
+
+    private readonly Lock _lock = new();
+    private readonly ConcurrentDictionary<string, (int Count, TimeSpan At, string Text)> _breaks = new();
+    private SharedProcess? _process;
+
+    /// <summary>For health.</summary>
+    public IEnumerable<(string Module, string Text)> Culprits =>
+        _breaks.Where(known => context.Clock() - known.Value.At < Recent).Select(static known => (known.Key, known.Value.Text)).Order();
+
+    /// <returns>Null when it needs a process of its own; its log says why.</returns>
+    public async Task<IRunProcess?> TryJoinAsync(RunLaunch launch, CancellationToken cancellationToken)
+    {
+        var plugin = launch.Start.Plugin;
+        var refusal = _breaks.GetValueOrDefault(plugin.Name).Count >= Chances ? $"it has broken {Name} twice" : null;
+        if (refusal is null && Join(launch) is { } tenant)
+        {
+            await Task.WhenAny(tenant.Admitted.WaitAsync(cancellationToken));
+            if (!tenant.Admitted.IsCompleted || (refusal = await tenant.Admitted) is null)
+            {
+                return tenant; // Whoever has lost patience disposes it.
+            }
+
+            await tenant.DisposeAsync();
+        }
+
+        launch.Start.Log.Write(LogLevel.Warning, "host", $"it gets a process of its own: {refusal ?? $"{Name} does not start"}");
+        return null;
+    }
+
+    private SharedTenant? Join(RunLaunch launch)
+    {
+        lock (_lock)
+        {
+            var tenant = (_process is { Launcher.HasExited: false } ? _process.TryAdd(launch) : null)
+                ?? (_process = Start()).TryAdd(launch);
+            if (tenant is not null)
+            {
+                var language = launch.Start.Plugin.Language.ToString().ToLowerInvariant();
+                var order = new JsonObject
+                {
+                    ["language"] = language,
+                    ["sdk"] = Path.Combine(context.Options.SdkDirectory, language),
+                    ["environment"] = launch.EnvironmentAsJson(),
+                    ["python"] = launch.Plan.Program,
+                };
+                _process!.Launcher.Order(tenant.Number, order, tenant.Hear);
+            }
+
+            return tenant;
+        }
+    }
+
+    private SharedProcess Start()
+    {
+        var plan = LaunchPlan.OfOwn(context.Options, $"shared/{Name}");
+        var log = new ModuleLog(Name, context.Logger, context.Time);
+        var launcher = new Launcher(
+            plan with
+            {
+                // The C library would keep a heap for every few of hundreds of threads.
+                Environment = plan.Environment.Add("MALLOC_ARENA_MAX", "2").Add("PYTHONDONTWRITEBYTECODE", "1"),
+            },
+            runDirectory,
+            new RunOutput(line => log.Write(LogLevel.Warning, "stderr", line)));
+        return new SharedProcess(launcher, context, Blame);
+    }
+
+    private void Blame(string[] modules, string reason)
+    {
+        foreach (var module in modules)
+        {
+            var count = _breaks.GetValueOrDefault(module).Count + 1;
+            var text = $"Module '{module}' {(modules.Length == 1 ? "has" : $"is one of {modules.Length} that may have")} broken {Name}, "
+                + $"and {(count >= Chances ? "has a process of its own now" : "is moved out the next time")}: {reason}";
+            _breaks[module] = (count, context.Clock(), text);
+            Broken(context.Logger, text);
+        }
+    }
+
+    [LoggerMessage(EventId = 4050, Level = LogLevel.Warning, Message = "{Text}")]
+    private static partial void Broken(ILogger logger, string text);
+}

@@ -1,0 +1,158 @@
+using System.Diagnostics;
+using MgrPlatform.Modules.Accounts;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Runtimes.Child;
+using MgrPlatform.Modules.Services;
+
+namespace MgrPlatform.Modules.Runtimes.Sharing;
+
+/// <summary>One life of mgrp-shared. It ends with its last tenant; when it ends before that, somebody has broken it.</summary>
+internal sealed class SharedProcess
+{
+    private const int OwnMib = 256; // The three runtimes themselves.
+    private const int QuietLooks = 3;
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan JustServed = TimeSpan.FromSeconds(3);
+
+    private readonly Lock _lock = new();
+    private readonly HostContext _context;
+    private readonly List<SharedTenant> _tenants = [];
+    private readonly ThreadAccounts _accounts;
+    private readonly Task _watch;
+    private (SharedTenant[] Culprits, string Reason)? _verdict;
+    private TimeSpan _looked;
+
+    /// <param name="broken">Is told the modules, of which one is to blame, and the reason.</param>
+    public SharedProcess(Launcher launcher, HostContext context, Action<string[], string> broken)
+    {
+        (Launcher, _context, _accounts) = (launcher, context, new ThreadAccounts(launcher.Id));
+        _watch = WatchAsync(broken);
+    }
+
+    public Launcher Launcher { get; }
+
+    /// <returns>Null when it is ending.</returns>
+    public SharedTenant? TryAdd(RunLaunch launch)
+    {
+        lock (_lock)
+        {
+            if (_verdict is not null)
+            {
+                return null;
+            }
+
+            var tenant = new SharedTenant(this, launch);
+            _tenants.Add(tenant);
+            _accounts.Tenants[tenant.Number] = new();
+            return tenant;
+        }
+    }
+
+    /// <summary>Its own processor time, and an equal share of the memory.</summary>
+    public ProcessUsage? UsageOf(SharedTenant tenant)
+    {
+        lock (_lock)
+        {
+            return _accounts.Tenants.TryGetValue(tenant.Number, out var account)
+                ? new ProcessUsage(account.CpuTime, _accounts.ResidentBytes / _tenants.Count, 1, account.BusyLooks > 0)
+                : null;
+        }
+    }
+
+    /// <summary>Waits until a tenant has ended and computes no more. If it does not, only the end of the process ends it.</summary>
+    public async Task ReleaseAsync(SharedTenant tenant)
+    {
+        var end = _context.Clock() + _context.Options.EndPatience;
+        for (var quiet = 0; quiet < QuietLooks && !_watch.IsCompleted; await Task.Delay(Pause))
+        {
+            lock (_lock)
+            {
+                Look();
+                quiet = tenant.Exited.IsCompleted && BusyLooks(tenant) == 0 ? quiet + 1 : 0;
+                if (quiet == 0 && _context.Clock() > end)
+                {
+                    // One that cannot even say that it has ended may be waiting for Python's lock.
+                    var culprit = tenant.Exited.IsCompleted ? tenant : _tenants.Prepend(tenant).MaxBy(BusyLooks)!;
+                    End([culprit], "it could not be ended in any other way");
+                }
+            }
+        }
+
+        lock (_lock)
+        {
+            _tenants.Remove(tenant);
+            _accounts.Tenants.Remove(tenant.Number);
+            if (_tenants.Count > 0)
+            {
+                return;
+            }
+
+            End([], "");
+        }
+
+        await _watch;
+    }
+
+    private int BusyLooks(SharedTenant tenant) => _accounts.Tenants.GetValueOrDefault(tenant.Number)?.BusyLooks ?? 0;
+
+    private void End(SharedTenant[] culprits, string reason)
+    {
+        _verdict ??= (culprits, reason);
+        Launcher.Kill();
+    }
+
+    private void Look()
+    {
+        if (_context.Clock() - _looked < Pause || Launcher.HasExited || _tenants.Count == 0)
+        {
+            return;
+        }
+
+        _accounts.Look();
+        _looked = _context.Clock();
+        var limit = OwnMib + (long)_tenants.Max(tenant =>
+            OperatorLimits.Apply(tenant.Plugin.Limits, tenant.Plugin.Name, [], _context.Backend.Options).MemoryMib);
+        if (_accounts.ResidentBytes >> 20 > limit)
+        {
+            End(
+                [_tenants.MaxBy(tenant => _accounts.Tenants[tenant.Number].NewPages)!],
+                $"the process used {_accounts.ResidentBytes >> 20} MiB of memory, and its limit is {limit} MiB");
+        }
+    }
+
+    private async Task WatchAsync(Action<string[], string> broken)
+    {
+        while (await Task.WhenAny(Launcher.Ended, Task.Delay(_context.Options.AccountInterval)) != Launcher.Ended)
+        {
+            lock (_lock)
+            {
+                Look();
+            }
+        }
+
+        var how = await Launcher.Ended;
+        lock (_lock)
+        {
+            var (culprits, reason) = _verdict ??= (Suspects(), how);
+            string[] names = [.. culprits.Select(static tenant => tenant.Plugin.Name).Distinct()];
+            broken(names, reason);
+            var who = names is [var one] ? $"module '{one}'" : $"one of {names.Length} modules";
+            foreach (var tenant in _tenants)
+            {
+                tenant.EndWithProcess($"mgrp-shared was broken by {who}: {reason}", !names.Contains(tenant.Plugin.Name));
+            }
+        }
+    }
+
+    /// <summary>A dead process does not say whose thread it was. To suspect too many costs only a process for each.</summary>
+    private SharedTenant[] Suspects()
+    {
+        Func<SharedTenant, bool>[] signs =
+        [
+            static tenant => tenant.IsCalled,
+            tenant => BusyLooks(tenant) > 0 || Stopwatch.GetElapsedTime(tenant.Served) < JustServed,
+        ];
+        return signs.Select(sign => _tenants.Where(sign).ToArray()).FirstOrDefault(static found => found.Length > 0) ?? [.. _tenants];
+    }
+}

@@ -1,0 +1,85 @@
+using System.Diagnostics;
+using System.Text.Json;
+using MgrPlatform.Modules.Accounts;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Runtimes.Child;
+using MgrPlatform.Modules.Runtimes.Rpc;
+
+namespace MgrPlatform.Modules.Runtimes.Sharing;
+
+/// <summary>One run inside mgrp-shared, as the host sees it.</summary>
+internal sealed class SharedTenant(SharedProcess process, RunLaunch launch) : IRunProcess
+{
+    private readonly TaskCompletionSource<string?> _admitted = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<string> _exited = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private int _unanswered;
+
+    public long Number { get; } = Launcher.NextId();
+
+    public Plugin Plugin => launch.Start.Plugin;
+
+    public int? Id => process.Launcher.Id;
+
+    /// <summary>Null, or why it cannot live there.</summary>
+    public Task<string?> Admitted => _admitted.Task;
+
+    public Task<string> Exited => _exited.Task;
+
+    /// <summary>It has ended with the process, for another module's fault.</summary>
+    public bool IsBlameless { get; private set; }
+
+    /// <summary>The host has called it, and has had no answer.</summary>
+    public bool IsCalled => Volatile.Read(ref _unanswered) > 0;
+
+    /// <summary>When its serve was started; a timestamp.</summary>
+    public long Served { get; private set; }
+
+    public ProcessUsage? Usage => process.UsageOf(this);
+
+    public void NoteCall(string method, Task answer)
+    {
+        Served = method == "start" ? Stopwatch.GetTimestamp() : Served;
+        if (method != "ping" && !answer.IsCompleted)
+        {
+            // One that the end of the connection cuts off stays unanswered.
+            Interlocked.Increment(ref _unanswered);
+            answer.ContinueWith(
+                done => Interlocked.Add(ref _unanswered, done.Exception?.InnerException is RpcException ? 0 : -1),
+                CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+        }
+    }
+
+    public void Hear(JsonElement news)
+    {
+        _admitted.TrySetResult(news.TryGetProperty("refused", out var reason) ? reason.GetString() : null);
+        if (news.TryGetProperty("text", out var text))
+        {
+            launch.Print(news.GetProperty("stream").GetInt32(), text.GetString()!);
+        }
+        else if (!news.TryGetProperty("pid", out _))
+        {
+            _exited.TrySetResult(news.TryGetProperty("exit", out var code) ? IRunProcess.Describe(code.GetInt32()) : "it was refused");
+        }
+    }
+
+    public void EndWithProcess(string reason, bool isBlameless)
+    {
+        IsBlameless = isBlameless && !Exited.IsCompleted;
+        _admitted.TrySetResult(null);
+        _exited.TrySetResult(reason);
+    }
+
+    public void Kill()
+    {
+        if (!Exited.IsCompleted)
+        {
+            process.Launcher.Order(Number, []);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        Kill();
+        await process.ReleaseAsync(this);
+    }
+}

@@ -1,0 +1,77 @@
+using System.Globalization;
+
+namespace MgrPlatform.Modules.Runtimes.Sharing;
+
+/// <summary>What the threads of mgrp-shared use, by the tenant whose number is in their name. Not for two threads at once.</summary>
+internal sealed class ThreadAccounts(int processId)
+{
+    private const string Prefix = "(mgrp_";
+    private const double Fading = 0.99; // A look: what was touched minutes ago is not what fills the memory now.
+
+    private Dictionary<string, (long Ticks, long Faults)> _threads = [];
+
+    public Dictionary<long, Account> Tenants { get; } = [];
+
+    public long ResidentBytes { get; private set; }
+
+    public void Look()
+    {
+        Dictionary<string, (long Ticks, long Faults)> threads = [];
+        HashSet<Account> runnable = [];
+        foreach (var (thread, stat) in Read())
+        {
+            // Behind the name: the state, as the 8th the page faults, as the 12th and 13th the times, as the 22nd the process's pages.
+            var (name, end) = (stat.IndexOf(Prefix, StringComparison.Ordinal), stat.LastIndexOf(')'));
+            var fields = stat[(end + 2)..].Split(' ', 23);
+            long Field(int number) => long.Parse(fields[number], CultureInfo.InvariantCulture);
+            var (ticks, faults) = threads[thread] = (Field(11) + Field(12), Field(7));
+            ResidentBytes = Field(21) * Environment.SystemPageSize;
+            if (name > 0 && long.TryParse(stat.AsSpan((name + Prefix.Length)..end), out var id) && Tenants.TryGetValue(id, out var account))
+            {
+                var before = _threads.GetValueOrDefault(thread);
+                account.CpuTime += TimeSpan.FromMilliseconds(10 * (ticks - before.Ticks));
+                account.NewPages += faults - before.Faults;
+                runnable.UnionWith(fields[0] == "R" ? [account] : []);
+            }
+        }
+
+        _threads = threads;
+        foreach (var account in Tenants.Values)
+        {
+            account.BusyLooks = runnable.Contains(account) ? account.BusyLooks + 1 : 0;
+            account.NewPages *= Fading;
+        }
+    }
+
+    private List<(string Thread, string Stat)> Read()
+    {
+        List<(string, string)> stats = [];
+        Try(() => Array.ForEach(
+            Directory.GetDirectories($"/proc/{processId}/task"),
+            thread => Try(() => stats.Add((thread, File.ReadAllText($"{thread}/stat"))))));
+        return stats;
+
+        static void Try(Action read)
+        {
+            try
+            {
+                read();
+            }
+            catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+            {
+                // It ended meanwhile.
+            }
+        }
+    }
+
+    internal sealed class Account
+    {
+        public TimeSpan CpuTime { get; set; }
+
+        /// <summary>Pages that its threads were the first to touch, lately.</summary>
+        public double NewPages { get; set; }
+
+        /// <summary>For so many looks in a row one of its threads wanted the processor.</summary>
+        public int BusyLooks { get; set; }
+    }
+}

@@ -1,0 +1,10 @@
+namespace MgrPlatform.Script;
+
+/// <param name="Sdk">The folder of the JavaScript SDK.</param>
+/// <param name="Environment">With the variables of the runner protocol.</param>
+/// <param name="Print">Takes what is written to stdout (1) and stderr (2).</param>
+public sealed record ScriptOptions(string Sdk, IReadOnlyDictionary<string, string> Environment, Action<int, string> Print)
+{
+    /// <summary>What the engine may allocate before it next waits; null where a process has the limit.</summary>
+    public long? TurnBytes { get; init; }
+}
