@@ -12,5 +12,6 @@ if (args is not [var sdk])
 var environment = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
     .ToDictionary(static variable => (string)variable.Key, static variable => (string)variable.Value!);
 Stream[] outputs = [Console.OpenStandardOutput(), Console.OpenStandardError()];
+_ = IdleCollector.RunAsync();
 return await ScriptRun.Start(new ScriptOptions(sdk, environment, (stream, text) => outputs[stream - 1].Write(Encoding.UTF8.GetBytes(text))))
     .ExitCode;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Runtime.ExceptionServices;
+using MgrPlatform.Script;
 using MgrPlatform.SharedRunner;
 
 using var control = new ControlChannel();
@@ -8,6 +9,7 @@ File.WriteAllText("/proc/self/comm", "mgrp-shared"); // Also when dotnet has sta
 Console.SetOut(new TenantWriter(1, Console.Error));
 Console.SetError(new TenantWriter(2, Console.Error));
 ExceptionHandling.SetUnhandledExceptionHandler(Tenant.EndForUnhandled);
+_ = IdleCollector.RunAsync();
 
 ConcurrentDictionary<long, Tenant> tenants = [];
 while (control.Read() is { } order)

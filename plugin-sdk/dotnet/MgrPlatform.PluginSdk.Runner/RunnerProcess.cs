@@ -133,7 +133,7 @@ internal sealed class RunnerProcess : IDisposable
         {
             if (_running.TryGetValue(Answers.Integer(parameters, "id"), out var running))
             {
-                ThreadPool.UnsafeQueueUserWorkItem(static source => Cancel(source), running, preferLocal: false);
+                ThreadPool.QueueUserWorkItem(static source => Cancel(source), running, preferLocal: false);
             }
 
             return;
@@ -162,7 +162,7 @@ internal sealed class RunnerProcess : IDisposable
     {
         var cancellation = new CancellationTokenSource();
         _running[id] = cancellation;
-        ThreadPool.UnsafeQueueUserWorkItem(
+        ThreadPool.QueueUserWorkItem(
             static request => _ = request.Runner.AnswerAsync(request.Id, request.Method, request.Parameters, request.Cancellation),
             (Runner: this, Id: id, Method: method, Parameters: parameters, Cancellation: cancellation),
             preferLocal: false);

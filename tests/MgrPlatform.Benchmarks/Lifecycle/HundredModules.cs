@@ -82,7 +82,10 @@ internal sealed class HundredModules : IBenchmark
         }
 
         report.Add(Name, $"{title}: a command", commands);
-        report.AddFigure(
-            Name, $"{title}: memory of all", Below(Environment.ProcessId).Sum(static id => IdleMemory.Mebibytes(id, "Pss:")), "MiB", goal);
+        report.AddFigure(Name, $"{title}: memory of all, busy", Memory(), "MiB", goal);
+        await Task.Delay(TimeSpan.FromSeconds(10));
+        report.AddFigure(Name, $"{title}: memory of all, at rest", Memory(), "MiB", goal);
+
+        static double Memory() => Below(Environment.ProcessId).Sum(static id => IdleMemory.Mebibytes(id, "Pss:"));
     }
 }

@@ -70,7 +70,7 @@ public sealed class DevProcessTests : IDisposable
 
         var modules = (await DevProcess.JsonAsync(_folder, "module", "ls")).AsArray();
         Assert.Equal(["unsupported", "running", "running"], modules.Select(module => module!["state"]!.ToString()));
-        Assert.Contains("/nowhere/node is not installed", dev.Printed, StringComparison.Ordinal);
+        Assert.Contains("/nowhere/python3 is not installed", dev.Printed, StringComparison.Ordinal);
         Assert.Equal(0, (await Mgrp.RunAsync(_folder, "ceph", "-s")).ExitCode);
         Assert.Equal(0, await dev.SignalAsync("INT"));
     }

@@ -37,7 +37,7 @@ module.exports = defineModule({
     'evil js crash': command('End in native code', () => process.abort()),
     'evil js exit': command('End without a word', () => process.reallyExit(3)),
     'evil js loop': command('Never answer', () => { for (;;); }),
-    'evil js hog': command('Never come back from a built-in', () => { const n = (1n << 400000000n) - 3n; return String(n * n % 7n); }),
+    'evil js hog': command('Never come back from a built-in', () => { for (let n = 3n; ;) n = (n *= n) * (n *= n) * (n *= n); }),
     'evil js fault': command('Load native code', () => require('./fault.node')),
     'evil js leak': command('Take memory until somebody objects', async () => {
       const hoard = [];
