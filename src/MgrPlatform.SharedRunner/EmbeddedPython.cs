@@ -1,3 +1,5 @@
+using System.Collections;
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Reflection;
 using Python.Runtime;
@@ -61,9 +63,7 @@ internal static class EmbeddedPython
         PythonEngine.Initialize(setSysArgv: false);
         try
         {
-            // Python.NET notes every assembly for 'import clr', so that no .NET module could be unloaded any more.
-            typeof(Py).Assembly.GetType("Python.Runtime.AssemblyManager")!
-                .GetMethod("Shutdown", BindingFlags.Static | BindingFlags.NonPublic)!.Invoke(null, null);
+            ForgetAssemblies();
             Py.Import("sys").GetAttr("path").InvokeMethod("append", sdk.ToPython());
             var sharing = Py.Import("mgrp_runtime.sharing");
             sharing.InvokeMethod("install");
@@ -73,5 +73,15 @@ internal static class EmbeddedPython
         {
             PythonEngine.BeginAllowThreads();
         }
+    }
+
+    /// <summary>Python.NET notes every assembly for 'import clr', so that no .NET module could be unloaded any more.</summary>
+    private static void ForgetAssemblies()
+    {
+        const BindingFlags Private = BindingFlags.Static | BindingFlags.NonPublic;
+        var manager = typeof(Py).Assembly.GetType("Python.Runtime.AssemblyManager")!;
+        manager.GetMethod("Shutdown", Private)!.Invoke(null, null);
+        ((ConcurrentQueue<Assembly>)manager.GetField("assemblies", Private)!.GetValue(null)!).Clear();
+        ((IDictionary)manager.GetField("namespaces", Private)!.GetValue(null)!).Clear();
     }
 }

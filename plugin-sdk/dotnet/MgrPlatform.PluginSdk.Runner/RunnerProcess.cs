@@ -21,7 +21,6 @@ internal sealed class RunnerProcess : IDisposable
     private readonly ConcurrentDictionary<long, CancellationTokenSource> _running = new();
     private SemaphoreSlim _commandSlots = new(DefaultConcurrency);
     private int _waitingCommands;
-    private int _replyBytes = 16 * 1024 * 1024;
     private ModuleInstance? _instance;
     private PluginCode? _code;
 
@@ -225,11 +224,6 @@ internal sealed class RunnerProcess : IDisposable
             _connection.MessageBytes = (int)messageBytes;
         }
 
-        if (Answers.Integer(limits, "reply_bytes") is > 0 and <= int.MaxValue / 4 and var replyBytes)
-        {
-            _replyBytes = (int)replyBytes;
-        }
-
         if (Answers.Integer(limits, "concurrency") is > 0 and <= 1024 and var concurrency)
         {
             _commandSlots = new SemaphoreSlim((int)concurrency);
@@ -287,32 +281,12 @@ internal sealed class RunnerProcess : IDisposable
 
         try
         {
-            var reply = await Instance().HandleAsync("command", parameters, cancellationToken).ConfigureAwait(false);
-            return Bounded(reply!);
+            return await Instance().HandleAsync("command", parameters, cancellationToken).ConfigureAwait(false);
         }
         finally
         {
             slots.Release();
         }
-    }
-
-    private JsonObject Bounded(JsonObject reply)
-    {
-        // In UTF-8 each character takes at most three bytes, so that only a large reply has to be counted.
-        var output = (string)reply["stdout"]!;
-        var status = (string)reply["stderr"]!;
-        if ((output.Length + (long)status.Length) * 3 <= _replyBytes
-            || (long)System.Text.Encoding.UTF8.GetByteCount(output) + System.Text.Encoding.UTF8.GetByteCount(status) <= _replyBytes)
-        {
-            return reply;
-        }
-
-        return new JsonObject
-        {
-            ["retval"] = -ErrorCode.Invalid,
-            ["stdout"] = "",
-            ["stderr"] = $"the module's reply is larger than {_replyBytes} bytes, which is the limit; this is a bug of the module",
-        };
     }
 
     private async ValueTask<JsonObject?> ShutdownAsync(JsonElement parameters, CancellationToken cancellationToken)

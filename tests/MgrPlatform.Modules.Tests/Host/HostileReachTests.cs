@@ -49,7 +49,8 @@ public sealed class HostileReachTests
         test.Backend.Disable(evil);
         await test.UntilAsync(evil, static status => status.State == ModuleState.Disabled, "disabled");
         var isHit = reach == "group" && attack != "fork";
-        await test.UntilAsync(Neighbour, status => status.State == ModuleState.Running && status.Runs > 1 == isHit, $"hit: {isHit}");
+        await test.UntilAsync(
+            Neighbour, status => status is { State: ModuleState.Running, CurrentRun: { } run } && run > 1 == isHit, $"hit: {isHit}");
         if (isHit && attack is not ("garbage" or "huge line"))
         {
             await NamedAsync(test, "MGR_MODULE_SHARED", $"Module '{evil}' has broken mgrp-shared");

@@ -20,6 +20,7 @@ public sealed class ModuleInstance : IAsyncDisposable
     private readonly LogBatch _log;
     private readonly CancellationTokenSource _stopping = new();
     private readonly Lock _gate = new();
+    private ReplyLimit _replyLimit = new();
     private LoadedModule? _loaded;
     private Task _serve = Task.CompletedTask;
     private bool _started;
@@ -83,7 +84,7 @@ public sealed class ModuleInstance : IAsyncDisposable
             {
                 "initialize" => Initialize(parameters),
                 "start" => Start(),
-                "command" => await CommandAsync(parameters, cancellationToken).ConfigureAwait(false),
+                "command" => _replyLimit.Apply(await CommandAsync(parameters, cancellationToken).ConfigureAwait(false)),
                 "notify" => await NotifyAsync(parameters, cancellationToken).ConfigureAwait(false),
                 "remote" => await RemoteAsync(parameters, cancellationToken).ConfigureAwait(false),
                 "ping" => [],
@@ -157,6 +158,7 @@ public sealed class ModuleInstance : IAsyncDisposable
 
     private JsonObject Initialize(JsonElement parameters)
     {
+        _replyLimit = ReplyLimit.Of(parameters);
         if (_loaded is not null)
         {
             throw new ModuleCallException(-ErrorCode.Invalid, "initialize came twice");
