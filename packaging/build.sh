@@ -67,9 +67,16 @@ tree() {
   net publish plugin-sdk/dotnet/MgrPlatform.PluginSdk.Runner "${own[@]}" -p:AppHostRelativeDotNet=../../runtime -o "$2/sdk/dotnet"
   rm -r "$2"/sdk/{jint,shared}/*
   net publish src/MgrPlatform.SharedRunner "${own[@]}" -p:AppHostRelativeDotNet=../../runtime -o "$2/sdk/shared"
+  # For another processor .NET passes clang's --target, which gcc refuses.
+  cat > "$work/$tools-gcc" <<END
+#!/bin/sh
+for word; do shift; case \$word in --target=*) ;; *) set -- "\$@" "\$word" ;; esac; done
+exec $tools-gcc "\$@"
+END
+  chmod +x "$work/$tools-gcc"
   for program in Cli Script; do
-    net publish "src/MgrPlatform.$program.Native" -r "${rid[$1]}" -p:CppCompilerAndLinker="$tools-gcc" -p:ObjCopyName="$tools-objcopy" \
-      -p:CrossCompileRid= -o "$work/$program-$1"
+    net publish "src/MgrPlatform.$program.Native" -r "${rid[$1]}" -p:CppCompilerAndLinker="$work/$tools-gcc" \
+      -p:ObjCopyName="$tools-objcopy" -o "$work/$program-$1"
   done
   cp "$work/Cli-$1/mgrp" "$2"
   cp "$work/Script-$1/mgrp-js" "$2/sdk/jint"
