@@ -1,5 +1,6 @@
 using MgrPlatform.Integration.Tests.Kit;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Integration.Tests.Start;
 
