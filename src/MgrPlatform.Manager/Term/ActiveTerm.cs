@@ -61,6 +61,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     private readonly PgDocumentSource _pgDocuments;
     private readonly DaemonServer _server;
     private readonly CommandDispatcher _dispatcher;
+    private readonly CommandAudit _audit;
     private readonly AdminSocketWords _words;
     private readonly TellWords _ownWords;
     private readonly RunningOptions _running;
@@ -99,6 +100,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         Host = new ModuleHost(HostOptions(options), Backend, _time, loggers);
         _dispatcher = new CommandDispatcher(
             Host, new OwnCommandExecutor(OwnContext, Connections, AskMonitorsAsync), options.CommandPatience, _time);
+        _audit = new CommandAudit(line => sender.Log(new ClusterLogEntry("audit", "info", line)));
         _words = new AdminSocketWords(identity.CephVersion, () => TellWords.With(_dispatcher.Table));
         _steering = new PoolSteering(AskMonitorsAsync, loggers.CreateLogger<PoolSteering>());
         _metadata = new MetadataFetcher(monitors, _daemons, Post, _logger, _stopping.Token);
@@ -205,7 +207,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     public Task<CommandResult> ExecuteAsync(CommandRequest request, bool isTell, CancellationToken cancellationToken) =>
         isTell && (_ownWords.TryAnswer(request) ?? _words.TryAnswer(request)) is { } answer
             ? Task.FromResult(answer)
-            : _dispatcher.ExecuteAsync(request, cancellationToken);
+            : _dispatcher.ExecuteAsync(_audit.Watch(request), cancellationToken);
 
     public async ValueTask DisposeAsync()
     {

@@ -92,6 +92,30 @@ public sealed class CommandDispatcherTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Writes_and_refusals_are_audited_without_what_may_be_secret()
+    {
+        List<string> lines = [];
+        var (audit, reader) = (new CommandAudit(lines.Add), new CommandCaller("client.reader", static asked => asked.Permission == "r"));
+        CommandRequest[] requests =
+        [
+            Request("pg stat", reader),
+            Request("osd scrub", reader, ("who", "0")),
+            Request("module reload", null, ("module", "a"), ("Password", "word"), ("url", "https://hook/T0"), ("note", "a\n")),
+        ];
+        foreach (var request in requests)
+        {
+            await Desk(Long).ExecuteAsync(audit.Watch(request), Token);
+        }
+
+        Assert.Equal(
+            """
+            entity='client.reader' cmd=[{"prefix":"osd scrub","who":"0"}]: access denied
+            entity='client.admin' cmd=[{"prefix":"module reload","module":"a","Password":"***","url":"***","note":"***"}]: dispatch
+            """,
+            string.Join('\n', lines));
+    }
+
+    [Fact]
     public async Task Arguments_are_held_against_the_declaration()
     {
         var result = await Desk(Long).ExecuteAsync(Request("osd df", null, ("output_method", "sideways")), Token);
