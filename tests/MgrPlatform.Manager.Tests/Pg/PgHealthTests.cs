@@ -32,6 +32,18 @@ public sealed partial class PgHealthTests
         }
     }
 
+    [Fact]
+    public void An_alert_of_a_newer_BlueStore_has_its_text()
+    {
+        var scene = PgScene.Load("healthy");
+        Dictionary<string, string> alerts = new() { ["BLUESTORE_SLOW_OP_ALERT"] = "slow" };
+        var osd = scene.Play().Current.Osds[0] with { Alerts = new Dictionary<int, IReadOnlyDictionary<string, string>> { [0] = alerts } };
+
+        var checks = PgHealth.Check(new(scene.OsdMap, [], new[] { osd }.ToDictionary(static _ => 0)), scene.Now, new PgHealthOptions());
+
+        Assert.Equal("1 OSD(s) experiencing slow operations in BlueStore", checks["BLUESTORE_SLOW_OP_ALERT"].Summary);
+    }
+
     [Theory]
     [InlineData(Release.Pacific, "lonely,ecp")]
     [InlineData(Release.Reef, "device_health_metrics,lonely,ecp")]

@@ -22,6 +22,11 @@ internal sealed class OsdChecks(PgMapSnapshot map, UTime now, PgHealthOptions op
         ["BLUESTORE_NO_PER_PG_OMAP"] = " reporting legacy (not per-pg) BlueStore omap",
         ["BLUESTORE_NO_PER_POOL_OMAP"] = " reporting legacy (not per-pool) BlueStore omap usage stats",
         ["BLUESTORE_SPURIOUS_READ_ERRORS"] = " have spurious read errors",
+        ["BLUESTORE_SLOW_OP_ALERT"] = " experiencing slow operations in BlueStore",
+        ["BLOCK_DEVICE_STALLED_READ_ALERT"] = " experiencing stalled read in block device of BlueStore",
+        ["WAL_DEVICE_STALLED_READ_ALERT"] = " experiencing stalled read in wal device of BlueFS",
+        ["DB_DEVICE_STALLED_READ_ALERT"] = " experiencing stalled read in db device of BlueFS",
+        ["EXTBLKDEV"] = " reporting problems with ExtBlkDev plugin",
     };
 
     private readonly CrushView? _crush = map.OsdMap.Client.Crush is { } crush ? new CrushView(crush) : null;
