@@ -228,7 +228,7 @@ public sealed class RestModule : MgrModule
                 return await RestServer.StartAsync(
                     settings with { Port = ports.Current }, certificate, routes, gatekeeper, Log, cancellationToken);
             }
-            catch (IOException error) when (Reason(error) is { } reason)
+            catch (Exception error) when (error is IOException or SocketException)
             {
                 var isOver = Host.Time.GetElapsedTime(began) > BindLimit;
                 if (error.InnerException is AddressInUseException && ports.TryNext(isOver))
@@ -241,7 +241,7 @@ public sealed class RestModule : MgrModule
                     throw new UnusableSettingsException(string.Create(
                         CultureInfo.InvariantCulture,
                         $"{settings.Address} port {ports.Current}: "
-                            + $"{reason}; choose another with 'ceph config set mgr mgr/rest/server_port PORT', or server_addr"));
+                            + $"{Reason(error)}; choose another with 'ceph config set mgr mgr/rest/server_port PORT', or server_addr"));
                 }
             }
 
@@ -261,7 +261,7 @@ public sealed class RestModule : MgrModule
         }
     }
 
-    private static string? Reason(IOException error) => error.InnerException switch
+    private static string Reason(Exception error) => error.InnerException switch
     {
         AddressInUseException inUse => inUse.Message,
         SocketException socket => socket.Message,

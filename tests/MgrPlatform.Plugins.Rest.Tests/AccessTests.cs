@@ -185,6 +185,16 @@ public sealed class AccessTests
         await second.UntilAsync(static host => host.PublishedUri is not null && host.Health.IsEmpty);
     }
 
+    [Fact]
+    public async Task An_address_that_this_host_does_not_have_is_named_in_health()
+    {
+        await using var host = await TestHost.StartAsync<RestModule>(static options => options.Options["server_addr"] = "203.0.113.7");
+
+        await host.UntilAsync(static host => host.Health.ContainsKey("REST_NOT_LISTENING"));
+
+        Assert.Contains("203.0.113.7 port", host.Health["REST_NOT_LISTENING"].Summary, StringComparison.Ordinal);
+    }
+
     private static async Task<TestHost<RestModule>> StartFindingAsync(Action<TestHostSetup> setup)
     {
         var host = await TestHost.StartAsync<RestModule>(options =>
