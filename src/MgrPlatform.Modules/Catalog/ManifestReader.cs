@@ -42,6 +42,10 @@ public static partial class ManifestReader
             using var document = JsonDocument.Parse(json.Span.StartsWith(ByteOrderMark) ? json[ByteOrderMark.Length..] : json, Lenient);
             return new Reader().Read(document.RootElement);
         }
+        catch (JsonException) when (json.Span is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] or [_, 0, _, 0, ..] or [0, _, 0, ..])
+        {
+            return (null, [$"{PluginManifest.FileName} is saved as UTF-16; save it as UTF-8"]);
+        }
         catch (JsonException error)
         {
             return (null, [$"{PluginManifest.FileName} is not JSON: line {error.LineNumber + 1}, column {error.BytePositionInLine + 1}"]);

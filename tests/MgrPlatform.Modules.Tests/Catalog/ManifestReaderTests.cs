@@ -8,6 +8,13 @@ namespace MgrPlatform.Modules.Tests.Catalog;
 
 public sealed class ManifestReaderTests
 {
+    [Theory]
+    [InlineData("FFFE7B007D00")]
+    [InlineData("FEFF007B007D")]
+    [InlineData("7B007D00")]
+    public void UTF16_is_named(string bytes) => Assert.Equal(
+        "plugin.json is saved as UTF-16; save it as UTF-8", Assert.Single(ManifestReader.Read(Convert.FromHexString(bytes)).Problems));
+
     [Fact]
     public void A_full_manifest_is_read()
     {
