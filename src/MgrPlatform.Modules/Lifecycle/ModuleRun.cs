@@ -76,7 +76,10 @@ internal sealed class ModuleRun
     public Plugin Plugin => _plugin;
 
     /// <summary>What counts now: an operator may change it while the module runs.</summary>
-    public PluginLimits Limits => _limits();
+    public PluginLimits Limits => IsAttached ? _limits() with { CommandDeadline = Timeout.InfiniteTimeSpan } : _limits();
+
+    /// <summary>Started by hand: it may stand in a debugger for as long as its author thinks.</summary>
+    public bool IsAttached { get; init; }
 
     public IRunner Runner => _runner;
 
@@ -187,6 +190,11 @@ internal sealed class ModuleRun
     /// </summary>
     public string? FindFault(ModuleHostOptions options)
     {
+        if (IsAttached)
+        {
+            return null;
+        }
+
         var stuck = _underWay.Values.OrderBy(command => command.Started).FirstOrDefault();
         if (stuck is not null)
         {
@@ -288,7 +296,9 @@ internal sealed class ModuleRun
         {
             call.Cancel();
             DumpStacks($"command '{request.Prefix}' passed its deadline");
-            return TimedOut(request.Prefix, Limits.CommandDeadline, "the module is still busy with it");
+            return TimedOut(
+                request.Prefix, Limits.CommandDeadline,
+                $"the module is still busy with it. The option mgr/{_plugin.Name}/command_deadline_s gives it more time");
         }
         catch (OperationCanceledException)
         {

@@ -221,7 +221,10 @@ internal sealed class RunSupervisor(ModuleAgent agent, HostContext context) : IA
 
                 var run = new ModuleRun(
                     number, plugin, runner, declarations, agent.Account, agent.Log, context.Time, () =>
-                        agent.LimitsOf(plugin, declarations));
+                        agent.LimitsOf(plugin, declarations))
+                {
+                    IsAttached = attach,
+                };
                 cancel.Token.ThrowIfCancellationRequested();
                 _runs[number] = run;
                 registered = true;

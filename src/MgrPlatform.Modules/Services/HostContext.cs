@@ -147,13 +147,20 @@ internal sealed partial class HostContext(
             LogFiles.Write(agent.Name, line);
         }
 
-        if (Backend.Options.GetValueOrDefault(prefix + "log_to_cluster") == "true"
-            && line.Level >= ModuleLogLine.Parse(Backend.Options.GetValueOrDefault(prefix + "log_to_cluster_level", "info")))
+        string? Option(string name) => Backend.Options.GetValueOrDefault(prefix + name) ?? agent.Current?.Options.Default(name)?.Text;
+        if (Option("log_to_cluster") != "true" || line.Level < ModuleLogLine.Parse(Option("log_to_cluster_level") ?? "info"))
         {
-            Backend.WriteClusterLog(new ClusterLogEntry(
-                "cluster",
-                ModuleLogLine.Name(line.Level) is "critical" or "error" ? "error" : ModuleLogLine.Name(line.Level),
-                $"{agent.Name}: {line.Text}"));
+            return;
+        }
+
+        var level = line.Level >= LogLevel.Error ? "error" : ModuleLogLine.Name(line.Level);
+        if (agent.Plugin is not { IsCephPlugin: true })
+        {
+            Backend.WriteClusterLog(new ClusterLogEntry("cluster", level, $"{agent.Name}: {line.Text}"));
+        }
+        else if (line.Source is not ("host" or "stdout" or "stderr"))
+        {
+            Backend.WriteClusterLog(new ClusterLogEntry(agent.Name, level, line.Text));
         }
     }
 

@@ -104,7 +104,9 @@ public sealed class ModuleRunTests : IAsyncDisposable
         _runner.Calls[1].Answer(Fine);
 
         Assert.Equal(
-            (-Errno.TimedOut, "", "'slow' got no answer from module 'hello' within 30 s; the module is still busy with it"), Show(late));
+            (-Errno.TimedOut, "", "'slow' got no answer from module 'hello' within 30 s; the module is still busy with it. "
+                + "The option mgr/hello/command_deadline_s gives it more time"),
+            Show(late));
         Assert.Equal(
             (-Errno.TryAgain, "", "module 'hello' is busy with 'slow' since 31 s, past its deadline; try again later"), Show(refused));
         Assert.Equal(0, (await next.WaitAsync(Patience, TestContext.Current.CancellationToken)).Code);
