@@ -43,7 +43,9 @@ public sealed class CephVerbTests
         "mgrp: Argument 'js' not recognized. Must be one of: 'dotnet', 'python', 'javascript'; see 'mgrp module new --help'\n",
         "module", "new", "x", "--lang", "js")]
     [InlineData("mgrp: ceph: no command given; 'mgrp ceph fs status' sends one, 'mgrp ceph --help' lists all\n", "ceph")]
-    [InlineData("mgrp: ceph: no format 'toml'; use json, json-pretty, yaml, plain or template='{{key}}'\n", "ceph", "-s", "-f", "toml")]
+    [InlineData(
+        "mgrp: ceph: no format 'toml'; use json, json-pretty, yaml, plain, scriban='{{ key }}' or template='{{key}}'\n",
+        "ceph", "-s", "-f", "toml")]
     public async Task A_mistake_is_one_line_that_says_what_to_do(string line, params string[] arguments)
     {
         var run = await RunAsync(arguments);

@@ -36,7 +36,7 @@ public sealed class PackedPluginTests
         await cluster.AskAsync($"module index set {folder}/shelf/index.json");
 
         Assert.Equal("hello 0.1.0 (signed by ops) is installed and runs\n", await MgrpAsync("ceph module install hello"));
-        Assert.Equal("ahoy\n", await MgrpAsync("ceph hello"));
+        Assert.Equal("ahoy", await MgrpAsync("ceph hello"));
         Assert.DoesNotMatch(@"\.env|\.sdk|linter|mgrp", await ShellAsync("cd shelf && tar xvf hello-0.1.0.mgrp"));
         Assert.Equal(
             "Verified OK\n", await ShellAsync("openssl dgst -sha256 -verify pub -signature shelf/contents.sig shelf/contents.json"));

@@ -157,7 +157,7 @@ public sealed class RealCluster : IAsyncDisposable
         }
         catch (TimeoutException error)
         {
-            var last = Directory.GetFiles(Folder, "osd.*.log").Order(StringComparer.Ordinal)
+            var last = Directory.GetFiles(Folder, "osd.*.log").Concat(Directory.GetFiles(Folder, "mgr.*.log")).Order(StringComparer.Ordinal)
                 .SelectMany(static log => File.ReadLines(log).TakeLast(LastLines).Prepend(Path.GetFileName(log)));
             throw new TimeoutException($"{error.Message}\n{string.Join('\n', last)}", error);
         }
