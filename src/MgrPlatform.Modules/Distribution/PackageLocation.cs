@@ -10,7 +10,8 @@ internal static class PackageLocation
 
     /// <exception cref="CommandException">It is neither, or holds a password.</exception>
     public static Uri Parse(string text) =>
-        !Uri.TryCreate(text, UriKind.Absolute, out var uri) || uri.Scheme is not ("file" or "http" or "https")
+        !Uri.TryCreate(text is ['/', ..] ? AsUrl(text) : text, UriKind.Absolute, out var uri)
+        || uri.Scheme is not ("file" or "http" or "https")
             ? throw new CommandException(Errno.Invalid, "name a URL with http or https, or an absolute path on the managers' hosts")
             : uri.UserInfo.Length > 0 ? throw new CommandException(Errno.Invalid, "a URL may not hold a user or a password")
             : uri;
@@ -19,7 +20,7 @@ internal static class PackageLocation
     public static string Show(Uri uri) => uri.IsFile ? uri.LocalPath : uri.GetLeftPart(UriPartial.Path);
 
     public static Uri Beside(Uri index, string file) => index.IsFile
-        ? new Uri(Path.Combine(Path.GetDirectoryName(index.LocalPath)!, file))
+        ? Parse(Path.Combine(Path.GetDirectoryName(index.LocalPath)!, file))
         : new Uri(index, Uri.EscapeDataString(file));
 
     /// <exception cref="CommandException">It cannot be had, or is longer than <paramref name="mostBytes"/>.</exception>
@@ -70,4 +71,8 @@ internal static class PackageLocation
             }
         }
     }
+
+    /// <summary>Given a bare path, <see cref="Uri"/> mangles percent signs and letters outside ASCII.</summary>
+    private static string AsUrl(string path) =>
+        "file:///" + string.Join('/', path.Split('/', StringSplitOptions.RemoveEmptyEntries).Select(Uri.EscapeDataString));
 }

@@ -53,16 +53,17 @@ public sealed class ModuleListTests
         await using var cluster = await TestCluster.StartAsync();
         await cluster.AskAsync("osd status");
 
-        var lines = (await cluster.AskAsync("module ls")).Split('\n');
+        var lines = (await cluster.AskAsync("module ls")).TrimEnd('\n').Split('\n');
         var json = (await cluster.JsonAsync("module ls"))[0]!;
 
         Assert.Equal(4, lines.Length);
         Assert.Equal(
-            ["NAME", "LANGUAGE", "STATE", "SINCE", "PID", "CPU", "MEMORY", "CALLS", "P99", "RESTARTS", "DENIED", "LAST ERROR"],
+            ["NAME", "LANGUAGE", "STATE", "SINCE", "PID", "CPU", "MEMORY", "CALLS", "P99", "RESTARTS", "DENIED", "VERSION", "LAST ERROR"],
             Cells(lines[0]));
         var cells = Cells(lines[1]);
         Assert.Equal(["fsstatus", "python", "running"], cells[..3]);
-        Assert.Equal((Text(json, "pid"), "1", "0", "0", "-"), (cells[4], cells[7], cells[9], cells[10], cells[11]));
+        Assert.Equal((Text(json, "pid"), "1"), (cells[4], cells[7]));
+        Assert.Equal(["0", "0", Text(json, "version"), "-"], cells[9..]);
         Assert.StartsWith(cells[3][..^1], Text(json, "since"), StringComparison.Ordinal);
         Assert.Matches(@"^\d+\.\d%$", cells[5]);
         Assert.Matches(@"^\d+\.\dM$", cells[6]);

@@ -33,7 +33,8 @@ public sealed class PackedPluginTests
         await MgrpAsync("module sign shelf/hello-0.1.0.mgrp --key key.pem");
         await MgrpAsync("module index shelf");
         await cluster.AskAsync("module trust add ops", await ShellAsync("cat pub"));
-        await cluster.AskAsync($"module index set {folder}/shelf/index.json");
+        Directory.CreateSymbolicLink($"{folder}/é府#%41", "shelf");
+        await cluster.AskAsync($"module index set {folder}/é府#%41/index.json");
 
         Assert.Equal("hello 0.1.0 (signed by ops) is installed and runs\n", await MgrpAsync("ceph module install hello"));
         Assert.Equal("ahoy", await MgrpAsync("ceph hello"));
