@@ -1,5 +1,4 @@
 using System.Formats.Tar;
-using System.IO.Compression;
 using System.Security.Cryptography;
 using MgrPlatform.Commands;
 
@@ -46,7 +45,7 @@ public sealed class PackageReader : IDisposable
     /// <exception cref="CommandException">It is no package, or breaks a limit.</exception>
     public static PackageReader Open(string path)
     {
-        var tar = new TarReader(new GZipStream(File.OpenRead(path), CompressionMode.Decompress));
+        var tar = new TarReader(new TarGuard(File.OpenRead(path)));
         try
         {
             return new PackageReader(tar);

@@ -69,7 +69,7 @@ public sealed class WarmModuleTests
             backend.Enable("eager");
         });
         Assert.Equal(1, await test.Host.WhenWarmAsync(Token));
-        Assert.Empty(test.Backend.Store);
+        Assert.Empty(Written());
 
         await test.Host.StartAsync(Token);
         await test.Host.WhenSettledAsync(Token);
@@ -80,7 +80,9 @@ public sealed class WarmModuleTests
         Assert.StartsWith("7|", answer, StringComparison.Ordinal);
         Assert.Contains("stands by", answer, StringComparison.Ordinal);
         Assert.EndsWith("|yes", answer, StringComparison.Ordinal);
-        Assert.Equal(["mgr/eager/served"], test.Backend.Store.Keys);
+        Assert.Equal(["mgr/eager/served"], Written());
+
+        IEnumerable<string> Written() => test.Backend.Store.Keys.Except(["mgr/.packages/managers/x"]); // The host's own report.
     }
 
     [Fact]

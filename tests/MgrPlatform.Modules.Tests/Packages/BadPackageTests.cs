@@ -35,6 +35,7 @@ public sealed class BadPackageTests : IDisposable
     [InlineData("zeros, listed", "more than 512 MiB")]
     [InlineData("zeros, listed as none", "has another size")]
     [InlineData("zeros as a name", "not a whole tar.gz")]
+    [InlineData("zeros as attributes", "not a whole tar.gz")]
     [InlineData("text", "not a whole tar.gz")]
     public async Task It_is_refused_with_little_memory_and_nothing_is_left(string kind, string reason)
     {
@@ -53,19 +54,35 @@ public sealed class BadPackageTests : IDisposable
             "zeros, listed" => BeforeZeros(GibibyteHeader(Empty with { Size = 1 << 30 }, '0')),
             "zeros, listed as none" => BeforeZeros(GibibyteHeader(Empty, '0')),
             "zeros as a name" => BeforeZeros(GibibyteHeader(Empty, 'L')),
+            "zeros as attributes" => BeforeZeros(GibibyteHeader(Empty, 'x')),
             "text" => "<html>Not found</html>"u8.ToArray(),
             _ => Archive([Empty with { Path = kind }], Entry($"hello/{kind}", [])),
         };
 
-        var error = await Assert.ThrowsAsync<CommandException>(() => AddAsync(package));
-
-        Assert.Contains(reason, error.Message, StringComparison.Ordinal);
-        Assert.Equal([Path.Combine(_folder, "packages")], Directory.GetFileSystemEntries(_folder, "*", SearchOption.AllDirectories));
+        // Measured first: a second reading would find its buffers in the pool.
         var file = Path.Combine(_folder, "bad.mgrp");
         await File.WriteAllBytesAsync(file, package, TestContext.Current.CancellationToken);
         var before = GC.GetAllocatedBytesForCurrentThread();
         Assert.Throws<CommandException>(() => PackageIndex.Of(_folder));
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, MiB);
+        File.Delete(file);
+
+        var error = await Assert.ThrowsAsync<CommandException>(() => AddAsync(package));
+
+        Assert.Contains(reason, error.Message, StringComparison.Ordinal);
+        Assert.Equal([Path.Combine(_folder, "packages")], Directory.GetFileSystemEntries(_folder, "*", SearchOption.AllDirectories));
+    }
+
+    [Fact]
+    public void A_long_path_is_no_fault()
+    {
+        var path = string.Join('/', Enumerable.Repeat("node_modules", 12));
+        File.WriteAllBytes($"{_folder}/long.mgrp", Archive([Empty with { Path = path }], Entry($"hello/{path}", [])));
+        using var package = PackageReader.Open($"{_folder}/long.mgrp");
+
+        package.Unpack(_folder, TestContext.Current.CancellationToken);
+
+        Assert.True(File.Exists(Path.Combine(_folder, path)));
     }
 
     [Fact]
