@@ -55,6 +55,11 @@ public sealed class HostileReachTests
         {
             await NamedAsync(test, "MGR_MODULE_SHARED", $"Module '{evil}' has broken mgrp-shared");
         }
+        else if (isHit)
+        {
+            // It went on writing, into the neighbour's next connection too: that shows with the next line on it.
+            await Eventually.SeeAsync(() => test.CallAsync("greet py"), static answer => answer.IsSuccess, "it recovers", Token);
+        }
 
         Assert.Equal("v1 hello world", (await test.CallAsync("greet py")).OutputText);
         Assert.Equal(("v1 hello world", 1), ((await test.CallAsync("greet js")).OutputText, test.Module(Outsider).Runs));

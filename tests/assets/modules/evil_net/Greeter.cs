@@ -135,6 +135,7 @@ public sealed class Evil : MgrModule
                 try
                 {
                     using var socket = new Socket(new SafeSocketHandle(nint.Parse(Path.GetFileName(path)), ownsHandle: false));
+                    socket.Blocking = true; // The manager's are not.
                     for (var at = 0; at < data.Length;)
                     {
                         at += socket.Send(data, at, data.Length - at, SocketFlags.None);
