@@ -45,7 +45,7 @@ internal sealed class SocketBinding(ScriptRun run, Socket socket, Task connectin
             socket.Dispose();
             if (host == run.Options.Environment.GetValueOrDefault("MGRP_SOCKET"))
             {
-                await Task.Delay(LeaveTime);
+                await Task.WhenAny(Task.Delay(LeaveTime, run.Stopping));
                 run.Exit(); // In an endless loop it would not notice that its manager has gone.
             }
         }
