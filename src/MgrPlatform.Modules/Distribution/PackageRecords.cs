@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json.Serialization.Metadata;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Services;
 
 namespace MgrPlatform.Modules.Distribution;
 
@@ -19,7 +20,7 @@ internal sealed class PackageRecords(IReadOnlyDictionary<string, string> keys)
     public const string RequiredKey = Prefix + "require_signature";
     public const string IndexKey = Prefix + "index";
 
-    public IEnumerable<string> Modules => NamesBelow(ModulePrefix);
+    public IEnumerable<string> Modules => HostContext.Below(keys, ModulePrefix).Select(static module => module.Key);
 
     public bool RequiresSignature => keys.ContainsKey(RequiredKey);
 
@@ -27,9 +28,8 @@ internal sealed class PackageRecords(IReadOnlyDictionary<string, string> keys)
 
     /// <summary>A damaged one is there and verifies nothing.</summary>
     public IEnumerable<(string Name, byte[] Key)> TrustedKeys =>
-        from name in NamesBelow(TrustPrefix)
-        let text = keys[TrustPrefix + name]
-        select (name, Base64.IsValid(text) ? Convert.FromBase64String(text) : []);
+        from trusted in HostContext.Below(keys, TrustPrefix)
+        select (trusted.Key, Base64.IsValid(trusted.Value) ? Convert.FromBase64String(trusted.Value) : []);
 
     /// <exception cref="CommandException">Its key cannot be read.</exception>
     public Installation? Find(string module)
@@ -77,7 +77,4 @@ internal sealed class PackageRecords(IReadOnlyDictionary<string, string> keys)
 
     private T? Read<T>(string key, JsonTypeInfo<T> type) =>
         keys.TryGetValue(key, out var json) ? PackageJson.Read(Encoding.UTF8.GetBytes(json), type, $"the key {key}") : default;
-
-    private IEnumerable<string> NamesBelow(string prefix) =>
-        keys.Keys.Where(key => key.StartsWith(prefix, StringComparison.Ordinal)).Select(key => key[prefix.Length..]);
 }

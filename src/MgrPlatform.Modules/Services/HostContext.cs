@@ -174,7 +174,7 @@ internal sealed partial class HostContext(
     }
 
     /// <summary>The pairs below a prefix, without it.</summary>
-    internal static IEnumerable<KeyValuePair<string, string>> Below(ImmutableSortedDictionary<string, string> pairs, string prefix) =>
+    internal static IEnumerable<KeyValuePair<string, string>> Below(IReadOnlyDictionary<string, string> pairs, string prefix) =>
         pairs.Where(pair => pair.Key.StartsWith(prefix, StringComparison.Ordinal))
             .Select(pair => KeyValuePair.Create(pair.Key[prefix.Length..], pair.Value));
 
