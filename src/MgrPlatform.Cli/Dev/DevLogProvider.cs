@@ -7,7 +7,7 @@ namespace MgrPlatform.Cli.Dev;
 /// <summary>Every line to the log file, and to whoever decides what of it the terminal shows: level, category, text.</summary>
 internal sealed class DevLogProvider(LogFile file, TimeProvider time, Action<LogLevel, string, string> toTerminal) : ILoggerProvider
 {
-    public ILogger CreateLogger(string categoryName) => new Logger(this, categoryName[(categoryName.LastIndexOf('.') + 1)..]);
+    public ILogger CreateLogger(string categoryName) => new LineLogger(categoryName, Write);
 
     public void Dispose()
     {
@@ -28,21 +28,4 @@ internal sealed class DevLogProvider(LogFile file, TimeProvider time, Action<Log
         LogLevel.Warning => "warning",
         _ => "error",
     };
-
-    private sealed class Logger(DevLogProvider provider, string category) : ILogger
-    {
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => logLevel != LogLevel.None;
-
-        public void Log<TState>(
-            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
-        {
-            if (IsEnabled(logLevel))
-            {
-                provider.Write(logLevel, category, formatter(state, exception), exception);
-            }
-        }
-    }
 }
