@@ -17,6 +17,7 @@ public sealed class OfficialTool
 
     private readonly ConcurrentDictionary<int, TaskCompletionSource<CephRun>> _calls = new();
     private readonly Process _server;
+    private readonly Task _reading;
     private int _last;
 
     private OfficialTool(CephInstallation installation)
@@ -29,7 +30,7 @@ public sealed class OfficialTool
         info.RedirectStandardInput = info.RedirectStandardOutput = true;
         info.Environment.Remove("CEPH_ARGS");
         _server = Process.Start(info)!;
-        _ = ReadAsync();
+        _reading = ReadAsync();
     }
 
     /// <summary>Runs it to its end, within <see cref="CephRun.Limit"/>.</summary>
@@ -64,7 +65,10 @@ public sealed class OfficialTool
             _server.StandardInput.Flush();
         }
 
-        return await call.Task.WaitAsync(cancellationToken);
+        // The server keeps the limit of a call; this one is for a server that hangs.
+        var first = await Task.WhenAny(call.Task, _reading).WaitAsync(2 * CephRun.Limit, cancellationToken);
+        await first;
+        return await call.Task;
     }
 
     private async Task ReadAsync()
@@ -81,9 +85,6 @@ public sealed class OfficialTool
             }
         }
 
-        foreach (var call in _calls.Values)
-        {
-            call.TrySetException(new InvalidOperationException("the process that calls the official tool has ended"));
-        }
+        throw new InvalidOperationException("the process that calls the official tool has ended");
     }
 }

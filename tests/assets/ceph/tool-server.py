@@ -15,6 +15,8 @@ import tempfile
 
 LIMIT = 120  # seconds; the call then ends with code 124
 PATH = '/usr/bin/ceph'
+# Not sys.stdout: with PYTHONUNBUFFERED it drops the rest of a long line when a signal interrupts the write.
+ANSWERS = open(1, 'w', closefd=False)
 with open(PATH) as file:
     TOOL = compile(file.read(), PATH, 'exec')
 exec(TOOL, {'__name__': 'ceph', '__file__': PATH})  # under this name it only imports and defines
@@ -70,7 +72,8 @@ def finish(running):
         for file in files:
             file.close()
         code = os.waitstatus_to_exitcode(status)
-        print(json.dumps({'id': number, 'code': code if code >= 0 else 128 - code, 'out': out, 'err': err}), flush=True)
+        answer = {'id': number, 'code': code if code >= 0 else 128 - code, 'out': out, 'err': err}
+        print(json.dumps(answer), file=ANSWERS, flush=True)
 
 
 def serve():
