@@ -275,6 +275,17 @@ export interface Mgr<O extends OptionTable = any> {
   upmaps(pools: string[], settings?: { maxDeviation?: number; maxMoves?: number; draft?: OsdMapDraft }): Promise<{ moves: number; upmap_items: UpmapItems }>;
   /** What a librados client is to log in with: paths, never a key. Needs the capability `rados`. */
   radosLogin(): Promise<{ name: string; cluster: string; conf: string | null; options: Record<string, string> }>;
+  /** Where this module answers on the active manager. Needs the document `mgr_map`. */
+  activeUri(): Promise<string | null>;
+  /** Has daemons count operations by client, pool or object, until the run ends. Needs the document `perf_queries`. */
+  addPerfQuery(service: 'osd' | 'mds', query: {
+    key_descriptor: { type: string; regex: string }[];
+    performance_counter_descriptors: string[];
+    limit?: { order_by: string; max_count: number };
+  }): Promise<number>;
+  /** What was reported to a query since the last call. */
+  takePerfQuery(id: number): Promise<{ rows: { key: string[][]; counters: [number, number][] }[]; dropped: number; delayed_ranks: number[]; reported: number }>;
+  removePerfQuery(id: number): Promise<void>;
   /** Has the host fill in a Scriban template. A HostError says what is wrong with it. */
   renderTemplate(template: string, values?: object): Promise<string>;
   /** Has the monitors shut out a client of the module when this manager is replaced. Call it as soon as the client is connected. */
@@ -308,6 +319,8 @@ export interface ModuleFunctions<M> {
   canRun?(mgr: M): true | string | Promise<true | string>;
   /** The module's own work, from its start until the signal is aborted. When it throws, the module is restarted. */
   serve?(mgr: M, signal: AbortSignal): void | Promise<void>;
+  /** In place of `serve` on a manager that stands by, when the manifest says `"standby": "serve"`. It may read, and change nothing. */
+  serveStandby?(mgr: M, signal: AbortSignal): void | Promise<void>;
   /** Options have changed; `mgr.options` has the new values. */
   configNotify?(changed: string[], mgr: M): void | Promise<void>;
   /** The last call. What `serve` still does is waited for after it. */

@@ -9,15 +9,17 @@ from __future__ import annotations
 import logging
 import os
 import sys
-from typing import Any, Callable, Dict, List, Mapping, Optional, Sequence, Set, Tuple
+from typing import Any, Callable, Dict, List, Mapping, Optional, Sequence, Tuple
 
 from mgrp_runtime import devices, logs
 from mgrp_runtime.errors import HostError
 from mgrp_runtime.host import current, without_labels
 from mgrp_runtime.maps import BasePyCRUSH, BasePyOSDMap, BasePyOSDMapIncremental  # noqa: F401 (part of this module's face)
 
-_RELEASES = {12: "luminous", 13: "mimic", 14: "nautilus", 15: "octopus", 16: "pacific", 17: "quincy", 18: "reef",
-             19: "squid", 20: "tentacle"}
+_RELEASES = dict(enumerate("argonaut bobtail cuttlefish dumpling emperor firefly giant hammer infernalis jewel kraken luminous mimic "
+                           "nautilus octopus pacific quincy reef squid tentacle".split(), 1))
+
+_ROCKSDB = {"reef": "7.9.2", "squid": "7.9.2", "tentacle": "7.9.2"}
 
 # The host itself writes a module's log to a file and to the cluster log, whatever the module's language.
 # So Ceph's own mgr_module, which would do it too, is told that it need not.
@@ -25,17 +27,6 @@ _HOST_OPTIONS = ("log_to_file", "log_to_cluster")
 
 # Ceph's own mgr_module reads these two at construction and insists on text.
 _TEXT_OPTIONS = {"debug_mgr": "4/5", "log_file": ""}
-
-
-_told: Set[str] = set()
-
-
-def _refuse_queries(of: str, without: str) -> None:
-    """ceph-mgr's answer to a query that it does not accept is None, which its modules are prepared for; an exception would end them."""
-    if of not in _told:
-        _told.add(of)
-        logging.getLogger(current().module).warning(
-            "this manager takes no performance queries of %s: %s stay empty. This is said once.", of, without)
 
 
 def _or_log(call: Callable[..., None], *args: Any) -> None:
@@ -83,6 +74,11 @@ class BaseMgrStandbyModule(_Base):
 
     def _ceph_get_module_option(self, key: str, localized_prefix: Optional[str] = None) -> Any:
         return current().options.value(key, bool(localized_prefix))
+
+    def _ceph_get_option(self, key: str) -> Any:
+        """A standby ceph-mgr gives text, whatever the type."""
+        value = super()._ceph_get_option(key)
+        return "%f" % value if isinstance(value, float) else str(value).lower() if isinstance(value, int) else value
 
     def _ceph_get_active_uri(self) -> str:
         services = (current().get("mgr_map") or {}).get("services") or {}
@@ -135,7 +131,8 @@ class BaseMgrModule(_Base):
         if sub_counter is not None:
             whole += "".join("\0%s\0%s" % pair for pair in sorted(labels)) + ("\0." if labels else ".") + sub_counter
         samples = current().samples(svc_type, svc_name, whole)
-        return {path: tuple(samples[-1]) if samples else ()}
+        latest = samples[-1] if samples else []
+        return {path: latest if current().is_ceph_module else tuple(latest)}
 
     def _ceph_get_perf_schema(self, svc_type: str, svc_name: str) -> Dict[str, Any]:
         return current().perf_schema(svc_type, svc_name)
@@ -166,7 +163,7 @@ class BaseMgrModule(_Base):
         if module == host.module:
             if key in _HOST_OPTIONS:
                 return False
-            return host.options.value(key, bool(localized_prefix))
+            return host.options.value(key, bool(localized_prefix), real_times=host.is_ceph_module)
         return host.foreign_option(module, key)
 
     def _ceph_set_module_option(self, module: str, key: str, value: Optional[str]) -> None:
@@ -244,27 +241,34 @@ class BaseMgrModule(_Base):
         _or_log(devices.set_wear_level, current(), devid, wear_level)
 
     def _ceph_get_rocksdb_version(self) -> str:
-        return ""  # telemetry reports the library that ceph-mgr was built with; there is none in this manager
+        """Of the library that the release's OSDs are built with, which telemetry reports; this manager has none."""
+        return _ROCKSDB.get(current().release, "")
+
+    def _ceph_notify_all(self, notify_type: str, notify_id: str) -> None:
+        pass  # 20.2 announces the end of a command to an MDS itself; here the host has done it
+
+    def _ceph_exit(self, code: int, hard: bool = False) -> None:
+        """For Ceph's tests of a manager that dies. Here it ends the module's process alone."""
+        os._exit(code)
+
+    # -- performance queries
 
     def _ceph_add_osd_perf_query(self, query: Any) -> Optional[int]:
-        _refuse_queries("OSDs", "`rbd perf image` and the metrics of `rbd_stats_pools`")
-        return None
+        return current().queries.add("osd", query)
 
     def _ceph_remove_osd_perf_query(self, query_id: int) -> None:
-        pass
+        current().queries.remove(query_id)
 
     def _ceph_get_osd_perf_counters(self, query_id: int) -> Optional[Dict[str, Any]]:
-        return None
+        return current().queries.of_osds(query_id)
 
     def _ceph_add_mds_perf_query(self, query: Any) -> Optional[int]:
-        _refuse_queries("metadata servers", "`fs perf stats`")
-        return None
+        return current().queries.add("mds", query)
 
-    def _ceph_remove_mds_perf_query(self, query_id: int) -> None:
-        pass
+    _ceph_remove_mds_perf_query = _ceph_remove_osd_perf_query
 
     def _ceph_reregister_mds_perf_queries(self) -> None:
-        pass
+        current().queries.resend()
 
     def _ceph_get_mds_perf_counters(self, query_id: int) -> Optional[Dict[str, Any]]:
-        return None
+        return current().queries.of_metadata_servers(query_id)

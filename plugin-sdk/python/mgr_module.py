@@ -101,11 +101,11 @@ class _Common:
         """A Ceph option of this manager, such as "osd_pool_default_size", as its own type."""
         return current().ceph_option(key)
 
-    def get_module_option(self, key: str, default: OptionValue = None) -> OptionValue:
+    def get_module_option(self, key: str, default: OptionValue = None) -> Any:
         """An option of this module: the stored value, else the declared default, else `default`."""
         return self._option(key, default, False)
 
-    def get_localized_module_option(self, key: str, default: OptionValue = None) -> OptionValue:
+    def get_localized_module_option(self, key: str, default: OptionValue = None) -> Any:
         """As `get_module_option`, but a value stored for this manager alone wins."""
         return self._option(key, default, True)
 
@@ -252,6 +252,9 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
     def get_ceph_conf_path(self) -> str:
         return self._ceph_get_ceph_conf_path()
 
+    def get_rocksdb_version(self) -> str:
+        return self._ceph_get_rocksdb_version()
+
     def get_context(self) -> object:
         return self._ceph_get_context()
 
@@ -337,7 +340,7 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
         """Another daemon's Ceph option, as the monitors know it."""
         return self._ceph_get_foreign_option(entity, key)
 
-    def get_module_option_ex(self, module: str, key: str, default: OptionValue = None) -> OptionValue:
+    def get_module_option_ex(self, module: str, key: str, default: OptionValue = None) -> Any:
         """An option of another module."""
         if module == self.module_name:
             return self.get_module_option(key, default)
@@ -482,7 +485,7 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
     def rados(self) -> Any:
         return self._ceph_rados()
 
-    # -- performance queries: this manager takes none, and says so in the log
+    # -- performance queries
     def add_osd_perf_query(self, query: Dict[str, Any]) -> Optional[int]:
         return self._ceph_add_osd_perf_query(query)
 

@@ -11,6 +11,8 @@ from __future__ import annotations
 
 import errno
 import os
+import threading
+import time
 from typing import Any, Callable, Dict, List, Mapping, Optional, Sequence, Tuple, Union
 
 from mgrp_runtime import host as _host
@@ -19,6 +21,7 @@ from mgrp_runtime.declarations import Declarations
 from mgrp_runtime.errors import HostError
 from mgrp_runtime.host import _output
 from mgrp_runtime.loader import Plugin
+from mgrp_runtime.options import to_text
 from mgrp_runtime.runner import _call_command, _construct, _reply
 from mgrp_runtime.wire import decode, encode
 
@@ -44,6 +47,7 @@ class FakeCluster:
         self.perf_schema: Dict[str, Any] = {}
         self.all_counters: Dict[str, Any] = {}
         self.servers = list(servers)
+        """`[{"hostname": "a", "ceph_version": "…", "services": [{"type": "osd", "id": "0"}]}]`."""
         self.options = dict(options or {})
         self.store = dict(store or {})
         self.option_types: Dict[str, str] = {}
@@ -240,6 +244,8 @@ class LoadedModule:
         self.module = module
         self._declared = declared
         self._host = host
+        self._serving: Optional[threading.Thread] = None
+        self._failure: Optional[Exception] = None
 
     @property
     def declarations(self) -> Dict[str, Any]:
@@ -257,11 +263,39 @@ class LoadedModule:
         _host.use(self._host)
         self.module.notify(notify_type, notify_id)
 
-    def set_option(self, name: str, value: str) -> None:
+    def set_option(self, name: str, value: Any) -> None:
         """Change a stored option and tell the module, as `ceph config set` does."""
         _host.use(self._host)
-        self._host.options.changed({name: value}, ())
+        text = to_text(value)
+        self._host.options.changed({} if text is None else {name: text}, [name] if text is None else [])
         self.module._config_notify()
+
+    def start(self) -> None:
+        """Run `serve` in a thread, until `stop`."""
+        def serve() -> None:
+            try:
+                self.module.serve()
+            except Exception as e:
+                self._failure = e
+
+        _host.use(self._host)
+        self._serving = threading.Thread(target=serve, daemon=True)
+        self._serving.start()
+
+    def until(self, condition: Callable[[], Any], timeout: float = 10) -> None:
+        """Wait for what `serve` brings about; raises what it has raised."""
+        end = time.monotonic() + timeout
+        while not condition():
+            if self._failure is not None:
+                raise self._failure
+            if time.monotonic() > end:
+                raise TimeoutError("the condition did not come true within %g seconds" % timeout)
+            time.sleep(0.005)
+
+    def stop(self) -> None:
+        """Call `shutdown`, and wait for the end of `serve`."""
+        self.module.shutdown()
+        self.until(lambda: self._serving is None or not self._serving.is_alive())
 
 
 class _Direct:

@@ -14,7 +14,8 @@ class FileSystems:
     """Ranks, pools and clients of some file systems, the standby daemons, and which version the daemons run."""
 
     def __init__(self, filesystems: Sequence[Dict[str, Any]], standbys: Sequence[Dict[str, Any]], df: Dict[str, Any],
-                 osd_map: Dict[str, Any], counters: Counters, version_of: Callable[[str], str]):
+                 osd_map: Dict[str, Any], counters: Counters, version_of: Callable[[str], str], release: str):
+        self._release = release
         self._counters = counters
         self._version_of = version_of
         self._versions: Dict[str, List[str]] = {}
@@ -84,12 +85,18 @@ class FileSystems:
 
     def as_json(self) -> Dict[str, Any]:
         versions: Any = [{"version": version, "daemons": daemons} for version, daemons in self._versions.items()]
+        daemons = [daemon for fs in self._filesystems for daemon in fs["daemons"]]
+        if self._release == "pacific":
+            versions = versions[0]["version"] if len(versions) == 1 else versions
+        else:
+            daemons = [dict(each, rank="%d-s" % each["rank"]) if each["state"] == "standby-replay" else each for each in daemons]
+            if len(versions) == 1:
+                versions[0]["daemon"] = versions[0].pop("daemons")  # Ceph's own slip, which scripts rely on
         return {
             "clients": [{"fs": fs["name"], "clients": fs["clients"]} for fs in self._filesystems],
-            "mdsmap": [daemon for fs in self._filesystems for daemon in fs["daemons"]]
-            + [{"name": name, "state": "standby"} for name in self._standbys],
+            "mdsmap": daemons + [{"name": name, "state": "standby"} for name in self._standbys],
             "pools": [pool for fs in self._filesystems for pool in fs["pools"]],
-            "mds_version": versions[0]["version"] if len(versions) == 1 else versions,
+            "mds_version": versions,
         }
 
     def as_lines(self) -> List[str]:

@@ -22,7 +22,7 @@ class Module(MgrModule):
         if fs is not None and not filesystems:
             return HandleCommandResult(-errno.EINVAL, "", "Invalid filesystem: %s" % fs)
         report = FileSystems(filesystems, fs_map["standbys"], self.get("df"), self.get("osd_map"),
-                             Counters(self), self._mds_version)
+                             Counters(self), self._mds_version, self.release_name)
         return _answer(report, format)
 
     @CLIReadCommand("osd status")

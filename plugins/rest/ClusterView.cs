@@ -42,6 +42,16 @@ internal sealed class ClusterView(ModuleHost host)
     public async Task<JsonElement?> ConfigAsync(CancellationToken cancellationToken) =>
         (await host.GetAsync("config", cancellationToken))?.Root is { ValueKind: JsonValueKind.Object } config ? config : null;
 
+    /// <summary>The monitors' answer to a command without arguments.</summary>
+    public async Task<JsonElement> AskAsync(string prefix, CancellationToken cancellationToken)
+    {
+        var reply = await host.SendCommandAsync(
+            new CephTarget("mon", ""), new JsonObject { ["prefix"] = prefix, ["format"] = "json" }, cancellationToken);
+        return reply.Code == 0
+            ? JsonElement.Parse(reply.Output)
+            : throw new ProblemException(StatusCodes.Status503ServiceUnavailable, $"'{prefix}' failed: {reply.Status}");
+    }
+
     /// <summary>A 200 with a document's member list, or one of its items.</summary>
     public static JsonArray Select(JsonElement list, Func<JsonElement, JsonNode?> convert) => [.. list.EnumerateArray().Select(convert)];
 }

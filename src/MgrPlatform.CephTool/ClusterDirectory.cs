@@ -33,7 +33,9 @@ public sealed record ClusterDirectory(string FullPath)
         return relative.StartsWith("..", StringComparison.Ordinal) ? FullPath : relative;
     }
 
-    /// <summary>The <c>.mgrp</c> here or in the nearest folder above, as git finds its own.</summary>
+    /// <summary>
+    /// The <c>.mgrp</c> here or in the nearest folder above, as git finds its own; else that of a <c>module dev</c> here.
+    /// </summary>
     public static ClusterDirectory? Find(string workingDirectory)
     {
         for (var folder = new DirectoryInfo(workingDirectory); folder is not null; folder = folder.Parent)
@@ -45,6 +47,6 @@ public sealed record ClusterDirectory(string FullPath)
             }
         }
 
-        return null;
+        return ClusterSignpost.Follow(workingDirectory) is { } tried ? new ClusterDirectory(tried) : null;
     }
 }

@@ -48,6 +48,9 @@ internal static class ArgumentJson
             case JsonValueKind.True or JsonValueKind.False when argument.Type == ArgumentType.Bool:
                 error = "";
                 return given.DeepClone();
+            case JsonValueKind.True or JsonValueKind.False when argument.Choices is [var word] && IsOptionWord(argument, word):
+                error = ""; // What 16.2 declares as the option's own word, later releases declare as CephBool.
+                return given.DeepClone();
             case JsonValueKind.Number when argument.Type is ArgumentType.Int or ArgumentType.Float or ArgumentType.OsdName:
                 return ArgumentText.Read(argument, given.ToJsonString(), partial: false, out error);
             default:

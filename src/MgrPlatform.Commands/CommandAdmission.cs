@@ -4,10 +4,17 @@ namespace MgrPlatform.Commands;
 public static class CommandAdmission
 {
     /// <param name="admitted">With its arguments as declared.</param>
+    /// <param name="passesMisfits">Arguments that are not as declared go on as they came, as to ceph-mgr's modules.</param>
     /// <returns>The refusal, or null when it may be carried out.</returns>
-    public static CommandResult? Refuse(CommandEntry entry, CommandRequest request, out CommandRequest admitted)
+    public static CommandResult? Refuse(
+        CommandEntry entry, CommandRequest request, out CommandRequest admitted, bool passesMisfits = false)
     {
         var binding = CommandMapCheck.Bind(entry, request.Command);
+        if (passesMisfits && !binding.IsBound)
+        {
+            binding = new CommandBinding(entry, request.Command, "");
+        }
+
         admitted = request with { Command = binding.Command ?? request.Command };
         if (!binding.IsBound)
         {

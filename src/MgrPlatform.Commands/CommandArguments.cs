@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using System.Text.Json;
 
 namespace MgrPlatform.Commands;
@@ -31,7 +32,9 @@ public sealed class CommandArguments
     {
         try
         {
-            using var document = JsonDocument.Parse(text, new JsonDocumentOptions { MaxDepth = 16 });
+            // What follows the object is passed over, as in Ceph.
+            var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes(text), new JsonReaderOptions { MaxDepth = 16 });
+            using var document = JsonDocument.ParseValue(ref reader);
             return document.RootElement.ValueKind == JsonValueKind.Object
                 ? new CommandArguments(document.RootElement)
                 : throw new CommandException(Errno.Invalid, "unparseable JSON " + text);

@@ -21,6 +21,11 @@ internal static class NearestCommand
 
     internal static CommandEntry? Find(ImmutableArray<CommandEntry> entries, IReadOnlyList<string> words)
     {
+        if (words is ["module", "restart", ..] && entries.FirstOrDefault(static entry => entry.Prefix == "module reload") is { } reload)
+        {
+            return reload; // Another word for what was asked for, and no guess.
+        }
+
         CommandEntry? nearest = null;
         var fewest = int.MaxValue;
         foreach (var entry in entries)

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager;
 
@@ -21,6 +22,12 @@ internal sealed record ClusterFacts(string Version, string Release, bool TakesTa
     public static readonly ClusterFacts Unknown = new(
         "ceph version 16.2.15 (618f440892089921c3e944a991122ddc44e60516) pacific (stable)", "pacific", TakesTables: false);
 
+    /// <summary>What an operator must know of a release that is not in our table; null for one that is.</summary>
+    public string? Caution => NumberOf(Version) is < ReleaseTraits.Oldest or > ReleaseTraits.Newest
+        ? $"This manager knows Ceph {(int)ReleaseTraits.Oldest} to {(int)ReleaseTraits.Newest}, and meets {Version}. "
+            + "Its answers lack what only that release has; keep a ceph-mgr standing by, and look for a newer mgrp"
+        : null;
+
     public static ClusterFacts Read(IEnumerable<(DaemonKey Key, Dictionary<string, string> Metadata)> monitors)
     {
         var known =
@@ -35,6 +42,15 @@ internal sealed record ClusterFacts(string Version, string Release, bool TakesTa
         return new ClusterFacts(
             version, release.Length > 0 ? release : ReleaseIn(version), known.All(static metadata => metadata.ContainsKey(OwnMonitorKey)));
     }
+
+    public static Release NumberOf(string version) =>
+        version.Split(' ', '.') is [_, _, var major, ..] && byte.TryParse(major, out var number) ? (Release)number : default;
+
+    /// <summary>A manager is of the release of its modules when that is the newer one, as it is at the beginning of an upgrade.</summary>
+    public ClusterFacts With(string? installed) =>
+        installed is not null && NumberOf(installed) > NumberOf(Version)
+            ? this with { Version = installed, Release = ReleaseIn(installed) }
+            : this;
 
     /// <summary>What <c>mgr metadata</c> shows of us.</summary>
     public ImmutableSortedDictionary<string, string> Describe(string productVersion, string addresses)
@@ -61,5 +77,5 @@ internal sealed record ClusterFacts(string Version, string Release, bool TakesTa
     }
 
     // "ceph version 16.2.15 (618f…) pacific (stable)"
-    private static string ReleaseIn(string version) => version.Split(' ') is [.., var name, _] ? name : Unknown.Release;
+    private static string ReleaseIn(string version) => version.Split(' ') is [_, _, _, _, var name, ..] ? name : Unknown.Release;
 }

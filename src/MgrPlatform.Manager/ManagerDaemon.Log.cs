@@ -24,6 +24,9 @@ public sealed partial class ManagerDaemon
             Message = "mgr.{Name} is ready to take over; modules that are kept warm: {Warm}")]
         internal static partial void Ready(ILogger logger, string name, int warm);
 
+        [LoggerMessage(EventId = 3321, Level = LogLevel.Warning, Message = "{Caution}")]
+        internal static partial void ReleaseUnknown(ILogger logger, string caution);
+
         [LoggerMessage(
             EventId = 3007,
             Level = LogLevel.Warning,

@@ -65,7 +65,7 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
         _started = _time.GetTimestamp();
         var fsid = monitors.Maps.MonMap!.Fsid;
         _identity = new ClusterIdentity(options.Configuration.Name.Id, fsid, facts.Version, facts.Release);
-        _running = new RunningOptions(CephOptions.Of(options.Configuration));
+        _running = new RunningOptions(CephOptions.Of(options.Configuration, OptionLearner.Recall(options.StateDirectory)));
         _running.Changed += FollowOptions;
         FollowOptions();
         _tell = new TellWords(_running, Status, () => (_term ?? _next)?.Counters() ?? []);
@@ -103,6 +103,11 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
             Log.PluginPathMissing(_logger, missing);
         }
 
+        if (facts.Caution is { } caution)
+        {
+            Log.ReleaseUnknown(_logger, caution);
+        }
+
         Log.StandsBy(_logger, _identity.ManagerId, fsid, facts.Version);
     }
 
@@ -116,6 +121,9 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
 
     /// <summary>What it answers while it is active, each command with its owner.</summary>
     public CommandTable Commands => (_term ?? _next)?.Commands ?? CommandTable.Empty;
+
+    /// <summary>The cluster as its modules see it; null on a standby.</summary>
+    public ManagerBackend? Backend => _term?.Backend;
 
     public string? AdminSocketPath => _options.AdminSocket;
 
@@ -152,7 +160,8 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
 
             // The monitors must not choose one that cannot serve: for as long as it tries the cluster has no manager.
             await Place(options).CheckAsync(options.Transport, cancellationToken);
-            return new ManagerDaemon(options, endpoint, monitors, await AskFactsAsync(monitors, cancellationToken), loggers);
+            var facts = await AskFactsAsync(monitors, cancellationToken);
+            return new ManagerDaemon(options, endpoint, monitors, facts.With(InstalledCeph.FindVersion(options.PluginPaths)), loggers);
         }
         catch
         {
@@ -231,7 +240,10 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
             _machine.Role.ToString().ToLowerInvariant(),
             map?.Epoch ?? 0,
             map?.ActiveName ?? "",
-            _time.GetElapsedTime(_started));
+            _time.GetElapsedTime(_started))
+        {
+            Loading = [.. Modules.Where(static module => module.State == ModuleState.Starting).Select(static module => module.Name)],
+        };
     }
 
     private void Hear(MonitorEvent told)

@@ -11,12 +11,17 @@ using MgrPlatform.Modules.Services;
 
 namespace MgrPlatform.Modules;
 
-/// <summary>The host's own words: <c>module ls|info|reload|logs|attach</c>, advertised like any module's.</summary>
+/// <summary>The host's own words: <c>module ls|info|reload|logs|options|purge|attach</c>, advertised like any module's.</summary>
 internal sealed class HostCommands(ModuleHost host, HostContext context)
 {
     public async Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken)
     {
         var module = request.Command["module"]?.GetValue<string>() ?? "";
+        if (request.Prefix == "module purge")
+        {
+            return await StoredSettings.PurgeAsync(context.Backend, module, request, cancellationToken);
+        }
+
         if (request.Command.ContainsKey("module") && host.FindAgent(module) is null)
         {
             return CommandResult.Failure(Errno.NotFound, $"there is no module '{module}'; 'module ls' lists them");
@@ -29,6 +34,7 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
                 : CommandResult.Success(Table(host.Modules)),
             "module info" => Info(host.FindAgent(module)!, request.Format),
             "module logs" => Logs(host.FindAgent(module)!, request),
+            "module options" => StoredSettings.List(context.Backend, host.FindAgent(module)!, request),
             "module reload" => await ReloadAsync(module, cancellationToken),
             "module attach" => await AttachAsync(host.FindAgent(module)!, cancellationToken),
             CommandDescriptions.Prefix => CommandDescriptions.Answer(host.Commands), // To modules: what they can send.
@@ -72,6 +78,12 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
     private static CommandResult Logs(ModuleAgent agent, CommandRequest request)
     {
         var count = request.Command["lines"] is JsonValue value && value.TryGetValue<long>(out var lines) ? (int)lines : 50;
+        if (request.Command["after"] is JsonValue seen && seen.TryGetValue<long>(out var after))
+        {
+            var (news, next) = agent.Log.After(after, count);
+            return Json(new JsonObject { ["next"] = next, ["lines"] = List([.. news.Select(static line => $"{line}")]) }, request.Format);
+        }
+
         var text = string.Join('\n', agent.Log.Tail(count));
         return CommandResult.Success(
             text, agent.Log.Dropped > 0 ? $"{agent.Log.Dropped} lines were dropped: the module writes too much" : "");

@@ -101,6 +101,10 @@ internal sealed class HostHealth(HostContext context, VersionWatch versions, Sha
             .Select(module => (
                 module.Name,
                 $"Module '{module.Name}' runs its old code, because the new does not load: {module.Status.ReloadProblem}")));
+        Add(checks, "MGR_MODULE_DEPENDENCY", HealthSeverity.Warning, "have failed dependencies", agents
+            .Where(static agent => agent.Current is { Declarations.CanRun: false })
+            .Select(static agent => (agent.Name, $"Module '{agent.Name}' has failed dependency: {agent.Declarations.Reason}")));
+
         Add(checks, "MGR_MODULE_LIMIT", HealthSeverity.Warning, "are over a limit", agents.SelectMany(OverLimits));
         Add(checks, "MGR_MODULE_MISSING", HealthSeverity.Warning, "are enabled and not installed", context.Missing.Select(name => (
             name,

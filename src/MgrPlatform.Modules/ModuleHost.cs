@@ -116,7 +116,8 @@ public sealed partial class ModuleHost : IAsyncDisposable
             return CommandMapCheck.Unknown(Commands, request.Command).Failure;
         }
 
-        if (CommandAdmission.Refuse(entry, request, out var bound) is { } refusal)
+        var isCephs = FindAgent(entry.Owner)?.Plugin is { IsCephPlugin: true };
+        if (CommandAdmission.Refuse(entry, request, out var bound, passesMisfits: isCephs) is { } refusal)
         {
             return refusal;
         }
@@ -147,7 +148,8 @@ public sealed partial class ModuleHost : IAsyncDisposable
         _subscription?.Dispose();
         await _stopping.CancelAsync();
         await _loop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // Who runs the host has seen it.
-        await Task.WhenAll(_describing, _mirror.WhenIdleAsync(), _versions.Writing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(_describing, _mirror.WhenIdleAsync(), _versions.Writing, _context.Crashes.Posting)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         foreach (var agent in _agents.Values)
         {
             agent.Post(new ModuleInput.Stop());
@@ -289,6 +291,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
             _versions.Look(_agents.Values, _mirror.State);
             SignalChange(); // A package that fails to come changes no module.
             DescribeDisabled();
+            _context.Crashes.Post(_context, _stopping.Token);
             if (now - lastAccount >= options.AccountInterval)
             {
                 watchdog.Watch(_agents.Values, now, now - lastAccount);

@@ -36,6 +36,10 @@ internal sealed partial class ModuleRegistry
 
     public bool IsKeptWarm(ModuleAgent agent) => agent.Plugin is { Problem: null, Manifest.IsWarm: true } && IsWanted(agent);
 
+    /// <summary>Behind a load balancer operators switch that off: only the active manager is to answer.</summary>
+    private bool IsServedOnStandby(ModuleAgent agent) => agent.Plugin is { ServesStandby: true } && IsWanted(agent)
+        && _context.Backend.FindCephOption("mgr_standby_modules")?.ToString() != "false";
+
     /// <summary>It is enabled, and its agent has not heard yet.</summary>
     public bool IsAboutToStart(ModuleAgent agent) => !IsStandby && agent.State == ModuleState.Disabled && IsWanted(agent);
 
@@ -66,6 +70,8 @@ internal sealed partial class ModuleRegistry
                 ModuleInput? input = !IsWanted(agent) ? (isOff ? null : new ModuleInput.Disabled())
                     : !IsStandby && (isDown || agent.IsStandby) ? new ModuleInput.Enabled()
                     : IsStandby && isDown && IsKeptWarm(agent) ? new ModuleInput.Warmed()
+                    : IsStandby && isDown && IsServedOnStandby(agent) ? new ModuleInput.StandbyServed()
+                    : agent.ServesStandby && !IsServedOnStandby(agent) ? new ModuleInput.Disabled()
                     : null;
                 if (input is not null)
                 {

@@ -27,7 +27,8 @@ public abstract class MgrModule
 
     internal string? AskCanRun() => CanRun();
 
-    internal Task RunServeAsync(CancellationToken cancellationToken) => ServeAsync(cancellationToken);
+    internal Task RunServeAsync(bool isStandby, CancellationToken cancellationToken) =>
+        isStandby ? ServeStandbyAsync(cancellationToken) : ServeAsync(cancellationToken);
 
     internal Task RunNotifyAsync(ModuleNotification notification, CancellationToken cancellationToken) =>
         NotifyAsync(notification, cancellationToken);
@@ -49,6 +50,14 @@ public abstract class MgrModule
     /// <param name="cancellationToken">Cancelled when the module is stopped or replaced.</param>
     /// <returns>A task; when it fails, the module is restarted.</returns>
     protected virtual Task ServeAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>
+    /// Runs in place of <see cref="ServeAsync"/> on a manager that stands by, when the manifest says <c>"standby": "serve"</c>. It may read
+    /// and change nothing; at a take-over it ends, and a new object serves.
+    /// </summary>
+    /// <param name="cancellationToken">Cancelled when the module is stopped or replaced.</param>
+    /// <returns>A task; when it fails, the module is restarted.</returns>
+    protected virtual Task ServeStandbyAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Something happened of a type that the class asked for with <see cref="NotifyTypesAttribute"/>.</summary>
     /// <param name="notification">What happened; the next one of this type comes after the task has completed.</param>

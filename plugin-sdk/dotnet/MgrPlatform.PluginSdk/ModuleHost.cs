@@ -182,6 +182,39 @@ public sealed class ModuleHost
     public async Task SetUriAsync(Uri? uri, CancellationToken cancellationToken) =>
         await _channel.CallAsync("set_uri", new JsonObject { ["uri"] = uri?.ToString() }, cancellationToken).ConfigureAwait(false);
 
+    /// <summary>Reads where this module answers on the active manager. Needs the document <c>mgr_map</c>.</summary>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <returns>Null while it has published no address.</returns>
+    public async ValueTask<Uri?> GetActiveUriAsync(CancellationToken cancellationToken) =>
+        await GetAsync("mgr_map", cancellationToken).ConfigureAwait(false) is { } map
+            && Answers.Member(map.Root, "services") is { } services
+            && Uri.TryCreate(Answers.Text(services, Identity.Module), UriKind.Absolute, out var uri) ? uri : null;
+
+    /// <summary>Has daemons count operations by client, pool or object, until the run ends. Needs <c>perf_queries</c>.</summary>
+    /// <param name="service"><c>osd</c> or <c>mds</c>.</param>
+    /// <param name="query"><c>{"key_descriptor": [{"type", "regex"}], "performance_counter_descriptors": ["ops"]}</c>.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <returns>The query's number.</returns>
+    public async ValueTask<long> AddPerfQueryAsync(string service, JsonObject query, CancellationToken cancellationToken)
+    {
+        var parameters = new JsonObject { ["service"] = service, ["query"] = query.DeepClone() };
+        return Answers.Integer(await _channel.CallAsync("perf_query_add", parameters, cancellationToken).ConfigureAwait(false), "id");
+    }
+
+    /// <summary>Takes what was reported to a query since the last call.</summary>
+    /// <param name="id">The query's number.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <returns><c>{"rows": [{"key": [["2"]], "counters": [[17, 0]]}], "dropped": 0, "delayed_ranks": [], "reported": …}</c>.</returns>
+    public ValueTask<JsonElement> TakePerfQueryAsync(long id, CancellationToken cancellationToken) =>
+        _channel.CallAsync("perf_query_take", new JsonObject { ["id"] = id }, cancellationToken);
+
+    /// <summary>Ends a query.</summary>
+    /// <param name="id">The query's number.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <returns>A task that completes when the host has it.</returns>
+    public async Task RemovePerfQueryAsync(long id, CancellationToken cancellationToken) =>
+        await _channel.CallAsync("perf_query_remove", new JsonObject { ["id"] = id }, cancellationToken).ConfigureAwait(false);
+
     /// <summary>Reckons where the placement groups of a pool lie. Needs the document <c>osd_map</c>.</summary>
     /// <param name="pool">The pool's number.</param>
     /// <param name="cancellationToken">Ends the wait.</param>

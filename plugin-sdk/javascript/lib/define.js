@@ -20,6 +20,6 @@ class MgrModule {
 }
 
 /** The members that a definition may have, so that a misspelt one is noticed. */
-const KNOWN = new Set(['options', 'commands', 'notify', 'methods', 'load', 'canRun', 'serve', 'configNotify', 'shutdown', 'unknown']);
+const KNOWN = new Set(['options', 'commands', 'notify', 'methods', 'load', 'canRun', 'serve', 'serveStandby', 'configNotify', 'shutdown', 'unknown']);
 
 module.exports = { defineModule, MgrModule, MARK, KNOWN };

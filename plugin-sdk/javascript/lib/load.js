@@ -130,8 +130,17 @@ function newestSources(folder) {
     .map(({ file }) => file);
 }
 
+/** The line of a place as it is written; empty when it cannot be read. */
+function sourceAt({ file, line }) {
+  try {
+    return `${line} | ${fs.readFileSync(file, 'utf8').split('\n')[line - 1].trimEnd().slice(0, 200)}`;
+  } catch {
+    return '';
+  }
+}
+
 function toPath(name) {
   return name.startsWith('file://') ? fileURLToPath(name) : name;
 }
 
-module.exports = { entryOf, loadDefinition, placeOf };
+module.exports = { entryOf, loadDefinition, placeOf, sourceAt };

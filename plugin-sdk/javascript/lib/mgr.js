@@ -117,6 +117,22 @@ class Mgr {
     return this.#do('set_uri', { uri });
   }
 
+  async activeUri() {
+    return (await this.get('mgr_map'))?.services?.[this.name] ?? null;
+  }
+
+  async addPerfQuery(service, query) {
+    return (await this.#call('perf_query_add', { service, query })).id;
+  }
+
+  takePerfQuery(id) {
+    return this.#call('perf_query_take', { id });
+  }
+
+  removePerfQuery(id) {
+    return this.#do('perf_query_remove', { id });
+  }
+
   async placement(pool, { seed, draft } = {}) {
     return (await this.#call('get_placement', { pool, seed, draft })).groups;
   }

@@ -5,7 +5,7 @@ const { answerOf, answerOfThrown, argumentsOf, declareCommands, fault, withinLim
 const { KNOWN } = require('./define.js');
 const { Documents } = require('./documents.js');
 const { RpcError, moduleFault, sentence, traceback } = require('./errors.js');
-const { loadDefinition, placeOf } = require('./load.js');
+const { loadDefinition, placeOf, sourceAt } = require('./load.js');
 const { ModuleLog } = require('./log.js');
 const { Mgr } = require('./mgr.js');
 const { Options, declareOptions } = require('./options.js');
@@ -30,6 +30,7 @@ class Runner {
   #commands = new Map();
   #running = new Map(); // Requests in progress that can be cancelled.
   #stop = new AbortController();
+  #work = 'serve';
   #serving = null;
   #faulted = false;
 
@@ -87,6 +88,7 @@ class Runner {
       throw new RpcError(-32602, 'initialize was sent twice');
     }
     const warnings = [];
+    this.#work = params.standby ? 'serveStandby' : 'serve';
     this.#limits = { ...this.#limits, ...params.limits };
     this.#host.messageBytes = params.limits?.message_bytes ?? this.#host.messageBytes;
     this.#log.setLevel(params.options?.log_level);
@@ -111,11 +113,13 @@ class Runner {
         notify_types: Object.keys(this.#declared.notify ?? {}),
         can_run: reason === true,
         can_run_reason: reason === true ? '' : String(reason || 'the module says that it cannot run here, and gives no reason'),
-        serve: typeof this.#target.serve === 'function',
+        serve: typeof this.#target[this.#work] === 'function',
         warnings,
       };
     } catch (error) {
-      throw moduleFault(error, await placeOf(error, params.path));
+      const place = await placeOf(error, params.path);
+      const source = error instanceof SyntaxError ? sourceAt(place) : '';
+      throw moduleFault(error, source ? { ...place, traceback: `${source}\n${traceback(error)}` } : place);
     }
   }
 
@@ -142,7 +146,7 @@ class Runner {
   }
 
   #start() {
-    if (typeof this.#target?.serve === 'function' && this.#serving === null) {
+    if (typeof this.#target?.[this.#work] === 'function' && this.#serving === null) {
       this.#serving = this.#serve();
     }
     return {};
@@ -152,7 +156,7 @@ class Runner {
     // The answer to `start` goes out first: a serve that computes at once must not delay it.
     await new Promise(setImmediate);
     try {
-      await this.#target.serve(this.#mgr, this.#stop.signal);
+      await this.#target[this.#work](this.#mgr, this.#stop.signal);
     } catch (error) {
       this.fault(error);
       return;

@@ -80,7 +80,7 @@ class TestHost {
   async command(cmd, { inbuf = '', session = 1 } = {}) {
     const full = typeof cmd === 'string' ? { prefix: cmd } : cmd;
     if (!this.#declarations.commands.some((command) => parseSignature(command.cmd).prefix === full.prefix)) {
-      throw new Error(`the module declares no command "${full.prefix}"`);
+      throw new Error(`the module declares no command "${full.prefix}"; arguments go by name: command({ prefix: 'hello', person: 'Ada' })`);
     }
     const id = this.#nextId++;
     return copy(await this.#runner.request('command', { cmd: copy(full), inbuf, session, deadline_ms: 30000 }, id));

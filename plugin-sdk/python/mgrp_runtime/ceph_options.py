@@ -6,7 +6,7 @@ import errno
 import json
 import re
 
-from .errors import HostError
+from .errors import HostError, NoClusterAccess
 from .settings import typed
 
 TYPE_CHECKING = False
@@ -28,14 +28,17 @@ class CephOptions:
         self._kinds: "Dict[str, str]" = {}
 
     def own(self, name: str) -> "Any":
-        """This manager's value; None when there is no such option."""
+        """This manager's value; KeyError when there is no such option."""
         value = self._host.ceph_option(name)
         try:
             if value is None:
                 return self.of("mgr." + self._host.mgr_id, name)
             if isinstance(value, str) and _AMBIGUOUS.fullmatch(value):
                 return _value(self._kind(name), value)
-        except (KeyError, HostError):
+        except KeyError:
+            if value is None:
+                return _installed_default(name)
+        except HostError:
             pass  # What the manager said is all that is known.
         return value
 
@@ -76,8 +79,23 @@ class CephOptions:
         return json.loads(text)["type"]
 
 
+def _installed_default(name: str) -> "Any":
+    """During an upgrade modules are newer than the monitors. The librados beside them knows their options, though not the types."""
+    try:
+        import rados
+        text = rados.Rados().conf_get(name)
+    except (ImportError, NoClusterAccess):
+        text = None
+    if text is None:
+        raise KeyError("option not found: %s" % name)
+    try:
+        return json.loads(text)
+    except ValueError:
+        return text
+
+
 def _value(kind: str, text: str) -> "Any":
     try:
-        return typed(kind, text)
+        return float(typed(kind, text)) if kind in ("secs", "millisecs") else typed(kind, text)
     except ValueError:
         return False if kind == "bool" else text

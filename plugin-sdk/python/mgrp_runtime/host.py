@@ -13,6 +13,7 @@ from .databases import Databases
 from .documents import Documents
 from .errors import HostError
 from .librados import Librados
+from .queries import PerfQueries
 from .settings import LocalCopy, Options, typed
 from .wire import CALL_TIMEOUT
 
@@ -65,11 +66,12 @@ class Host:
         self.release: str = init.get("release") or ""
         self.data_dir: str = init.get("data_dir") or ""
         self.options = Options(init.get("options") or {}, self.mgr_id)
-        self.store = LocalCopy(init.get("store") or {})
+        self.store = LocalCopy(_stored(init))
         self.is_ceph_module: bool = init.get("documents") == "private"
         """Written for ceph-mgr, without a manifest: it is allowed everything, and expects of every call what ceph-mgr does."""
         self._documents = Documents(channel.request, not self.is_ceph_module, scope.current().documents())
         self._session = threading.local()
+        self.queries = PerfQueries(channel.request)
         self.librados = Librados(self)
         self.databases = Databases(self)
         self.ceph_options = CephOptions(self)
@@ -110,7 +112,8 @@ class Host:
         return self._channel.request("get_metadata", {"type": service, "id": str(daemon)}).get("metadata")
 
     def daemon_status(self, service: str, daemon: str) -> "Dict[str, str]":
-        return self._channel.request("get_daemon_status", {"type": service, "id": str(daemon)}).get("status") or {}
+        status = self._channel.request("get_daemon_status", {"type": service, "id": str(daemon)}).get("status")
+        return status if self.is_ceph_module else status or {}
 
     # -- arithmetic with the OSD map, as it is when the host is asked
 
@@ -253,7 +256,7 @@ class Host:
     def is_authorized(self, arguments: "Mapping[str, str]") -> bool:
         session = self.session
         if session is None:
-            return True  # not inside a command: the module acts for itself
+            return not self.is_ceph_module  # not inside a command: the module acts for itself, which ceph-mgr does not know
         return bool(self._channel.request("is_authorized", {"session": session, "args": dict(arguments)}).get("allowed"))
 
     def send_command(self, target: str, daemon: str, command: "Any", tag: "Optional[str]", inbuf: "Any",
@@ -310,6 +313,13 @@ class Host:
                 if e.errno != errno.EAGAIN or time.monotonic() > patience:
                     raise
             time.sleep(0.1)
+
+
+def _stored(init: "Mapping[str, Any]") -> "Mapping[str, str]":
+    if "store_path" not in init:
+        return init.get("store") or {}
+    with open(init["store_path"], "rb") as file:
+        return json.load(file)
 
 
 def _output(result: "Mapping[str, Any]") -> "Any":

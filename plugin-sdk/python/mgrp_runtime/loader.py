@@ -133,6 +133,14 @@ class Plugin:
                     return found
         raise ProtocolFailure("no module class in %s; write: class Module(MgrModule): …" % self.path, errno=-22)
 
+    def find_standby_class(self, loaded: "Tuple[ModuleType, Optional[ModuleType]]") -> "Any":
+        from ceph_module import BaseMgrStandbyModule
+        for module in filter(None, loaded):
+            for found in vars(module).values():
+                if isinstance(found, type) and issubclass(found, BaseMgrStandbyModule) and self._own(found):
+                    return found
+        raise ProtocolFailure("no class for a standby in %s; write: class StandbyModule(MgrStandbyModule): …" % self.path, errno=-22)
+
     def _own(self, cls: type) -> bool:
         file = getattr(sys.modules.get(cls.__module__), "__file__", None)
         return bool(file) and os.path.abspath(file).startswith(self.path + os.sep)
@@ -150,9 +158,9 @@ class Plugin:
             data["errno"] = -2
             package = e.name.partition(".")[0]
             if importlib.util.find_spec(package) is None:
-                debian = _DEBIAN.get(package, "python3-" + package.lower())
-                message = ("the Python package '%s' is not installed for %s; Debian has it as %s"
-                           % (package, sys.executable, debian))
+                message = "the Python package '%s' is not installed for %s; %s" % (package, sys.executable, (
+                    "Debian has it as " + _DEBIAN[package] if package in _DEBIAN
+                    else "look for python3-%s, or name it in requirements.txt for 'mgrp module pack'" % package.lower()))
         elif isinstance(e, SyntaxError):
             message = "%s: %s" % (type(e).__name__, e.msg)
         return ProtocolFailure(message, **data)

@@ -208,7 +208,15 @@ class Runner:
             can_run, reason = declared.can_run()
             _fit_to_child()
             databases.prepare(self._host)
-            if can_run and not params.get("describe"):
+            forced = not can_run and self._host.is_ceph_module and not params.get("describe")
+            if params.get("standby"):
+                self._module = _construct_standby(plugin.find_standby_class(loaded), cls, name)
+            elif forced:
+                try:
+                    self._module = _construct(cls, name)
+                except Exception:
+                    log.debug("it cannot run here, and cannot be constructed", exc_info=True)
+            elif can_run and not params.get("describe"):
                 try:
                     if plugin.opens_databases():  # snap_schedule that fails at its first one keeps a lock, and answers no more
                         self._host.databases.need()
@@ -222,11 +230,10 @@ class Runner:
             raise ProtocolFailure("%s. Install it, then: ceph module reload %s" % (e, name), errno=-errno.ENOENT) from None
         except BaseException as e:
             raise plugin.load_failure(e) from None
-        self._serves = declared.serves
-        if any(getattr(module, "StandbyModule", None) for module in loaded):
-            declared.warnings.append("StandbyModule is not run: on a standby manager this module does nothing")
+        self._serves = declared.serves or bool(params.get("standby"))
         self._follow_log_level()
-        return declared.wire(can_run, reason)
+        wire = declared.wire(can_run, reason)
+        return dict(wire, runs_anyway=True) if forced and self._module is not None else wire
 
     def _on_start(self, number: int, params: "Any") -> None:
         if self._module is None:
@@ -337,6 +344,13 @@ def _construct(cls: "Any", name: str) -> "Any":
     return cls(name, None, None)
 
 
+def _construct_standby(cls: "Any", active: "Any", name: str) -> "Any":
+    if not getattr(cls, "MODULE_OPTIONS", None) and not host_module.current().is_ceph_module:
+        cls.MODULE_OPTIONS = list(active.MODULE_OPTIONS)
+    cls._register_options(name)
+    return cls(name, None)
+
+
 def _call_command(module: "Any", cmd: "Dict[str, Any]", inbuf: "Any") -> "Any":
     handler = getattr(module, "_handle_command", None)
     if handler is not None:
@@ -431,6 +445,13 @@ def _fit_to_child() -> None:
     sdk = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
     if base is None or base.__init__.__code__.co_filename.startswith(sdk):
         return
+    try:  # Its modules start Ceph's tools without -c.
+        conf = host_module.current().rados_login().get("conf") if host_module.current().is_ceph_module else None
+    except HostError:
+        conf = None
+    if conf:
+        os.environ["CEPH_CONF"] = conf
+
     if hasattr(base, "rados"):  # it would hand librados a context that only ceph-mgr has
         base.rados = property(_rados)
     if hasattr(base, "_CommandResultWrapper"):  # 20.2 mounts CephFS to reach an MDS; the host reaches it at once

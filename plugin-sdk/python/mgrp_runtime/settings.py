@@ -103,15 +103,16 @@ class Options(LocalCopy):
         for option in options:
             self._types[option["name"]] = option.get("type") or "str"
 
-    def value(self, name: str, localized: bool = False) -> "Any":
-        """The stored value, or None when none is stored (or the stored one does not fit its type)."""
+    def value(self, name: str, localized: bool = False, real_times: bool = False) -> "Any":
+        """The stored value, or None when none is stored (or the stored one does not fit its type). ceph-mgr's times are real numbers."""
         text = self.get("%s/%s" % (self._mgr_id, name)) if localized else None
         if text is None:
             text = self.get(name)
             if text is None:
                 return None
         try:
-            return typed(self._types.get(name, "str"), text)
+            kind = self._types.get(name, "str")
+            return float(typed(kind, text)) if real_times and kind in ("secs", "millisecs") else typed(kind, text)
         except ValueError:
             logging.getLogger("mgrp").warning(
                 "the stored value %r of option %s is not of type %s; using the default", text, name, self._types.get(name))

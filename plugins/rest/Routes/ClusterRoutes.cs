@@ -79,6 +79,11 @@ internal static class ClusterRoutes
         var status = await cluster.GetAsync("mon_status", cancellationToken);
         var quorum = status.GetProperty("quorum").EnumerateArray().Select(static rank => rank.GetInt32()).ToHashSet();
         var hostnames = await cluster.HostnamesAsync(cancellationToken);
+
+        // Only with the classic strategy is a quorum led by its lowest rank.
+        var leader = map.TryGetProperty("election_strategy", out var strategy) && strategy.GetInt32() > 1
+            ? (await cluster.AskAsync("quorum_status", cancellationToken)).GetProperty("quorum_leader_name").GetString()
+            : null;
         return ClusterView.Select(map.GetProperty("mons"), mon =>
         {
             var name = mon.GetProperty("name").GetString()!;
@@ -90,7 +95,7 @@ internal static class ClusterRoutes
                 ["in_quorum"] = quorum.Contains(rank),
                 ["server"] = hostnames.GetValueOrDefault($"mon.{name}"),
                 ["addr"] = mon.GetProperty("addr").GetString(),
-                ["leader"] = quorum.Count > 0 && quorum.Min() == rank, // A quorum is led by its lowest rank.
+                ["leader"] = leader is null ? quorum.Count > 0 && quorum.Min() == rank : leader == name,
             };
         });
     }

@@ -106,7 +106,9 @@ internal sealed class CommandDialogue(ICluster cluster, string? format, ReadOnly
         // What a module answers is asked of the manager, if the monitors told of it.
         var isManagers = (entry.Flags & CommandFlags.Manager) != 0 && target == new CommandTarget("mon", "");
         target = isManagers ? TargetWords.Manager : target;
-        return entry.Declaration.Poll ? PollAsync(target, command, cancellationToken) : SendAsync(target, command, cancellationToken);
+        return entry.Declaration.Poll ? PollAsync(target, command, cancellationToken)
+            : entry.Prefix == "module logs" && command["follow"]?.GetValue<bool>() == true ? FollowAsync(target, command, cancellationToken)
+            : SendAsync(target, command, cancellationToken);
     }
 
     private async Task<CommandResult> SendAsync(CommandTarget target, JsonObject command, CancellationToken cancellationToken)
@@ -122,6 +124,29 @@ internal sealed class CommandDialogue(ICluster cluster, string? format, ReadOnly
         }
 
         return await cluster.SendAsync(target, command, input, cancellationToken);
+    }
+
+    private async Task<CommandResult> FollowAsync(CommandTarget target, JsonObject command, CancellationToken cancellationToken)
+    {
+        const int AllThatAreKept = 500;
+        command["after"] = 0;
+        while (true)
+        {
+            var result = await SendAsync(target, command, cancellationToken);
+            if (!result.IsSuccess)
+            {
+                return result;
+            }
+
+            var news = JsonNode.Parse(result.Output.Span)!;
+            if (news["lines"]!.AsArray() is { Count: > 0 } lines)
+            {
+                await PrintAsync(CommandResult.Success(string.Join('\n', lines)), cancellationToken);
+            }
+
+            (command["after"], command["lines"]) = (news["next"]!.GetValue<long>(), AllThatAreKept);
+            await Task.Delay(TimeSpan.FromMilliseconds(300), cancellationToken);
+        }
     }
 
     private async Task<CommandResult> PollAsync(CommandTarget target, JsonObject command, CancellationToken cancellationToken)

@@ -60,8 +60,8 @@ internal abstract class CephDaemon(EntityType type)
     {
         "name" => configuration.Name.ToString(),
         "cluster" => configuration.Cluster,
-        _ => OptionCatalog.Normal(name, configuration.Find(name) ?? configuration.Expand(
-            OptionCatalog.Find(name)?.Default ?? throw new CommandLineException($"there is no option '{name}'", ExitCode.Failure))),
+        _ => OptionCatalog.Bundled.Normal(name, configuration.Find(name) ?? configuration.Expand(
+            OptionCatalog.Bundled.Find(name)?.Default ?? throw new CommandLineException($"there is no option '{name}'", ExitCode.Failure))),
     };
 
     private async Task<int> RunAsync(DaemonArguments arguments, string[] words, CancellationToken cancellationToken)
@@ -74,7 +74,7 @@ internal abstract class CephDaemon(EntityType type)
 
         if (arguments.Has("show_config"))
         {
-            string[] names = ["name", "cluster", .. OptionCatalog.Names.Except(["", "key"]).Order(StringComparer.Ordinal)];
+            string[] names = ["name", "cluster", .. OptionCatalog.Bundled.Names.Except(["", "key"]).Order(StringComparer.Ordinal)];
             return Print(string.Join('\n', names.Select(name => $"{name} = {Value(configuration, name)}")));
         }
 

@@ -100,7 +100,7 @@ internal sealed class DaemonArguments
             (name, value) = (name[NotPrefix.Length..], "false");
         }
 
-        var option = OptionCatalog.Find(name);
+        var option = OptionCatalog.Bundled.Find(name);
         value ??= option is null or { Type: "bool" } ? "true" : throw Mistake($"--{name} needs a value");
         if (option is { Type: "bool" or "int" or "uint" or "float" or "size" or "secs" }
             && !ConfigValue.TryParse(option, value, out value, out var error))

@@ -10,7 +10,8 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
 {
     public const string Help =
         "Type 'stop osd.2' and 'start osd.2' here (or mgr.y, mon.a …), or any command of the cluster; Ctrl-C stops it.\n"
-        + "'latency osd.2 250' makes an OSD slow, in ms; 'hold' lets counters and traffic stand still, 'play' go on.";
+        + "'latency osd.2 250' makes an OSD slow, in ms; 'hold' lets counters and traffic stand still, 'play' go on.\n"
+        + "'document df' shows what modules read, 'document df FILE' replaces it; 'counter osd.0 osd.op_w 500' sets a counter.";
 
     /// <summary>A module that is being tried: its commands go before the words of the prompt.</summary>
     public string? Module { get; init; }
@@ -60,6 +61,15 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
             case ["latency", var name, var figure]:
                 terminal.Say(LogLevel.Information, cluster.Storage.SetLatency(name, Milliseconds(figure)));
                 break;
+            case ["counter", var name, var path, var figure]:
+                terminal.Say(LogLevel.Information, cluster.Storage.SetCounter(name, path, figure));
+                break;
+            case ["document", var name]:
+                terminal.Say(DevDocuments.Show(cluster, name));
+                break;
+            case ["document", var name, var file]:
+                terminal.Say(LogLevel.Information, DevDocuments.Pin(cluster, name, file));
+                break;
             case ["hold" or "play"]:
                 var isHeld = cluster.Storage.Playback.IsHeld = words[0] == "hold";
                 terminal.Say(LogLevel.Information, $"counters and traffic {(isHeld ? "stand still" : "go on")}");
@@ -80,7 +90,7 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
 
     // Other modules may have the same words as the prompt too, but for those that stop and start daemons.
     private bool IsOfModule(string word) => cluster.Managers.Active?.Commands.Entries.Any(entry => entry.Signature.Words[0] == word
-        && (entry.Owner == Module || word is "latency" or "hold" or "play")) == true;
+        && (entry.Owner == Module || word is "latency" or "hold" or "play" or "document" or "counter")) == true;
 
     private IDaemonGroup GroupOf(string name)
     {

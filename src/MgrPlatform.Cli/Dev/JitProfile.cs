@@ -16,10 +16,7 @@ internal sealed class JitProfile : IDisposable
     /// <returns>Null where the user has no cache to write to: the start takes longer.</returns>
     public static JitProfile? Start()
     {
-        var cache = Environment.GetEnvironmentVariable("XDG_CACHE_HOME") is { Length: > 0 } set
-            ? set
-            : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".cache");
-        if (!Path.IsPathRooted(cache))
+        if (UserCache.Folder is not { } cache)
         {
             return null;
         }
@@ -27,7 +24,7 @@ internal sealed class JitProfile : IDisposable
         try
         {
             // The runtime reads and writes one file, without a lock: each process gives it a copy, and a whole one is renamed into place.
-            var folder = Directory.CreateDirectory(Path.Combine(cache, "mgrp")).FullName;
+            var folder = Directory.CreateDirectory(cache).FullName;
             var (own, kept) = (Path.Combine(folder, Path.GetRandomFileName()), Path.Combine(folder, "start.jit"));
             if (File.Exists(kept))
             {

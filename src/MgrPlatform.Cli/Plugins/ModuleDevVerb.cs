@@ -54,6 +54,7 @@ internal static class ModuleDevVerb
             await news.RunAsync(async () => news.Show(
                 cluster.Managers.Names[0], await SinglePlugin.EnableAsync(cluster, plugin, cancellationToken)));
             await cluster.WhenCommandsAreKnownAsync(cancellationToken);
+            using var signpost = ClusterSignpost.Raise(Environment.CurrentDirectory, cluster.Directory.FullPath);
             SayReady(cluster, plugin, terminal);
             await new DevConsole(cluster, terminal) { Module = plugin.Name }.RunAsync(cancellationToken);
         }
@@ -65,6 +66,7 @@ internal static class ModuleDevVerb
         var isEcho = category == module && line.StartsWith($"{category}: ", StringComparison.Ordinal)
             && !line.StartsWith($"{category}: host: ", StringComparison.Ordinal);
         var isToldTwice = line.StartsWith($"Module {module}", StringComparison.Ordinal); // Its own log has it, and what to do.
+        isToldTwice |= line.StartsWith($"{module}: host: the new code does not load", StringComparison.Ordinal);
         if (isEcho || (level >= LogLevel.Warning && !isToldTwice))
         {
             terminal.Say(level, line.StartsWith($"{category}: ", StringComparison.Ordinal) ? line : $"{category}: {line}");

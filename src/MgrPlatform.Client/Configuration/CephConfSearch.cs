@@ -1,4 +1,5 @@
 using MgrPlatform.Commands;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Client.Configuration;
 
@@ -9,9 +10,10 @@ internal static class CephConfSearch
     public static CephConfFile Read(CephConfigurationSource source)
     {
         var asked = source.Path is { Length: > 0 } path ? path : source.Environment("CEPH_CONF");
-        var variables = new CephVariables(source.Name, source.Cluster, static _ => null);
+        var variables = new CephVariables(source.Name, source.Cluster, option => CephDefaults.Find(option, source.Name.Type));
+        string[] own = source.Name.Type == EntityType.Client ? [] : ["$data_dir/config"];
         var places = string.IsNullOrWhiteSpace(asked)
-            ? ["/etc/ceph/$cluster.conf", "~/.ceph/$cluster.conf", "$cluster.conf"]
+            ? [.. own, "/etc/ceph/$cluster.conf", "~/.ceph/$cluster.conf", "$cluster.conf"]
             : asked.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         List<string> looked = [];
         foreach (var place in places)

@@ -5,8 +5,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Client.Configuration;
 
 /// <summary>
-/// Fills in <c>$cluster</c>, <c>$type</c>, <c>$id</c>, <c>$num</c>, <c>$name</c>, <c>$host</c>, <c>$pid</c>, <c>$data_dir</c> and
-/// <c>$option</c>, with or without braces. What is no variable stays as it is written.
+/// Fills in <c>$cluster</c>, <c>$type</c>, <c>$id</c>, <c>$num</c>, <c>$name</c>, <c>$host</c>, <c>$pid</c>, <c>$data_dir</c>,
+/// <c>$home</c>, <c>$cctid</c> and <c>$option</c>, with or without braces. What is no variable stays as it is written.
 /// </summary>
 internal sealed class CephVariables(EntityName name, string cluster, Func<string, string?> findOption)
 {
@@ -65,6 +65,8 @@ internal sealed class CephVariables(EntityName name, string cluster, Func<string
         "id" or "num" => name.Id,
         "name" => name.ToString(),
         "pid" => System.Environment.ProcessId.ToString(CultureInfo.InvariantCulture),
+        "cctid" => "0", // Tells the clients of one process apart; there is one.
+        "home" => System.Environment.GetEnvironmentVariable("HOME") ?? "",
         "host" => findOption("host") is { Length: > 0 } host ? host : ShortHostName(),
         "data_dir" => findOption($"{name.Type.ToName()}_data"),
         _ => findOption(variable),

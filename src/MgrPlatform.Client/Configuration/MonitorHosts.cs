@@ -8,7 +8,7 @@ namespace MgrPlatform.Client.Configuration;
 
 /// <summary>
 /// Where to look for the first monitor: the option <c>mon_host</c> in all its forms, else the addresses in the sections
-/// <c>[mon.x]</c>. Only msgr2 addresses are given out; a monitor that has none cannot be reached by this project.
+/// <c>[mon.x]</c>, else DNS. Only msgr2 addresses are given out; a monitor that has none cannot be reached by this project.
 /// </summary>
 public static class MonitorHosts
 {
@@ -21,13 +21,22 @@ public static class MonitorHosts
 
     /// <exception cref="ClientException">There is none, one cannot be read or resolved, or all are legacy (v1) addresses.</exception>
     public static Task<IReadOnlyList<EntityAddress>> FindAsync(CephConfiguration configuration, CancellationToken cancellationToken) =>
-        FindAsync(configuration, Dns.GetHostAddressesAsync, cancellationToken);
+        FindAsync(configuration, Dns.GetHostAddressesAsync, cancellationToken, MonitorRecords.Find);
 
     /// <inheritdoc cref="FindAsync(CephConfiguration, CancellationToken)"/>
     public static async Task<IReadOnlyList<EntityAddress>> FindAsync(
-        CephConfiguration configuration, Resolve resolve, CancellationToken cancellationToken)
+        CephConfiguration configuration,
+        Resolve resolve,
+        CancellationToken cancellationToken,
+        Func<string, IReadOnlyList<string>>? findRecords = null)
     {
         var text = configuration.Find("mon_host") is { Length: > 0 } hosts ? hosts : string.Join(' ', configuration.MonitorSections());
+        if (string.IsNullOrWhiteSpace(text) && findRecords is not null)
+        {
+            var service = configuration.Get("mon_dns_srv_name", "ceph-mon");
+            text = string.Join(' ', await Task.Run(() => findRecords(service), cancellationToken).WaitAsync(cancellationToken));
+        }
+
         if (string.IsNullOrWhiteSpace(text))
         {
             throw new ClientException(

@@ -217,7 +217,8 @@ public sealed class MonitorClientMachine
 
         _waiting.Clear();
 
-        Happened(new MonitorEvent.SessionOpened(monitor.Name, opened.GlobalId), effects);
+        var shown = monitor.Name.Length > 0 ? monitor.Name : $"{monitor.Address}"; // Before the first map it has no name.
+        Happened(new MonitorEvent.SessionOpened(shown, opened.GlobalId), effects);
     }
 
     private void OnClosed(MonitorClientInput.ConnectionClosed closed, Moment now, ICollection<MonitorClientEffect> effects)

@@ -109,7 +109,9 @@ public sealed record MonitorClientOptions
             NoKey = noKey,
             Warnings = key?.Warnings ?? [],
             MonitorModes = ConnectionModes.Read(configuration, isClient ? "ms_mon_client_mode" : "ms_mon_cluster_mode"),
-            DaemonModes = ConnectionModes.Read(configuration, isClient ? "ms_client_mode" : "ms_cluster_mode"),
+            DaemonModes = ConnectionModes.Read(
+                configuration,
+                isClient ? "ms_client_mode" : configuration.Name.Type == EntityType.Manager ? "ms_mon_service_mode" : "ms_cluster_mode"),
             RotatingService = isClient ? EntityType.None : configuration.Name.Type,
             HuntParallel = Math.Clamp((int)configuration.GetNumber("mon_client_hunt_parallel", 3), 1, 16),
             HuntInterval = configuration.GetSeconds("mon_client_hunt_interval", TimeSpan.FromSeconds(3)),

@@ -20,6 +20,11 @@ internal sealed class PlayedCounters(IReadOnlyList<RecordedCounter> counters, Pl
         ],
         playback);
 
+    /// <summary>The same counters, where one stands at a value from now on; null when there is none of that path.</summary>
+    public PlayedCounters? With(string path, long value) => counters.Any(counter => counter.Type.Path == path)
+        ? new([.. Now().Select(one => one.Type.Path == path ? one with { Value = value, ValuePerSecond = 0 } : one)], playback)
+        : null;
+
     private IEnumerable<RecordedCounter> Now()
     {
         var played = playback.Played - _since;

@@ -16,6 +16,9 @@ public sealed record RecordedDaemonOptions
     /// <summary>What it tells of itself and its host; <c>hostname</c> and <c>ceph_version</c> at least.</summary>
     public IReadOnlyDictionary<string, string> Metadata { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
+    /// <summary>What an OSD answers to <c>smart</c>: a JSON object of smartctl's answers, by device.</summary>
+    public string Smart { get; init; } = "{}";
+
     /// <summary>How long the first session with a monitor may take.</summary>
     public TimeSpan ConnectLimit { get; init; } = TimeSpan.FromMinutes(1);
 

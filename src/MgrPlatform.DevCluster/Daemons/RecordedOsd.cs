@@ -76,6 +76,15 @@ public sealed partial class RecordedOsd : IRecordedDaemon, IManagerReporter
         _link!.Manager.ReportSoon();
     }
 
+    /// <returns>False when it has no such counter.</returns>
+    public bool TrySetCounter(string path, long value)
+    {
+        var changed = _counters.With(path, value);
+        _counters = changed ?? _counters;
+        _link!.Manager.ReportSoon();
+        return changed is not null;
+    }
+
     public MMgrOpen Introduce() => new($"{_osd}", "", false, null, null, null, null);
 
     public DaemonReport Collect(MMgrConfigure wanted) => new()
@@ -196,6 +205,7 @@ public sealed partial class RecordedOsd : IRecordedDaemon, IManagerReporter
         ["version"] = ("report version of the daemon", () =>
             new JsonObject { ["version"] = _options.Metadata.GetValueOrDefault("ceph_version", "") }),
         ["perf dump"] = ("dump the counters", () => CounterJson.Dump(_counters.Read())),
+        ["smart"] = ("show the health of its devices", () => JsonNode.Parse(_options.Smart)!),
         ["status"] = ("high-level status of OSD", () => new JsonObject
         {
             ["whoami"] = _osd,

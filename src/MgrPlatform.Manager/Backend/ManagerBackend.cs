@@ -17,6 +17,7 @@ public sealed class ManagerBackend(
     // Guards the state's writes and keeps events in the order of what they tell of.
     private readonly Lock _gate = new();
     private ImmutableArray<Action<BackendEvent>> _handlers = [];
+    private ImmutableDictionary<string, Document> _pinned = [];
     private ImmutableSortedDictionary<string, string> _uris = ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
     private ImmutableSortedSet<string> _enabled = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
 
@@ -39,6 +40,8 @@ public sealed class ManagerBackend(
 
     public long CountersVersion => daemons.Version;
 
+    public IPerfQueries PerfQueries => daemons.Queries;
+
     public IPlacement Placement { get; } = new ClusterPlacement(state);
 
     public ImmutableSortedSet<string> EnabledModules => Volatile.Read(ref _enabled);
@@ -48,7 +51,16 @@ public sealed class ManagerBackend(
     public ImmutableSortedDictionary<string, string> Store => state.Store;
 
     public Document? FindDocument(string name) =>
-        name == DaemonStateIndex.HealthMetricsName ? daemons.HealthMetricsDocument() : state.FindDocument(name);
+        Volatile.Read(ref _pinned).GetValueOrDefault(name)
+        ?? (name == DaemonStateIndex.HealthMetricsName ? daemons.HealthMetricsDocument() : state.FindDocument(name));
+
+    /// <summary>From now on modules read this in place of the cluster's own document: for authors who try one on a dev cluster.</summary>
+    public void PinDocument(string name, ReadOnlyMemory<byte> json) => Change(events =>
+    {
+        var document = new Document(name, (FindDocument(name)?.Version ?? 0) + 1, () => json);
+        Volatile.Write(ref _pinned, _pinned.SetItem(name, document));
+        events.Add(new BackendEvent.Notified(name, JsonValue.Create(""), document.Version));
+    });
 
     public DaemonState? FindDaemon(DaemonKey key) => daemons.Find(key);
 

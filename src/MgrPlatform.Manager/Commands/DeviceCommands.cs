@@ -1,12 +1,11 @@
-using System.Text.Json;
 using MgrPlatform.Commands;
+using MgrPlatform.Manager.State;
+using MgrPlatform.Wire.Primitives;
 using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Manager.Commands;
 
-/// <summary>
-/// <c>ceph device …</c> as far as it only looks. What is predicted of a device's life is not known here: those columns are empty.
-/// </summary>
+/// <summary><c>ceph device …</c>, but for the commands of the module <c>devicehealth</c>.</summary>
 internal static class DeviceCommands
 {
     public static OwnAnswer List(CommandCall call, OwnContext context)
@@ -14,25 +13,29 @@ internal static class DeviceCommands
         var table = new TextTable(("DEVICE", false), ("HOST:DEV", false), ("DAEMONS", false), ("WEAR", true), ("LIFE EXPECTANCY", false));
         return Answer(
             call,
-            DeviceUse.Of(context.Daemons),
+            Devices(context),
             table,
-            static device => [device.Id, Places(device), string.Join(' ', device.Daemons), "", ""]);
+            device =>
+            [
+                device.Id, Places(device), string.Join(' ', device.Daemons),
+                device.Record.Wear is { } wear ? $"{(int)(100.1 * wear)}%" : "", device.Record.Expectancy(context.Now),
+            ]);
     }
 
     public static OwnAnswer One(CommandCall call, OwnContext context)
     {
         var id = call.Arguments.Find("devid") ?? "";
-        if (DeviceUse.Of(context.Daemons).FirstOrDefault(device => device.Id == id) is not { } device)
+        if (Devices(context).FirstOrDefault(device => device.Id == id) is not { } device)
         {
             return OwnAnswer.Refuse(Errno.NotFound, $"device {id} not found");
         }
 
         return call.WantsJson
-            ? OwnAnswer.Coded(0, call.Json(json => Write(json, device)), "")
+            ? OwnAnswer.Coded(0, call.Json(device.Write), "")
             : OwnAnswer.Text(
                 $"device {id}\n"
-                + string.Concat(device.Locations.Select(static place => $"attachment {place.Host} {place.Name} {place.Path}\n"))
-                + $"daemons {string.Join(',', device.Daemons)}\n");
+                + string.Concat(device.Locations.Select(static place => $"attachment {place.Host} {place.Name} {place.Path}\n\n"))
+                + $"{string.Join(',', device.Daemons)}\n{device.Record.Describe()}");
     }
 
     public static OwnAnswer OfDaemon(CommandCall call, OwnContext context)
@@ -51,9 +54,9 @@ internal static class DeviceCommands
         var table = new TextTable(("DEVICE", false), ("HOST:DEV", false), ("EXPECTED FAILURE", false));
         return Answer(
             call,
-            DeviceUse.Of(context.Daemons).Where(device => device.Daemons.Contains(who)),
+            Devices(context).Where(device => device.Daemons.Contains(who)),
             table,
-            static device => [device.Id, Places(device), ""]);
+            device => [device.Id, Places(device), device.Record.Expectancy(context.Now)]);
     }
 
     public static OwnAnswer OnHost(CommandCall call, OwnContext context)
@@ -62,14 +65,34 @@ internal static class DeviceCommands
         var table = new TextTable(("DEVICE", false), ("DEV", false), ("DAEMONS", false), ("EXPECTED FAILURE", false));
         return Answer(
             call,
-            DeviceUse.Of(context.Daemons).Where(device => device.Locations.Any(place => place.Host == host)),
+            Devices(context).Where(device => device.Locations.Any(place => place.Host == host)),
             table,
             device =>
             [
                 device.Id, string.Join(' ', device.Locations.Where(place => place.Host == host).Select(static place => place.Name)),
-                string.Join(' ', device.Daemons), "",
+                string.Join(' ', device.Daemons), device.Record.Expectancy(context.Now),
             ]);
     }
+
+    public static OwnAnswer SetLifeExpectancy(CommandCall call, OwnContext context)
+    {
+        UTime Time(string text) =>
+            DeviceRecord.ParseTime(text) ?? throw new CommandException(Errno.Invalid, $"unable to parse datetime '{text}'");
+        var id = call.Arguments.Find("devid") ?? "";
+        var from = Time(call.Arguments.Find("from") ?? "");
+        var to = call.Arguments.Find("to") is { Length: > 0 } end ? Time(end) : UTime.Zero;
+        return Store(id, DeviceRecord.Of(id, context.DeviceRecords).Expecting(from, to, context.Now));
+    }
+
+    public static OwnAnswer RemoveLifeExpectancy(CommandCall call, OwnContext context)
+    {
+        var id = call.Arguments.Find("devid") ?? "";
+        return Store(id, DeviceRecord.Of(id, context.DeviceRecords).WithoutExpectancy());
+    }
+
+    private static OwnAnswer Store(string id, DeviceRecord record) => OwnAnswer.FromMonitors(record.StoreCommand(id));
+
+    private static IEnumerable<DeviceUse> Devices(OwnContext context) => DeviceUse.Of(context.Daemons, context.DeviceRecords);
 
     private static OwnAnswer Answer(CommandCall call, IEnumerable<DeviceUse> devices, TextTable table, Func<DeviceUse, string[]> row)
     {
@@ -82,7 +105,7 @@ internal static class DeviceCommands
                     json.WriteStartArray();
                     foreach (var device in devices)
                     {
-                        Write(json, device);
+                        device.Write(json);
                     }
 
                     json.WriteEndArray();
@@ -100,29 +123,4 @@ internal static class DeviceCommands
 
     private static string Places(DeviceUse device) =>
         string.Join(' ', device.Locations.Select(static place => $"{place.Host}:{place.Name}"));
-
-    private static void Write(Utf8JsonWriter json, DeviceUse device)
-    {
-        json.WriteStartObject();
-        json.WriteString("devid", device.Id);
-        json.WriteStartArray("location");
-        foreach (var (host, name, path) in device.Locations)
-        {
-            json.WriteStartObject();
-            json.WriteString("host", host);
-            json.WriteString("dev", name);
-            json.WriteString("path", path);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-        json.WriteStartArray("daemons");
-        foreach (var daemon in device.Daemons)
-        {
-            json.WriteStringValue(daemon);
-        }
-
-        json.WriteEndArray();
-        json.WriteEndObject();
-    }
 }

@@ -45,6 +45,7 @@ public static class OwnCommands
         ["osd purge"] = SafetyCommands.Remove,
         ["osd safe-to-destroy"] = SafetyCommands.SafeToDestroy,
         ["osd ok-to-stop"] = SafetyCommands.OkToStop,
+        ["osd ok-to-upgrade"] = UpgradeCheck.Answer,
         ["osd scrub"] = ScrubCommands.OfOsd,
         ["osd deep-scrub"] = ScrubCommands.OfOsd,
         ["osd repair"] = ScrubCommands.OfOsd,
@@ -56,6 +57,8 @@ public static class OwnCommands
         ["device info"] = DeviceCommands.One,
         ["device ls-by-daemon"] = DeviceCommands.OfDaemon,
         ["device ls-by-host"] = DeviceCommands.OnHost,
+        ["device set-life-expectancy"] = DeviceCommands.SetLifeExpectancy,
+        ["device rm-life-expectancy"] = DeviceCommands.RemoveLifeExpectancy,
     };
 
     public static bool Has(string prefix) => Handlers.ContainsKey(prefix);

@@ -26,6 +26,9 @@ public sealed record OwnContext(PgMapSnapshot Map, UTime Now)
     /// <summary>The daemons that are known, for the devices that their metadata names.</summary>
     public IReadOnlyList<DaemonState> Daemons { get; init; } = [];
 
+    /// <summary>What the monitors keep of devices, full keys.</summary>
+    public IReadOnlyDictionary<string, string> DeviceRecords { get; init; } = new SortedList<string, string>();
+
     /// <summary>Whether an OSD has a connection on which a message can be sent.</summary>
     public Func<int, bool> IsConnected { get; init; } = static _ => true;
 

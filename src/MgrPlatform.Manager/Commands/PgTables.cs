@@ -27,26 +27,26 @@ internal static class PgTables
 
     public static string Groups(PgMapSnapshot map, Release release)
     {
-        var isReef = release >= Release.Reef;
+        var isWide = release >= ReleaseTraits.ScrubSchedule;
         var table = new TextTable(
         [
-            ("PG_STAT", false), .. Right(SumHeadings[..^1]), .. Right(isReef ? ["LOG_DUPS"] : []),
+            ("PG_STAT", false), .. Right(SumHeadings[..^1]), .. Right(isWide ? ["LOG_DUPS"] : []),
             .. Right(
                 "DISK_LOG", "STATE", "STATE_STAMP", "VERSION", "REPORTED", "UP", "UP_PRIMARY", "ACTING", "ACTING_PRIMARY", "LAST_SCRUB",
                 "SCRUB_STAMP", "LAST_DEEP_SCRUB", "DEEP_SCRUB_STAMP", "SNAPTRIMQ_LEN"),
-            .. isReef ? ScrubColumns : [], .. Right(isReef ? ["OBJECTS_SCRUBBED", "OBJECTS_TRIMMED"] : []),
+            .. isWide ? ScrubColumns : [], .. Right(isWide ? ["OBJECTS_SCRUBBED", "OBJECTS_TRIMMED"] : []),
         ]);
         foreach (var (id, stat) in map.Groups)
         {
             table.Add(
             [
-                id.ToString(), .. Sums(stat.Stats), $"{stat.LogSize}", .. LogDups(stat, isReef), $"{stat.OndiskLogSize}",
+                id.ToString(), .. Sums(stat.Stats), $"{stat.LogSize}", .. LogDups(stat, isWide), $"{stat.OndiskLogSize}",
                 stat.State.ToName(),
                 stat.LastChange.ToString(), stat.Version.ToString(), Reported(stat), Places(stat.Up), $"{stat.UpPrimary}",
                 Places(stat.Acting),
                 $"{stat.ActingPrimary}", stat.LastScrub.ToString(), stat.LastScrubStamp.ToString(), stat.LastDeepScrub.ToString(),
-                stat.LastDeepScrubStamp.ToString(), $"{stat.SnapTrimQueueLength}", .. Scrub(stat, isReef),
-                .. isReef ? [$"{stat.ObjectsScrubbed}", $"{stat.ObjectsTrimmed}"] : Array.Empty<string>(),
+                stat.LastDeepScrubStamp.ToString(), $"{stat.SnapTrimQueueLength}", .. Scrub(stat, isWide),
+                .. isWide ? [$"{stat.ObjectsScrubbed}", $"{stat.ObjectsTrimmed}"] : Array.Empty<string>(),
             ]);
         }
 
@@ -68,14 +68,14 @@ internal static class PgTables
     /// <summary>The form of <c>pg ls</c>.</summary>
     public static string List(IEnumerable<KeyValuePair<PgId, PgStat>> groups, UTime now, Release release)
     {
-        var isReef = release >= Release.Reef;
+        var isWide = release >= ReleaseTraits.ScrubSchedule;
         var table = new TextTable(
         [
             ("PG", false),
             .. Right("OBJECTS", "DEGRADED", "MISPLACED", "UNFOUND", "BYTES", "OMAP_BYTES*", "OMAP_KEYS*", "LOG"),
-            .. Right(isReef ? ["LOG_DUPS"] : []),
+            .. Right(isWide ? ["LOG_DUPS"] : []),
             .. Right("STATE", "SINCE", "VERSION", "REPORTED", "UP", "ACTING", "SCRUB_STAMP", "DEEP_SCRUB_STAMP"),
-            .. isReef ? ScrubColumns : [],
+            .. isWide ? ScrubColumns : [],
         ]);
         foreach (var (id, stat) in groups)
         {
@@ -85,10 +85,10 @@ internal static class PgTables
                 id.ToString(), $"{sum[ObjectStat.Objects]}", $"{sum[ObjectStat.ObjectsDegraded]}", $"{sum[ObjectStat.ObjectsMisplaced]}",
                 $"{sum[ObjectStat.ObjectsUnfound]}", $"{sum[ObjectStat.Bytes]}", $"{sum[ObjectStat.OmapBytes]}",
                 $"{sum[ObjectStat.OmapKeys]}",
-                $"{stat.LogSize}", .. LogDups(stat, isReef), stat.State.ToName(),
+                $"{stat.LogSize}", .. LogDups(stat, isWide), stat.State.ToName(),
                 Ages.Short(Math.Max(0, now.ToNanoseconds() - stat.LastChange.ToNanoseconds())), stat.Version.ToString(), Reported(stat),
                 $"{Places(stat.Up)}p{stat.UpPrimary}", $"{Places(stat.Acting)}p{stat.ActingPrimary}", stat.LastScrubStamp.ToString(),
-                stat.LastDeepScrubStamp.ToString(), .. Scrub(stat, isReef),
+                stat.LastDeepScrubStamp.ToString(), .. Scrub(stat, isWide),
             ]);
         }
 
@@ -139,9 +139,9 @@ internal static class PgTables
     private static IEnumerable<(string Heading, bool Right)> Right(params string[] headings) =>
         headings.Select(static heading => (heading, true));
 
-    private static string[] LogDups(PgStat stat, bool isReef) => isReef ? [$"{stat.LogDupsSize}"] : [];
+    private static string[] LogDups(PgStat stat, bool isWide) => isWide ? [$"{stat.LogDupsSize}"] : [];
 
-    private static string[] Scrub(PgStat stat, bool isReef) => isReef ? [$"{stat.LastScrubDuration}", stat.Schedule.ToString()] : [];
+    private static string[] Scrub(PgStat stat, bool isWide) => isWide ? [$"{stat.LastScrubDuration}", stat.Schedule.ToString()] : [];
 
     private static TextTable SumTable(string first, bool withHeadings) =>
         Table(withHeadings ? first : "", withHeadings ? SumHeadings : [.. SumHeadings.Select(static _ => "")]);

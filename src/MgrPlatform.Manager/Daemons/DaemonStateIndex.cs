@@ -27,6 +27,8 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
     /// <summary>What modules ask for with <c>get_daemon_health_metrics</c>.</summary>
     public const string HealthMetricsName = "daemon_health_metrics";
 
+    public PerfQueryCollector Queries { get; } = new();
+
     /// <summary>Changes with every report.</summary>
     public long Version => Volatile.Read(ref _version);
 
@@ -120,6 +122,7 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
 
         record.LastHeard = now;
         TakeStatus(session, record, report, now);
+        Queries.Report(session.Peer.Name.Type, report, now);
         Interlocked.Increment(ref _version);
         return new ReportOutcome(null, declares);
     }
@@ -201,6 +204,15 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
         if (_records.GetOrAdd(key, static key => new DaemonRecord(key)).SetMetadata(metadata))
         {
             Interlocked.Increment(ref _metadataVersion);
+        }
+    }
+
+    /// <summary>The counters of this manager, which sends itself no report.</summary>
+    internal void AddOwnReading(DaemonKey key, CounterSchema[] schemas, ReadOnlySpan<ulong> values, double now)
+    {
+        if (_records.GetValueOrDefault(key) is { Layout: var layout } record)
+        {
+            record.AddReading(now, layout.Schemas.SequenceEqual(schemas) ? layout : new CounterLayout(schemas), values);
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
@@ -29,6 +30,7 @@ public sealed partial class DaemonServer(
     private readonly SayOnce _sayOnce = new(Silence, time);
     private readonly CancellationTokenSource _stopping = new();
     private readonly ConcurrentDictionary<Task, byte> _commands = [];
+    private readonly Lock _configuring = new();
     private DaemonServerOptions _options = options;
     private int _running;
 
@@ -38,14 +40,27 @@ public sealed partial class DaemonServer(
     public void Configure(DaemonServerOptions changed, IEnumerable<PeerConnection> connections)
     {
         var before = Interlocked.Exchange(ref _options, changed);
-        if (before.StatsPeriod == changed.StatsPeriod && before.StatsThreshold == changed.StatsThreshold)
+        if (before.StatsPeriod != changed.StatsPeriod || before.StatsThreshold != changed.StatsThreshold)
         {
-            return;
+            SendConfiguration(connections);
         }
+    }
 
-        foreach (var connection in connections.Where(static connection => connection.Tag is ServerPeer { Session.Key: not null }))
+    /// <summary>Tells the daemons among them how often to report, and which queries to answer.</summary>
+    public void SendConfiguration(IEnumerable<PeerConnection> connections)
+    {
+        // Else a daemon that opens just now may hear the older configuration last.
+        lock (_configuring)
         {
-            connection.Send(Configuration());
+            foreach (var type in connections.Where(static connection => connection.Tag is ServerPeer { Session.Key: not null })
+                .GroupBy(static connection => ((ServerPeer)connection.Tag!).Identity.Name.Type))
+            {
+                var configuration = Configuration(type.Key);
+                foreach (var connection in type)
+                {
+                    connection.Send(configuration);
+                }
+            }
         }
     }
 
@@ -172,13 +187,17 @@ public sealed partial class DaemonServer(
             Log.Opened(logger, Name(peer)); // One whose connection flaps says so once a while.
         }
 
-        connection.Send(Configuration());
+        SendConfiguration([connection]);
     }
 
-    private MMgrConfigure Configuration()
+    private MMgrConfigure Configuration(EntityType daemon)
     {
         var current = Volatile.Read(ref _options);
-        return new MMgrConfigure((uint)current.StatsPeriod.TotalSeconds, (uint)current.StatsThreshold, [], null);
+        return new MMgrConfigure(
+            (uint)current.StatsPeriod.TotalSeconds,
+            (uint)current.StatsThreshold,
+            daemon == EntityType.Osd ? daemons.Queries.RequestsFor("osd") : [],
+            daemon == EntityType.Mds ? new MetricRequests(MetricKind.Mds, daemons.Queries.RequestsFor("mds")) : null);
     }
 
     /// <summary>False when the outcome is a refusal: then the connection is on its way out.</summary>
@@ -308,7 +327,9 @@ public sealed partial class DaemonServer(
 
         try
         {
-            return JsonNode.Parse(text) as JsonObject;
+            // What follows the object is passed over, as in Ceph: `rbd perf image` sends a stray quote there.
+            var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes(text));
+            return JsonNode.Parse(ref reader) as JsonObject;
         }
         catch (JsonException)
         {

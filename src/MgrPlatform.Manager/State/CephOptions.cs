@@ -27,6 +27,7 @@ public sealed class CephOptions
     private readonly ImmutableSortedDictionary<string, string> _file;
     private readonly ImmutableSortedDictionary<string, string> _commandLine;
     private ImmutableSortedDictionary<string, string> _overrides = None;
+    private CephConfiguration? _source;
 
     /// <param name="file">What the configuration file says.</param>
     /// <param name="commandLine">What the command line and the environment say; null for nothing.</param>
@@ -35,7 +36,10 @@ public sealed class CephOptions
 
     private CephOptions(CephOptions other)
         : this(other._file, other._commandLine) =>
-        (_monitors, _overrides, Fill, Defaults) = (other._monitors, other._overrides, other.Fill, other.Defaults);
+        (_monitors, _overrides, _source, Fill, Defaults, Catalog) =
+            (other._monitors, other._overrides, other._source, other.Fill, other.Defaults, other.Catalog);
+
+    public OptionCatalog Catalog { get; private init; } = OptionCatalog.Bundled;
 
     /// <summary>Puts the daemon's own name and folders for the variables of a default.</summary>
     public Func<string, string> Fill { get; init; } = static text => text;
@@ -47,25 +51,32 @@ public sealed class CephOptions
     internal Action<string>? WhenAsked { get; init; }
 
     /// <summary>What a daemon's own file and command line say of the options that there are.</summary>
-    public static CephOptions Of(CephConfiguration configuration)
+    public static CephOptions Of(CephConfiguration configuration, OptionCatalog? catalog = null)
     {
+        catalog ??= OptionCatalog.Bundled;
         var file = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         var commandLine = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         // They are shown to clients and modules: our own key is not among them.
-        foreach (var name in OptionCatalog.Names.Concat(OfLaterReleases).Where(name => name != "key" && configuration.IsSet(name)))
+        foreach (var name in catalog.Names.Concat(OfLaterReleases).Where(name => name != "key" && configuration.IsSet(name)))
         {
-            (configuration.IsOverridden(name) ? commandLine : file)[name] = OptionCatalog.Normal(name, configuration.Find(name)!);
+            (configuration.IsOverridden(name) ? commandLine : file)[name] = catalog.Normal(name, configuration.Find(name)!);
         }
 
         file["name"] = configuration.Name.ToString();
         file["cluster"] = configuration.Cluster;
         return new CephOptions(file.ToImmutable(), commandLine.ToImmutable())
         {
+            Catalog = catalog,
+            _source = configuration,
             Fill = configuration.Expand,
             Defaults = configuration.Defaults.Where(static option => option.Key != "key").ToImmutableSortedDictionary(
-                static option => option.Key, option => OptionCatalog.Normal(option.Key, configuration.Expand(option.Value))),
+                static option => option.Key, option => catalog.Normal(option.Key, configuration.Expand(option.Value))),
         };
     }
+
+    /// <summary>The same for another version of Ceph: the file may set options that only that one has.</summary>
+    public CephOptions With(OptionCatalog catalog) =>
+        new CephOptions(_source is null ? this : Of(_source, catalog)) { Catalog = catalog, _overrides = _overrides }.With(_monitors);
 
     /// <summary>The same with other values from the monitors.</summary>
     public CephOptions With(IEnumerable<KeyValuePair<string, string>> monitors) => new(this)
@@ -73,20 +84,20 @@ public sealed class CephOptions
         _monitors = monitors
             .Where(static option => !option.Key.StartsWith("mgr/", StringComparison.Ordinal))
             .ToImmutableSortedDictionary(
-                static option => option.Key, static option => OptionCatalog.Normal(option.Key, option.Value), StringComparer.Ordinal),
+                static option => option.Key, option => Catalog.Normal(option.Key, option.Value), StringComparer.Ordinal),
     };
 
     /// <summary>The same, but for what the running manager is told; null takes back what it was told.</summary>
     public CephOptions WithOverride(string name, string? value) => new(this)
     {
-        _overrides = value is null ? _overrides.Remove(name) : _overrides.SetItem(name, OptionCatalog.Normal(name, value)),
+        _overrides = value is null ? _overrides.Remove(name) : _overrides.SetItem(name, Catalog.Normal(name, value)),
     };
 
     /// <summary>An option's value as text; null when there is none of that name.</summary>
     public string? Find(string name)
     {
         WhenAsked?.Invoke(name);
-        return FindSet(name) ?? (OptionCatalog.Find(name) is { } option ? Fill(option.Default) : null);
+        return FindSet(name) ?? (Catalog.Find(name) is { } option ? Fill(option.Default) : null);
     }
 
     /// <summary>The same when somebody has set it; null when it has its default.</summary>
@@ -109,7 +120,7 @@ public sealed class CephOptions
     public void Write(Utf8JsonWriter json)
     {
         var values = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        foreach (var (name, value) in OptionCatalog.Defaults)
+        foreach (var (name, value) in Catalog.Defaults)
         {
             values[name] = Fill(value);
         }
@@ -136,7 +147,7 @@ public sealed class CephOptions
         foreach (var (level, options) in
             new[] { (Monitors, _monitors), (File, _file), (CommandLine, _commandLine), (Override, _overrides) })
         {
-            foreach (var (name, value) in options.Where(static option => OptionCatalog.Find(option.Key) is not null))
+            foreach (var (name, value) in options.Where(option => Catalog.Find(option.Key) is not null))
             {
                 if (!values.TryGetValue(name, out var levels))
                 {
@@ -151,11 +162,11 @@ public sealed class CephOptions
     }
 
     /// <summary>A value as its option's type has it.</summary>
-    internal static JsonNode Typed(string name, string text) => OptionCatalog.Find(name)?.Type switch
+    internal JsonNode Typed(string name, string text) => Catalog.Find(name)?.Type switch
     {
         "bool" => JsonValue.Create(OptionCatalog.IsTrue(text)),
-        "float" when double.TryParse(text, CultureInfo.InvariantCulture, out var number) => Real(number),
-        "int" or "uint" or "size" or "secs" or "millisecs" when long.TryParse(text, CultureInfo.InvariantCulture, out var number) =>
+        "float" or "secs" or "millisecs" when double.TryParse(text, CultureInfo.InvariantCulture, out var number) => Real(number),
+        "int" or "uint" or "size" when long.TryParse(text, CultureInfo.InvariantCulture, out var number) =>
             JsonValue.Create(number),
         _ => JsonValue.Create(text),
     };

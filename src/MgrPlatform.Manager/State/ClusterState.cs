@@ -29,6 +29,8 @@ public sealed class ClusterState
     private static readonly ReadOnlyMemory<byte> EmptyObject = "{}"u8.ToArray();
 
     private readonly RunningOptions _options;
+    private TaskCompletionSource _nextOsdMap = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private uint _osdEpoch;
     private CephOptions? _published; // What the document "config" shows.
     private volatile IReadOnlyCollection<DaemonState> _daemons = [];
     private ImmutableArray<Func<string, Document?>> _sources = [];
@@ -37,7 +39,6 @@ public sealed class ClusterState
     {
         _options = options;
         PublishConfig();
-        Documents.Replace("config_options", static () => OptionCatalog.Declarations);
         Documents.Replace("have_local_config_map", static () => "{\"have_local_config_map\":true}"u8.ToArray());
         Documents.Replace("osdmap_crush_map_text", static () => "\"\""u8.ToArray()); // Ceph 16.2.15 gives nothing either.
         SetAddresses([]);
@@ -70,12 +71,29 @@ public sealed class ClusterState
     /// <summary>The modules' key-value pairs, full keys.</summary>
     public ImmutableSortedDictionary<string, string> Store { get; private set; } = NoTexts;
 
+    /// <summary>What the monitors keep of devices, full keys.</summary>
+    public ImmutableSortedDictionary<string, string> DeviceRecords { get; private set; } = NoTexts;
+
+    /// <summary>Of the modules on this host. An upgrade begins with the managers, so it may be newer than the monitors'.</summary>
+    public Release InstalledRelease { get; init; }
+
     /// <summary>Whose shapes documents have.</summary>
-    public Release Release => MonMap?.MinMonRelease is { } release and > Release.Unknown ? release : Release.Pacific;
+    public Release Release => InstalledRelease > MonitorRelease ? InstalledRelease : MonitorRelease;
+
+    public Release MonitorRelease => MonMap?.MinMonRelease is { } release and > Release.Unknown ? release : Release.Pacific;
 
     /// <summary>Adds documents that somebody else computes: what this state lacks is looked for there.</summary>
     public void AddSource(Func<string, Document?> find) =>
         ImmutableInterlocked.Update(ref _sources, static (sources, find) => sources.Add(find), find);
+
+    /// <summary>Completes when modules see this epoch, or a later one.</summary>
+    public async Task WhenOsdMapAsync(ulong epoch)
+    {
+        while (Volatile.Read(ref _nextOsdMap).Task is var next && Volatile.Read(ref _osdEpoch) < epoch)
+        {
+            await next;
+        }
+    }
 
     public Document? FindDocument(string name)
     {
@@ -95,7 +113,7 @@ public sealed class ClusterState
         // Ceph's manager tests for the beginning of the name: another name that begins so is empty, not unknown.
         return DeviceList.IsOne(name)
             ? new Document(
-                name, Documents.Find("devices")!.Version, () => JsonBytes.Write(json => DeviceList.WriteOne(_daemons, name, json)))
+                name, Documents.Find("devices")!.Version, () => JsonBytes.Write(json => DeviceList.WriteOne(Devices(), name, json)))
             : name.StartsWith("osd_map", StringComparison.Ordinal) ? new Document(name, 1, static () => EmptyObject)
             : null;
     }
@@ -130,6 +148,10 @@ public sealed class ClusterState
             case MonitorEvent.KeysChanged { Keys.Prefix: KeyPrefix } changed:
                 Apply(changed.Keys, events);
                 break;
+            case MonitorEvent.KeysChanged { Keys.Prefix: DeviceRecord.KeyPrefix } changed:
+                DeviceRecords = Changed(DeviceRecords, changed.Keys);
+                PublishDevices();
+                break;
             case MonitorEvent.DigestArrived digest:
                 MonStatus = digest.MonStatus;
                 Health = digest.Health;
@@ -153,6 +175,11 @@ public sealed class ClusterState
     {
         if (Config is var config && config != _published)
         {
+            if (config.Catalog != _published?.Catalog)
+            {
+                Documents.Replace("config_options", () => config.Catalog.Declarations);
+            }
+
             _published = config;
             Documents.Replace("config", () => JsonBytes.Write(config.Write));
         }
@@ -185,7 +212,7 @@ public sealed class ClusterState
         _daemons = daemons;
         Documents.Replace("osd_metadata", () => Metadata(daemons, "osd"));
         Documents.Replace("mds_metadata", () => Metadata(daemons, "mds"));
-        Documents.Replace("devices", () => JsonBytes.Write(json => DeviceList.Write(daemons, json)));
+        PublishDevices();
         Documents.Publish("modified_config_options", JsonBytes.Write(json =>
         {
             json.WriteStartObject();
@@ -268,6 +295,8 @@ public sealed class ClusterState
             Documents.Replace("osd_map_crush", () => JsonBytes.Write(json => (map.Client.Crush ?? new CrushMap()).Dump(json, release)));
         }
 
+        Volatile.Write(ref _osdEpoch, map.Epoch);
+        Interlocked.Exchange(ref _nextOsdMap, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
         events.Add(new BackendEvent.Notified(NotifyTypes.OsdMap, NoId, document.Version));
     }
 
@@ -285,9 +314,13 @@ public sealed class ClusterState
         }
     }
 
-    private void Apply(MKVData keys, ICollection<BackendEvent> events)
+    private IEnumerable<DeviceUse> Devices() => DeviceUse.Of(_daemons, DeviceRecords);
+
+    private void PublishDevices() => Documents.Replace("devices", () => JsonBytes.Write(json => DeviceList.Write(Devices(), json)));
+
+    private static ImmutableSortedDictionary<string, string> Changed(ImmutableSortedDictionary<string, string> before, MKVData keys)
     {
-        var store = (keys.Incremental ? Store : NoTexts).ToBuilder();
+        var store = (keys.Incremental ? before : NoTexts).ToBuilder();
         foreach (var (key, value) in keys.Values)
         {
             if (value is null)
@@ -300,7 +333,12 @@ public sealed class ClusterState
             }
         }
 
-        var next = store.ToImmutable();
+        return store.ToImmutable();
+    }
+
+    private void Apply(MKVData keys, ICollection<BackendEvent> events)
+    {
+        var next = Changed(Store, keys);
         var changed = Differences(Store, next);
         Store = next;
         if (!changed.IsEmpty)

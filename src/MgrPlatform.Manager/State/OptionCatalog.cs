@@ -5,14 +5,9 @@ using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Manager.State;
 
-/// <summary>Ceph's options as 16.2.15 declares them, which later releases add to, and their defaults.</summary>
-public static class OptionCatalog
+/// <summary>Ceph's options as one version declares them, and their defaults. Immutable.</summary>
+public sealed class OptionCatalog
 {
-    private static readonly Lazy<ReadOnlyMemory<byte>> Declared = new(ReadDeclarations);
-    private static readonly Lazy<FrozenDictionary<string, ConfigOption>> Options = new(static () => ReadOptions(Declared.Value));
-    private static readonly Lazy<FrozenDictionary<string, string>> DefaultValues = new(static () =>
-        Options.Value.ToFrozenDictionary(static option => option.Key, static option => option.Value.Default, StringComparer.Ordinal));
-
     // A manager sets it before it reads anything else; the declaration has the clients'.
     private const string OwnKeyring = "$mgr_data/keyring";
 
@@ -20,18 +15,28 @@ public static class OptionCatalog
     private static readonly string[] ImageFeatures =
         ["layering", "striping", "exclusive-lock", "object-map", "fast-diff", "deep-flatten", "journaling", "data-pool"];
 
-    public static IEnumerable<string> Names => Options.Value.Keys;
+    private static readonly Lazy<OptionCatalog> Pacific = new(static () => new OptionCatalog(ReadDeclarations()));
 
-    /// <summary>The document <c>config_options</c>.</summary>
-    public static ReadOnlyMemory<byte> Declarations => Declared.Value;
+    private readonly FrozenDictionary<string, ConfigOption> _options;
+
+    /// <param name="declarations">The document <c>config_options</c>.</param>
+    public OptionCatalog(ReadOnlyMemory<byte> declarations) => (Declarations, _options) = (declarations, ReadOptions(declarations));
+
+    /// <summary>Of 16.2.15. Those of later versions are learned from their monitors.</summary>
+    public static OptionCatalog Bundled => Pacific.Value;
+
+    public IEnumerable<string> Names => _options.Keys;
+
+    public ReadOnlyMemory<byte> Declarations { get; }
 
     /// <summary>A daemon's, with their variables as they are written: <c>/var/lib/ceph/mgr/$cluster-$id</c>.</summary>
-    public static IReadOnlyDictionary<string, string> Defaults => DefaultValues.Value;
+    public IReadOnlyDictionary<string, string> Defaults =>
+        field ??= _options.ToFrozenDictionary(static option => option.Key, static option => option.Value.Default, StringComparer.Ordinal);
 
-    public static ConfigOption? Find(string name) => Options.Value.GetValueOrDefault(name);
+    public ConfigOption? Find(string name) => _options.GetValueOrDefault(name);
 
     /// <summary>A value in the one form in which a daemon prints it; as it is when it makes no sense.</summary>
-    public static string Normal(string name, string text) =>
+    public string Normal(string name, string text) =>
         Find(name) is { } option ? NormalOf(name, option.Type, text) : text;
 
     public static bool IsTrue(string text) => text is "true" or "1" or "yes";

@@ -13,6 +13,8 @@ public sealed class RunningOptions(CephOptions first)
 
     public void SetMonitors(IEnumerable<KeyValuePair<string, string>> monitors) => Change(options => options.With(monitors));
 
+    public void SetCatalog(OptionCatalog catalog) => Change(options => options.With(catalog));
+
     /// <inheritdoc cref="CephOptions.WithOverride"/>
     public void Override(string name, string? value) => Change(options => options.WithOverride(name, value));
 

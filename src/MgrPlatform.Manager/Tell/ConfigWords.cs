@@ -26,7 +26,7 @@ internal static class ConfigWords
     public static CommandResult Diff(CommandCall call, CephOptions options)
     {
         var asked = call.Arguments.Find("var");
-        if (asked is not null && OptionCatalog.Find(asked) is null)
+        if (asked is not null && options.Catalog.Find(asked) is null)
         {
             return Refuse(Errno.NotFound, $"error getting '{asked}'");
         }
@@ -39,13 +39,13 @@ internal static class ConfigWords
             foreach (var name in names)
             {
                 json.WriteStartObject(name);
-                Write(json, "default", name, OptionCatalog.Defaults[name]);
+                Write(json, options, "default", name, options.Catalog.Defaults[name]);
                 foreach (var (level, value) in set.GetValueOrDefault(name) ?? [])
                 {
-                    Write(json, ConfigCommands.NameOf(level), name, value);
+                    Write(json, options, ConfigCommands.NameOf(level), name, value);
                 }
 
-                Write(json, "final", name, options.Find(name)!);
+                Write(json, options, "final", name, options.Find(name)!);
                 json.WriteEndObject();
             }
 
@@ -53,9 +53,9 @@ internal static class ConfigWords
         });
     }
 
-    public static CommandResult Help(CommandCall call)
+    public static CommandResult Help(CommandCall call, CephOptions options)
     {
-        using var declared = JsonDocument.Parse(OptionCatalog.Declarations);
+        using var declared = JsonDocument.Parse(options.Catalog.Declarations);
         var all = declared.RootElement.GetProperty("options");
         if (call.Arguments.Find("var") is not { } name)
         {
@@ -81,7 +81,7 @@ internal static class ConfigWords
     public static CommandResult Unset(CommandCall call, RunningOptions options)
     {
         var name = call.Arguments.Find("var")!;
-        if (OptionCatalog.Find(name) is null)
+        if (options.Current.Catalog.Find(name) is null)
         {
             return Refuse(Errno.Invalid, $"error unsetting '{name}'");
         }
@@ -103,7 +103,7 @@ internal static class ConfigWords
         var remarks = new StringBuilder();
         foreach (var (word, value) in given)
         {
-            var (name, text) = Negated(word) is { } negated ? (negated, "false") : (word, value);
+            var (name, text) = Negated(word, options.Current.Catalog) is { } negated ? (negated, "false") : (word, value);
             var (errno, reason) = Change(options, name, text, out var said);
             if (errno != 0)
             {
@@ -119,10 +119,10 @@ internal static class ConfigWords
     }
 
     /// <returns>What <c>--no-option</c> turns off; null when the name is another one.</returns>
-    private static string? Negated(string name) =>
+    private static string? Negated(string name, OptionCatalog catalog) =>
         name.StartsWith("no_", StringComparison.Ordinal)
-            && OptionCatalog.Find(name) is null
-            && OptionCatalog.Find(name[3..])?.Type == "bool"
+            && catalog.Find(name) is null
+            && catalog.Find(name[3..])?.Type == "bool"
             ? name[3..]
             : null;
 
@@ -131,7 +131,7 @@ internal static class ConfigWords
     private static (int Errno, string Reason) Change(RunningOptions options, string name, string text, out string said)
     {
         said = "";
-        if (OptionCatalog.Find(name) is not { } option)
+        if (options.Current.Catalog.Find(name) is not { } option)
         {
             return (Errno.NotFound, "there is no such option");
         }
@@ -154,7 +154,7 @@ internal static class ConfigWords
 
     // As Ceph: nothing of a level of logs, nor when all is as it was.
     private static string Say(string name, CephOptions before, CephOptions now) =>
-        OptionCatalog.Find(name)?.Type == ConfigOption.DebugType || before.Find(name) == now.Find(name) ? ""
+        now.Catalog.Find(name)?.Type == ConfigOption.DebugType || before.Find(name) == now.Find(name) ? ""
         : $"{name} = '{now.Find(name)}' "
             + (TermOptions.Followed.Contains(name) ? "" : "(not observed, change may require restart) ");
 
@@ -181,12 +181,12 @@ internal static class ConfigWords
         }),
         status);
 
-    private static void Write(Utf8JsonWriter json, string level, string name, string value)
+    private static void Write(Utf8JsonWriter json, CephOptions options, string level, string name, string value)
     {
         json.WritePropertyName(level);
-        if (OptionCatalog.Find(name)?.Type is "bool" or "int" or "uint" or "float")
+        if (options.Catalog.Find(name)?.Type is "bool" or "int" or "uint" or "float")
         {
-            CephOptions.Typed(name, value).WriteTo(json);
+            options.Typed(name, value).WriteTo(json);
         }
         else
         {

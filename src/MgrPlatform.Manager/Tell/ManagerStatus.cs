@@ -1,3 +1,4 @@
+using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Commands;
 
@@ -11,6 +12,9 @@ namespace MgrPlatform.Manager.Tell;
 /// <param name="Active">Who is active by that map; empty for nobody.</param>
 internal sealed record ManagerStatus(string Name, string State, uint MapEpoch, string Active, TimeSpan Uptime)
 {
+    /// <summary>The modules that are still coming up.</summary>
+    public IReadOnlyList<string> Loading { get; init; } = [];
+
     public CommandResult Answer(CommandCall call) => new(0, call.JsonAnyway(json =>
     {
         json.WriteStartObject();
@@ -21,4 +25,8 @@ internal sealed record ManagerStatus(string Name, string State, uint MapEpoch, s
         json.WriteNumber("uptime", (long)Uptime.TotalSeconds);
         json.WriteEndObject();
     }), "");
+
+    /// <summary><c>mgr_status</c>: cephadm's bootstrap waits for an epoch with it.</summary>
+    public CommandResult AnswerAsCeph(CommandCall call) => new(0, call.JsonAnyway(json => JsonSerializer.Serialize(
+        json, new { mgrmap_epoch = MapEpoch, initialized = State == "active", pending_modules = Loading })), "");
 }

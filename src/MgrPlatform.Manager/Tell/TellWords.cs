@@ -39,13 +39,14 @@ internal sealed class TellWords(RunningOptions options, Func<ManagerStatus> stat
     {
         "config diff" or "config diff get" => ConfigWords.Diff(call, options.Current),
         "config get" => ConfigWords.Get(call, options.Current),
-        "config help" => ConfigWords.Help(call),
+        "config help" => ConfigWords.Help(call, options.Current),
         "config set" => ConfigWords.Set(call, options),
         "config show" => ConfigWords.Show(call, options.Current),
         "config unset" => ConfigWords.Unset(call, options),
         "injectargs" => ConfigWords.Inject(call, options),
         "perf dump" => PerfWords.Dump(call, counters()),
         "perf schema" => PerfWords.Schema(call, counters()),
+        "mgr_status" => status().AnswerAsCeph(call),
         "status" => status().Answer(call),
         _ => throw new InvalidOperationException($"'{call.Prefix}' is in the table and has no answer"),
     };

@@ -45,12 +45,13 @@ internal sealed partial class ActiveTerm
         Services = _services.Current,
         ServiceStatus = ServiceStatus(),
         Daemons = [.. _daemons.Daemons],
+        DeviceRecords = _state.DeviceRecords,
         IsConnected = osd => Connections(osd).Any(),
         OptionsOf = (type, id) =>
         {
             if ((type, id) == ("mgr", _options.Configuration.Name.Id))
             {
-                return new DaemonOptions(_state.Config.ToDaemonConfig(), OptionCatalog.Defaults);
+                return new DaemonOptions(_state.Config.ToDaemonConfig(), _state.Config.Catalog.Defaults);
             }
 
             var key = new DaemonKey(type, id);

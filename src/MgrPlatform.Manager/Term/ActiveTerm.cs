@@ -39,10 +39,9 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     // After a fail-over all daemons of a cluster come within a second, those of a large host from one address.
     private static readonly MessengerOptions Storm =
         MessengerOptions.Default with { Unauthenticated = 8192, UnauthenticatedPerAddress = 4096 };
-    private static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(2);
     private static readonly ConnectionMode[] Modes = [ConnectionMode.Secure, ConnectionMode.Crc];
     private static readonly string[] StandbySubscriptions = ["fsmap", "servicemap", "kv:mgr/", "osdmap"];
-    private static readonly string[] ActiveSubscriptions = ["mgrdigest", "log-info"];
+    private static readonly string[] ActiveSubscriptions = ["mgrdigest", "log-info", "kv:device/"];
 
     private readonly Channel<TermInput> _inputs =
         Channel.CreateBounded<TermInput>(new BoundedChannelOptions(InputLimit) { SingleReader = true });
@@ -66,6 +65,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     private readonly TellWords _ownWords;
     private readonly RunningOptions _running;
     private readonly MetadataFetcher _metadata;
+    private readonly OptionLearner _learner;
     private readonly MonitorReporter _reporter;
     private readonly PoolSteering _steering;
     private readonly TaskCompletionSource _hasMaps = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -74,6 +74,8 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     private ITimer? _timer;
     private Task _loop = Task.CompletedTask;
     private Task _questions = Task.CompletedTask;
+    private TimeSpan _tick;
+    private int _queriesChanged; // 1 while an input says so: many changes are one message to each daemon.
     private long _daemonsVersion = -1;
     private bool _hasNewStats;
     private bool _isActive; // As the loop knows it.
@@ -91,11 +93,15 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         _logger = loggers.CreateLogger<ActiveTerm>();
         _tell = new DaemonClient(monitors, clientEndpoint, _time);
         _daemons = new DaemonStateIndex(_services);
-        _state = new ClusterState(running);
+        _daemons.Queries.Changed += OnQueriesChanged;
+        _tick = TermOptions.TickPeriod(running.Current);
+        _state = new ClusterState(running) { InstalledRelease = ClusterFacts.NumberOf(identity.CephVersion) };
+        _state.SetAddresses([ManagerDaemon.Place(options).Address.ToString()]); // Modules that serve on a standby listen there.
+        _learner = new OptionLearner(running, options.StateDirectory, AskMonitorsAsync, _logger);
         _pgDocuments = new PgDocumentSource(() => _state.Release);
         _state.AddSource(_pgDocuments.Find);
         _pgMap = new PgMap(new PgMapOptions(), UTime.From(_time.GetUtcNow()));
-        var sender = new ClusterCommands(monitors, _tell, ExecuteOwnAsync);
+        var sender = new ClusterCommands(monitors, _tell, _state, ExecuteOwnAsync);
         Backend = new ManagerBackend(identity, _state, _daemons, sender, _time);
         Host = new ModuleHost(HostOptions(options), Backend, _time, loggers);
         _dispatcher = new CommandDispatcher(
@@ -169,7 +175,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
             cancellationToken));
         _state.SetAddresses([.. addresses.Addresses.Select(static address => address.EndPoint!.Address.ToString()).Distinct()]);
         Log.Serving(_logger, addresses.ToString());
-        _timer = _time.CreateTimer(_ => Post(new TermInput.Tick()), null, TickInterval, TickInterval);
+        _timer = _time.CreateTimer(_ => Post(new TermInput.Tick()), null, _tick, _tick);
         await WaitForMapsAsync(cancellationToken);
         await Host.StartAsync(cancellationToken);
         _questions = _metadata.AskAllMetadataAsync();
@@ -221,6 +227,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         _inputs.Writer.TryComplete();
         await _loop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // Who runs the term has seen it.
         await _questions;
+        await _learner.Learning;
         await _steering.WhenDoneAsync();
         await _tell.DisposeAsync();
         foreach (var subscription in (string[])[.. StandbySubscriptions, .. ActiveSubscriptions])
@@ -252,6 +259,22 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
 
     private Task<CommandResult> ExecuteOwnAsync(JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken) =>
         _dispatcher.ExecuteAsync(new CommandRequest(command, input, CommandCaller.Local), cancellationToken);
+
+    private void OnQueriesChanged()
+    {
+        if (Interlocked.Exchange(ref _queriesChanged, 1) == 0)
+        {
+            Post(new TermInput.QueriesChanged());
+        }
+    }
+
+    private void SendQueries()
+    {
+        if (Interlocked.Exchange(ref _queriesChanged, 0) == 1)
+        {
+            _server.SendConfiguration(_endpoint.Connections);
+        }
+    }
 
     private void Reconfigure() => Post(new TermInput.OptionsChanged());
 
@@ -305,6 +328,15 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
                 case TermInput.OptionsChanged:
                     _state.PublishConfig();
                     _server.Configure(TermOptions.Server(_state.Config, _options.Server), _endpoint.Connections);
+                    if (TermOptions.TickPeriod(_state.Config) is var tick && tick != _tick)
+                    {
+                        _tick = tick;
+                        _timer?.Change(tick, tick);
+                    }
+
+                    break;
+                case TermInput.QueriesChanged:
+                    SendQueries();
                     break;
                 case TermInput.PgStats stats:
                     _statsRoom.Leave(stats.Osd);
@@ -312,7 +344,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
                     _hasNewStats |= !_pgMap.Ingest(stats.Osd, stats.Report).IsRefused;
                     if (_pgMap.IsReady && !wasReady)
                     {
-                        _timer?.Change(TimeSpan.Zero, TickInterval); // All OSDs have reported: nobody need wait for the next tick.
+                        _timer?.Change(TimeSpan.Zero, _tick); // All OSDs have reported: nobody need wait for the next tick.
                     }
 
                     break;
@@ -367,10 +399,14 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
                     .. changed.Map.Standbys.Values.Select(static mds => mds.Name),
                     .. changed.Map.Filesystems.SelectMany(static system => system.MdsMap.Daemons.Values.Select(static mds => mds.Name)),
                 ]);
+                _daemons.Queries.ResendTo("mds");
                 Have("fsmap");
                 break;
             case MonitorEvent.MonMapChanged changed:
                 Cull("mon", [.. changed.Map.Ranks]);
+                break;
+            case MonitorEvent.MgrMapChanged changed:
+                _metadata.FollowManagers(changed.Map);
                 break;
             case MonitorEvent.ServiceMapChanged changed:
                 if (_isActive)
@@ -437,6 +473,9 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
             _questions = _metadata.AskMissingMetadataAsync(now);
         }
 
+        SendQueries(); // In case that there was no room for the input.
+        TermCounters.Publish(Counters(), _daemons, Backend.Identity.ManagerId, Seconds(now));
+        _learner.Follow(_state.MonMap, _daemons, _stopping.Token);
         await _reporter.ReportAsync(_pgDocuments.Map, now);
         _steering.Follow(_pgDocuments.Map, TermOptions.PgNumbers(_state.Config), _stopping.Token);
     }

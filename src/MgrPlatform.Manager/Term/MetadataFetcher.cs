@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using System.Threading.Channels;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Manager.Daemons;
+using MgrPlatform.Wire.Maps.Mgr;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Manager.Term;
@@ -18,6 +19,17 @@ internal sealed partial class MetadataFetcher(
     private static readonly TimeSpan MetadataRetry = TimeSpan.FromSeconds(10);
 
     private readonly Dictionary<string, DateTimeOffset> _asked = new(StringComparer.Ordinal);
+    private HashSet<(string Name, ulong Gid)> _managers = [];
+    private bool _hasNewManagers;
+
+    /// <summary>Standbys of this project report to nobody: the map tells when one comes.</summary>
+    public void FollowManagers(MgrMap map)
+    {
+        HashSet<(string Name, ulong Gid)> managers =
+            [(map.ActiveName, map.ActiveGid), .. map.Standbys.Select(static standby => (standby.Value.Name, standby.Key))];
+        _hasNewManagers |= !managers.IsSubsetOf(_managers);
+        _managers = managers;
+    }
 
     public async Task AskAllMetadataAsync()
     {
@@ -29,6 +41,12 @@ internal sealed partial class MetadataFetcher(
 
     public async Task AskMissingMetadataAsync(DateTimeOffset now)
     {
+        if (_hasNewManagers)
+        {
+            _hasNewManagers = false;
+            await AskMetadataAsync("mgr", null);
+        }
+
         foreach (var type in daemons.WithoutMetadata
             .Where(static key => MetadataQuery.Types.Contains(key.Type))
             .GroupBy(static key => key.Type, StringComparer.Ordinal))

@@ -32,7 +32,7 @@ internal sealed partial class MonitorReporter(
 
         backend.Health.Set("daemons", DaemonHealth.Checks(daemons.HealthMetrics()));
         var health = TermOptions.Health(state.Config) with { Release = state.Release };
-        var digest = DigestBuilder.Build(map, state.Release, UTime.From(now), health.StuckThreshold);
+        var digest = DigestBuilder.Build(map, state.MonitorRelease, UTime.From(now), health.StuckThreshold);
         if (!DigestGuard.TryEncode(digest, Features.Default, out var bytes, out var problem))
         {
             HoldBack(problem);

@@ -3,11 +3,13 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using System.Threading.Channels;
+using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Manager.Server;
 using MgrPlatform.Manager.Tell;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Modules;
+using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Lifecycle;
 using Microsoft.Extensions.Logging;
 
@@ -18,6 +20,27 @@ internal static class TermCounters
 {
     public static IReadOnlyList<CounterGroup> Of(DaemonServer server, MessengerEndpoint endpoint, ModuleHost host) =>
         [OfServer(server, endpoint), OfProcess(), .. host.Modules.Where(static module => module.Runs > 0).Select(OfModule)];
+
+    /// <summary>Shows them to modules, like any daemon's.</summary>
+    public static void Publish(IEnumerable<CounterGroup> groups, DaemonStateIndex daemons, string manager, double now)
+    {
+        const int Useful = 5;
+        List<CounterSchema> schemas = [];
+        List<ulong> values = [];
+        foreach (var (path, counter) in groups
+            .SelectMany(static group => group.Counters, static (group, counter) => (Path: $"{group.Name}.{counter.Name}", counter))
+            .OrderBy(static named => named.Path, StringComparer.Ordinal))
+        {
+            schemas.Add(new CounterSchema(path, "", counter.Description, (int)counter.Kind, Useful, counter.IsBytes ? 0 : 1));
+            values.Add((ulong)(counter.Kind is CounterKind.Time or CounterKind.Latency ? counter.Value * 1e9 : counter.Value));
+            if (counter.Kind == CounterKind.Latency)
+            {
+                values.Add((ulong)counter.Events);
+            }
+        }
+
+        daemons.AddOwnReading(new DaemonKey("mgr", manager), [.. schemas], [.. values], now);
+    }
 
     private static CounterGroup OfServer(DaemonServer server, MessengerEndpoint endpoint) => new("mgr", [
         OwnCounter.Count("reports", server.Counters.Reports, "Reports of daemons taken in"),

@@ -20,6 +20,8 @@ internal abstract record TermInput
 
     public sealed record PgStats(int Osd, MPGStats Report) : TermInput;
 
+    public sealed record QueriesChanged : TermInput;
+
     public sealed record Tick : TermInput;
 
     /// <summary>The monitors answered what they know of daemons.</summary>

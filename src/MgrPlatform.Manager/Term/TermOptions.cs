@@ -69,6 +69,9 @@ internal static class TermOptions
         StatsThreshold = (int)Math.Clamp(options.Number("mgr_stats_threshold", usual.StatsThreshold), 0, 11),
     };
 
+    public static TimeSpan TickPeriod(CephOptions options) =>
+        TimeSpan.FromSeconds(Math.Clamp(options.Number("mgr_tick_period", 2), 1, 10)); // systemd's watchdog counts the ticks.
+
     /// <summary>A service that is silent for longer is forgotten.</summary>
     public static double ServiceGrace(CephOptions options) => options.Number("mgr_service_beacon_grace", 60);
 
@@ -81,6 +84,7 @@ internal static class TermOptions
         PgNumbers(options);
         Server(options, new DaemonServerOptions());
         ServiceGrace(options);
+        TickPeriod(options);
         return asked.ToFrozenSet(StringComparer.Ordinal);
     }
 

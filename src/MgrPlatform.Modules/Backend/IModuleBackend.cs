@@ -31,6 +31,9 @@ public interface IModuleBackend
     /// <summary>Null where there is no OSD map to reckon with.</summary>
     IPlacement? Placement { get; }
 
+    /// <summary>Null where there are no daemons to ask.</summary>
+    IPerfQueries? PerfQueries { get; }
+
     /// <summary>Names of the modules that the cluster wants running, always-on ones included.</summary>
     ImmutableSortedSet<string> EnabledModules { get; }
 

@@ -101,6 +101,7 @@ public static partial class ManifestReader
                 _problems.Add($"interpreter: '{interpreter}' must be an absolute path");
             }
 
+            var standby = Choice(root, "standby", required: false, "cold", "warm", "serve");
             var manifest = new PluginManifest(
                 name,
                 Text(root, "version", required: false, longest: LongestVersion) ?? "0.0.0",
@@ -109,12 +110,13 @@ public static partial class ManifestReader
                 entry,
                 interpreter,
                 isolation == "host",
-                Choice(root, "standby", required: false, "cold", "warm") == "warm",
+                standby == "warm",
                 Capabilities(root),
                 Limits(root, language))
             {
                 Command = hasCommand ? Command(root, command) : [],
                 IsShared = isolation == "shared",
+                ServesStandby = standby == "serve",
                 Engine = engine,
             };
             return _problems.Count == 0 ? (manifest, []) : (null, [.. _problems]);

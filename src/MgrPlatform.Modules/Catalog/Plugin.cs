@@ -20,6 +20,9 @@ public sealed record Plugin(string Name, string Folder, PluginManifest? Manifest
 
     public PluginCapabilities Capabilities => Manifest?.Capabilities ?? PluginCapabilities.Unrestricted;
 
+    /// <summary>It has work on a manager that stands by.</summary>
+    public bool ServesStandby { get; init; }
+
     public bool IsInHost => Manifest?.IsInHost ?? false;
 
     /// <summary>A folder without a manifest: written for ceph-mgr.</summary>

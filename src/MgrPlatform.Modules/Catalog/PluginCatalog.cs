@@ -52,7 +52,9 @@ public static class PluginCatalog
     }
 
     /// <summary>Ceph's packages import their Module in __init__.py; a plain Python package beside them is no plugin.</summary>
-    private static bool HasPythonModule(string folder)
+    private static bool HasPythonModule(string folder) => Exports(folder, "Module", ".module");
+
+    private static bool Exports(string folder, params string[] anyOf)
     {
         var file = Path.Combine(folder, "__init__.py");
         if (Posix.TryStat(file, followLink: true) is not { IsFile: true })
@@ -64,8 +66,8 @@ public static class PluginCatalog
         {
             using var reader = new StreamReader(file);
             var beginning = new char[32 * 1024];
-            var text = beginning.AsSpan(0, reader.ReadBlock(beginning));
-            return text.Contains("Module", StringComparison.Ordinal) || text.Contains(".module", StringComparison.Ordinal);
+            var text = new string(beginning, 0, reader.ReadBlock(beginning));
+            return anyOf.Any(name => text.Contains(name, StringComparison.Ordinal));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -84,7 +86,7 @@ public static class PluginCatalog
         var file = Path.Combine(folder, PluginManifest.FileName);
         if (!File.Exists(file))
         {
-            return new Plugin(name, folder, null, null, stamp);
+            return new Plugin(name, folder, null, null, stamp) { ServesStandby = Exports(folder, "Standby") };
         }
 
         var (manifest, problems) = ManifestReader.ReadFile(file);
@@ -98,6 +100,6 @@ public static class PluginCatalog
             return new Plugin(name, folder, null, $"{file}: name: '{manifest.Name}' must be the folder's name, '{name}'", stamp);
         }
 
-        return new Plugin(name, folder, manifest, null, stamp);
+        return new Plugin(name, folder, manifest, null, stamp) { ServesStandby = manifest.ServesStandby };
     }
 }

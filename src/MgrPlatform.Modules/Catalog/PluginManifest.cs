@@ -27,5 +27,8 @@ public sealed record PluginManifest(
     /// <summary>Runs in one child with all others that say so.</summary>
     public bool IsShared { get; init; }
 
+    /// <summary>A run of its own serves on a standby manager.</summary>
+    public bool ServesStandby { get; init; }
+
     public ScriptEngine Engine { get; init; }
 }

@@ -50,7 +50,10 @@ internal static class DeclarationReader
         warnings.AddRange(new OptionTable("", options).Contradictions());
         return new ModuleDeclarations(
             commands, options, [.. types], Flag(json, "can_run", "", true), Text(json, "can_run_reason", "", ""),
-            Flag(json, "serve", "", false), warnings.ToImmutable());
+            Flag(json, "serve", "", false), warnings.ToImmutable())
+        {
+            RunsAnyway = Flag(json, "runs_anyway", "", false),
+        };
     }
 
     private static CommandDeclaration ReadCommand(JsonElement command, int index)

@@ -1,4 +1,5 @@
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Options;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Lifecycle;
@@ -14,6 +15,10 @@ internal sealed partial class ModuleAgent
     /// <summary>Of what is loaded; else of what was loaded last.</summary>
     public ModuleDeclarations Declarations =>
         Loaded?.Declarations ?? Volatile.Read(ref _description)?.Declarations ?? ModuleDeclarations.None;
+
+    /// <summary>Null while it has never declared any.</summary>
+    public OptionTable? Options =>
+        Loaded?.Options ?? (Declarations.Options is { IsEmpty: false } declared ? new OptionTable(Name, declared) : null);
 
     /// <summary>It is not enabled, and nobody has looked yet at what is on disk now.</summary>
     public bool IsUnknown => _state == ModuleState.Disabled && Plugin is { Problem: null, Language: not PluginLanguage.DotNet } plugin

@@ -76,6 +76,8 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     /// <summary>The manager stands by, and this module with it: it may look, and change nothing.</summary>
     public bool IsStandby => _isStandby;
 
+    public bool ServesStandby => _machine.ServesStandby;
+
     public bool IsSettled =>
         _state is not (ModuleState.Discovered or ModuleState.Starting or ModuleState.Draining or ModuleState.Warm) && !_isStandby;
 
@@ -295,7 +297,12 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             Log.Write(LogLevel.Information, "host", $"{_state}{(_machine.Reason.Length > 0 ? $": {_machine.Reason}" : "")}");
             if (_state is ModuleState.Failed or ModuleState.Backoff)
             {
-                Account.SetLastError(_machine.Reason, _since);
+                // Without what was said of its state then: it outlasts that.
+                Account.SetLastError(
+                    _machine.RestartReason is { Length: > 0 } cause && _machine.Reason.StartsWith(cause, StringComparison.Ordinal)
+                        ? cause
+                        : _machine.Reason,
+                    _since);
             }
         }
 
@@ -313,7 +320,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         switch (effect)
         {
             case ModuleEffect.StartRun start:
-                Runs.Start(start.Run);
+                Runs.Start(start.Run, start.IsStandby);
                 break;
             case ModuleEffect.Hold held:
                 Volatile.Write(ref _held, Runs.TryFind(held.Run, out var warm) ? warm : null);

@@ -21,6 +21,9 @@ public sealed record ModuleDeclarations(
     /// <summary>A module that declares nothing.</summary>
     public static ModuleDeclarations None { get; } = new([], [], [], true, "", false, []);
 
+    /// <summary>It lacks something and was enabled by force: ceph-mgr runs its modules all the same.</summary>
+    public bool RunsAnyway { get; init; }
+
     /// <exception cref="FormatException">With a sentence that names the member.</exception>
     public static ModuleDeclarations Read(JsonElement json) => DeclarationReader.Read(json);
 

@@ -12,6 +12,9 @@ public abstract record ModuleInput
     /// <summary>Wanted, but on a standby: load it, and hold it back until <see cref="Enabled"/>.</summary>
     public sealed record Warmed : ModuleInput;
 
+    /// <summary>Wanted on a standby, to serve there: such a run ends at <see cref="Enabled"/>, and another takes charge.</summary>
+    public sealed record StandbyServed : ModuleInput;
+
     public sealed record Disabled : ModuleInput;
 
     /// <summary>The host ends.</summary>

@@ -39,6 +39,9 @@ public sealed class ModuleMachine(RestartBudget budget)
     /// <summary>Wanted, and held back because the host stands by.</summary>
     public bool IsHeld => _isHeld;
 
+    /// <summary>Held, and its runs serve as a standby's.</summary>
+    public bool ServesStandby { get; private set; }
+
     /// <summary>The newest run that was started; a reload that is asked for now gets a higher number.</summary>
     public int LastRun => _lastRun;
 
@@ -46,6 +49,10 @@ public sealed class ModuleMachine(RestartBudget budget)
     {
         switch (input)
         {
+            case ModuleInput.Enabled when ServesStandby:
+                End(ModuleState.Starting, effects);
+                Begin(effects);
+                break;
             case ModuleInput.Enabled when _isHeld:
                 Release(effects);
                 break;
@@ -53,7 +60,8 @@ public sealed class ModuleMachine(RestartBudget budget)
                 _wanted = true;
                 Begin(effects);
                 break;
-            case ModuleInput.Warmed when !_stopping && !_wanted:
+            case ModuleInput.Warmed or ModuleInput.StandbyServed when !_stopping && !_wanted:
+                ServesStandby = input is ModuleInput.StandbyServed;
                 _wanted = _isHeld = true;
                 Begin(effects);
                 break;
@@ -138,7 +146,7 @@ public sealed class ModuleMachine(RestartBudget budget)
     {
         _reloadAgain = false; // It loads what is on disk now.
         _candidate = ++_lastRun;
-        effects.Add(new ModuleEffect.StartRun(_candidate.Value));
+        effects.Add(new ModuleEffect.StartRun(_candidate.Value, ServesStandby));
     }
 
     private void OnRefused(string reason, ICollection<ModuleEffect> effects)
@@ -193,6 +201,7 @@ public sealed class ModuleMachine(RestartBudget budget)
         {
             Become(ModuleState.Warm, "");
             effects.Add(new ModuleEffect.Hold(run));
+            StartServe(effects);
         }
         else
         {
@@ -218,7 +227,7 @@ public sealed class ModuleMachine(RestartBudget budget)
     /// <summary>What a former serve holds (a port, a lock) is free only when its run is gone.</summary>
     private void StartServe(ICollection<ModuleEffect> effects)
     {
-        if (_current is { } current && !_isHeld && _leaving.Count == 0 && _serving != current)
+        if (_current is { } current && (!_isHeld || ServesStandby) && _leaving.Count == 0 && _serving != current)
         {
             _serving = current;
             effects.Add(new ModuleEffect.StartServe(current));
@@ -316,7 +325,7 @@ public sealed class ModuleMachine(RestartBudget budget)
     private void Fail(string reason, TimeSpan now, ICollection<ModuleEffect> effects)
     {
         RestartReason = reason;
-        Restarts++;
+        Restarts += ServesStandby ? 0 : 1; // Health is about the code that is in charge.
         ReloadProblem = ""; // No older code runs any more.
         while (_failures.Count > 0 && now - _failures.Peek() > budget.Window)
         {
@@ -334,7 +343,7 @@ public sealed class ModuleMachine(RestartBudget budget)
             Become(
                 ModuleState.Failed,
                 $"{reason}; {_failures.Count} failures in {budget.Window.TotalMinutes:0} minutes, "
-                    + "so it stays down until it is changed or reloaded");
+                    + "so it stays down until it is changed or reloaded ('ceph module reload')");
         }
         else
         {
@@ -345,8 +354,8 @@ public sealed class ModuleMachine(RestartBudget budget)
 
     private void End(ModuleState state, ICollection<ModuleEffect> effects)
     {
-        var reason = _stopping ? "the manager is stopping" : "the module is disabled";
-        _isHeld = false;
+        var reason = _stopping ? "the manager is stopping" : _wanted ? "the manager takes over" : "the module is disabled";
+        _isHeld = ServesStandby = false;
         if (_candidate is { } candidate)
         {
             _candidate = null;

@@ -81,6 +81,9 @@ internal sealed class ModuleRun
     /// <summary>Started by hand: it may stand in a debugger for as long as its author thinks.</summary>
     public bool IsAttached { get; init; }
 
+    /// <summary>Told of an exception that no caller hears of: where it was, and its traceback.</summary>
+    public Action<string, string>? Crashed { get; init; }
+
     public IRunner Runner => _runner;
 
     public ModuleDeclarations Declarations { get; }
@@ -356,6 +359,7 @@ internal sealed class ModuleRun
     {
         _account.SetLastError($"notify({type}): {LastLine(trace)}", _time.GetUtcNow());
         _log.Write(LogLevel.Error, "host", $"notify({type}) failed: {trace}");
+        Crashed?.Invoke("notify", trace);
     }
 
     private static string LastLine(string text) => text.TrimEnd().Split('\n')[^1].Trim();

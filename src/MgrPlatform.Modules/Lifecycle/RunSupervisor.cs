@@ -29,11 +29,11 @@ internal sealed class RunSupervisor(ModuleAgent agent, HostContext context) : IA
 
     public bool TryFind(int number, [NotNullWhen(true)] out ModuleRun? run) => _runs.TryGetValue(number, out run);
 
-    public void Start(int number)
+    public void Start(int number, bool isStandby)
     {
         var cancel = CancellationTokenSource.CreateLinkedTokenSource(_disposed.Token);
         _starting[number] = cancel;
-        Track(StartRunAsync(number, cancel));
+        Track(StartRunAsync(number, isStandby, cancel));
     }
 
     public void StartServe(ModuleRun run) => Track(StartServeAsync(run));
@@ -87,7 +87,7 @@ internal sealed class RunSupervisor(ModuleAgent agent, HostContext context) : IA
         }
     }
 
-    /// <summary>Loads the module for a moment. One that does not load declares nothing: its fault is told when it is enabled.</summary>
+    /// <summary>Loads the module for a moment. One that does not load declares nothing, and the monitors refuse to enable it.</summary>
     /// <param name="isUrgent">Somebody waits for it.</param>
     /// <returns>Why it would not run; null when it would.</returns>
     public async Task<string?> DescribeAsync(bool isUrgent, CancellationToken cancellationToken)
@@ -118,7 +118,7 @@ internal sealed class RunSupervisor(ModuleAgent agent, HostContext context) : IA
             context.AddCandidate(agent.Name, runner);
             try
             {
-                declarations = await InitializeAsync(runner, start, describe: true, cancellationToken);
+                declarations = await InitializeAsync(runner, start, RunPurpose.Describe, cancellationToken);
                 return declarations.CanRun ? null : declarations.Reason;
             }
             finally
@@ -129,6 +129,11 @@ internal sealed class RunSupervisor(ModuleAgent agent, HostContext context) : IA
         catch (Exception error) when (error is RunnerStartException or IOException or UnauthorizedAccessException)
         {
             agent.Log.Write(LogLevel.Debug, "host", $"it is not enabled, and would not load: {error.Message}");
+            if (error is RunnerStartException { IsPermanent: true })
+            {
+                declarations = declarations with { CanRun = false, Reason = error.Message };
+            }
+
             return error.Message;
         }
         finally
@@ -168,10 +173,11 @@ internal sealed class RunSupervisor(ModuleAgent agent, HostContext context) : IA
         }
     }
 
-    private async Task StartRunAsync(int number, CancellationTokenSource cancel)
+    private async Task StartRunAsync(int number, bool isStandby, CancellationTokenSource cancel)
     {
         IRunner? runner = null;
         var registered = false;
+        var isRestart = agent.State == ModuleState.Backoff; // It shows its new state when this effect is carried out.
         try
         {
             var attach = _attachNext;
@@ -196,8 +202,11 @@ internal sealed class RunSupervisor(ModuleAgent agent, HostContext context) : IA
                     return;
                 }
 
-                var calls = new ModuleCalls(context, agent, plugin, number);
-                var start = new RunnerStart(plugin, number, calls, agent.Log, attach, line => _attachLine?.TrySetResult(line));
+                var calls = new ModuleCalls(context, agent, plugin, number) { IsStandbyRun = isStandby };
+                var start = new RunnerStart(plugin, number, calls, agent.Log, attach, line => _attachLine?.TrySetResult(line))
+                {
+                    IsRestart = isRestart,
+                };
                 var runtime = context.RuntimeFor(plugin);
                 if (runtime.FindObstacle(start) is { } obstacle)
                 {
@@ -207,8 +216,8 @@ internal sealed class RunSupervisor(ModuleAgent agent, HostContext context) : IA
 
                 runner = await runtime.StartAsync(start, cancel.Token);
                 context.AddCandidate(agent.Name, runner);
-                var declarations = await InitializeAsync(runner, start, describe: false, cancel.Token);
-                if (!declarations.CanRun)
+                var declarations = await InitializeAsync(runner, start, isStandby ? RunPurpose.Standby : RunPurpose.Active, cancel.Token);
+                if (!declarations.CanRun && !declarations.RunsAnyway)
                 {
                     agent.Post(new ModuleInput.RunUnable(number, declarations.Reason));
                     return;
@@ -224,6 +233,7 @@ internal sealed class RunSupervisor(ModuleAgent agent, HostContext context) : IA
                         agent.LimitsOf(plugin, declarations))
                 {
                     IsAttached = attach,
+                    Crashed = (caller, traceback) => context.Crashes.Add(agent.Name, caller, traceback),
                 };
                 cancel.Token.ThrowIfCancellationRequested();
                 _runs[number] = run;
@@ -272,9 +282,8 @@ internal sealed class RunSupervisor(ModuleAgent agent, HostContext context) : IA
         }
     }
 
-    /// <param name="describe">Only what it declares is wanted: it will not be started, and its failure is nobody's loss.</param>
     private async Task<ModuleDeclarations> InitializeAsync(
-        IRunner runner, RunnerStart start, bool describe, CancellationToken cancellationToken)
+        IRunner runner, RunnerStart start, RunPurpose purpose, CancellationToken cancellationToken)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         if (!start.Attach)
@@ -285,7 +294,7 @@ internal sealed class RunSupervisor(ModuleAgent agent, HostContext context) : IA
         try
         {
             var entry = (runner as ChildRunner)?.Entry;
-            var answer = await runner.Begin("initialize", writer => context.WriteInitialize(writer, start.Plugin, entry, describe))
+            var answer = await runner.Begin("initialize", writer => context.WriteInitialize(writer, start.Plugin, entry, purpose))
                 .WaitAsync(deadline.Token);
             return ModuleDeclarations.Read(answer);
         }
@@ -298,7 +307,11 @@ internal sealed class RunSupervisor(ModuleAgent agent, HostContext context) : IA
         {
             if (error.Traceback is { Length: > 0 } traceback)
             {
-                agent.Log.Write(describe ? LogLevel.Debug : LogLevel.Error, "host", traceback);
+                agent.Log.Write(purpose == RunPurpose.Describe ? LogLevel.Debug : LogLevel.Error, "host", traceback);
+                if (purpose == RunPurpose.Active && agent is { Current: null, IsStandby: false })
+                {
+                    context.Crashes.Add(agent.Name, "load", traceback);
+                }
             }
 
             throw new RunnerStartException(error.Message, isPermanent: true);

@@ -24,6 +24,7 @@ public sealed class ModuleLog(string module, ILogger logger, TimeProvider time)
     private long _refilled = time.GetTimestamp();
     private long _dropped;
     private long _announced;
+    private long _kept;
 
     public string Module { get; } = module;
 
@@ -82,6 +83,16 @@ public sealed class ModuleLog(string module, ILogger logger, TimeProvider time)
         }
     }
 
+    /// <summary>The newest of the lines after the first so many, and how many there have been in all.</summary>
+    /// <param name="seen">More than there have been, as after a take-over, counts as none.</param>
+    public (IReadOnlyList<ModuleLogLine> Lines, long Next) After(long seen, int most)
+    {
+        lock (_lock)
+        {
+            return (Tail((int)Math.Min(most, seen > _kept ? _kept : _kept - seen)), _kept);
+        }
+    }
+
     private static string Clean(string text)
     {
         var cut = text.Length > LineLength ? string.Concat(text.AsSpan(0, LineLength), $"… ({text.Length} characters)") : text;
@@ -109,6 +120,7 @@ public sealed class ModuleLog(string module, ILogger logger, TimeProvider time)
             _lines.Dequeue();
         }
 
+        _kept++;
         _lines.Enqueue(line);
     }
 

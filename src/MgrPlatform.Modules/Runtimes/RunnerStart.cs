@@ -12,4 +12,8 @@ namespace MgrPlatform.Modules.Runtimes;
 /// <param name="Attach">True: start nothing; wait for somebody to start the runner by hand.</param>
 /// <param name="TellAttachLine">Is told the command that starts the runner by hand.</param>
 public sealed record RunnerStart(
-    Plugin Plugin, int Run, IRpcHandler Calls, ModuleLog Log, bool Attach = false, Action<string>? TellAttachLine = null);
+    Plugin Plugin, int Run, IRpcHandler Calls, ModuleLog Log, bool Attach = false, Action<string>? TellAttachLine = null)
+{
+    /// <summary>After a failure, and not on anybody's request: what was built for the run before will do.</summary>
+    public bool IsRestart { get; init; }
+}

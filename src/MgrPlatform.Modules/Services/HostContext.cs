@@ -20,7 +20,7 @@ internal sealed partial class HostContext(
     private readonly long _started = time.GetTimestamp();
     private readonly ConcurrentDictionary<string, ImmutableList<IRunner>> _candidates = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, (long Source, Document Document)> _counters = new(StringComparer.Ordinal);
-    private long _lastCountersVersion;
+    private long _lastVersion;
 
     public ModuleHostOptions Options { get; } = options;
 
@@ -37,6 +37,8 @@ internal sealed partial class HostContext(
     public DocumentHistory History { get; } = new();
 
     public CallerSessions Sessions { get; } = new();
+
+    public CrashReports Crashes { get; } = new(backend.Identity, time);
 
     public ToldByRuns Told { get; } = new(backend);
 
@@ -86,10 +88,10 @@ internal sealed partial class HostContext(
 
         return _counters.AddOrUpdate(
             view,
-            key => (source, new Document(key, Interlocked.Increment(ref _lastCountersVersion), serialize)),
+            key => (source, new Document(key, Interlocked.Increment(ref _lastVersion), serialize)),
             (key, current) => current.Source == source
                 ? current
-                : (source, new Document(key, Interlocked.Increment(ref _lastCountersVersion), serialize))).Document;
+                : (source, new Document(key, Interlocked.Increment(ref _lastVersion), serialize))).Document;
     }
 
     /// <summary>Validates and stores an option of a module; the change comes back through the backend.</summary>
@@ -101,7 +103,7 @@ internal sealed partial class HostContext(
     {
         if (!isLoading)
         {
-            var declared = FindModule(module)?.Current?.Options
+            var declared = FindModule(module)?.Options
                 ?? throw new ModuleCallException(-Errno.NotFound, $"module '{module}' is not running, so its options are not known");
             if (value is not null)
             {
@@ -114,7 +116,7 @@ internal sealed partial class HostContext(
     }
 
     /// <summary>Writes the params of <c>initialize</c> (plugin-sdk/protocol, 3.1).</summary>
-    public void WriteInitialize(Utf8JsonWriter writer, Plugin plugin, string? entry, bool describe)
+    public void WriteInitialize(Utf8JsonWriter writer, Plugin plugin, string? entry, RunPurpose purpose)
     {
         var identity = Backend.Identity;
         writer.WriteNumber("protocol", 1);
@@ -122,13 +124,15 @@ internal sealed partial class HostContext(
         writer.WriteString("path", plugin.Folder);
         writer.WriteString("entry", entry);
         writer.WriteNull("class");
-        writer.WriteBoolean("describe", describe);
+        writer.WriteBoolean("describe", purpose == RunPurpose.Describe);
+        writer.WriteBoolean("standby", purpose == RunPurpose.Standby);
         writer.WriteString("mgr_id", identity.ManagerId);
         writer.WriteString("fsid", identity.Fsid);
         writer.WriteString("ceph_version", identity.CephVersion);
         writer.WriteString("release", identity.Release);
-        WritePairs(writer, "options", Backend.Options, $"mgr/{plugin.Name}/");
-        WritePairs(writer, "store", Backend.Store, $"mgr/{plugin.Name}/");
+        writer.WritePropertyName("options");
+        WritePairs(writer, Backend.Options, $"mgr/{plugin.Name}/");
+        WriteStore(writer, plugin);
         writer.WriteString("documents", plugin.IsCephPlugin ? "private" : "shared");
         writer.WriteStartObject("limits");
         writer.WriteNumber("message_bytes", Options.Connection.MessageBytes);
@@ -178,9 +182,25 @@ internal sealed partial class HostContext(
         pairs.Where(pair => pair.Key.StartsWith(prefix, StringComparison.Ordinal))
             .Select(pair => KeyValuePair.Create(pair.Key[prefix.Length..], pair.Value));
 
-    private static void WritePairs(Utf8JsonWriter writer, string name, ImmutableSortedDictionary<string, string> pairs, string prefix)
+    /// <summary>cephadm's store of a large cluster is more than a message holds: Python's runner takes a file.</summary>
+    private void WriteStore(Utf8JsonWriter writer, Plugin plugin)
     {
-        writer.WriteStartObject(name);
+        var json = JsonBytes.Write(store => WritePairs(store, Backend.Store, $"mgr/{plugin.Name}/"));
+        if (plugin.Language == PluginLanguage.Python && json.Length > Options.Connection.MessageBytes / 2)
+        {
+            var whole = json;
+            var version = Interlocked.Increment(ref _lastVersion);
+            writer.WriteString("store_path", Documents.PathOf(new Document($"store {plugin.Name}", version, () => whole)));
+            json = "{}"u8.ToArray();
+        }
+
+        writer.WritePropertyName("store");
+        writer.WriteRawValue(json.Span, skipInputValidation: true);
+    }
+
+    private static void WritePairs(Utf8JsonWriter writer, ImmutableSortedDictionary<string, string> pairs, string prefix)
+    {
+        writer.WriteStartObject();
         foreach (var (key, value) in Below(pairs, prefix))
         {
             writer.WriteString(key, value);

@@ -27,7 +27,12 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
 
     private PlacementCalls Placement => field ??= new(context, _guard);
 
+    private PerfQueryCalls Queries => field ??= new(context, _guard, agent.Name, run);
+
     private TemplateCall Templates { get; } = new();
+
+    /// <summary>It changes nothing to its end, which comes after the manager has become active.</summary>
+    public bool IsStandbyRun { get; init; }
 
     private IModuleBackend Backend => context.Backend;
 
@@ -36,7 +41,7 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
     public async ValueTask<RpcAnswer> CallAsync(string method, JsonElement parameters, CancellationToken cancellationToken)
     {
         // Its clients change nothing, but must be known when they might: from the first moment in charge.
-        if ((agent.IsStandby || run == ModuleAgent.DescribingRun) && !method.StartsWith("get", StringComparison.Ordinal)
+        if ((agent.IsStandby || IsStandbyRun || run == ModuleAgent.DescribingRun) && !method.StartsWith("get", StringComparison.Ordinal)
             && method is not ("render" or "register_client" or "unregister_client"))
         {
             throw new ModuleCallException(
@@ -69,6 +74,10 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
             "is_authorized" => IsAuthorized(parameters),
             "get_placement" => await Placement.GetPlacementAsync(parameters, cancellationToken),
             "get_upmaps" => await Placement.GetUpmapsAsync(parameters, cancellationToken),
+            "perf_query_add" => Queries.Add(parameters),
+            "perf_query_take" => Queries.Take(parameters),
+            "perf_query_remove" => Queries.Remove(parameters),
+            "perf_query_resend" => Queries.Resend(),
             "render" => await Templates.RenderAsync(parameters, cancellationToken),
             "get_rados" => GetRados(),
             "register_client" => RegisterClient(parameters),
@@ -120,7 +129,7 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
         }
 
         var value = Backend.Options.GetValueOrDefault($"mgr/{module}/{name}");
-        var type = context.FindModule(module)?.Current?.Options.Find(name)?.Type;
+        var type = context.FindModule(module)?.Options?.Find(name)?.Type;
         return writer =>
         {
             writer.WriteString("value", value);
@@ -406,6 +415,10 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
         if (OptionalText(error, "traceback") is { Length: > 0 } traceback)
         {
             agent.Log.Write(LogLevel.Error, "serve", traceback);
+            if (!IsStandbyRun)
+            {
+                context.Crashes.Add(agent.Name, "serve", traceback);
+            }
         }
 
         agent.Fault(run, $"its serve failed: {message}");

@@ -255,7 +255,9 @@ internal sealed class ReadCalls(HostContext context, CapabilityGuard guard)
         }
 
         writer.WriteEndArray();
-        writer.WriteString("ceph_version", host.First().Metadata.GetValueOrDefault("ceph_version", ""));
+        writer.WriteString(
+            "ceph_version",
+            host.Select(static daemon => daemon.Metadata.GetValueOrDefault("ceph_version")).OfType<string>().LastOrDefault(""));
     }
 
     private static void WriteTexts(Utf8JsonWriter writer, string name, IReadOnlyDictionary<string, string>? texts)

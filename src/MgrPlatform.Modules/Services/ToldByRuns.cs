@@ -20,6 +20,8 @@ internal sealed class ToldByRuns(IModuleBackend backend)
     private readonly Dictionary<string, (string Module, int Run)> _progress = new(StringComparer.Ordinal);
     private ImmutableArray<(string Module, int Run, ModuleClient Client)> _clients = [];
 
+    public QueriesOfRuns Queries { get; } = new(backend);
+
     public void SetHealthChecks(string module, int run, ImmutableSortedDictionary<string, HealthCheck> checks)
     {
         lock (_lock)
@@ -111,6 +113,7 @@ internal sealed class ToldByRuns(IModuleBackend backend)
     /// <summary>The run is not there any more to take it back itself.</summary>
     public void Forget(string module, int run)
     {
+        Queries.Remove(module, run, null);
         lock (_lock)
         {
             Complete(teller => teller == (module, run));

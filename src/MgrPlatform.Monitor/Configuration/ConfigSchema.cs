@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using System.Globalization;
+using MgrPlatform.Commands;
 using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Text;
 
@@ -50,6 +51,13 @@ public static class ConfigSchema
             name, TypeName(declared.Type), "advanced", (declared.Flags & 1) != 0, declared.DefaultValue, declared.EnumAllowed,
             Limit(declared.Min), Limit(declared.Max));
     }
+
+    /// <summary>Names the option of a module that is a typing mistake or two away; empty when there is none.</summary>
+    public static string Hint(string name, MgrMap modules) => modules.AvailableModules
+        .SelectMany(static module => module.Options.Keys, static (module, option) => $"{ModulePrefix}{module.Name}/{option}")
+        .FirstOrDefault(known => Math.Abs(known.Length - name.Length) <= 2 && EditDistance.Between(known, name) <= 2) is { } near
+        ? $"; did you mean '{near}'?"
+        : "";
 
     private static string TypeName(MgrOptionType type) => Enum.IsDefined(type) ? MgrModuleOption.ToName(type) : "str";
 

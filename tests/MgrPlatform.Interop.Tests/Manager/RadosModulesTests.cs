@@ -19,13 +19,13 @@ public sealed class RadosModulesTests
             cluster, "y", Token, "--plugin-path", "/usr/share/ceph/mgr", "--python", "/usr/bin/python3");
         await ours.UntilAvailableAsync(Token);
 
-        await UntilDoneAsync(cluster, "fs subvolume create cephfs mine --size 1000000");
+        await cluster.UntilDoneAsync("fs subvolume create cephfs mine --size 1000000", Token);
         Assert.Equal("mine", Name(await cluster.AskAsync("fs subvolume ls cephfs -f json", Token)));
         Assert.StartsWith(
             "/volumes/_nogroup/mine/", await cluster.AskAsync("fs subvolume getpath cephfs mine", Token), StringComparison.Ordinal);
         await cluster.AskAsync("fs subvolume rm cephfs mine", Token);
         Assert.Equal("[]", (await cluster.AskAsync("fs subvolume ls cephfs -f json", Token)).Trim());
-        await UntilDoneAsync(cluster, "rbd task list");
+        await cluster.UntilDoneAsync("rbd task list", Token);
 
         var clients = Clients(await Eventually.SeeAsync(
             () => cluster.AskAsync("mgr dump -f json", Token),
@@ -38,12 +38,8 @@ public sealed class RadosModulesTests
         var blocklist = await cluster.AskAsync("osd blocklist ls", Token);
         Assert.All(clients, client => Assert.Contains(client.Address, blocklist, StringComparison.Ordinal));
         await ours.UntilAvailableAsync(Token);
-        await UntilDoneAsync(cluster, "fs subvolume create cephfs again"); // With a new client.
+        await cluster.UntilDoneAsync("fs subvolume create cephfs again", Token); // With a new client.
     }
-
-    /// <summary>Modules may still be loading when the manager is available.</summary>
-    private static Task<CephRun> UntilDoneAsync(RealCluster cluster, string words) => Eventually.SeeAsync(
-        () => cluster.CephAsync(words, Token), static run => run.ExitCode == 0, $"'{words}' succeeds", Token);
 
     private static string? Name(string subvolumes) =>
         Assert.Single(JsonDocument.Parse(subvolumes).RootElement.EnumerateArray().ToList()).GetProperty("name").GetString();

@@ -28,6 +28,9 @@ internal sealed class TheirModules : IDisposable
         }
     }
 
+    public static TheirModules Only(CephRelease release, params string[] names) => new(
+        release, [.. Directory.GetDirectories(CephInstallation.Of(release).Root + Installed).Select(Path.GetFileName).Except(names)!]);
+
     /// <summary>Seen from this machine.</summary>
     public string Folder { get; }
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using MgrPlatform.Interop.Tests.Clusters;
 using MgrPlatform.Interop.Tests.Manager;
 using MgrPlatform.TestKit;
@@ -17,9 +16,7 @@ public sealed class InstallationTests
     public async Task Under_cephs_names_it_takes_cephs_command_lines()
     {
         ClusterFixture.Need(CephRelease.Pacific);
-        var mgrp = Environment.GetEnvironmentVariable("MGRP") ?? Path.ChangeExtension(ManagerProcess.Mgrp, null);
-
-        await RunAsync("tests/assets/packaging/by-name.sh", mgrp);
+        await ShellScript.RunAsync("tests/assets/packaging/by-name.sh", ShellScript.Mgrp);
     }
 
     [Theory]
@@ -31,7 +28,7 @@ public sealed class InstallationTests
         ClusterFixture.Need(release);
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "a chroot needs root");
 
-        await RunAsync("tests/assets/packaging/in-place.sh", await Packages.Value, CephInstallation.Of(release).Root + "/");
+        await ShellScript.RunAsync("tests/assets/packaging/in-place.sh", await Packages.Value, CephInstallation.Of(release).Root + "/");
     }
 
     [Fact]
@@ -40,7 +37,7 @@ public sealed class InstallationTests
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "a chroot needs root");
 
-        await RunAsync("tests/assets/packaging/clean-machine.sh", await Packages.Value);
+        await ShellScript.RunAsync("tests/assets/packaging/clean-machine.sh", await Packages.Value);
     }
 
     private static async Task<string> BuildAsync()
@@ -52,15 +49,7 @@ public sealed class InstallationTests
 
         var folder = Directory.CreateDirectory(RepositoryFolder.File("artifacts/packages"));
         folder.Delete(recursive: true);
-        await RunAsync("packaging/build.sh", folder.FullName);
+        await ShellScript.RunAsync("packaging/build.sh", folder.FullName);
         return folder.FullName;
-    }
-
-    private static async Task RunAsync(string script, params string[] arguments)
-    {
-        var run = await ToolRun.RunAsync(
-            new ProcessStartInfo(RepositoryFolder.File(script), arguments), TimeSpan.FromMinutes(40),
-            TestContext.Current.CancellationToken);
-        Assert.True(run.ExitCode == 0, run.Everything);
     }
 }

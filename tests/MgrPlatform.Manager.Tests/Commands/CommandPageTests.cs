@@ -21,31 +21,18 @@ public sealed partial class CommandPageTests
     ];
 
     [Fact]
-    public void The_table_names_every_command_that_is_answered_and_no_other()
+    public void The_table_names_every_command_of_a_real_manager_and_each_is_answered()
     {
         var named = Rows().Matches(Page).SelectMany(static row => Names(row.Groups[1].Value));
 
-        Assert.Equal(
-            Real.Where(OwnCommands.Has),
-            named.Order(StringComparer.Ordinal));
-    }
-
-    [Fact]
-    public void The_commands_that_are_called_left_are_all_that_are_left_of_a_real_managers_own()
-    {
-        var sentence = Left().Match(Page);
-
-        Assert.Equal(Real.Length, int.Parse(sentence.Groups[1].Value, null));
-        Assert.Equal(Real.Where(static prefix => !OwnCommands.Has(prefix)), Names(sentence.Groups[2].Value).Order(StringComparer.Ordinal));
+        Assert.Equal(Real.Append("osd ok-to-upgrade").Order(StringComparer.Ordinal), named.Order(StringComparer.Ordinal));
+        Assert.All(named, static prefix => Assert.True(OwnCommands.Has(prefix), prefix));
     }
 
     private static IEnumerable<string> Names(string text) => Code().Matches(text).Select(static name => name.Groups[1].Value);
 
     [GeneratedRegex("^\\| (`[^|]+) \\|", RegexOptions.Multiline)]
     private static partial Regex Rows();
-
-    [GeneratedRegex("^Left of the (\\d+) [^:]+: ([^.]+)\\.", RegexOptions.Multiline)]
-    private static partial Regex Left();
 
     [GeneratedRegex("`([^`]+)`")]
     private static partial Regex Code();

@@ -50,6 +50,8 @@ public sealed class MemoryBackend : IModuleBackend
 
     public IPlacement? Placement { get; set; }
 
+    public IPerfQueries? PerfQueries { get; set; }
+
     public ImmutableSortedSet<string> EnabledModules { get; private set; } = [];
 
     public ImmutableSortedDictionary<string, string> Options { get; private set; } = ImmutableSortedDictionary<string, string>.Empty;

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using MgrPlatform.TestKit.Processes;
 
 namespace MgrPlatform.TestKit.Ceph;
@@ -90,6 +91,17 @@ public sealed class RealCluster : IAsyncDisposable
         var run = await CephAsync(words, cancellationToken);
         return run.ExitCode == 0 ? run.Text : throw new InvalidOperationException($"ceph {words}: {run.Everything}");
     }
+
+    /// <summary>The official tool, until it succeeds: a module may still be loading.</summary>
+    public Task<CephRun> UntilDoneAsync(string words, CancellationToken cancellationToken) => Eventually.SeeAsync(
+        () => CephAsync(words, cancellationToken), static run => run.ExitCode == 0, $"'{words}' succeeds", cancellationToken);
+
+    /// <summary>The official tool, until it prints what a regular expression matches.</summary>
+    public Task<string> UntilSaysAsync(string words, string pattern, CancellationToken cancellationToken) => Eventually.SeeAsync(
+        async () => await CephAsync(words, cancellationToken) is var run && run.ExitCode == 0 ? run.Text : run.Everything,
+        text => Regex.IsMatch(text, pattern, RegexOptions.Singleline),
+        $"'{words}' says /{pattern}/",
+        cancellationToken);
 
     /// <summary>Any program of this cluster's release, with the cluster's configuration.</summary>
     public ProcessStartInfo Inside(string program, IEnumerable<string> arguments)

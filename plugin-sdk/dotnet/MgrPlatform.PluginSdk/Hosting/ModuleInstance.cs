@@ -23,6 +23,7 @@ public sealed class ModuleInstance : IAsyncDisposable
     private ReplyLimit _replyLimit = new();
     private LoadedModule? _loaded;
     private Task _serve = Task.CompletedTask;
+    private bool _isStandby;
     private bool _started;
     private bool _shutDown;
     private bool _disposed;
@@ -164,6 +165,7 @@ public sealed class ModuleInstance : IAsyncDisposable
             throw new ModuleCallException(-ErrorCode.Invalid, "initialize came twice");
         }
 
+        _isStandby = Answers.Member(parameters, "standby") is { ValueKind: JsonValueKind.True };
         var identity = new ModuleIdentity(
             Answers.Text(parameters, "module") ?? "",
             Answers.Text(parameters, "path") ?? "",
@@ -192,7 +194,7 @@ public sealed class ModuleInstance : IAsyncDisposable
             }
 
             _started = true;
-            if (loaded.HasServe)
+            if (loaded.HasServe || _isStandby)
             {
                 _serve = Task.Run(() => ServeAsync(loaded));
             }
@@ -206,7 +208,7 @@ public sealed class ModuleInstance : IAsyncDisposable
         JsonObject? error = null;
         try
         {
-            await loaded.Module.RunServeAsync(_stopping.Token).ConfigureAwait(false);
+            await loaded.Module.RunServeAsync(_isStandby, _stopping.Token).ConfigureAwait(false);
         }
         catch (Exception) when (_stopping.IsCancellationRequested)
         {

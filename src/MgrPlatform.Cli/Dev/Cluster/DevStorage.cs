@@ -98,10 +98,18 @@ internal sealed class DevStorage(DevDirectory directory, DevAdmin admin, DevLogs
     /// <exception cref="CommandLineException">No such OSD runs.</exception>
     public string SetLatency(string name, uint milliseconds)
     {
-        var osd = Running.GetValueOrDefault(name) as RecordedOsd ?? throw new CommandLineException($"{name} is no OSD that runs here");
-        osd.SetLatency(milliseconds);
+        Osd(name).SetLatency(milliseconds);
         return $"{name} reports a latency of {milliseconds} ms until it is stopped; see 'osd perf'";
     }
+
+    public string SetCounter(string name, string path, string figure) =>
+        !long.TryParse(figure, NumberStyles.None, CultureInfo.InvariantCulture, out var value)
+            ? throw new CommandLineException($"'{figure}' is no whole number of 0 or more")
+        : Osd(name).TrySetCounter(path, value) ? $"{name} reports {path} = {value} until it is stopped"
+        : throw new CommandLineException($"{name} has no counter {path}; 'tell {name} perf dump' shows them");
+
+    private RecordedOsd Osd(string name) =>
+        Running.GetValueOrDefault(name) as RecordedOsd ?? throw new CommandLineException($"{name} is no OSD that runs here");
 
     protected override Task<string> EndOf(IRecordedDaemon daemon) => daemon.Completion;
 

@@ -10,7 +10,7 @@ public static class DigestBuilder
     /// <param name="stuckThreshold"><c>mon_pg_stuck_threshold</c>, for that map.</param>
     public static PgMapDigest Build(PgMapSnapshot map, Release release, UTime now, TimeSpan stuckThreshold) => Space(map) with
     {
-        StructVersion = release >= Release.Tentacle ? PgMapDigest.TentacleVersion : PgMapDigest.PacificVersion,
+        StructVersion = release >= ReleaseTraits.UnavailableGroups ? PgMapDigest.TentacleVersion : PgMapDigest.PacificVersion,
         PgCount = map.PgCount,
         ActivePgCount = map.ActivePgCount,
         UnknownPgCount = map.UnknownPgCount,
@@ -27,7 +27,9 @@ public static class DigestBuilder
         PoolSumDelta = map.Delta,
         DeltaDuration = map.DeltaDuration,
         PurgedSnaps = map.PurgedSnaps,
-        UnavailablePgs = release >= Release.Tentacle ? Unavailable(map, now, stuckThreshold) : new SortedList<ulong, PgId[]>(),
+        UnavailablePgs = release >= ReleaseTraits.UnavailableGroups
+            ? Unavailable(map, now, stuckThreshold)
+            : new SortedList<ulong, PgId[]>(),
     };
 
     /// <summary>Only what <see cref="SpaceReport"/> reads.</summary>

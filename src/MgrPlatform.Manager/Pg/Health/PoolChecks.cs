@@ -188,9 +188,9 @@ internal sealed class PoolChecks(PgMapSnapshot map, UTime now, PgHealthOptions o
 
     private bool ShouldHaveOne(PoolSnapshot pool, PgPool settings) => options.Release switch
     {
-        >= Release.Tentacle =>
+        >= ReleaseTraits.ApplicationGrace =>
             (now.ToNanoseconds() - settings.CreateTime.ToNanoseconds()) / TimeSpan.NanosecondsPerTick > options.PoolApplicationGrace.Ticks,
-        >= Release.Reef => true,
+        >= ReleaseTraits.EmptyPoolsNeedApplication => true,
         _ => pool.Sum.Stats[ObjectStat.Objects] > 0,
     };
 }

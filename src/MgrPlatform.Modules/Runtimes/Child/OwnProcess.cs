@@ -23,7 +23,9 @@ internal sealed class OwnProcess : IRunProcess
     /// <summary>What a child gets of the manager's environment, which may hold secrets.</summary>
     public static ImmutableDictionary<string, string> Inherited => ((string[])[
             "PATH", "HOME", "USER", "LOGNAME", "LANG", "LC_ALL", "TZ", "TMPDIR", "DOTNET_ROOT", "SSL_CERT_FILE", "SSL_CERT_DIR",
-            "NODE_EXTRA_CA_CERTS", "CEPH_CONF",
+            "NODE_EXTRA_CA_CERTS", "CEPH_CONF", "http_proxy", "https_proxy", "no_proxy", "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY",
+            "REQUESTS_CA_BUNDLE", "KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_PORT", "POD_NAMESPACE", "ROOK_CEPH_CLUSTER_CRD_NAME",
+            "ROOK_CEPH_CLUSTER_CRD_VERSION", "ROOK_OPERATOR_NAMESPACE",
         ])
         .Where(static name => Environment.GetEnvironmentVariable(name) is not null)
         .ToImmutableDictionary(static name => name, static name => Environment.GetEnvironmentVariable(name)!);

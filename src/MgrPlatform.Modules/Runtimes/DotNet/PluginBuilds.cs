@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Runtimes.Child;
@@ -16,6 +17,7 @@ internal sealed class PluginBuilds(ModuleHostOptions options) : IDisposable
     private const int KeptCopies = 3;
     private static readonly TimeSpan BuildPatience = TimeSpan.FromMinutes(3);
     private readonly SemaphoreSlim _oneBuild = new(1);
+    private readonly ConcurrentDictionary<string, (ulong Stamp, string Copy)> _built = new(StringComparer.Ordinal);
 
     /// <summary>Makes the run's copy and returns the path of the plugin's assembly in it.</summary>
     public async Task<string> PrepareAsync(RunnerStart start, CancellationToken cancellationToken)
@@ -47,7 +49,17 @@ internal sealed class PluginBuilds(ModuleHostOptions options) : IDisposable
                 throw new RunnerStartException($"{plugin.Folder} holds source; install the .NET 10 SDK to build it", isPermanent: true);
             }
 
-            await BuildAsync(start, project, target, cancellationToken);
+            if (start.IsRestart && _built.TryGetValue(plugin.Folder, out var last) && last.Stamp == plugin.Stamp
+                && Directory.Exists(last.Copy))
+            {
+                Copy(last.Copy, target);
+            }
+            else
+            {
+                await BuildAsync(start, project, target, cancellationToken);
+            }
+
+            _built[plugin.Folder] = (plugin.Stamp, target);
         }
         else
         {

@@ -29,8 +29,9 @@ internal static class ConfigCommands
         var value = text;
         if (!call.Arguments.Flag("force"))
         {
-            var option = ConfigSchema.Find(name, config.Context.Service<MgrService>().Map)
-                ?? throw new CommandException(Errno.Invalid, $"unrecognized config option '{name}'");
+            var managers = config.Context.Service<MgrService>().Map;
+            var option = ConfigSchema.Find(name, managers)
+                ?? throw new CommandException(Errno.Invalid, $"unrecognized config option '{name}'{ConfigSchema.Hint(name, managers)}");
             if (ConfigSchema.IsLocal(name))
             {
                 throw new CommandException(Errno.Invalid, $"{name} is special and cannot be stored by the mon");

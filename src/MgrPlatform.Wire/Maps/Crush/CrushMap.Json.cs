@@ -123,13 +123,13 @@ public sealed partial record CrushMap
             json.WriteString("rule_name", name);
         }
 
-        if (release < Release.Quincy)
+        if (release < ReleaseTraits.RulesWithoutSizes)
         {
             json.WriteNumber("ruleset", rule.Ruleset);
         }
 
         json.WriteNumber("type", rule.Type);
-        if (release < Release.Quincy)
+        if (release < ReleaseTraits.RulesWithoutSizes)
         {
             json.WriteNumber("min_size", rule.MinSize);
             json.WriteNumber("max_size", rule.MaxSize);

@@ -88,7 +88,7 @@ public sealed record FsMap : IWireType<FsMap>
     {
         json.WriteStartObject();
         json.WriteNumber("epoch", Epoch);
-        if (release >= Release.Tentacle)
+        if (release >= ReleaseTraits.FileSystemBirthTime)
         {
             json.WriteColonTime("btime", BirthTime);
         }

@@ -23,7 +23,7 @@ public sealed partial record MdsMap
         json.WriteStartObject();
         json.WriteNumber("epoch", Epoch);
         json.WriteNumber("flags", (uint)Flags);
-        if (release >= Release.Reef)
+        if (release >= ReleaseTraits.FileSystemFlags)
         {
             DumpFlags(json);
         }
@@ -38,7 +38,7 @@ public sealed partial record MdsMap
         json.WriteNumber("session_autoclose", SessionAutoclose);
         DumpClientFeatures(json);
         json.WriteNumber("max_file_size", MaxFileSize);
-        if (release >= Release.Reef)
+        if (release >= ReleaseTraits.XattrLimit)
         {
             json.WriteNumber("max_xattr_size", MaxXattrSize);
         }
@@ -52,13 +52,13 @@ public sealed partial record MdsMap
         json.WriteBoolean("enabled", Enabled);
         json.WriteString("fs_name", FsName);
         json.WriteString("balancer", Balancer);
-        if (release >= Release.Reef)
+        if (release >= ReleaseTraits.RankMask)
         {
             json.WriteString("bal_rank_mask", BalanceRankMask);
         }
 
         json.WriteNumber("standby_count_wanted", Math.Max(0, StandbyCountWanted));
-        if (release >= Release.Tentacle)
+        if (release >= ReleaseTraits.QuiesceDatabase)
         {
             DumpQuiesceDb(json);
         }

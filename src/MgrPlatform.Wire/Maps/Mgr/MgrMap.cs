@@ -120,7 +120,7 @@ public sealed record MgrMap : IWireType<MgrMap>
     {
         json.WriteStartObject();
         json.WriteNumber("epoch", Epoch);
-        if (release >= Release.Reef)
+        if (release >= ReleaseTraits.ManagerFlags)
         {
             json.WriteNumber("flags", Flags);
         }
@@ -149,7 +149,7 @@ public sealed record MgrMap : IWireType<MgrMap>
         }
 
         json.WriteEndObject();
-        if (release >= Release.Tentacle)
+        if (release >= ReleaseTraits.ForceDisabledModules)
         {
             DumpForceDisabled(json);
         }

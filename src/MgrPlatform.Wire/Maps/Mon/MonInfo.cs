@@ -72,7 +72,7 @@ public sealed record MonInfo : IWireType<MonInfo>
         json.WriteString("public_addr", address);
         json.WriteNumber("priority", Priority);
         json.WriteNumber("weight", Weight);
-        if (release >= Release.Tentacle)
+        if (release >= ReleaseTraits.MonitorAge)
         {
             json.WriteColonTime("time_added", TimeAdded);
             DumpCrushLocation(json);

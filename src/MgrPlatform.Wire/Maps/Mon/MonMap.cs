@@ -138,9 +138,9 @@ public sealed record MonMap : IWireType<MonMap>
     public void DumpMembers(Utf8JsonWriter json, Release release)
     {
         // Before Tentacle two keys ended in a colon and a blank: a slip that scripts came to rely on.
-        var slip = release < Release.Tentacle ? ": " : "";
+        var slip = release < ReleaseTraits.PlainMonitorKeys ? ": " : "";
         json.WriteNumber("epoch", Epoch);
-        if (release >= Release.Tentacle)
+        if (release >= ReleaseTraits.MonitorAuth)
         {
             DumpAuth(json);
         }

@@ -76,7 +76,7 @@ public sealed partial record OsdMap
         json.WriteString("require_min_compat_client", Daemons.RequireMinCompatClient.ToName());
         json.WriteString("min_compat_client", MinimumClient().ToName());
         json.WriteString("require_osd_release", Daemons.RequireOsdRelease.ToName());
-        if (release >= Release.Reef)
+        if (release >= ReleaseTraits.Crimson)
         {
             json.WriteBoolean("allow_crimson", Daemons.AllowCrimson);
         }
@@ -104,7 +104,7 @@ public sealed partial record OsdMap
         }
 
         json.WriteEndArray();
-        if (release >= Release.Reef)
+        if (release >= ReleaseTraits.PrimaryUpmaps)
         {
             DumpPrimaries(json, "pg_upmap_primaries", "primary_osd", Client.PgUpmapPrimaries);
         }

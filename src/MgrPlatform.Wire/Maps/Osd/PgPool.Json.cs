@@ -33,7 +33,7 @@ public sealed partial record PgPool
         json.WriteNumber("stripe_width", StripeWidth);
         json.WriteNumber("expected_num_objects", ExpectedObjects);
         json.WriteBoolean("fast_read", FastRead);
-        if (release >= Release.Tentacle)
+        if (release >= ReleaseTraits.NonPrimaryShards)
         {
             json.WriteString("nonprimary_shards", ShardsToText());
         }
@@ -60,7 +60,7 @@ public sealed partial record PgPool
         json.WriteNumber("peering_crush_bucket_target", peering.BucketTarget);
         json.WriteNumber("peering_crush_bucket_barrier", peering.BucketBarrier);
         json.WriteNumber("peering_crush_bucket_mandatory_member", peering.MandatoryMember);
-        if (release >= Release.Tentacle)
+        if (release >= ReleaseTraits.StretchPools)
         {
             json.WriteBoolean("is_stretch_pool", peering.BucketCount != 0);
         }

@@ -172,7 +172,7 @@ public sealed record OsdStat : IWireType<OsdStat>
         json.WriteEndObject();
         Performance.Dump(json, "perf_stat");
         DumpAlerts(json);
-        if (withPings && release < Release.Tentacle)
+        if (withPings && release < ReleaseTraits.NoPingTimes)
         {
             DumpPings(json);
         }

@@ -18,7 +18,7 @@ public sealed partial record PgStat
         DumpLog(json, release);
         DumpValidity(json);
         json.WriteNumber("snaptrimq_len", SnapTrimQueueLength);
-        if (release >= Release.Reef)
+        if (release >= ReleaseTraits.ScrubSchedule)
         {
             DumpScrub(json);
         }
@@ -69,13 +69,13 @@ public sealed partial record PgStat
         json.WriteString("last_deep_scrub", LastDeepScrub.ToString());
         json.WriteTime("last_deep_scrub_stamp", LastDeepScrubStamp);
         json.WriteTime("last_clean_scrub_stamp", LastCleanScrubStamp);
-        if (release >= Release.Reef)
+        if (release >= ReleaseTraits.ScrubSchedule)
         {
             json.WriteNumber("objects_scrubbed", ObjectsScrubbed);
         }
 
         json.WriteNumber("log_size", LogSize);
-        if (release >= Release.Reef)
+        if (release >= ReleaseTraits.LogDuplicates)
         {
             json.WriteNumber("log_dups_size", LogDupsSize);
         }

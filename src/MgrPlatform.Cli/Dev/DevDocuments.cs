@@ -1,0 +1,40 @@
+using System.Text;
+using System.Text.Json;
+using MgrPlatform.Cli.Dev.Cluster;
+using MgrPlatform.Commands;
+using MgrPlatform.Manager.Backend;
+
+namespace MgrPlatform.Cli.Dev;
+
+/// <summary>The prompt's word <c>document</c>: shows an author what modules read, and lets her put in her own.</summary>
+internal static class DevDocuments
+{
+    private const int LongestFile = 64 * 1024 * 1024;
+
+    public static string Show(LocalCluster cluster, string name) => BackendOf(cluster).FindDocument(name) is { } document
+        ? Encoding.UTF8.GetString(JsonBytes.Write(JsonElement.Parse(document.Json.Span).WriteTo, isPretty: true).Span)
+        : throw new CommandLineException($"there is no document '{name}'; some are osd_map, osd_stats, df, fs_map, pg_summary, health");
+
+    public static string Pin(LocalCluster cluster, string name, string file)
+    {
+        try
+        {
+            if (new FileInfo(file).Length is 0 or > LongestFile)
+            {
+                throw new CommandLineException($"{file} is empty, or longer than 64 MiB");
+            }
+
+            var json = JsonElement.Parse(
+                File.ReadAllText(file), new JsonDocumentOptions { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip });
+            BackendOf(cluster).PinDocument(name, JsonBytes.Write(json.WriteTo));
+            return $"modules read {file} as '{name}', until 'mgr fail'";
+        }
+        catch (Exception error) when (error is JsonException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw new CommandLineException($"{file} cannot be read as JSON: {error.Message}");
+        }
+    }
+
+    private static ManagerBackend BackendOf(LocalCluster cluster) =>
+        cluster.Managers.Active?.Backend ?? throw new CommandLineException("no manager of this process is active");
+}

@@ -1,0 +1,34 @@
+using System.Runtime.InteropServices;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Client.Configuration;
+
+/// <summary>
+/// Monitors that DNS names in SRV records. Asked through the C library, as Ceph does: it alone follows the host's search domains.
+/// </summary>
+internal static partial class MonitorRecords
+{
+    private const int Internet = 1;
+
+    /// <param name="option"><c>mon_dns_srv_name</c>: <c>ceph-mon</c>, or <c>ceph-mon_example.com</c> with a domain.</param>
+    public static string NameFor(string option) =>
+        option.Split('_', 2) is [var service, var domain] ? $"_{service}._tcp.{domain}" : $"_{option}._tcp";
+
+    /// <summary>Each as <c>host:port</c>; none when nobody answers. Blocks for as long as resolv.conf allows.</summary>
+    public static IReadOnlyList<string> Find(string option)
+    {
+        try
+        {
+            var answer = new byte[ushort.MaxValue];
+            var length = Search(NameFor(option), Internet, ServiceRecords.Type, answer, answer.Length);
+            return ServiceRecords.Read(answer.AsSpan(0, Math.Clamp(length, 0, answer.Length)));
+        }
+        catch (EntryPointNotFoundException)
+        {
+            return []; // glibc before 2.34.
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "res_search", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Search(string name, int @class, int type, Span<byte> answer, int length);
+}

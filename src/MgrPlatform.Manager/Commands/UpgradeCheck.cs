@@ -1,0 +1,80 @@
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using MgrPlatform.Commands;
+using MgrPlatform.Manager.Pg;
+using MgrPlatform.Wire.Maps.Crush;
+
+namespace MgrPlatform.Manager.Commands;
+
+/// <summary><c>osd ok-to-upgrade</c>: which OSDs of a bucket lack a version, and may stop together with all data still at hand.</summary>
+internal static partial class UpgradeCheck
+{
+    public static OwnAnswer Answer(CommandCall call, OwnContext context)
+    {
+        var (bucket, wanted) = (call.Arguments.Find("crush_bucket") ?? "", call.Arguments.Find("ceph_version") ?? "");
+        var most = call.Arguments.FindInteger("max") ?? 0;
+        if (most < 0 || !ShortVersion().IsMatch(wanted))
+        {
+            return OwnAnswer.Refuse(
+                Errno.Invalid, "give the version as 'ceph_version_short' of 'ceph osd metadata' has it, and a 'max' of 0 (all) or more");
+        }
+
+        var osds = OsdsOf(bucket, context.Map);
+        var versions = context.Daemons.Where(static daemon => daemon.Key.Type == "osd")
+            .ToDictionary(static daemon => daemon.Key.Id, static daemon => daemon.Metadata.GetValueOrDefault("ceph_version_short"));
+        var unknown = osds.FindAll(osd => versions.GetValueOrDefault($"{osd}") is null);
+        var done = osds.FindAll(osd => versions.GetValueOrDefault($"{osd}") == wanted);
+        var chosen = unknown.Count > 0 ? [] : Choose([.. osds.Except(done)], most == 0 ? long.MaxValue : most, context.Map);
+        var report = new
+        {
+            ok_to_upgrade = chosen.Count > 0,
+            all_osds_upgraded = done.Count == osds.Count,
+            osds_in_crush_bucket = osds,
+            osds_ok_to_upgrade = chosen,
+            osds_upgraded = done,
+            bad_no_version = unknown,
+        };
+        var (errno, status) = report.ok_to_upgrade ? (0, "")
+            : report.all_osds_upgraded ? (0, $"all {osds.Count} osd(s) are running the new Ceph version({wanted})")
+            : unknown.Count > 0 ? (Errno.TryAgain, $"{unknown.Count} osds have unknown version; cannot draw any conclusions")
+            : (Errno.Busy, $"unsafe to upgrade OSD(s) at this time: none of '{bucket}' may stop; 'ceph osd ok-to-stop' names the groups");
+        return OwnAnswer.Coded(-errno, (byte[])[.. call.Json(json => JsonSerializer.Serialize(json, report)).Span, (byte)'\n'], status);
+    }
+
+    /// <summary>Those with the fewest groups first: they are the least in each other's way.</summary>
+    private static List<int> OsdsOf(string bucket, PgMapSnapshot map)
+    {
+        var tree = new CrushView(map.OsdMap.Client.Crush ?? new CrushMap());
+        var id = tree.IdOf(bucket) ?? throw new CommandException(Errno.NotFound, $"\"{bucket}\" does not exist");
+        if (id < 0 && tree.TypeNameOf(tree.BucketOf(id)?.Type ?? 0) is not ("rack" or "chassis" or "host") and var type)
+        {
+            throw new CommandException(Errno.Invalid, $"\"{bucket}\" is a {type}; name a rack, a chassis, a host or an OSD");
+        }
+
+        int GroupsOf(int osd) => map.PgsByOsd.TryGetValue(osd, out var count) ? count.Acting + count.UpNotActing : 0;
+        List<int> osds = [.. tree.Below(id).Append(id).Where(static item => item >= 0).OrderBy(osd => (GroupsOf(osd), osd))];
+        return osds.Count > 0 ? osds : throw new CommandException(Errno.NotFound, $"no osds found in crush bucket: \"{bucket}\"");
+    }
+
+    private static List<int> Choose(List<int> candidates, long most, PgMapSnapshot map)
+    {
+        if (candidates.Count <= most && OfflineGroups.Of(map, candidates.ToHashSet()).IsSafe)
+        {
+            return candidates; // As it is for a failure domain: one walk over the groups, not one for each OSD.
+        }
+
+        List<int> chosen = [];
+        foreach (var osd in candidates)
+        {
+            if (chosen.Count < most && OfflineGroups.Of(map, chosen.Append(osd).ToHashSet()).IsSafe)
+            {
+                chosen.Add(osd);
+            }
+        }
+
+        return chosen;
+    }
+
+    [GeneratedRegex(@"\A\d+\.\d+\.\d+(-[\w.+-]+)?\z")]
+    private static partial Regex ShortVersion();
+}

@@ -1,0 +1,106 @@
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Wire.Messages.Mgr;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Manager.Daemons;
+
+/// <summary>
+/// The modules' performance queries, and what daemons have reported to them. Equal queries are one to the daemons, and each has its own
+/// rows here. For any thread.
+/// </summary>
+public sealed class PerfQueryCollector : IPerfQueries
+{
+    private readonly Lock _lock = new();
+    private readonly Dictionary<long, PerfQueryRows> _queries = [];
+    private long _last;
+
+    /// <summary>Daemons are to be told. Must only hand over.</summary>
+    public event Action? Changed;
+
+    public long Add(PerfQuery query)
+    {
+        long id;
+        lock (_lock)
+        {
+            id = ++_last;
+            _queries[id] = new PerfQueryRows(query);
+        }
+
+        Resend();
+        return id;
+    }
+
+    public void Remove(long id)
+    {
+        lock (_lock)
+        {
+            _queries.Remove(id);
+        }
+
+        Resend();
+    }
+
+    public PerfQueryResult? Take(long id)
+    {
+        lock (_lock)
+        {
+            return _queries.GetValueOrDefault(id)?.Take();
+        }
+    }
+
+    public void Resend() => Changed?.Invoke();
+
+    /// <summary>The same, when daemons of this type are asked anything.</summary>
+    public void ResendTo(string service)
+    {
+        if (RequestsFor(service).Count > 0)
+        {
+            Resend();
+        }
+    }
+
+    /// <summary>What daemons of a type are asked. Of equal queries one without a limit lifts the others' limits.</summary>
+    public IReadOnlyList<PerfMetricRequest> RequestsFor(string service)
+    {
+        List<PerfMetricRequest> requests = [];
+        lock (_lock)
+        {
+            var left = _queries.Values.Where(rows => rows.Query.Service == service).ToList();
+            while (left is [{ Asked: var asked }, ..])
+            {
+                var limits = left.Where(rows => rows.Answers(asked)).Select(static rows => rows.Query.Limit).Distinct().ToList();
+                requests.Add(new PerfMetricRequest(
+                    asked,
+                    limits.Contains(null) ? []
+                    : [.. limits.Select(static limit => new PerfMetricLimit(limit!.Value.OrderBy, limit.Value.MaxCount))]));
+                left.RemoveAll(rows => rows.Answers(asked));
+            }
+        }
+
+        return requests;
+    }
+
+    /// <param name="sender">As its ticket says: a client's figures are nobody's.</param>
+    public void Report(EntityType sender, MMgrReport report, double now)
+    {
+        var reports = report.Metrics?.Reports ?? report.OsdMetrics;
+        if (reports.Count == 0)
+        {
+            return;
+        }
+
+        lock (_lock)
+        {
+            foreach (var found in reports)
+            {
+                foreach (var rows in _queries.Values)
+                {
+                    if (rows.Query.Service == sender.ToName() && rows.Answers(found.Query))
+                    {
+                        rows.Add(found, report.Metrics?.DelayedRanks ?? [], now);
+                    }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,85 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text.Json;
+using MgrPlatform.Wire.Primitives;
+using MgrPlatform.Wire.Text;
+
+namespace MgrPlatform.Manager.State;
+
+/// <summary>What the monitors keep of a device, as ceph-mgr stores it: a JSON object of texts under <c>device/ID</c>.</summary>
+internal sealed record DeviceRecord(ImmutableSortedDictionary<string, string> Fields)
+{
+    public const string KeyPrefix = "device/";
+
+    private const string Min = "life_expectancy_min";
+    private const string Max = "life_expectancy_max";
+    private const string Stamp = "life_expectancy_stamp";
+
+    private static readonly string[] TimeFormats = ["yyyy-M-d", "yyyy-M-dTH:m:s.FFFFFFFK", "yyyy-M-d H:m:s.FFFFFFFK"];
+
+    /// <summary>From 0 (new) to 1 and beyond.</summary>
+    public float? Wear => float.TryParse(Fields.GetValueOrDefault("wear_level"), CultureInfo.InvariantCulture, out var wear)
+        && wear >= 0 && float.IsFinite(wear) ? wear : null;
+
+    /// <summary>What cannot be read counts as none.</summary>
+    public static DeviceRecord Of(string device, IReadOnlyDictionary<string, string> records)
+    {
+        try
+        {
+            var fields = JsonSerializer.Deserialize<Dictionary<string, string>>(records.GetValueOrDefault(KeyPrefix + device, "{}"));
+            return new DeviceRecord((fields ?? []).ToImmutableSortedDictionary(StringComparer.Ordinal));
+        }
+        catch (JsonException)
+        {
+            return new DeviceRecord(ImmutableSortedDictionary<string, string>.Empty);
+        }
+    }
+
+    /// <summary>A day, a day with a time, or seconds since 1970 with a fraction; UTC unless it says otherwise.</summary>
+    public static UTime? ParseTime(string text) =>
+        DateTimeOffset.TryParseExact(text, TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+            ? UTime.From(time)
+        : text.Contains('.', StringComparison.Ordinal)
+            && decimal.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds)
+            && seconds < uint.MaxValue ? UTime.FromNanoseconds((long)(seconds * 1_000_000_000))
+        : null;
+
+    public DeviceRecord Expecting(UTime from, UTime to, UTime now) =>
+        new(Fields.SetItem(Min, $"{from}").SetItem(Max, to.IsZero ? "" : $"{to}").SetItem(Stamp, $"{now}"));
+
+    public DeviceRecord WithoutExpectancy() => new(Fields.RemoveRange([Min, Max, Stamp]));
+
+    /// <summary>The command by which the monitors keep it.</summary>
+    public string StoreCommand(string device) => Fields.IsEmpty
+        ? JsonSerializer.Serialize(new { prefix = "config-key rm", key = KeyPrefix + device })
+        : JsonSerializer.Serialize(new { prefix = "config-key set", key = KeyPrefix + device, val = JsonSerializer.Serialize(Fields) });
+
+    /// <summary><c>2w to 6w</c>, <c>&gt;6w</c>, <c>now</c>, or empty.</summary>
+    public string Expectancy(UTime now)
+    {
+        string Left(string field) => Ages.Short(Math.Max(0, Time(field).ToNanoseconds() - now.ToNanoseconds()));
+        return Time(Min).IsZero ? ""
+            : Time(Min) <= now ? "now"
+            : Time(Max).IsZero ? $">{Left(Min)}"
+            : string.Join(" to ", new[] { Left(Min), Left(Max) }.Distinct());
+    }
+
+    /// <summary>Its lines of <c>device info</c>.</summary>
+    public string Describe() => (Time(Min).IsZero ? "" : $"life_expectancy {Time(Min)} to {Time(Max)} (as of {Time(Stamp)})\n")
+        + (Wear is { } wear ? string.Create(CultureInfo.InvariantCulture, $"wear_level {wear:G6}\n") : "");
+
+    public void Write(Utf8JsonWriter json)
+    {
+        foreach (var field in Time(Min).IsZero ? [] : (string[])[Min, Max, Stamp])
+        {
+            json.WriteString(field, Time(field).ToString());
+        }
+
+        if (Wear is { } wear)
+        {
+            json.WriteNumber("wear_level", (double)wear);
+        }
+    }
+
+    private UTime Time(string field) => ParseTime(Fields.GetValueOrDefault(field) ?? "") ?? UTime.Zero;
+}

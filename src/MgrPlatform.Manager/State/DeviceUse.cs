@@ -1,0 +1,68 @@
+using System.Text.Json;
+using MgrPlatform.Manager.Commands;
+using MgrPlatform.Modules.Backend;
+
+namespace MgrPlatform.Manager.State;
+
+/// <summary>A device that daemons live on, as their metadata names it.</summary>
+/// <param name="Id">Its model and serial number.</param>
+/// <param name="Locations">Where it is, sorted.</param>
+/// <param name="Daemons">Whose it is, sorted.</param>
+internal sealed record DeviceUse(string Id, IReadOnlyList<(string Host, string Name, string Path)> Locations, IReadOnlyList<string> Daemons)
+{
+    public required DeviceRecord Record { get; init; }
+
+    /// <param name="records">By their full keys. A device that has one is listed when no daemon lives on it any more.</param>
+    public static IEnumerable<DeviceUse> Of(IEnumerable<DaemonState> daemons, IReadOnlyDictionary<string, string> records)
+    {
+        var uses = daemons.SelectMany(Devices).ToLookup(static use => use.Id, StringComparer.Ordinal);
+        return uses.Select(static device => device.Key).Union(records.Keys.Select(static key => key[DeviceRecord.KeyPrefix.Length..]))
+            .Order(StringComparer.Ordinal)
+            .Select(id => new DeviceUse(
+                id,
+                [.. uses[id].Select(static use => use.Location).Distinct().Order()],
+                [.. uses[id].Select(static use => use.Daemon).Distinct().Order(StringComparer.Ordinal)])
+            {
+                Record = DeviceRecord.Of(id, records),
+            });
+    }
+
+    public void Write(Utf8JsonWriter json)
+    {
+        json.WriteStartObject();
+        json.WriteString("devid", Id);
+        json.WriteStartArray("location");
+        foreach (var (host, name, path) in Locations)
+        {
+            json.WriteStartObject();
+            json.WriteString("host", host);
+            json.WriteString("dev", name);
+            json.WriteString("path", path);
+            json.WriteEndObject();
+        }
+
+        json.WriteEndArray();
+        json.WriteStartArray("daemons");
+        foreach (var daemon in Daemons)
+        {
+            json.WriteStringValue(daemon);
+        }
+
+        json.WriteEndArray();
+        Record.Write(json);
+        json.WriteEndObject();
+    }
+
+    private static IEnumerable<(string Id, (string Host, string Name, string Path) Location, string Daemon)> Devices(DaemonState daemon)
+    {
+        var paths = Pairs(daemon.Metadata.GetValueOrDefault("device_paths", ""));
+        return Pairs(daemon.Metadata.GetValueOrDefault("device_ids", ""))
+            .Select(pair => (pair.Value, (daemon.Hostname, pair.Key, paths.GetValueOrDefault(pair.Key, "")), daemon.Key.ToString()));
+    }
+
+    // "sda=MODEL_SERIAL,sdb=…"
+    private static Dictionary<string, string> Pairs(string text) =>
+        text.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(static pair => pair.Split('=', 2))
+            .Where(static pair => pair is [_, not ""])
+            .DistinctBy(static pair => pair[0]).ToDictionary(static pair => pair[0], static pair => pair[1], StringComparer.Ordinal);
+}

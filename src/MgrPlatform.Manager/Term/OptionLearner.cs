@@ -1,0 +1,92 @@
+using System.Text.Json;
+using MgrPlatform.Commands;
+using MgrPlatform.Manager.Daemons;
+using MgrPlatform.Manager.State;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Wire.Maps.Mon;
+using MgrPlatform.Wire.Primitives;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Manager.Term;
+
+/// <summary>
+/// Learns the options of the cluster's version. A monitor reports all its defaults; what is new among them, or has changed, the monitors
+/// describe. That is some hundred questions, so the answers are kept in a file.
+/// </summary>
+internal sealed partial class OptionLearner(
+    RunningOptions options, string folder, Func<string, CancellationToken, Task<CommandResult>> askMonitors, ILogger logger)
+{
+    private const string FileName = "ceph-options.json";
+    private const int MostOptions = 10_000;
+
+    private IReadOnlyDictionary<string, string>? _seen;
+
+    public Task Learning { get; private set; } = Task.CompletedTask;
+
+    /// <summary>What was learned before; null when there is nothing that can be read.</summary>
+    public static OptionCatalog? Recall(string folder)
+    {
+        try
+        {
+            var path = Path.Combine(folder, FileName);
+            return File.Exists(path) ? new OptionCatalog(File.ReadAllBytes(path)) : null;
+        }
+        catch (Exception error) when (IsUnreadable(error))
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Called by the term's loop.</summary>
+    public void Follow(MonMap? map, DaemonStateIndex daemons, CancellationToken cancellationToken)
+    {
+        if (map is { MinMonRelease: > Release.Pacific } && Learning.IsCompleted
+            && map.Ranks.Select(name => daemons.DefaultsOf(new DaemonKey("mon", name))).MaxBy(static known => known.Count)
+                is { Count: > 0 and < MostOptions } defaults
+            && !ReferenceEquals(defaults, _seen))
+        {
+            _seen = defaults;
+            Learning = Task.Run(() => LearnAsync(defaults, cancellationToken), CancellationToken.None);
+        }
+    }
+
+    private static bool IsUnreadable(Exception error) => error
+        is IOException or UnauthorizedAccessException or JsonException or KeyNotFoundException or InvalidOperationException
+        or ArgumentException;
+
+    private async Task LearnAsync(IReadOnlyDictionary<string, string> defaults, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var known = options.Current.Catalog;
+            var declared = JsonElement.Parse(known.Declarations.Span).GetProperty("options").EnumerateArray()
+                .ToDictionary(static option => option.GetProperty("name").GetString()!);
+            foreach (var (name, value) in defaults)
+            {
+                if (known.Find(name)?.Default != known.Normal(name, value)
+                    && await askMonitors(
+                        JsonSerializer.Serialize(new { prefix = "config help", key = name, format = "json" }), cancellationToken)
+                        is { IsSuccess: true } answer)
+                {
+                    declared[name] = JsonElement.Parse(answer.Output.Span);
+                }
+            }
+
+            var document = JsonSerializer.SerializeToUtf8Bytes(
+                new { options = defaults.Keys.Where(declared.ContainsKey).Order(StringComparer.Ordinal).Select(name => declared[name]) });
+            options.SetCatalog(new OptionCatalog(document));
+            await File.WriteAllBytesAsync(Path.Combine(folder, FileName), document, cancellationToken); // A torn one is learned anew.
+        }
+        catch (OperationCanceledException)
+        {
+            // The term ends.
+        }
+        catch (Exception error) when (IsUnreadable(error))
+        {
+            NotLearned(logger, error.Message);
+        }
+    }
+
+    [LoggerMessage(EventId = 3320, Level = LogLevel.Warning, Message = "The options of the cluster's version are not kept: {Reason}")]
+    private static partial void NotLearned(ILogger logger, string reason);
+}

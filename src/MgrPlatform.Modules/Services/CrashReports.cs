@@ -1,0 +1,66 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Backend;
+
+namespace MgrPlatform.Modules.Services;
+
+/// <summary>Exceptions that left a module, on their way to Ceph's module <c>crash</c>. They wait while that does not run.</summary>
+internal sealed class CrashReports(ClusterIdentity identity, TimeProvider time)
+{
+    private const string Command = "crash post";
+    private const int MostWaiting = 32;
+    private const int MostLines = 50;
+    private const int LongestLine = 300;
+
+    // Each is a key of the monitors for a year: a module that throws at every notification must not fill them.
+    private static readonly TimeSpan Silence = TimeSpan.FromHours(1);
+
+    private readonly ConcurrentQueue<byte[]> _waiting = new();
+    private readonly ConcurrentDictionary<(string Module, string Caller), DateTimeOffset> _told = new();
+
+    public Task Posting { get; private set; } = Task.CompletedTask;
+
+    /// <summary>From any thread.</summary>
+    public void Add(string module, string caller, string traceback)
+    {
+        var now = time.GetUtcNow();
+        if (_waiting.Count >= MostWaiting || now - _told.GetValueOrDefault((module, caller)) < Silence)
+        {
+            return;
+        }
+
+        _told[(module, caller)] = now;
+        var stamp = now.ToString("yyyy-MM-ddTHH:mm:ss.ffffffZ", CultureInfo.InvariantCulture);
+        var lines = traceback.TrimEnd().Split('\n').Select(static line => line[..Math.Min(line.Length, LongestLine)]).ToList();
+
+        // Python names the exception last, the others first.
+        var isPython = lines[0].StartsWith("Traceback", StringComparison.Ordinal);
+        _waiting.Enqueue(JsonSerializer.SerializeToUtf8Bytes(new
+        {
+            crash_id = $"{stamp}_{Guid.NewGuid()}",
+            timestamp = stamp,
+            process_name = "mgrp",
+            entity_name = $"mgr.{identity.ManagerId}",
+            ceph_version = identity.CephVersion.Split(' ').ElementAtOrDefault(2),
+            utsname_hostname = Environment.MachineName,
+            mgr_module = module,
+            mgr_module_caller = caller,
+            mgr_python_exception = lines[isPython ? ^1 : 0].Split(':')[0],
+            backtrace = isPython ? lines.Skip(1).TakeLast(MostLines) : lines.Take(MostLines),
+        }));
+    }
+
+    /// <summary>Hands the next one over. Called by the host's loop.</summary>
+    public void Post(HostContext context, CancellationToken cancellationToken)
+    {
+        if (Posting.IsCompleted && context.Table.Find(Command) is { } entry && context.FindModule(entry.Owner)?.Current is not null
+            && _waiting.TryDequeue(out var report))
+        {
+            Posting = context.ExecuteAsync(
+                new CommandRequest(new JsonObject { ["prefix"] = Command }, report, CommandCaller.Local), cancellationToken);
+        }
+    }
+}

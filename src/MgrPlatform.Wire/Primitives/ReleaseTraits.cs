@@ -1,0 +1,36 @@
+namespace MgrPlatform.Wire.Primitives;
+
+/// <summary>
+/// The first release that shows each thing in which documents, tables and health differ. 16.2, 18.2 and 20.2 are held against real
+/// clusters. What stands at 17.2 and 19.2 is known only to lie between their neighbours, unless Ceph's release notes name it.
+/// </summary>
+public static class ReleaseTraits
+{
+    public const Release Oldest = Release.Pacific;
+    public const Release Newest = Release.Tentacle;
+
+    public const Release RulesWithoutSizes = Release.Quincy;
+    public const Release FileSystemFlags = Release.Quincy;
+    public const Release ScrubSchedule = Release.Quincy;
+    public const Release LogDuplicates = Release.Quincy;
+    public const Release EmptyPoolsNeedApplication = Release.Quincy;
+
+    public const Release XattrLimit = Release.Reef;
+    public const Release RankMask = Release.Reef;
+    public const Release ManagerFlags = Release.Reef;
+    public const Release Crimson = Release.Reef;
+    public const Release PrimaryUpmaps = Release.Reef;
+
+    public const Release QuiesceDatabase = Release.Squid;
+    public const Release FileSystemBirthTime = Release.Squid;
+    public const Release NoPingTimes = Release.Squid;
+    public const Release ForceDisabledModules = Release.Squid;
+    public const Release StretchPools = Release.Squid;
+    public const Release ApplicationGrace = Release.Squid;
+
+    public const Release MonitorAge = Release.Tentacle;
+    public const Release MonitorAuth = Release.Tentacle;
+    public const Release PlainMonitorKeys = Release.Tentacle;
+    public const Release NonPrimaryShards = Release.Tentacle;
+    public const Release UnavailableGroups = Release.Tentacle;
+}

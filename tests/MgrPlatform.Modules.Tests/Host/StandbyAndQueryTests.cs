@@ -1,0 +1,82 @@
+using System.Text.Json;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Services;
+using MgrPlatform.TestKit;
+using MgrPlatform.TestKit.Hosting;
+
+namespace MgrPlatform.Modules.Tests.Host;
+
+public sealed class StandbyAndQueryTests
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData("deputy_py")]
+    [InlineData("deputy_js")]
+    [InlineData("deputy_net")]
+    public async Task A_standbys_run_gives_way_to_one_that_asks_the_osds_whose_query_ends_with_it(string module)
+    {
+        var queries = new OneQuery();
+        await using var test = await TestModuleHost.StandByAsync((plugins, backend) =>
+        {
+            foreach (var file in Directory.GetFiles(RepositoryFolder.File($"tests/assets/modules/{module}")))
+            {
+                TestModuleHost.WriteFile(plugins, module, Path.GetFileName(file), File.ReadAllText(file));
+            }
+
+            backend.Publish("mgr_map", $$"""{"services": {"{{module}}": "http://active/"} }""");
+            backend.PerfQueries = queries;
+            backend.Enable(module);
+        });
+        Task UntilLoggedAsync(string text) =>
+            Eventually.SeeAsync(() => test.Logs(module), log => log.Contains(text, StringComparison.Ordinal), text, Token);
+        await UntilLoggedAsync("go to http://active/");
+        Assert.Null(queries.Asked);
+
+        await test.Host.StartAsync(Token);
+
+        await UntilLoggedAsync("pool 7: 42");
+        Assert.Equal((2, 0), (test.Module(module).CurrentRun, test.Module(module).Restarts));
+        Assert.Equal(("osd", (2, "(.*)"), 2), (queries.Asked!.Service, queries.Asked.Keys.Single(), queries.Asked.Counters.Single()));
+        test.Backend.Disable(module);
+        await Eventually.SeeAsync(() => queries.Asked, static asked => asked is null, "the query is removed", Token);
+    }
+
+    [Theory]
+    [InlineData("pool", "(.*)", "null", "not one of client_id")]
+    [InlineData("pool_id", ".*", "null", "needs a group")]
+    [InlineData("pool_id", "(?<a>.)", "null", "needs a group")]
+    [InlineData("pool_id", "(a{)", "null", "needs a group")]
+    [InlineData("pool_id", "((.)", "null", "Not enough")]
+    [InlineData("pool_id", "(.)", """{"order_by": "bytes", "max_count": 1}""", "one of the query's counters")]
+    [InlineData("pool_id", "(.)", """{"order_by": "ops", "max_count": 0}""", "1 or more")]
+    [InlineData("pool_id", "(.)", "7", "expected an object")]
+    public void A_query_that_a_daemon_might_trip_over_is_refused(string type, string regex, string limit, string reason)
+    {
+        var query = JsonElement.Parse($$"""
+            {"key_descriptor": [{"type": "{{type}}", "regex": "{{regex}}"}], "performance_counter_descriptors": ["ops"],
+             "limit": {{limit}} }
+            """);
+
+        var refusal = Assert.Throws<PluginSdk.ModuleCallException>(() => PerfQueryReader.Read("osd", query));
+
+        Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
+    }
+
+    private sealed class OneQuery : IPerfQueries
+    {
+        public PerfQuery? Asked { get; private set; }
+
+        public long Add(PerfQuery query)
+        {
+            Asked = query;
+            return 1;
+        }
+
+        public void Remove(long id) => Asked = null;
+
+        public PerfQueryResult Take(long id) => new([new([["7"]], [42, 0])], 0, [], 0);
+
+        public void Resend() => throw new NotSupportedException();
+    }
+}

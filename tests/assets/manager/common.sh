@@ -1,0 +1,44 @@
+# shellcheck shell=bash
+# What the scripts of this folder have in common: a real cluster in a folder that is gone afterwards, and managers of ours in it.
+assets=$(realpath "$(dirname "$0")/..")
+. "$assets/packaging/steps.sh"
+mgrp=$(realpath "$1")
+work=$(mktemp -d /tmp/mgrp-scene-XXXXXX)
+export CEPH_CONF=$work/ceph.conf
+cd "$work"
+
+leave() {
+  [ $? = 0 ] || { timeout 20 ceph health detail; tail -n 25 ./*.out ./mgr.[yz].log; } >&2 || true
+  jobs -p | xargs -r kill 2> /dev/null || true
+  bash "$assets/ceph/real-cluster.sh" down "$work"
+  rm -rf "$work"
+}
+trap leave EXIT
+
+# cluster PORT OSDS [LINE...]
+cluster() {
+  GLOBAL_LINES=$(printf '%s\n' 'osd_class_dir = /usr/lib/x86_64-linux-gnu/rados-classes' 'osd_pool_default_pg_autoscale_mode = off' "${@:3}") \
+    bash "$assets/ceph/real-cluster.sh" up "$work" "$1" "$2"
+}
+
+# manager NAME [MODULES [PYTHON]]
+manager() {
+  mkdir -p "mgr.$1"
+  [ -e "mgr.$1/keyring" ] || ceph auth get-or-create "mgr.$1" mon 'profile mgr' osd 'allow *' mds 'allow *' > "mgr.$1/keyring"
+  "$mgrp" mgr run --id "$1" -c "$CEPH_CONF" -k "$work/mgr.$1/keyring" --plugin-path "${2:-/usr/share/ceph/mgr}" \
+    --python "${3:-/usr/bin/python3}" >> "mgr.$1.out" 2>&1 &
+  echo $! > "mgr.$1.pid"
+}
+
+gone() { [ ! -e "/proc/$1/exe" ]; }
+
+# stop DAEMON
+stop() {
+  local pid
+  pid=$(cat "$1.pid")
+  kill "$pid"
+  soon gone "$pid"
+  rm -f "$1.pid"
+}
+
+active() { soon says "mgr: $1\(active, since" ceph -s; }
