@@ -275,6 +275,8 @@ export interface Mgr<O extends OptionTable = any> {
   upmaps(pools: string[], settings?: { maxDeviation?: number; maxMoves?: number; draft?: OsdMapDraft }): Promise<{ moves: number; upmap_items: UpmapItems }>;
   /** What a librados client is to log in with: paths, never a key. Needs the capability `rados`. */
   radosLogin(): Promise<{ name: string; cluster: string; conf: string | null; options: Record<string, string> }>;
+  /** All counters of a large cluster at little cost, as the protocol's 4.6 has them. */
+  counterTable(): Promise<{ groups: { type: string; ids: string[]; starts: number[]; counters: { path: string; type: number }[] }[]; values: BigUint64Array }>;
   /** Where this module answers on the active manager. Needs the document `mgr_map`. */
   activeUri(): Promise<string | null>;
   /** Has daemons count operations by client, pool or object, until the run ends. Needs the document `perf_queries`. */

@@ -268,7 +268,7 @@ class BaseMgrModule(_Base):
     _ceph_remove_mds_perf_query = _ceph_remove_osd_perf_query
 
     def _ceph_reregister_mds_perf_queries(self) -> None:
-        current().queries.resend()
+        pass  # the manager reminds metadata servers of them at each of its ticks
 
     def _ceph_get_mds_perf_counters(self, query_id: int) -> Optional[Dict[str, Any]]:
         return current().queries.of_metadata_servers(query_id)

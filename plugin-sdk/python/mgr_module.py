@@ -318,6 +318,10 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
         """The same without the counters that have labels, which there are since 18.2."""
         return current().unlabeled_counters(prio_limit, services)
 
+    def get_counter_table(self) -> Tuple[List[Dict[str, Any]], Sequence[int]]:
+        """All counters of a large cluster at little cost: the groups of daemons and their values, as the protocol's 4.6 has them."""
+        return current().counter_table()
+
     get_unlabeled_counter = get_counter
     get_latest_unlabeled_counter = get_latest_counter
     get_unlabeled_counter_latest = get_latest

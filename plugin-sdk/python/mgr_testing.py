@@ -208,7 +208,7 @@ class FakeCluster:
         self.uri = uri
         return {}
 
-    def _do_get_placement(self, pool: int, draft: Any, seed: Optional[int] = None) -> Any:
+    def _do_get_placement(self, pool: int, draft: Any, seed: Optional[int] = None, epoch: int = 0) -> Any:
         if pool not in self.placement:
             raise HostError("this cluster is made up for a test: set FakeCluster.placement", errno.EOPNOTSUPP)
         groups = [{"up": osds, "up_primary": osds[0], "acting": osds, "acting_primary": osds[0]} for osds in self.placement[pool]]

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Collections.ObjectModel;
+using System.Diagnostics.Metrics;
 using System.Reflection;
 using System.Threading.Channels;
 using MgrPlatform.Client;
@@ -43,6 +44,7 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
     private readonly RoleMachine _machine;
     private readonly AdminSocketServer? _socket;
     private readonly IDisposable _listening;
+    private readonly Meter _meter;
     private readonly ITimer _timer;
     private readonly CancellationTokenSource _stopping = new();
     private readonly Channel<RoleInput> _inputs =
@@ -68,7 +70,8 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
         _running = new RunningOptions(CephOptions.Of(options.Configuration, OptionLearner.Recall(options.StateDirectory)));
         _running.Changed += FollowOptions;
         FollowOptions();
-        _tell = new TellWords(_running, Status, () => (_term ?? _next)?.Counters() ?? []);
+        _tell = new TellWords(_running, Status, Counters);
+        _meter = ManagerMeter.Create(_identity.ManagerId, Counters);
         _machine = new RoleMachine(options.Role, options.Configuration.Name.Id, fsid);
         // Before the first beacon: with it the monitors would take a second process of our name for the first one, come back.
         if (options.AdminSocket is { } path)
@@ -198,6 +201,7 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
     {
         await (_socket?.DisposeAsync() ?? ValueTask.CompletedTask);
         await _timer.DisposeAsync();
+        _meter.Dispose();
         _listening.Dispose();
         await _stopping.CancelAsync();
         _inputs.Writer.TryComplete();
@@ -225,6 +229,8 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
             MetadataQuery.Command("mon", null).ToJsonString(), default, FactsPatience, cancellationToken);
         return answer.IsSuccess ? ClusterFacts.Read(MetadataQuery.Read("mon", null, answer.Output)) : ClusterFacts.Unknown;
     }
+
+    private IReadOnlyList<CounterGroup> Counters() => (_term ?? _next)?.Counters() ?? [];
 
     private void FollowOptions()
     {

@@ -165,7 +165,7 @@ internal sealed class RecordedHost(TestHostSetup setup) : IHostChannel
             case "remote":
                 return Remote(parameters);
             case "set_uri":
-                Uri = (string?)parameters["uri"];
+                Uri = parameters.ContainsKey("name") ? Uri : (string?)parameters["uri"];
                 break;
             case "is_authorized":
                 return new JsonObject { ["allowed"] = true };

@@ -60,6 +60,16 @@ public sealed class ModuleHost
         _documents.GetAsync(
             "get_counters", $"counters {minPriority}", new JsonObject { ["prio_limit"] = minPriority }, cancellationToken);
 
+    /// <summary>Reads all counters of all daemons without JSON for their values: for exporters on large clusters.</summary>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <returns>The table, to be disposed.</returns>
+    public async ValueTask<ModuleCounterTable> GetCounterTableAsync(CancellationToken cancellationToken)
+    {
+        var answer = await _channel.CallAsync("get_counter_table", [], cancellationToken).ConfigureAwait(false);
+        using var file = File.OpenRead(Answers.Text(answer, "path") ?? "");
+        return new ModuleCounterTable(file);
+    }
+
     /// <summary>Reads the samples of one counter, oldest first.</summary>
     /// <param name="type">The daemon's type: <c>osd</c>.</param>
     /// <param name="id">The daemon's id: <c>0</c>.</param>
@@ -181,6 +191,15 @@ public sealed class ModuleHost
     /// <returns>A task that completes when the host has it.</returns>
     public async Task SetUriAsync(Uri? uri, CancellationToken cancellationToken) =>
         await _channel.CallAsync("set_uri", new JsonObject { ["uri"] = uri?.ToString() }, cancellationToken).ConfigureAwait(false);
+
+    /// <summary>Publishes (null: withdraws) a further address, under a name of its own.</summary>
+    /// <param name="name">As <c>mgr services</c> is to show it; no other module's.</param>
+    /// <param name="uri">The address.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <returns>A task that completes when the host has it.</returns>
+    public async Task SetServiceUriAsync(string name, Uri? uri, CancellationToken cancellationToken) =>
+        await _channel.CallAsync("set_uri", new JsonObject { ["name"] = name, ["uri"] = uri?.ToString() }, cancellationToken)
+            .ConfigureAwait(false);
 
     /// <summary>Reads where this module answers on the active manager. Needs the document <c>mgr_map</c>.</summary>
     /// <param name="cancellationToken">Ends the wait.</param>

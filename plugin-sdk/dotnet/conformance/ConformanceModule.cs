@@ -111,7 +111,9 @@ public sealed class ConformanceModule : MgrModule
         var pending = method.Invoke(target, [.. arguments])!;
         var task = pending as Task ?? (Task)pending.GetType().GetMethod("AsTask")!.Invoke(pending, null)!;
         await task;
-        return JsonSerializer.Serialize(method.ReturnType.IsGenericType ? task.GetType().GetProperty("Result")!.GetValue(task) : null);
+        var result = method.ReturnType.IsGenericType ? task.GetType().GetProperty("Result")!.GetValue(task) : null;
+        using var table = result as ModuleCounterTable;
+        return JsonSerializer.Serialize(table is null ? result : table.Values.ToArray());
     }
 
     [ModuleCommand("conformance log", Permission = "r", Description = "Write one line of each level")]

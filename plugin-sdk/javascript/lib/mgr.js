@@ -1,5 +1,6 @@
 'use strict';
 
+const { readFile } = require('node:fs/promises');
 const { HostError } = require('./errors.js');
 
 /** What a module sees of its manager and of the cluster. One per module; see `index.d.ts` for each member. */
@@ -41,6 +42,12 @@ class Mgr {
   async counters({ services, prioLimit } = {}) {
     const params = { prio_limit: prioLimit, services };
     return (await this.#documents.read('get_counters', `counters ${JSON.stringify(params)}`, params)).value;
+  }
+
+  async counterTable() {
+    const file = await readFile((await this.#call('get_counter_table', {})).path);
+    const start = file.indexOf(10) + 1;
+    return { groups: JSON.parse(file.toString('utf8', 0, start)), values: new BigUint64Array(new Uint8Array(file.subarray(start)).buffer) };
   }
 
   async counter(type, id, path) {

@@ -92,6 +92,10 @@ class Host:
         """The same without those that have labels."""
         return without_labels(self.counters(prio_limit, services))
 
+    def counter_table(self) -> "Tuple[List[Dict[str, Any]], Sequence[int]]":
+        with open(self._channel.request("get_counter_table", {})["path"], "rb") as file:
+            return json.loads(file.readline()), memoryview(file.read()).cast("Q")
+
     def samples(self, service: str, daemon: str, path: str) -> "List[List[Any]]":
         answer = self._channel.request("get_counter", {"type": service, "id": str(daemon), "path": path})
         return answer.get("samples") or []
@@ -117,9 +121,9 @@ class Host:
 
     # -- arithmetic with the OSD map, as it is when the host is asked
 
-    def placement(self, pool: int, draft: "Mapping[str, Any]", seed: "Optional[int]" = None) -> "List[Dict[str, Any]]":
+    def placement(self, pool: int, draft: "Mapping[str, Any]", seed: "Optional[int]" = None, epoch: int = 0) -> "List[Dict[str, Any]]":
         """Where the groups of a pool lie, by their number, or the one of this number."""
-        params = {"pool": pool, "draft": draft}
+        params = {"pool": pool, "draft": draft, "epoch": epoch}
         if seed is not None:
             params["seed"] = seed
         return self._channel.request("get_placement", params)["groups"]

@@ -1,6 +1,6 @@
 """OSDMap, its incrementals and the CRUSH map as objects, over the documents `osd_map` and `osd_map_crush`.
 
-What is data is here. Where placement groups lie is reckoned by the host, with the cluster's newest OSD map and with what the module has
+What is data is here. Where placement groups lie is reckoned by the host, with the cluster's map of that epoch and with what the module has
 applied to its own. A test's host has none: there a question for placements fails, and an optimizer proposes nothing.
 """
 
@@ -94,6 +94,7 @@ class BasePyOSDMap:
         self._document = document or {}
         self._crush_document = crush
         self._draft = draft or Draft()
+        self._base_epoch = self._get_epoch()
 
     def _get_epoch(self) -> int:
         return self._document.get("epoch", 0)
@@ -118,7 +119,9 @@ class BasePyOSDMap:
         if inc._draft.upmap_items:
             kept = [upmap for upmap in document.get("pg_upmap_items", ()) if upmap["pgid"] not in inc._draft.upmap_items]
             document["pg_upmap_items"] = kept + inc._dump()["new_pg_upmap_items"]
-        return type(self)(document, self._crush(), self._draft.joined(inc._draft))
+        changed = type(self)(document, self._crush(), self._draft.joined(inc._draft))
+        changed._base_epoch = self._base_epoch
+        return changed
 
     def _crush(self) -> "Any":
         if self._crush_document is None:
@@ -167,7 +170,7 @@ class BasePyOSDMap:
 
     def _placement(self, pool: int, seed: "Optional[int]" = None) -> "List[Dict[str, Any]]":
         try:
-            return current().placement(pool, self._draft.params(), seed)
+            return current().placement(pool, self._draft.params(), seed, self._base_epoch)
         except HostError as e:
             if e.errno == errno.ENOENT:
                 return [] if seed is None else [{"up": [], "up_primary": -1, "acting": [], "acting_primary": -1}]

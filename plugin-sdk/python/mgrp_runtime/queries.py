@@ -25,9 +25,6 @@ class PerfQueries:
     def remove(self, number: int) -> None:
         self._ask("perf_query_remove", id=number)
 
-    def resend(self) -> None:
-        self._ask("perf_query_resend")
-
     def of_osds(self, number: int) -> Optional[Dict[str, Any]]:
         answer = self._ask("perf_query_take", id=number)
         return None if answer is None else {"counters": _rows(answer)}

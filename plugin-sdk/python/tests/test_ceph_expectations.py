@@ -90,7 +90,7 @@ class Probe(unittest.TestCase):
         self.assertEqual(self.ask("self.get_ceph_option('mgr_pool')"), ("True", ""))
         self.cluster.ceph_options["mgr_pool"] = "false"  # from the configuration file; the manager does not know its type
         self.assertEqual(self.ask("self.get_ceph_option('mgr_pool')"), ("False", ""))
-        self.assertEqual(self.ask("self.get_ceph_option('no_such_option')"), ("None", ""))
+        self.assertEqual(self.ask("self.get_ceph_option('no_such_option')"), ("KeyError", "'option not found: no_such_option'"))
 
     def test_options_of_a_module_that_does_not_run_are_typed_and_can_be_set(self):
         self.cluster.options["dashboard:ssl"] = "false"

@@ -399,18 +399,16 @@ class ClusterState(ModuleTest):
         self.assertEqual([record.getMessage().split(" proposes no change: ")[0] for record in log.records],
                          ["calc_pg_upmaps", "balance_primaries"])
 
-    def test_performance_queries_are_refused_as_ceph_mgr_refuses_one_and_the_log_says_it_once(self):
+    def test_a_performance_query_that_the_host_refuses_is_none_and_a_line_in_the_log(self):
         module = self.bare()
-        import ceph_module
-        ceph_module._told.clear()
-        with self.assertLogs("mod", "WARNING") as log:
+        with self.assertLogs("mgrp", "ERROR") as log:
             answers = [call() for call in 2 * (lambda: module.add_osd_perf_query({}), lambda: module.get_osd_perf_counters(1),
                                                lambda: module.add_mds_perf_query({}), lambda: module.get_mds_perf_counters(1))]
             module.remove_osd_perf_query(1)
             module.remove_mds_perf_query(1)
             module.reregister_mds_perf_queries()
         self.assertEqual(answers, [None] * 8)
-        self.assertEqual(len(log.records), 2, log.output)
+        self.assertEqual(len(log.records), 10, log.output)
 
 
 class Acting(ModuleTest):

@@ -21,6 +21,8 @@ internal sealed class CounterHistory(int capacity = CounterHistory.CephCapacity)
     /// <summary>Readings that are kept.</summary>
     public int Count => (int)Math.Min(_readings, capacity);
 
+    public ReadOnlySpan<ulong> Newest => _latest;
+
     public void Add(double time, CounterLayout layout, ReadOnlySpan<ulong> values)
     {
         if (!ReferenceEquals(layout, Layout))

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Collections;
 using System.Diagnostics.CodeAnalysis;
 using MgrPlatform.Modules.Backend;
@@ -5,7 +6,7 @@ using MgrPlatform.Modules.Backend;
 namespace MgrPlatform.Manager.Daemons;
 
 /// <summary>A daemon's counters as modules see them: made when they are read, and always as they are now.</summary>
-internal sealed class CounterView(DaemonRecord record) : IReadOnlyDictionary<string, PerfCounter>
+internal sealed class CounterView(DaemonRecord record) : IReadOnlyDictionary<string, PerfCounter>, IPackedCounters
 {
     public int Count => record.Layout.Schemas.Length;
 
@@ -25,6 +26,8 @@ internal sealed class CounterView(DaemonRecord record) : IReadOnlyDictionary<str
 
     public PerfCounter this[string key] =>
         TryGetValue(key, out var counter) ? counter : throw new KeyNotFoundException($"{record.Key} has no counter '{key}'");
+
+    public CounterSchema[] CopyLatest(IBufferWriter<ulong> values) => record.CopyLatest(values);
 
     public bool ContainsKey(string key) => record.Layout.IndexOf(key) >= 0;
 

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Collections.Immutable;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Wire.Messages.Mgr;
@@ -84,6 +85,15 @@ internal sealed class DaemonRecord
         lock (_lock)
         {
             _history.Add(time, layout, values);
+        }
+    }
+
+    public CounterSchema[] CopyLatest(IBufferWriter<ulong> values)
+    {
+        lock (_lock)
+        {
+            values.Write(_history.Newest);
+            return _history.Layout.Schemas;
         }
     }
 

@@ -13,6 +13,7 @@ public sealed class PerfQueryCollector : IPerfQueries
     private readonly Lock _lock = new();
     private readonly Dictionary<long, PerfQueryRows> _queries = [];
     private long _last;
+    private bool _isChanged;
 
     /// <summary>Daemons are to be told. Must only hand over.</summary>
     public event Action? Changed;
@@ -26,7 +27,7 @@ public sealed class PerfQueryCollector : IPerfQueries
             _queries[id] = new PerfQueryRows(query);
         }
 
-        Resend();
+        MarkChanged();
         return id;
     }
 
@@ -37,7 +38,7 @@ public sealed class PerfQueryCollector : IPerfQueries
             _queries.Remove(id);
         }
 
-        Resend();
+        MarkChanged();
     }
 
     public PerfQueryResult? Take(long id)
@@ -48,16 +49,8 @@ public sealed class PerfQueryCollector : IPerfQueries
         }
     }
 
-    public void Resend() => Changed?.Invoke();
-
-    /// <summary>The same, when daemons of this type are asked anything.</summary>
-    public void ResendTo(string service)
-    {
-        if (RequestsFor(service).Count > 0)
-        {
-            Resend();
-        }
-    }
+    /// <summary>Whether daemons are to be told: many changes are one message to each.</summary>
+    public bool TakeChange() => Interlocked.Exchange(ref _isChanged, false);
 
     /// <summary>What daemons of a type are asked. Of equal queries one without a limit lifts the others' limits.</summary>
     public IReadOnlyList<PerfMetricRequest> RequestsFor(string service)
@@ -101,6 +94,14 @@ public sealed class PerfQueryCollector : IPerfQueries
                     }
                 }
             }
+        }
+    }
+
+    private void MarkChanged()
+    {
+        if (!Interlocked.Exchange(ref _isChanged, true))
+        {
+            Changed?.Invoke();
         }
     }
 }

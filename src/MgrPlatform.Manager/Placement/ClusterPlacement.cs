@@ -5,12 +5,12 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Placement;
 
-/// <summary>Reckons with the newest OSD map of a cluster.</summary>
+/// <summary>Reckons with the OSD maps of a cluster.</summary>
 internal sealed class ClusterPlacement(ClusterState state) : IPlacement
 {
     public IReadOnlyList<GroupPlacement>? FindGroups(long pool, uint? seed, OsdMapDraft draft)
     {
-        if (state.OsdMap is not { } map || !map.Client.Pools.TryGetValue(pool, out var settings))
+        if (state.OsdMapOf(draft.Epoch) is not { } map || !map.Client.Pools.TryGetValue(pool, out var settings))
         {
             return null;
         }

@@ -64,6 +64,15 @@ public sealed partial class DaemonServer(
         }
     }
 
+    /// <summary>A metadata server forgets the queries that it hears before it has rank 0, and nothing tells when it listens.</summary>
+    public void RemindMetadataServers(IEnumerable<PeerConnection> connections)
+    {
+        if (daemons.Queries.RequestsFor("mds").Count > 0)
+        {
+            SendConfiguration(connections.Where(static connection => connection.Tag is ServerPeer { Identity.Name.Type: EntityType.Mds }));
+        }
+    }
+
     public ValueTask OnReadyAsync(PeerConnection connection)
     {
         var peer = connection.Peer!;

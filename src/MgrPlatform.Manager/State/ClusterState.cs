@@ -22,6 +22,7 @@ namespace MgrPlatform.Manager.State;
 public sealed class ClusterState
 {
     private const string KeyPrefix = "mgr/";
+    private const int EarlierOsdMaps = 15;
 
     private static readonly JsonNode NoId = JsonValue.Create("");
     private static readonly ImmutableSortedDictionary<string, string> NoTexts =
@@ -31,6 +32,7 @@ public sealed class ClusterState
     private readonly RunningOptions _options;
     private TaskCompletionSource _nextOsdMap = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private uint _osdEpoch;
+    private volatile OsdMap[] _recentOsdMaps = [];
     private CephOptions? _published; // What the document "config" shows.
     private volatile IReadOnlyCollection<DaemonState> _daemons = [];
     private ImmutableArray<Func<string, Document?>> _sources = [];
@@ -85,6 +87,9 @@ public sealed class ClusterState
     /// <summary>Adds documents that somebody else computes: what this state lacks is looked for there.</summary>
     public void AddSource(Func<string, Document?> find) =>
         ImmutableInterlocked.Update(ref _sources, static (sources, find) => sources.Add(find), find);
+
+    /// <summary>The module <c>progress</c> compares two maps to see which groups move. The newest, when that epoch is not kept.</summary>
+    public OsdMap? OsdMapOf(long epoch) => _recentOsdMaps.FirstOrDefault(map => map.Epoch == epoch) ?? OsdMap;
 
     /// <summary>Completes when modules see this epoch, or a later one.</summary>
     public async Task WhenOsdMapAsync(ulong epoch)
@@ -287,6 +292,7 @@ public sealed class ClusterState
     {
         var before = OsdMap;
         OsdMap = map;
+        _recentOsdMaps = [map, .. _recentOsdMaps.Take(EarlierOsdMaps)];
         var release = Release;
         var document = Documents.Replace("osd_map", () => RealNumbers.Restore(JsonBytes.Write(json => map.Dump(json, release))));
         Documents.Replace("osd_map_tree", () => RealNumbers.Restore(JsonBytes.Write(json => OsdTree.Write(map, json))));

@@ -75,7 +75,6 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     private Task _loop = Task.CompletedTask;
     private Task _questions = Task.CompletedTask;
     private TimeSpan _tick;
-    private int _queriesChanged; // 1 while an input says so: many changes are one message to each daemon.
     private long _daemonsVersion = -1;
     private bool _hasNewStats;
     private bool _isActive; // As the loop knows it.
@@ -93,7 +92,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         _logger = loggers.CreateLogger<ActiveTerm>();
         _tell = new DaemonClient(monitors, clientEndpoint, _time);
         _daemons = new DaemonStateIndex(_services);
-        _daemons.Queries.Changed += OnQueriesChanged;
+        _daemons.Queries.Changed += () => Post(new TermInput.QueriesChanged());
         _tick = TermOptions.TickPeriod(running.Current);
         _state = new ClusterState(running) { InstalledRelease = ClusterFacts.NumberOf(identity.CephVersion) };
         _state.SetAddresses([ManagerDaemon.Place(options).Address.ToString()]); // Modules that serve on a standby listen there.
@@ -103,7 +102,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         _pgMap = new PgMap(new PgMapOptions(), UTime.From(_time.GetUtcNow()));
         var sender = new ClusterCommands(monitors, _tell, _state, ExecuteOwnAsync);
         Backend = new ManagerBackend(identity, _state, _daemons, sender, _time);
-        Host = new ModuleHost(HostOptions(options), Backend, _time, loggers);
+        Host = new ModuleHost(TermOptions.Host(options), Backend, _time, loggers);
         _dispatcher = new CommandDispatcher(
             Host, new OwnCommandExecutor(OwnContext, Connections, AskMonitorsAsync), options.CommandPatience, _time);
         _audit = new CommandAudit(line => sender.Log(new ClusterLogEntry("audit", "info", line)));
@@ -239,38 +238,12 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         _stopping.Dispose();
     }
 
-    private static ModuleHostOptions HostOptions(ManagerOptions options) => new()
-    {
-        PluginPaths = options.PluginPaths,
-        StateDirectory = options.StateDirectory,
-        LogDirectory = options.LogDirectory,
-        SdkDirectory = options.SdkDirectory,
-        Python = options.Python,
-        Node = options.Node,
-        DotNet = options.DotNet,
-        BuildSources = options.BuildSources,
-        Rados = RadosLogins.Of(options.Configuration),
-        SkipsMissing = true,
-        IsMissed = static name => !UsualModules.Contains(name),
-        CephModulesAdvice = options.CephModulesAdvice,
-        Dispensable = UsualModules.NotAlwaysShipped,
-        DescribesDisabled = true,
-    };
-
     private Task<CommandResult> ExecuteOwnAsync(JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken) =>
         _dispatcher.ExecuteAsync(new CommandRequest(command, input, CommandCaller.Local), cancellationToken);
 
-    private void OnQueriesChanged()
-    {
-        if (Interlocked.Exchange(ref _queriesChanged, 1) == 0)
-        {
-            Post(new TermInput.QueriesChanged());
-        }
-    }
-
     private void SendQueries()
     {
-        if (Interlocked.Exchange(ref _queriesChanged, 0) == 1)
+        if (_daemons.Queries.TakeChange())
         {
             _server.SendConfiguration(_endpoint.Connections);
         }
@@ -399,7 +372,6 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
                     .. changed.Map.Standbys.Values.Select(static mds => mds.Name),
                     .. changed.Map.Filesystems.SelectMany(static system => system.MdsMap.Daemons.Values.Select(static mds => mds.Name)),
                 ]);
-                _daemons.Queries.ResendTo("mds");
                 Have("fsmap");
                 break;
             case MonitorEvent.MonMapChanged changed:
@@ -474,6 +446,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         }
 
         SendQueries(); // In case that there was no room for the input.
+        _server.RemindMetadataServers(_endpoint.Connections);
         TermCounters.Publish(Counters(), _daemons, Backend.Identity.ManagerId, Seconds(now));
         _learner.Follow(_state.MonMap, _daemons, _stopping.Token);
         await _reporter.ReportAsync(_pgDocuments.Map, now);

@@ -1,14 +1,17 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
+using MgrPlatform.Manager.Backend;
 using MgrPlatform.Manager.Commands;
 using MgrPlatform.Manager.Pg.Health;
 using MgrPlatform.Manager.Pg.Scaling;
+using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.Server;
 using MgrPlatform.Manager.State;
+using MgrPlatform.Modules;
 
 namespace MgrPlatform.Manager.Term;
 
-/// <summary>Ceph's options that the manager's own parts follow.</summary>
+/// <summary>The options of a term's parts, most of them made of Ceph's.</summary>
 internal static class TermOptions
 {
     private static readonly PgHealthOptions Usual = new();
@@ -17,6 +20,24 @@ internal static class TermOptions
 
     /// <summary>Those that the manager's parts follow while it runs. Others are for its modules, or for nobody here.</summary>
     public static IReadOnlySet<string> Followed { get; } = ReadFollowed();
+
+    public static ModuleHostOptions Host(ManagerOptions options) => new()
+    {
+        PluginPaths = options.PluginPaths,
+        StateDirectory = options.StateDirectory,
+        LogDirectory = options.LogDirectory,
+        SdkDirectory = options.SdkDirectory,
+        Python = options.Python,
+        Node = options.Node,
+        DotNet = options.DotNet,
+        BuildSources = options.BuildSources,
+        Rados = RadosLogins.Of(options.Configuration),
+        SkipsMissing = true,
+        IsMissed = static name => !UsualModules.Contains(name),
+        CephModulesAdvice = options.CephModulesAdvice,
+        Dispensable = UsualModules.NotAlwaysShipped,
+        DescribesDisabled = true,
+    };
 
     public static PgHealthOptions Health(CephOptions options) => new()
     {

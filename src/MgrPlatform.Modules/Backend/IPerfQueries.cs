@@ -9,7 +9,4 @@ public interface IPerfQueries
 
     /// <summary>Hands out a query's rows, and begins anew; null when there is no such query.</summary>
     PerfQueryResult? Take(long id);
-
-    /// <summary>Tells the daemons again: a metadata server forgets what it was told before it had rank 0.</summary>
-    void Resend();
 }

@@ -16,7 +16,8 @@ internal sealed class PackageCommands(HostContext context, PackageStore store, P
     private readonly SemaphoreSlim _turn = new(1);
 
     public static bool Answers(CommandEntry entry) =>
-        entry.Declaration.Traits.HasFlag(CommandTraits.Admin) || entry.Prefix is "module search" or "module trust ls";
+        (entry.Declaration.Traits.HasFlag(CommandTraits.Admin) && entry.Prefix != "module purge")
+        || entry.Prefix is "module search" or "module trust ls";
 
     public async Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken)
     {

@@ -14,6 +14,8 @@ internal sealed class DocumentFiles(string folder, TimeProvider time) : IDisposa
     private readonly Dictionary<(string Name, long Version), DocumentFile> _files = [];
     private long _lastFile;
 
+    public string Folder => folder;
+
     public string PathOf(Document document)
     {
         DocumentFile file;

@@ -34,6 +34,8 @@ internal sealed partial class HostContext(
 
     public DocumentFiles Documents { get; } = documents;
 
+    public CounterTableFile CounterTable { get; } = new(backend, documents.Folder);
+
     public DocumentHistory History { get; } = new();
 
     public CallerSessions Sessions { get; } = new();
@@ -65,9 +67,10 @@ internal sealed partial class HostContext(
     /// <summary>Time since the host was created; what the machines reckon with.</summary>
     public TimeSpan Clock() => Time.GetElapsedTime(_started);
 
-    /// <summary>Modules act for the manager: what they may send is what their manifest allows, but they install no code.</summary>
-    public CommandCaller CallerFor(string module) =>
-        new($"mgr.{Backend.Identity.ManagerId}.{module}", static asked => asked.Permission != CommandPermission.Everything);
+    /// <summary>Modules act for the manager: what they may send is what their manifest allows, but they bring no new code.</summary>
+    public CommandCaller CallerFor(string module) => new(
+        $"mgr.{Backend.Identity.ManagerId}.{module}",
+        static asked => asked.Permission != CommandPermission.Everything || asked.Prefix == "module rollback");
 
     public IEnumerable<IRunner> Candidates(string module) => _candidates.GetValueOrDefault(module, []);
 

@@ -54,6 +54,7 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
         {
             "get" => Reads.Get(parameters),
             "get_counters" => Reads.GetCounters(parameters),
+            "get_counter_table" => Reads.GetCounterTable(),
             "get_counter" => Reads.GetCounter(parameters),
             "get_perf_schema" => Reads.GetPerfSchema(parameters),
             "get_server" => Reads.GetServer(parameters),
@@ -77,7 +78,6 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
             "perf_query_add" => Queries.Add(parameters),
             "perf_query_take" => Queries.Take(parameters),
             "perf_query_remove" => Queries.Remove(parameters),
-            "perf_query_resend" => Queries.Resend(),
             "render" => await Templates.RenderAsync(parameters, cancellationToken),
             "get_rados" => GetRados(),
             "register_client" => RegisterClient(parameters),
@@ -372,7 +372,13 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
             throw new ModuleCallException(-Errno.TooLong, $"a uri has at most {LongestMessage} characters");
         }
 
-        context.Told.SetUri(agent.Name, run, uri);
+        var name = OptionalText(parameters, "name") ?? agent.Name;
+        if (name != agent.Name && (!ManifestReader.NamePattern().IsMatch(name) || context.FindModule(name) is not null))
+        {
+            throw new ModuleCallException(-Errno.Invalid, "a service is named in small letters, digits and _, and not as another module");
+        }
+
+        context.Told.SetUri(agent.Name, run, name, uri);
         return null;
     }
 

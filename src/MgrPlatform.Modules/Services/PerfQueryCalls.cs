@@ -22,13 +22,6 @@ internal sealed class PerfQueryCalls(HostContext context, CapabilityGuard guard,
         return null;
     }
 
-    public Action<Utf8JsonWriter>? Resend()
-    {
-        guard.RequireDocument(Capability);
-        context.Backend.PerfQueries?.Resend();
-        return null;
-    }
-
     public Action<Utf8JsonWriter> Take(JsonElement parameters)
     {
         var result = context.Told.Queries.Take(module, run, CallParameters.Number(parameters, "id"));

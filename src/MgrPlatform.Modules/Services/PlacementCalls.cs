@@ -125,6 +125,7 @@ internal sealed class PlacementCalls(HostContext context, CapabilityGuard guard)
             ? OsdMapDraft.Empty
             : new OsdMapDraft
             {
+                Epoch = CallParameters.Number(parameters, "epoch"),
                 Weights = Weights(draft, "weights"),
                 CompatWeights = Weights(draft, "compat_weights"),
                 UpmapItems = Members(draft, "upmap_items").ToDictionary(static group => group.Name, static group => Pairs(group.Value)),

@@ -41,6 +41,13 @@ internal sealed class ReadCalls(HostContext context, CapabilityGuard guard)
             context.CountersDocument(filter, () => SerializeCounters(priority, services)), Number(parameters, "have"), changes: false);
     }
 
+    public Action<Utf8JsonWriter> GetCounterTable()
+    {
+        guard.RequireDocument(CountersDocument);
+        var path = context.CounterTable.Write();
+        return writer => writer.WriteString("path", path);
+    }
+
     public Action<Utf8JsonWriter> GetCounter(JsonElement parameters)
     {
         guard.RequireDocument(CountersDocument);

@@ -12,11 +12,12 @@ namespace MgrPlatform.Modules.Services;
 internal sealed class ToldByRuns(IModuleBackend backend)
 {
     private const int MostProgressEvents = 1000;
+    private const int MostServices = 8;
     private const int MostClients = 1000;
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, int> _checks = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, int> _uris = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (string Module, int Run)> _uris = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (string Module, int Run)> _progress = new(StringComparer.Ordinal);
     private ImmutableArray<(string Module, int Run, ModuleClient Client)> _clients = [];
 
@@ -31,12 +32,20 @@ internal sealed class ToldByRuns(IModuleBackend backend)
         }
     }
 
-    public void SetUri(string module, int run, string? uri)
+    public void SetUri(string module, int run, string name, string? uri)
     {
         lock (_lock)
         {
-            _uris[module] = run;
-            backend.SetServiceUri(module, uri);
+            var isRefused = _uris.TryGetValue(name, out var teller)
+                ? teller.Module != module
+                : _uris.Values.Count(other => other.Module == module) >= MostServices;
+            if (isRefused && name != module)
+            {
+                throw new ModuleCallException(-Errno.Exists, $"'{name}' is another module's service, or one more than {MostServices}");
+            }
+
+            _uris[name] = (module, run);
+            backend.SetServiceUri(name, uri);
         }
     }
 
@@ -122,9 +131,10 @@ internal sealed class ToldByRuns(IModuleBackend backend)
                 backend.SetHealthChecks(module, ImmutableSortedDictionary<string, HealthCheck>.Empty);
             }
 
-            if (_uris.GetValueOrDefault(module) == run && _uris.Remove(module))
+            foreach (var (name, _) in _uris.Where(told => told.Value == (module, run)).ToList())
             {
-                backend.SetServiceUri(module, null);
+                _uris.Remove(name);
+                backend.SetServiceUri(name, null);
             }
 
             SetClients(_clients.RemoveAll(known => (known.Module, known.Run) == (module, run)));

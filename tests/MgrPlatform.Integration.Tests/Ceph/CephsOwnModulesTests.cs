@@ -120,8 +120,8 @@ public sealed class CephsOwnModulesTests
 
         foreach (var (module, reason) in Refused)
         {
-            await cluster.UntilAsync(
-                module, status => $"{status.Reason} {status.LastError}".Contains(reason, StringComparison.Ordinal), $"telling '{reason}'");
+            var told = $"Module '{module}' has failed dependency: {reason}";
+            await cluster.UntilAsync("health detail", result => result.OutputText.Contains(told, StringComparison.Ordinal), told);
         }
 
         foreach (var module in Running)

@@ -10,12 +10,17 @@ public sealed class OperatorSceneTests
     [Theory]
     [InlineData("modules")]
     [InlineData("queries")]
-    [InlineData("cephadm")]
     public async Task Cephs_own_modules_do_their_work(string scene)
     {
         ClusterFixture.Need(CephRelease.Pacific);
-        Assert.SkipWhen(scene == "cephadm" && !Environment.IsPrivilegedProcess, "namespaces need root");
         await ShellScript.RunAsync($"tests/assets/manager/{scene}.sh", ShellScript.Mgrp);
+    }
+
+    [Fact]
+    public async Task Cephadm_manages_two_hosts()
+    {
+        ClusterFixture.Need(CephRelease.Reef); // Debian lacks the library with which 16.2's speaks SSH.
+        await ShellScript.RunAsync("tests/assets/manager/cephadm.sh", ShellScript.Mgrp, CephInstallation.Of(CephRelease.Reef).Root);
     }
 
     [Fact]

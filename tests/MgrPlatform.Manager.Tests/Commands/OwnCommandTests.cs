@@ -45,17 +45,16 @@ public sealed partial class OwnCommandTests
     }
 
     [Fact]
-    public void The_declarations_are_those_of_the_real_manager_but_for_how_long_devices_live()
+    public void The_declarations_are_those_of_the_real_manager()
     {
         var real = JsonNode.Parse(
             File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "ceph-16.2.15", "mgr-command-descriptions.json")))!
             .AsObject().OrderBy(static pair => pair.Key, StringComparer.Ordinal).Select(static pair => pair.Value!).Skip(236)
-            .Where(static command =>
-                !command["sig"]!.AsArray().Any(static word => word!.ToString().EndsWith("life-expectancy", StringComparison.Ordinal)))
             .ToArray();
         var table = CommandCatalog.Manager.Declarations;
 
-        Assert.Equal(real.Length, table.Count);
+        Assert.Equal(real.Length + 1, table.Count);
+        Assert.StartsWith("osd ok-to-upgrade ", table[^1].Signature, StringComparison.Ordinal); // Of 20.2.
         foreach (var (theirs, ours) in real.Zip(table))
         {
             Assert.Equal(theirs["help"]!.ToString(), ours.Description);

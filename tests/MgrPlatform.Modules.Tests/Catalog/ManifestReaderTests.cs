@@ -71,7 +71,7 @@ public sealed class ManifestReaderTests
         "\"isolation\": \"shared\", \"interpreter\": \"/p\"",
         "interpreter: is for a module with a process of its own, and not for Jint; leave it out")]
     [InlineData("\"isolation\": \"none\"", "isolation: 'none' is not one of child, shared, host")]
-    [InlineData("\"standby\": \"hot\"", "standby: 'hot' is not one of cold, warm")]
+    [InlineData("\"standby\": \"hot\"", "standby: 'hot' is not one of cold, warm, serve")]
     [InlineData("\"capabilities\": []", "capabilities: must be an object")]
     [InlineData(
         "\"capabilities\": {\"documents\": \"osd_map\"}",

@@ -78,7 +78,11 @@ public sealed class DisabledModuleTests
             TestModuleHost.WriteFile(plugins, "picky", "module.py", Picky);
         });
         await UntilDescribedAsync(test, "picky");
-        Assert.True(test.Backend.Reported.Single(static module => module.Name == "broken").CanRun);
+        await TestKit.Eventually.SeeAsync(
+            () => test.Backend.Reported.Single(static module => module.Name == "broken"),
+            static broken => !broken.CanRun && broken.Reason.Contains("nowhere_to_be_found", StringComparison.Ordinal),
+            "the monitors are told why it cannot run",
+            TestContext.Current.CancellationToken);
         Assert.Empty(test.Backend.Checks);
 
         test.WriteFile("broken", "module.py", Picky.Replace("'picky'", "'mended'", StringComparison.Ordinal));

@@ -24,7 +24,7 @@ public sealed class StandbyAndQueryTests
                 TestModuleHost.WriteFile(plugins, module, Path.GetFileName(file), File.ReadAllText(file));
             }
 
-            backend.Publish("mgr_map", $$"""{"services": {"{{module}}": "http://active/"} }""");
+            backend.Publish("mgr_map", $$"""{"standbys": [], "services": {"{{module}}": "http://active/"} }""");
             backend.PerfQueries = queries;
             backend.Enable(module);
         });
@@ -39,7 +39,7 @@ public sealed class StandbyAndQueryTests
         Assert.Equal((2, 0), (test.Module(module).CurrentRun, test.Module(module).Restarts));
         Assert.Equal(("osd", (2, "(.*)"), 2), (queries.Asked!.Service, queries.Asked.Keys.Single(), queries.Asked.Counters.Single()));
         test.Backend.Disable(module);
-        await Eventually.SeeAsync(() => queries.Asked, static asked => asked is null, "the query is removed", Token);
+        await Eventually.SeeAsync(() => test.Logs(module), _ => queries.Asked is null, "the query is removed", Token);
     }
 
     [Theory]
@@ -76,7 +76,5 @@ public sealed class StandbyAndQueryTests
         public void Remove(long id) => Asked = null;
 
         public PerfQueryResult Take(long id) => new([new([["7"]], [42, 0])], 0, [], 0);
-
-        public void Resend() => throw new NotSupportedException();
     }
 }

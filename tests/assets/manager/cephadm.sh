@@ -1,19 +1,24 @@
 #!/bin/bash
-# cephadm.sh MGRP: Ceph's cephadm manages two hosts over SSH, and a standby's dashboard redirects. The hosts are network namespaces, in
+# cephadm.sh MGRP ROOT: cephadm of a chroot manages two hosts over SSH, and a standby's dashboard redirects. The hosts are network namespaces, in
 # which the container engine and systemd are scripts that have nothing to list. What is installed for this is gone afterwards.
 set -eu
 case ${STAGE:-} in
   '') STAGE=install exec unshare --mount --pid --fork --kill-child --mount-proc "$0" "$@" ;;
   install)
     mount -t tmpfs none /mnt
-    for folder in usr etc var; do
+    dotnet=$(dirname "$(realpath "$(command -v dotnet)")")
+    mkdir /mnt/dotnet
+    mount --bind "$dotnet" /mnt/dotnet
+    export DOTNET_ROOT=/mnt/dotnet PATH=/mnt/dotnet:/usr/sbin:/usr/bin
+    for folder in var etc usr; do
       mkdir /mnt/$folder /mnt/$folder.work
-      mount -t overlay -o "lowerdir=/$folder,upperdir=/mnt/$folder,workdir=/mnt/$folder.work" none /$folder
+      mount -t overlay -o "lowerdir=$2/$folder,upperdir=/mnt/$folder,workdir=/mnt/$folder.work" none /$folder
     done
     printf '#!/bin/sh\nexit 101\n' | install /dev/stdin /usr/sbin/policy-rc.d
     mount -t tmpfs none /home
+    apt-get update -qq
     DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends \
-      ceph-mgr-cephadm ceph-mgr-dashboard python3-remoto openssh-server iproute2 > /dev/null
+      ceph-mgr-cephadm ceph-mgr-dashboard python3-asyncssh curl openssh-server iproute2 > /dev/null
     STAGE=run unshare --net "$0" "$@"
     exit ;;
 esac

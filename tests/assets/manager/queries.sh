@@ -25,7 +25,8 @@ stop mgr.x
 ceph mgr fail x
 active y
 rates > ours
-paste theirs ours | tee /dev/stderr | awk '
+paste theirs ours
+paste theirs ours | awk '
   function far(a, b) { return a > 1.1 * b || b > 1.1 * a }
   $1 != $4 || far($2, $5) || far($3, $6) { wrong = 1 }
   END { exit wrong || NR != 2 }'

@@ -23,6 +23,7 @@ public static class PgDocuments
             ["pool_stats"] = static (json, map, _) => InObject(json, () => PgDump.WritePools(json, map)),
             ["osd_pool_stats"] = static (json, map, _) => WritePoolRates(json, map),
             ["osd_stats"] = static (json, map, release) => InObject(json, () => PgDump.WriteOsds(json, map, release, withPings: false)),
+            ["osd_usage"] = static (json, map, _) => WriteUsage(json, map),
             ["osd_ping_times"] = static (json, map, _) => WritePings(json, map),
             ["io_rate"] = static (json, map, _) => InObject(json, () => PgDump.WriteDelta(json, map)),
             ["df"] = static (json, map, _) => SpaceReport.Write(json, map.OsdMap, DigestBuilder.Space(map), detail: true),
@@ -152,6 +153,25 @@ public static class PgDocuments
 
         json.WriteEndArray();
         json.WriteEndObject();
+    }
+
+    /// <summary>Not one of Ceph's: a twentieth of <c>osd_stats</c>, for modules that look at every OSD every few seconds.</summary>
+    private static void WriteUsage(Utf8JsonWriter json, PgMapSnapshot map)
+    {
+        json.WriteStartArray();
+        foreach (var (osd, stat) in map.Osds)
+        {
+            json.WriteStartArray();
+            json.WriteNumberValue(osd);
+            json.WriteNumberValue(stat.Statfs.Total);
+            json.WriteNumberValue(stat.Statfs.Available);
+            json.WriteNumberValue(stat.Performance.CommitNanoseconds / 1e6);
+            json.WriteNumberValue(stat.Performance.ApplyNanoseconds / 1e6);
+            json.WriteNumberValue(stat.PgCount);
+            json.WriteEndArray();
+        }
+
+        json.WriteEndArray();
     }
 
     private static void WritePings(Utf8JsonWriter json, PgMapSnapshot map)

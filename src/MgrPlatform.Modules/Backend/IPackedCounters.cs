@@ -1,0 +1,11 @@
+using System.Buffers;
+
+namespace MgrPlatform.Modules.Backend;
+
+/// <summary>Counters of a daemon whose newest values lie side by side.</summary>
+public interface IPackedCounters
+{
+    /// <summary>Appends a number for each counter, and two for an average: its sum and its count.</summary>
+    /// <returns>What they are of; the same array for all daemons that declare the same.</returns>
+    CounterSchema[] CopyLatest(IBufferWriter<ulong> values);
+}

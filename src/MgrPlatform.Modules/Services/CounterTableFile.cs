@@ -1,0 +1,45 @@
+using System.Buffers;
+using System.Runtime.InteropServices;
+using System.Text.Json;
+using MgrPlatform.Modules.Backend;
+
+namespace MgrPlatform.Modules.Services;
+
+/// <summary>
+/// The newest values of all counters in one file in memory (plugin-sdk/protocol, 4.6), as the numbers that they are: as JSON those of a
+/// thousand OSDs are 20 MB. It is replaced in one step, so whoever has opened it reads one version.
+/// </summary>
+internal sealed class CounterTableFile(IModuleBackend backend, string folder)
+{
+    private readonly Lock _lock = new();
+    private readonly ArrayBufferWriter<ulong> _values = new();
+    private readonly string _path = Path.Combine(folder, "counter-table");
+
+    /// <returns>Its path.</returns>
+    public string Write()
+    {
+        lock (_lock)
+        {
+            _values.ResetWrittenCount();
+            var groups = backend.Daemons.Where(static daemon => daemon.Counters is IPackedCounters)
+                .Select(daemon => (daemon.Key, At: _values.WrittenCount, Schemas: ((IPackedCounters)daemon.Counters).CopyLatest(_values)))
+                .GroupBy(static daemon => (daemon.Key.Type, daemon.Schemas))
+                .Select(static group => new
+                {
+                    type = group.Key.Type,
+                    ids = group.Select(static daemon => daemon.Key.Id),
+                    starts = group.Select(static daemon => daemon.At),
+                    counters = group.Key.Schemas,
+                });
+            using (var file = File.Create(_path + ".new"))
+            {
+                JsonSerializer.Serialize(file, groups, JsonSerializerOptions.Web);
+                file.WriteByte((byte)'\n');
+                file.Write(MemoryMarshal.AsBytes(_values.WrittenSpan));
+            }
+
+            File.Move(_path + ".new", _path, overwrite: true);
+            return _path;
+        }
+    }
+}
