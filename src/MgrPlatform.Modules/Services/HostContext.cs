@@ -67,10 +67,9 @@ internal sealed partial class HostContext(
     /// <summary>Time since the host was created; what the machines reckon with.</summary>
     public TimeSpan Clock() => Time.GetElapsedTime(_started);
 
-    /// <summary>Modules act for the manager: what they may send is what their manifest allows, but they bring no new code.</summary>
-    public CommandCaller CallerFor(string module) => new(
-        $"mgr.{Backend.Identity.ManagerId}.{module}",
-        static asked => asked.Permission != CommandPermission.Everything || asked.Prefix == "module rollback");
+    /// <summary>Modules act for the manager: what they may send is what their manifest allows, but they install no code.</summary>
+    public CommandCaller CallerFor(string module) =>
+        new($"mgr.{Backend.Identity.ManagerId}.{module}", static asked => asked.Permission != CommandPermission.Everything);
 
     public IEnumerable<IRunner> Candidates(string module) => _candidates.GetValueOrDefault(module, []);
 
