@@ -28,7 +28,7 @@ mount -t tmpfs none /run
 mkdir /run/sshd
 ip link set lo up
 stub() { printf '#!/bin/sh\n%s\n' "$2" | install /dev/stdin "/usr/local/sbin/$1"; }
-stub podman 'case "$*" in version*) echo 4.3.1 ;; *inventory*) echo "[]" ;; esac'
+stub podman 'case "$*" in version*) echo 4.3.1 ;; inspect*) exit 1 ;; *"%u %g"*) echo 0 0 ;; *inventory*) echo "[]" ;; esac'
 stub systemctl 'case $1 in is-enabled) echo enabled ;; is-active) echo active ;; esac'
 stub lvcreate :
 
@@ -50,7 +50,8 @@ for n in 1 2; do
     hostname host$n; ip link set lo up; ip address add 10.99.$n.2/24 dev eth0; ip link set eth0 up
     mount -t tmpfs none /var/lib/ceph
     mkdir -p /var/lib/ceph/$(ceph fsid)/crash.host$n
-    /usr/sbin/sshd -f /dev/null -o AuthorizedKeysFile=$work/allowed -o StrictModes=no -o UsePAM=yes -o PidFile=none"
+    /usr/sbin/sshd -f /dev/null -o AuthorizedKeysFile=$work/allowed -o StrictModes=no -o UsePAM=yes -o PidFile=none \
+      -o 'Subsystem=sftp internal-sftp'"
 done
 ceph orch pause # Else it removes the daemons that no spec has.
 for n in 1 2; do ceph orch host add "host$n" "10.99.$n.2"; done
