@@ -1,5 +1,6 @@
 import js from '@eslint/js';
 import globals from 'globals';
+import typescript from 'typescript-eslint';
 
 export default [
   js.configs.recommended,
@@ -14,4 +15,7 @@ export default [
   // Either kind of module, as its package.json says: read as an ES module, with what a CommonJS module finds in place.
   { files: ['**/*.js'], languageOptions: { globals: globals.node } },
   { files: ['**/*.cjs'], languageOptions: { sourceType: 'commonjs', globals: globals.node } },
+  ...typescript.configs.recommended.map((config) => ({ ...config, files: ['**/*.ts', '**/*.tsx'] })),
+  // Some of their functions run in the browser.
+  { files: ['console/test/*'], languageOptions: { globals: globals.browser } },
 ];

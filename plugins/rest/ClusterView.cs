@@ -43,13 +43,20 @@ internal sealed class ClusterView(ModuleHost host)
         (await host.GetAsync("config", cancellationToken))?.Root is { ValueKind: JsonValueKind.Object } config ? config : null;
 
     /// <summary>The monitors' answer to a command without arguments.</summary>
-    public async Task<JsonElement> AskAsync(string prefix, CancellationToken cancellationToken)
+    public Task<JsonElement> AskAsync(string prefix, CancellationToken cancellationToken) =>
+        AskAsync(CephTarget.Mon, new JsonObject { ["prefix"] = prefix }, cancellationToken);
+
+    public Task<JsonElement> ModulesAsync(CancellationToken cancellationToken) =>
+        AskAsync(CephTarget.Mgr, new JsonObject { ["prefix"] = "module ls" }, cancellationToken);
+
+    /// <summary>The answer to a command, which must succeed with JSON.</summary>
+    public async Task<JsonElement> AskAsync(CephTarget target, JsonObject command, CancellationToken cancellationToken)
     {
-        var reply = await host.SendCommandAsync(
-            new CephTarget("mon", ""), new JsonObject { ["prefix"] = prefix, ["format"] = "json" }, cancellationToken);
-        return reply.Code == 0
+        command["format"] = "json";
+        var reply = await host.SendCommandAsync(target, command, cancellationToken);
+        return reply.IsSuccess
             ? JsonElement.Parse(reply.Output)
-            : throw new ProblemException(StatusCodes.Status503ServiceUnavailable, $"'{prefix}' failed: {reply.Status}");
+            : throw new ProblemException(Server.HttpStatus.OfErrno(reply.Code), reply.Status, reply.Code);
     }
 
     /// <summary>A 200 with a document's member list, or one of its items.</summary>

@@ -5,8 +5,10 @@ using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.Plugins.Rest.Commands;
 using MgrPlatform.Plugins.Rest.Events;
+using MgrPlatform.Plugins.Rest.History;
 using MgrPlatform.Plugins.Rest.Keys;
 using MgrPlatform.Plugins.Rest.OpenApi;
+using MgrPlatform.Plugins.Rest.Overview;
 using MgrPlatform.Plugins.Rest.Requests;
 using MgrPlatform.Plugins.Rest.Routes;
 using MgrPlatform.Plugins.Rest.Server;
@@ -28,6 +30,7 @@ public sealed class RestModule : MgrModule
     private static readonly TimeSpan IdleLimit = TimeSpan.FromSeconds(2);
 
     private readonly MapWatch _watch = new();
+    private readonly ClusterStatus _status = new();
     private readonly EventHub _events = new();
     private TaskCompletionSource _settingsChanged = NewSignal();
     private ApiKeyStore? _keys;
@@ -65,6 +68,8 @@ public sealed class RestModule : MgrModule
     [ModuleOption(Description = "Requests must bring a valid API key")]
     public bool EnableAuth { get; private set; } = true;
 
+    private HistoryRecorder History => field ??= new HistoryRecorder(Host);
+
     private ApiKeyStore Keys => _keys ??= new ApiKeyStore(Host.Store, Host.Time);
 
     /// <summary>Switches the need for a key on or off.</summary>
@@ -78,7 +83,8 @@ public sealed class RestModule : MgrModule
 
     /// <summary>Creates a key and shows it, once.</summary>
     [ModuleCommand("auth_key_create", Description = "Create an API key; it is shown now and never again")]
-    public Task<string> CreateKeyAsync(string keyName, CancellationToken cancellationToken) => Keys.CreateAsync(keyName, cancellationToken);
+    public Task<string> CreateKeyAsync(string keyName, CancellationToken cancellationToken, bool readOnly = false) =>
+        Keys.CreateAsync(keyName, readOnly, cancellationToken);
 
     /// <summary>Deletes a key.</summary>
     [ModuleCommand("auth_key_delete", Description = "Delete an API key")]
@@ -89,18 +95,24 @@ public sealed class RestModule : MgrModule
 
     /// <summary>Names of keys and since when they are there.</summary>
     [ModuleCommand("auth_key_list", Description = "List the API keys: names and dates, never the keys")]
-    public JsonObject ListKeys() =>
-        new(Keys.List().Select(static key => KeyValuePair.Create(key.Name, (JsonNode?)new JsonObject { ["created"] = key.Created })));
+    public JsonObject ListKeys() => new(Keys.List().Select(key => KeyValuePair.Create<string, JsonNode?>(
+        key.Name,
+        Keys.IsReadOnly(key.Name)
+            ? new JsonObject { ["created"] = key.Created, ["read_only"] = true }
+            : new JsonObject { ["created"] = key.Created })));
 
     /// <inheritdoc/>
     protected override async Task ServeAsync(CancellationToken cancellationToken)
     {
+        var recording = History.RecordAsync(Log, cancellationToken);
         while (!cancellationToken.IsCancellationRequested)
         {
             var changed = Volatile.Read(ref _settingsChanged).Task;
             var settings = Settings();
             await ServeOnceAsync(settings, changed, cancellationToken);
         }
+
+        await recording;
     }
 
     /// <inheritdoc/>
@@ -114,6 +126,7 @@ public sealed class RestModule : MgrModule
     protected override Task NotifyAsync(ModuleNotification notification, CancellationToken cancellationToken)
     {
         _watch.Changed();
+        _status.Note(notification);
         _events.Publish(notification);
         return Task.CompletedTask;
     }
@@ -136,6 +149,7 @@ public sealed class RestModule : MgrModule
                 var uri = settings.Uri(server.Port);
                 await KeepPortAsync(settings, server.Port, cancellationToken);
                 await Host.Health.SetAsync(AuthCheck(settings), cancellationToken);
+                await Host.SetServiceUriAsync("console", new Uri(uri, ConsoleFiles.Root), cancellationToken);
                 await Host.SetUriAsync(uri, cancellationToken);
                 Log.LogInformation("Listening on {Uri}", uri);
                 await UntilOtherSettingsAsync(settings, changed, cancellationToken);
@@ -195,12 +209,14 @@ public sealed class RestModule : MgrModule
     {
         var cluster = new ClusterView(Host);
         var shared = new RouteScope(cluster, requests, stopping);
-        var catalog = new CommandCatalog(Host);
+        var catalog = new CommandCatalog(Host, CephTarget.Mgr);
         List<RestRoute> routes =
         [
             .. RequestRoutes.Of(shared), .. CrushRoutes.Of(cluster), .. PoolRoutes.Of(shared),
             .. OsdRoutes.Of(shared), .. OsdConfigRoutes.Of(shared),
             .. ClusterRoutes.Of(cluster), .. CommandRoutes.Of(catalog, Host), .. EventRoutes.Of(_events, Host.Time, stopping),
+            .. ClusterCommandRoutes.Of(catalog, Host), .. OverviewRoutes.Of(cluster, _status, History, Host.Time),
+            .. ModuleRoutes.Of(cluster, History),
         ];
         routes.Add(new RestRoute("GET", RouteScope.Root + "/openapi.json", "This document", async context => await Responses.WriteAsync(
             context, OpenApiDocument.Of(routes, await catalog.ListAsync(context.RequestAborted), $"Ceph cluster {Host.Identity.Fsid}"))));
@@ -219,6 +235,7 @@ public sealed class RestModule : MgrModule
         CancellationToken cancellationToken)
     {
         var gatekeeper = new Gatekeeper(Keys, new FailureLimiter(Host.Time), () => EnableAuth);
+        var console = new ConsoleFiles(Path.Combine(Host.Identity.PluginPath, "console"));
         var began = Host.Time.GetTimestamp();
         var ports = new PortChoice(settings, Host.Store.Get(PortKey));
         while (true)
@@ -226,7 +243,7 @@ public sealed class RestModule : MgrModule
             try
             {
                 return await RestServer.StartAsync(
-                    settings with { Port = ports.Current }, certificate, routes, gatekeeper, Log, cancellationToken);
+                    settings with { Port = ports.Current }, certificate, routes, gatekeeper, Log, console, cancellationToken);
             }
             catch (Exception error) when (error is IOException or SocketException)
             {

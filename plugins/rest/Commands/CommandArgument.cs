@@ -1,11 +1,16 @@
+using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 
 namespace MgrPlatform.Plugins.Rest.Commands;
 
 /// <summary>One argument of a command as Ceph describes it.</summary>
 internal sealed record CommandArgument(string Name, string Type, bool IsRequired, bool IsList, IReadOnlyList<string> Choices, string Range)
 {
+    /// <summary>The class of a regular expression; empty when any will do.</summary>
+    public string Letters { get; private init; } = "";
+
     public static CommandArgument Read(JsonElement description)
     {
         var n = description.TryGetProperty("n", out var count) ? count.ToString() : "1";
@@ -15,7 +20,17 @@ internal sealed record CommandArgument(string Name, string Type, bool IsRequired
             !description.TryGetProperty("req", out var required) || required.ToString() is not ("false" or "False"),
             n != "1",
             description.TryGetProperty("strings", out var strings) ? strings.GetString()!.Split('|') : [],
-            description.TryGetProperty("range", out var range) ? range.GetString() ?? "" : "");
+            description.TryGetProperty("range", out var range) ? range.GetString() ?? "" : "")
+        {
+            Letters = description.TryGetProperty("goodchars", out var letters) ? letters.ToString() : "",
+        };
+    }
+
+    /// <summary>A value as its declared type. Ceph's monitors leave that, and its limits, to their clients.</summary>
+    public JsonNode Convert(JsonNode given)
+    {
+        List<JsonNode> values = [.. (given as JsonArray ?? [given.DeepClone()]).Select(value => ConvertOne($"{value}"))];
+        return IsList ? new JsonArray([.. values]) : values is [var one] ? one : throw ProblemException.BadRequest($"{Name} is no list");
     }
 
     /// <summary>Its JSON schema.</summary>
@@ -31,16 +46,36 @@ internal sealed record CommandArgument(string Name, string Type, bool IsRequired
         }
 
         var bounds = Range.Split('|');
-        if (bounds[0].Length > 0 && double.TryParse(bounds[0], System.Globalization.CultureInfo.InvariantCulture, out var minimum))
+        if (bounds[0].Length > 0 && double.TryParse(bounds[0], CultureInfo.InvariantCulture, out var minimum))
         {
             item["minimum"] = minimum;
         }
 
-        if (bounds.Length > 1 && double.TryParse(bounds[1], System.Globalization.CultureInfo.InvariantCulture, out var maximum))
+        if (bounds.Length > 1 && double.TryParse(bounds[1], CultureInfo.InvariantCulture, out var maximum))
         {
             item["maximum"] = maximum;
         }
 
         return IsList ? new JsonObject { ["type"] = "array", ["items"] = item } : item;
+    }
+
+    private JsonNode ConvertOne(string text)
+    {
+        var schema = (this with { IsList = false }).Schema();
+        bool Fits(double number) =>
+            double.IsFinite(number) && !(number < (double?)schema["minimum"] || number > (double?)schema["maximum"]);
+        JsonNode? value = Type switch
+        {
+            "CephInt" => long.TryParse(text, CultureInfo.InvariantCulture, out var whole) && Fits(whole) ? whole : null,
+            "CephOsdName" => uint.TryParse(text.Replace("osd.", "", StringComparison.Ordinal), out var osd) ? osd : null,
+            "CephFloat" => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var real) && Fits(real)
+                ? JsonNode.Parse(real.ToString("0.0###############", CultureInfo.InvariantCulture)) // 1 is no real number to them.
+                : null,
+            "CephBool" => bool.TryParse(text, out var flag) ? flag : null,
+            _ when Choices.Count > 0 => Choices.Contains(text) ? text : null,
+            _ => Letters.Length == 0 || Regex.IsMatch(text, $@"\A{Letters}*\z", RegexOptions.NonBacktracking) ? text : null,
+        };
+        return value
+            ?? throw ProblemException.BadRequest($"{Name}: '{text}' is no {Type} {Range}{Letters}{string.Join('|', Choices)}".Trim());
     }
 }

@@ -7,16 +7,16 @@ using MgrPlatform.Plugins.Rest.Server;
 namespace MgrPlatform.Plugins.Rest.Commands;
 
 /// <summary>
-/// All commands of the manager's modules; asked for anew when one is wanted that it does not know, and for every listing.
+/// All commands of the modules, or of the monitors; asked for anew when one is wanted that it does not know, and for every listing.
 /// </summary>
-internal sealed class CommandCatalog(ModuleHost host)
+internal sealed class CommandCatalog(ModuleHost host, CephTarget target)
 {
     private ImmutableSortedDictionary<string, CommandDescription> _known = ImmutableSortedDictionary<string, CommandDescription>.Empty;
 
     public async Task<IReadOnlyCollection<CommandDescription>> ListAsync(CancellationToken cancellationToken)
     {
         var reply = await host.SendCommandAsync(
-            CephTarget.Mgr, new JsonObject { ["prefix"] = "get_command_descriptions", ["format"] = "json" }, cancellationToken);
+            target, new JsonObject { ["prefix"] = "get_command_descriptions", ["format"] = "json" }, cancellationToken);
         if (!reply.IsSuccess)
         {
             throw new ProblemException(
@@ -27,12 +27,18 @@ internal sealed class CommandCatalog(ModuleHost host)
         foreach (var entry in JsonElement.Parse(reply.Output).EnumerateObject())
         {
             var command = CommandDescription.Read(entry.Value);
-            list.TryAdd(command.Prefix, command);
+            if (!command.IsRetired)
+            {
+                list.TryAdd(command.Prefix, command);
+            }
         }
 
         _known = list.ToImmutable();
         return [.. _known.Values];
     }
+
+    /// <summary>As of the last listing.</summary>
+    public bool Has(string prefix) => _known.ContainsKey(prefix);
 
     public async Task<CommandDescription> FindAsync(string prefix, CancellationToken cancellationToken)
     {

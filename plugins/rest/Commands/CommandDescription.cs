@@ -1,12 +1,19 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
 
 namespace MgrPlatform.Plugins.Rest.Commands;
 
 /// <summary>A command as Ceph describes it.</summary>
-internal sealed record CommandDescription(string Prefix, IReadOnlyList<CommandArgument> Arguments, string Help, string Permission)
+internal sealed partial record CommandDescription(string Prefix, IReadOnlyList<CommandArgument> Arguments, string Help, string Permission)
 {
     /// <summary>True when it changes nothing, so that a GET may run it.</summary>
     public bool IsReadOnly => !Permission.Contains('w', StringComparison.Ordinal) && !Permission.Contains('x', StringComparison.Ordinal);
+
+    /// <summary>Obsolete or hidden, by Ceph's flags.</summary>
+    public bool IsRetired { get; private init; }
+
+    /// <summary>Ceph lets some commands that show a secret, or may, pass for reading.</summary>
+    public bool MayShowSecrets => Secret().IsMatch(Prefix);
 
     public static CommandDescription Read(JsonElement description)
     {
@@ -27,6 +34,12 @@ internal sealed record CommandDescription(string Prefix, IReadOnlyList<CommandAr
         return new CommandDescription(
             string.Join(' ', words), arguments,
             description.TryGetProperty("help", out var help) ? help.GetString() ?? "" : "",
-            description.TryGetProperty("perm", out var permission) ? permission.GetString() ?? "rw" : "rw");
+            description.TryGetProperty("perm", out var permission) ? permission.GetString() ?? "rw" : "rw")
+        {
+            IsRetired = description.TryGetProperty("flags", out var flags) && (flags.GetInt32() & (2 | 32)) != 0,
+        };
     }
+
+    [GeneratedRegex(@"key|pass|secret|token|cred|cert|auth|user|config|export|spec|^orch ls|^smb|^log last|^report")]
+    private static partial Regex Secret();
 }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk;
+using MgrPlatform.Plugins.Rest.Keys;
 using MgrPlatform.Plugins.Rest.Routes;
 using MgrPlatform.Plugins.Rest.Server;
 using Microsoft.AspNetCore.Http;
@@ -45,7 +46,7 @@ internal static class CommandRoutes
         }
     }
 
-    private static JsonObject ToJson(CommandDescription command) => new()
+    public static JsonObject ToJson(CommandDescription command) => new()
     {
         ["prefix"] = command.Prefix,
         ["path"] = $"{Root}/{command.Prefix.Replace(' ', '/')}",
@@ -57,25 +58,47 @@ internal static class CommandRoutes
         })]),
     };
 
-    private static async Task RunAsync(CommandCatalog catalog, ModuleHost host, HttpContext context, string prefix)
+    private static Task RunAsync(CommandCatalog catalog, ModuleHost host, HttpContext context, string prefix) =>
+        RunAsync(host, context, prefix, async words => (CephTarget.Mgr, await catalog.FindAsync(words, context.RequestAborted)));
+
+    /// <param name="find">Who answers a command, and its declaration.</param>
+    public static async Task RunAsync(
+        ModuleHost host, HttpContext context, string prefix, Func<string, Task<(CephTarget, CommandDescription)>> find)
     {
         var isPost = HttpMethods.IsPost(context.Request.Method);
         var map = isPost ? await Responses.ReadObjectAsync(context) : [];
         prefix = prefix.Length > 0 ? prefix : map.Text("prefix") ?? throw ProblemException.BadRequest(
             "say which command: {\"prefix\": \"fs status\"}, or POST /api/v2/command/fs/status");
-        var command = await catalog.FindAsync(prefix, context.RequestAborted);
+        var (target, command) = await find(prefix);
         if (!isPost && !command.IsReadOnly)
         {
             context.Response.Headers.Allow = "POST";
             throw new ProblemException(StatusCodes.Status405MethodNotAllowed, $"'{prefix}' changes something: use POST");
         }
 
+        var caller = Caller.Of(context);
+        if (command.MayShowSecrets)
+        {
+            caller.RequireFullKey($"'{prefix}'");
+        }
+
         AddQuery(map, command, context.Request.Query);
+        foreach (var argument in target == CephTarget.Mgr ? [] : command.Arguments.Where(it => it.IsRequired || map.ContainsKey(it.Name)))
+        {
+            map[argument.Name] = argument.Convert(map[argument.Name] ?? throw ProblemException.BadRequest($"{argument.Name} is missing"));
+        }
+
+        if (!command.IsReadOnly)
+        {
+            await host.ClusterLogAsync(
+                ClusterLogLevel.Info, $"rest: key '{caller.Name}' sends '{prefix}'", context.RequestAborted, "audit");
+        }
+
         map["prefix"] = prefix;
         map["format"] ??= "json";
         var input = map.Text("inbuf") ?? "";
         map.Remove("inbuf");
-        var reply = await host.SendCommandAsync(CephTarget.Mgr, map, context.RequestAborted, input);
+        var reply = await host.SendCommandAsync(target, map, context.RequestAborted, input);
         if (!reply.IsSuccess)
         {
             throw new ProblemException(

@@ -1,4 +1,5 @@
 using System.Text;
+using MgrPlatform.Plugins.Rest.Keys;
 using MgrPlatform.Plugins.Rest.Routes;
 using MgrPlatform.Plugins.Rest.Server;
 using Microsoft.AspNetCore.Http;
@@ -22,6 +23,11 @@ internal static class EventRoutes
     private static async Task StreamAsync(EventHub hub, HttpContext context, TimeProvider time, CancellationToken stopping)
     {
         var prefixes = context.Request.Query["type"].Select(static type => $"event: {type}\n").Append("event: dropped\n").ToList();
+        if (prefixes.Count == 1 || prefixes.Any(static prefix => prefix.Contains("clog", StringComparison.Ordinal)))
+        {
+            Caller.Of(context).RequireFullKey("the cluster's log, which ?type= can leave out,");
+        }
+
         using var listener = hub.Listen();
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, stopping);
         context.Response.ContentType = "text/event-stream";

@@ -12,6 +12,9 @@ namespace MgrPlatform.Plugins.Rest.Keys;
 internal sealed class ApiKeyStore(ModuleStore store, TimeProvider time)
 {
     private const string Prefix = "keys/";
+
+    // Apart from the others: a version that knows no such keys must not take them for full ones.
+    private const string ReadOnlyPrefix = "read-only-keys/";
     private const int MaxKeys = 1000;
     private const int MaxNameLength = 64;
     private const int MaxRemembered = 256;
@@ -21,11 +24,13 @@ internal sealed class ApiKeyStore(ModuleStore store, TimeProvider time)
     private readonly byte[] _sessionKey = RandomNumberGenerator.GetBytes(32);
     private readonly ConcurrentDictionary<string, string> _recognised = new(StringComparer.Ordinal);
 
-    public IEnumerable<(string Name, string Created)> List() => store.WithPrefix(Prefix)
-        .Select(static pair => (pair.Key[Prefix.Length..], (string?)JsonNode.Parse(pair.Value)?["created"] ?? ""));
+    public IEnumerable<(string Name, string Created)> List() => store.WithPrefix(Prefix).Concat(store.WithPrefix(ReadOnlyPrefix))
+        .Select(static pair => (pair.Key.Split('/')[1], (string?)JsonNode.Parse(pair.Value)?["created"] ?? ""));
+
+    public bool IsReadOnly(string name) => store.Get(Prefix + name) is null;
 
     /// <summary>Creates a key. This is the only time that anybody sees it.</summary>
-    public async Task<string> CreateAsync(string name, CancellationToken cancellationToken)
+    public async Task<string> CreateAsync(string name, bool isReadOnly, CancellationToken cancellationToken)
     {
         if (name.Length is 0 or > MaxNameLength
             || !name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.' or '@'))
@@ -34,7 +39,7 @@ internal sealed class ApiKeyStore(ModuleStore store, TimeProvider time)
                 ErrorCode.Invalid, $"'{name}' cannot be a key's name: use 1 to {MaxNameLength} letters, digits, '-', '_', '.' or '@'");
         }
 
-        if (store.Get(Prefix + name) is not null)
+        if (store.Get(PlaceOf(name)) is not null)
         {
             throw new CommandException(
                 ErrorCode.Exists,
@@ -42,7 +47,7 @@ internal sealed class ApiKeyStore(ModuleStore store, TimeProvider time)
                     + $"to replace it: auth_key_delete {name}, then create it again");
         }
 
-        if (store.WithPrefix(Prefix).Count >= MaxKeys)
+        if (List().Count() >= MaxKeys)
         {
             throw new CommandException(
                 ErrorCode.TryAgain, $"there are {MaxKeys} keys already, which is the limit; delete one that is not used");
@@ -57,18 +62,18 @@ internal sealed class ApiKeyStore(ModuleStore store, TimeProvider time)
             ["hash"] = Convert.ToBase64String(hash.Hash),
             ["iterations"] = hash.Iterations,
         };
-        await store.SetAsync(Prefix + name, record.ToJsonString(), cancellationToken);
+        await store.SetAsync((isReadOnly ? ReadOnlyPrefix : Prefix) + name, record.ToJsonString(), cancellationToken);
         return key;
     }
 
     public async Task<bool> DeleteAsync(string name, CancellationToken cancellationToken)
     {
-        if (store.Get(Prefix + name) is null)
+        if (store.Get(PlaceOf(name)) is null)
         {
             return false;
         }
 
-        await store.RemoveAsync(Prefix + name, cancellationToken);
+        await store.RemoveAsync(PlaceOf(name), cancellationToken);
         _recognised.Clear();
         return true;
     }
@@ -76,7 +81,7 @@ internal sealed class ApiKeyStore(ModuleStore store, TimeProvider time)
     /// <summary>Tells whether the key is the name's. An unknown name takes as long as a wrong key.</summary>
     public bool IsValid(string name, string key)
     {
-        var stored = store.Get(Prefix + name);
+        var stored = store.Get(PlaceOf(name));
         if (stored is null)
         {
             NobodysHash.Matches(key);
@@ -112,6 +117,8 @@ internal sealed class ApiKeyStore(ModuleStore store, TimeProvider time)
             json.GetProperty("hash").GetBytesFromBase64(),
             json.GetProperty("iterations").GetInt32());
     }
+
+    private string PlaceOf(string name) => (IsReadOnly(name) ? ReadOnlyPrefix : Prefix) + name;
 
     private string Mark(string name, string key) =>
         Convert.ToHexString(HMACSHA256.HashData(_sessionKey, Encoding.UTF8.GetBytes($"{name}\0{key}")));

@@ -11,11 +11,27 @@ internal sealed class Gatekeeper(ApiKeyStore keys, FailureLimiter failures, Func
 
     public void Check(HttpContext context)
     {
-        if (!isEnabled())
+        if (IsFromAnotherSite(context.Request))
         {
-            return;
+            throw new ProblemException(StatusCodes.Status403Forbidden, "pages of other sites may not use this interface");
         }
 
+        var caller = isEnabled() ? Identify(context) : new Caller("", IsReadOnly: false);
+        if (caller.IsReadOnly && !HttpMethods.IsGet(context.Request.Method))
+        {
+            throw new ProblemException(StatusCodes.Status403Forbidden, $"the key '{caller.Name}' may only read");
+        }
+
+        context.Features.Set(caller);
+    }
+
+    /// <summary>Browsers say so. The first header holds behind a proxy too, and is not sent over plain HTTP.</summary>
+    private static bool IsFromAnotherSite(HttpRequest request) => request.Headers["Sec-Fetch-Site"] is [var site, ..]
+        ? site is not ("same-origin" or "none")
+        : request.Headers.Origin is [var origin, ..] && origin != $"{request.Scheme}://{request.Host}";
+
+    private Caller Identify(HttpContext context)
+    {
         var address = context.Connection.RemoteIpAddress ?? IPAddress.None;
         if (failures.Wait(address) is { } wait)
         {
@@ -28,7 +44,7 @@ internal sealed class Gatekeeper(ApiKeyStore keys, FailureLimiter failures, Func
         var (name, key) = Credentials(context.Request);
         if (name.Length + key.Length <= MaxCredentialLength && name.Length > 0 && keys.IsValid(name, key))
         {
-            return;
+            return new Caller(name, keys.IsReadOnly(name));
         }
 
         // A request without any key is a mistake, not a guess.

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MgrPlatform.Plugins.Rest.Keys;
 using MgrPlatform.Plugins.Rest.Server;
 using Microsoft.AspNetCore.Http;
 
@@ -38,13 +39,13 @@ internal static class ClusterRoutes
         });
         yield return new RestRoute("GET", Root + "/config", "Ceph's configuration", async context =>
         {
-            var config = await ConfigAsync(cluster, context.RequestAborted);
+            var config = await ConfigAsync(cluster, context);
             await Responses.WriteAsync(context, new JsonArray([.. config.EnumerateObject().Select(Setting)]));
         });
         yield return new RestRoute("GET", Root + "/config/{key}", "One option of Ceph's configuration", async context =>
         {
             var key = RouteScope.NameOf(context, "key");
-            var config = await ConfigAsync(cluster, context.RequestAborted);
+            var config = await ConfigAsync(cluster, context);
             await Responses.WriteAsync(context, config.EnumerateObject()
                 .Where(option => option.Name == key).Select(Setting).FirstOrDefault()
                 ?? throw ProblemException.NotFound($"there is no option '{key}'"));
@@ -59,7 +60,8 @@ internal static class ClusterRoutes
                 throw ProblemException.NotFound($"there is no document '{type}'; there are: {string.Join(", ", SyncObjects)}");
             }
 
-            await Responses.WriteAsync(context, await cluster.GetAsync(type, context.RequestAborted));
+            await Responses.WriteAsync(
+                context, await (type == "config" ? ConfigAsync(cluster, context) : cluster.GetAsync(type, context.RequestAborted)));
         });
     }
 
@@ -69,9 +71,12 @@ internal static class ClusterRoutes
         ["value"] = option.Value.ValueKind == JsonValueKind.String ? option.Value.GetString() : option.Value.GetRawText(),
     };
 
-    private static async Task<JsonElement> ConfigAsync(ClusterView cluster, CancellationToken cancellationToken) =>
-        await cluster.ConfigAsync(cancellationToken) ?? throw new ProblemException(
+    private static async Task<JsonElement> ConfigAsync(ClusterView cluster, HttpContext context)
+    {
+        Caller.Of(context).RequireFullKey("the configuration");
+        return await cluster.ConfigAsync(context.RequestAborted) ?? throw new ProblemException(
             StatusCodes.Status503ServiceUnavailable, "the manager does not know Ceph's configuration yet; try again in a moment");
+    }
 
     private static async Task<JsonArray> MonitorsAsync(ClusterView cluster, CancellationToken cancellationToken)
     {

@@ -27,8 +27,10 @@ internal static class Responses
         status,
         "application/json");
 
-    public static Task WriteAsync(HttpContext context, JsonElement value) =>
-        WriteAsync(context, value.WriteTo, StatusCodes.Status200OK, "application/json");
+    public static Task WriteAsync(HttpContext context, JsonElement value) => WriteAsync(context, value.WriteTo);
+
+    public static Task WriteAsync(HttpContext context, Action<Utf8JsonWriter> write) =>
+        WriteAsync(context, write, StatusCodes.Status200OK, "application/json");
 
     public static Task WriteProblemAsync(HttpContext context, int status, string detail, int errno)
     {

@@ -30,7 +30,7 @@ internal sealed class RestServer : IAsyncDisposable
 
     public static async Task<RestServer> StartAsync(
         ServerSettings settings, X509Certificate2? certificate, IEnumerable<RestRoute> routes, Gatekeeper gatekeeper, ILogger log,
-        CancellationToken cancellationToken)
+        ConsoleFiles console, CancellationToken cancellationToken)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
         builder.Services.AddRoutingCore();
@@ -55,7 +55,7 @@ internal sealed class RestServer : IAsyncDisposable
             });
         });
         var app = builder.Build();
-        app.Use((context, next) => GuardAsync(context, next, gatekeeper, log));
+        app.Use((context, next) => GuardAsync(context, next, gatekeeper, console, log));
         app.UseRouting();
         foreach (var route in routes)
         {
@@ -82,10 +82,17 @@ internal sealed class RestServer : IAsyncDisposable
         await _app.DisposeAsync();
     }
 
-    private static async Task GuardAsync(HttpContext context, RequestDelegate next, Gatekeeper gatekeeper, ILogger log)
+    private static async Task GuardAsync(
+        HttpContext context, RequestDelegate next, Gatekeeper gatekeeper, ConsoleFiles console, ILogger log)
     {
         try
         {
+            context.Response.Headers.XContentTypeOptions = "nosniff";
+            if (await console.TryServeAsync(context))
+            {
+                return;
+            }
+
             gatekeeper.Check(context);
             await next(context);
             if (!context.Response.HasStarted && Unrouted(context) is { } detail)

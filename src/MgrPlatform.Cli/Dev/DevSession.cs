@@ -37,7 +37,7 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
             await cluster.StartStorageAsync(cancellationToken);
             await StartManagersAsync(cluster, cancellationToken);
             await SayStorageAsync(cluster, cancellationToken);
-            await SayRestAsync(cluster.Managers, cluster.Admin, cancellationToken);
+            await SayRestAsync(cluster, cancellationToken);
             await cluster.WhenCommandsAreKnownAsync(cancellationToken);
             profile?.Keep();
             isUp = true;
@@ -83,14 +83,26 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
     }
 
     /// <summary>Its port is not always the same: another cluster may run beside this one.</summary>
-    private async Task SayRestAsync(DevManagers managers, DevAdmin admin, CancellationToken cancellationToken)
+    private async Task SayRestAsync(LocalCluster cluster, CancellationToken cancellationToken)
     {
-        if (managers.Modules.Any(static module => module is { Name: "rest", State: ModuleState.Running }))
+        if (!cluster.Managers.Modules.Any(static module => module is { Name: "rest", State: ModuleState.Running }))
         {
-            terminal.Say(await admin.FindServiceAsync("rest", RestPatience, cancellationToken) is { } address
-                ? $"module rest: listens on {address}"
-                : "module rest: does not listen yet; see 'mgrp ceph health detail'");
+            return;
         }
+
+        if (await cluster.Admin.FindServiceAsync("rest", RestPatience, cancellationToken) is not { } address)
+        {
+            terminal.Say("module rest: does not listen yet; see 'mgrp ceph health detail'");
+            return;
+        }
+
+        // The module shows a key once, so it is kept beside client.admin's.
+        var made = await cluster.Admin.AskManagerAsync(
+            """{"prefix":"auth_key_create","key_name":"console"}""", RestPatience, cancellationToken);
+        var key = cluster.Directory.KeepConsoleKey(made.IsSuccess ? $"console:{made.OutputText.Trim()}" : null);
+        terminal.Say($"module rest: listens on {address}");
+        terminal.Say($"console: {address}console/ (a browser warns of its certificate, which is its own)");
+        terminal.Say($"  log in with {key ?? "NAME:KEY, after 'mgrp ceph auth_key_create NAME'"}");
     }
 
     private void SayReady(ClusterDirectory files, DevDirectory directory, IReadOnlyList<ModuleStatus> modules, DevStorage storage)

@@ -50,6 +50,7 @@ public sealed class PlacementGroups(RecordedStorage recorded, TimeProvider time)
                     stats[id] = Find(id, pool, now).Report(place, pool, _map.Epoch, now, isHeld);
                 }
 
+                stored.TryAdd(id.Pool, 0UL); // Else the manager goes on counting what has moved away.
                 if (place.Acting.Contains(osd))
                 {
                     held++;

@@ -16,8 +16,7 @@ internal sealed class PackageCommands(HostContext context, PackageStore store, P
     private readonly SemaphoreSlim _turn = new(1);
 
     public static bool Answers(CommandEntry entry) =>
-        (entry.Declaration.Traits.HasFlag(CommandTraits.Admin) && entry.Prefix != "module purge")
-        || entry.Prefix is "module search" or "module trust ls";
+        entry.Signature.Words is ["module", "install" or "upgrade" or "rollback" or "remove" or "search" or "index" or "trust", ..];
 
     public async Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken)
     {

@@ -68,8 +68,11 @@ internal sealed partial class HostContext(
     public TimeSpan Clock() => Time.GetElapsedTime(_started);
 
     /// <summary>Modules act for the manager: what they may send is what their manifest allows, but they install no code.</summary>
-    public CommandCaller CallerFor(string module) =>
-        new($"mgr.{Backend.Identity.ManagerId}.{module}", static asked => asked.Permission != CommandPermission.Everything);
+    /// <remarks>A rollback brings none that an administrator had not installed; still <c>*</c> does not grant it.</remarks>
+    public CommandCaller CallerFor(string module, PluginCapabilities capabilities) => new(
+        $"mgr.{Backend.Identity.ManagerId}.{module}",
+        asked => asked.Permission != CommandPermission.Everything
+            || (asked.Prefix == "module rollback" && capabilities.Commands.Contains(asked.Prefix)));
 
     public IEnumerable<IRunner> Candidates(string module) => _candidates.GetValueOrDefault(module, []);
 

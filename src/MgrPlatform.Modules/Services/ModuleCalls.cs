@@ -284,7 +284,7 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
         var input = parameters.TryGetProperty("inbuf_base64", out var encoded) && encoded.ValueKind == JsonValueKind.String
             ? encoded.GetBytesFromBase64()
             : System.Text.Encoding.UTF8.GetBytes(OptionalText(parameters, "inbuf") ?? "");
-        var request = new CommandRequest(command, input, context.CallerFor(agent.Name));
+        var request = new CommandRequest(command, input, context.CallerFor(agent.Name, Capabilities));
         if (request.Prefix.Length == 0)
         {
             throw new ModuleCallException(-Errno.Invalid, "'cmd' has no 'prefix'");

@@ -10,6 +10,8 @@ internal static class Mgrp
     private static readonly string Assembly = typeof(Mgrp).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
         .Single(attribute => attribute.Key == "MgrpAssembly").Value!;
 
+    public static string Program => Path.ChangeExtension(Assembly, null);
+
     public static ProcessStartInfo StartInfo(string folder, params string[] arguments)
     {
         var info = MgrpProgram.StartInfo(Assembly, arguments);

@@ -21,7 +21,7 @@ internal static class OfficialCeph
 
     public static void NeedModules() => Need(Modules, "ceph-mgr-modules-core");
 
-    private static void Need(string path, string package)
+    public static void Need(string path, string package)
     {
         if (!Path.Exists(path) && Environment.GetEnvironmentVariable("CI") == "true")
         {

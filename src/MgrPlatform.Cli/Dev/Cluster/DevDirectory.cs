@@ -103,6 +103,18 @@ internal sealed class DevDirectory(string path)
     /// <summary>The key of a daemon, in its own folder.</summary>
     public void WriteDaemonKey(string name, string keyring) => WriteWhole(Path.Combine(MakeDaemon(name), "keyring"), keyring);
 
+    /// <returns>The new key, else the one that was kept; null when there is neither.</returns>
+    public string? KeepConsoleKey(string? made)
+    {
+        var file = Path.Combine(path, "console.key");
+        if (made is not null)
+        {
+            WriteWhole(file, made + "\n");
+        }
+
+        return File.Exists(file) ? File.ReadAllText(file).Trim() : null;
+    }
+
     public bool HasDaemonKey(string name) => File.Exists(Path.Combine(Daemon(name), "keyring"));
 
     /// <summary>How many OSDs the cluster is to have: as many as asked for, or as the last time, or this number.</summary>

@@ -1,0 +1,66 @@
+// The REST interface. The key lives in this tab and travels in a header: no cookie is there for another site to use.
+const ROOT = '../api/v2/';
+const PATIENCE_MS = 20_000;
+
+export interface Session { name: string; read_only: boolean }
+export interface History { time: number[]; series: Record<string, number[] | undefined> }
+export interface Answer { output: unknown; stdout: string; stderr: string }
+export type Values = Record<string, string | string[] | boolean>;
+
+/** Tells of the cluster's events by their type, and of 'refused' when the key does not hold. */
+export const events = new EventTarget();
+
+export function setKey(key: string): void {
+  sessionStorage.setItem('key', key);
+}
+
+export function sentence(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
+
+async function request(path: string, settings: RequestInit): Promise<Response> {
+  const key = sessionStorage.getItem('key');
+  const response = await fetch(ROOT + path, { ...settings, headers: key ? { Authorization: `Bearer ${key}` } : {} }).catch(() => {
+    throw new Error("The manager does not answer. If another one has taken over, 'ceph mgr services' has the new address.");
+  });
+  if (response.status === 401) {
+    setKey(''); // Asking on with it would lock this address out.
+    events.dispatchEvent(new Event('refused'));
+    throw new Error('This key is not valid.');
+  }
+  if (!response.ok) {
+    throw new Error((await response.json().catch(() => ({}))).detail ?? `The answer was ${response.status}.`);
+  }
+  return response;
+}
+
+export async function get<T>(path: string): Promise<T> {
+  return (await request(path, { signal: AbortSignal.timeout(PATIENCE_MS) })).json();
+}
+
+export async function run(prefix: string, values: Values, onlyReads = false): Promise<Answer> {
+  const command = { ...values, prefix };
+  if (onlyReads) {
+    const query = Object.entries(command).flatMap(([name, value]) => [value].flat().map((one) => [name, String(one)]));
+    return (await request(`cluster/command?${new URLSearchParams(query)}`, {})).json();
+  }
+  return (await request('cluster/command', { method: 'POST', body: JSON.stringify(command) })).json();
+}
+
+/** Server-sent events, read by hand: EventSource cannot send a header. */
+export async function listen(signal: AbortSignal): Promise<void> {
+  const types = ['osd_map', 'mon_map', 'fs_map', 'health', 'pg_summary'].map((type) => `type=${type}`).join('&');
+  while (!signal.aborted) {
+    try {
+      const reader = (await request(`events?${types}`, { signal })).body!.pipeThrough(new TextDecoderStream()).getReader();
+      for (let rest = '', piece = await reader.read(); !piece.done; piece = await reader.read()) {
+        const lines = (rest + piece.value).split('\n');
+        rest = lines.pop()!;
+        lines.filter((line) => line.startsWith('event: ')).forEach((line) => events.dispatchEvent(new Event(line.slice(7))));
+      }
+    } catch {
+      // The pages' own requests fail too, and say why.
+    }
+    await new Promise((resolve) => setTimeout(resolve, 2000));
+  }
+}

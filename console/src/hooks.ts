@@ -1,0 +1,48 @@
+import { createContext, type RefObject } from 'preact';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { events, get, sentence, type Session } from './api';
+
+export const SessionContext = createContext<Session>({ name: '', read_only: true });
+
+/** Runs a step now, every so often and at some events; one at a time, and not while nobody looks. Returns its last failure. */
+export function useRepeat(key: string, step: () => Promise<void>, seconds: number, types: string[] = []): string {
+  const [problem, setProblem] = useState('');
+  useLayoutEffect(() => {
+    const ending = new AbortController();
+    let isBusy = false, isDue = false;
+    async function take() {
+      isDue = !document.hidden;
+      while (isDue && !isBusy && !ending.signal.aborted) {
+        [isDue, isBusy] = [false, true];
+        setProblem(await step().then(() => '', sentence));
+        isBusy = false;
+      }
+    }
+    void take();
+    const timer = setInterval(take, seconds * 1000);
+    types.forEach((type) => events.addEventListener(type, take, ending));
+    document.addEventListener('visibilitychange', take, ending);
+    return () => {
+      clearInterval(timer);
+      ending.abort();
+    };
+  }, [key]);
+  return problem;
+}
+
+/** A route's newest answer, which stays while a failure is shown beside it. */
+export function useLive<T>(path: string, seconds: number, types: string[] = []): [T | undefined, string] {
+  const [answer, setAnswer] = useState<T>();
+  return [answer, useRepeat(path, async () => setAnswer(await get<T>(path)), seconds, types)];
+}
+
+export function useWidth(): [RefObject<HTMLDivElement>, number] {
+  const box = useRef<HTMLDivElement>(null);
+  const [width, setWidth] = useState(0);
+  useEffect(() => {
+    const observer = new ResizeObserver(([entry]) => setWidth(Math.floor(entry.contentRect.width)));
+    observer.observe(box.current!);
+    return () => observer.disconnect();
+  }, []);
+  return [box, width];
+}

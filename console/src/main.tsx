@@ -1,0 +1,64 @@
+import { render } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+import { events, get, listen, setKey, type Session } from './api';
+import { SessionContext } from './hooks';
+import { Cluster } from './pages/Cluster';
+import { Commands } from './pages/Commands';
+import { Login } from './pages/Login';
+import { Module } from './pages/Module';
+import { Modules } from './pages/Modules';
+import { Osds } from './pages/Osds';
+import { Pools } from './pages/Pools';
+
+const PAGES = { cluster: 'Cluster', osds: 'OSDs', pools: 'Pools', modules: 'Modules', commands: 'Commands' };
+
+function switchTheme() {
+  const { dataset } = document.documentElement;
+  const isDark = dataset.theme ? dataset.theme === 'dark' : matchMedia('(prefers-color-scheme: dark)').matches;
+  localStorage.setItem('theme', (dataset.theme = isDark ? 'light' : 'dark'));
+}
+
+function Shell({ session, onLeave }: { session: Session; onLeave: () => void }) {
+  const [hash, setHash] = useState(location.hash);
+  const [, asked, name] = /^#(\w+)(?:\/([\w+.-]+))?$/.exec(hash) ?? [];
+  const page = (Object.hasOwn(PAGES, asked) ? asked : 'cluster') as keyof typeof PAGES;
+  useEffect(() => {
+    const ending = new AbortController();
+    addEventListener('hashchange', () => setHash(location.hash), ending);
+    setHash(location.hash);
+    void listen(ending.signal);
+    return () => ending.abort();
+  }, []);
+  useEffect(() => void (document.title = `${PAGES[page]} · MgrPlatform`), [page]);
+  return (
+    <SessionContext.Provider value={session}>
+      <header>
+        <b class="brand"><img src="icon.svg" alt="" />MgrPlatform</b>
+        <nav>{Object.entries(PAGES).map(([id, title]) => <a href={`#${id}`} aria-current={id === page && 'page'}>{title}</a>)}</nav>
+        <span class="faint who">{session.name}{session.read_only && ' (read-only)'}</span>
+        <button onClick={switchTheme} aria-label="Light or dark">◐</button>
+        {session.name && <button onClick={onLeave}>Log out</button>}
+      </header>
+      <main>
+        {page === 'cluster' && <Cluster />}
+        {page === 'osds' && <Osds />}
+        {page === 'pools' && <Pools />}
+        {page === 'modules' && (name ? <Module key={name} name={name} /> : <Modules />)}
+        {page === 'commands' && <Commands chosen={name?.replaceAll('+', ' ')} />}
+      </main>
+    </SessionContext.Provider>
+  );
+}
+
+function Console({ first }: { first?: Session }) {
+  const [session, setSession] = useState(first);
+  function leave() {
+    setKey('');
+    setSession(undefined);
+  }
+  useEffect(() => events.addEventListener('refused', leave), []);
+  return session ? <Shell session={session} onLeave={leave} /> : <Login onEnter={setSession} />;
+}
+
+document.documentElement.dataset.theme = localStorage.getItem('theme') ?? '';
+render(<Console first={await get<Session>('session').catch(() => undefined)} />, document.body);

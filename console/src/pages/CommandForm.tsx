@@ -1,0 +1,103 @@
+import { useContext, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { run, sentence, type Answer, type Values } from '../api';
+import { shellLine } from '../format';
+import { SessionContext } from '../hooks';
+import { AnswerView, VIEWS, type View } from '../parts/AnswerView';
+import { Confirm } from '../parts/Confirm';
+import { Problem, ShellLine } from '../parts/Notes';
+
+interface Schema { type: string; enum?: string[]; minimum?: number; maximum?: number; items?: Schema }
+interface Argument { name: string; type: string; required: boolean; schema: Schema }
+export interface Command { prefix: string; help: string; perm: string; shell_only: boolean; arguments: Argument[] }
+
+function Field({ argument: { name, type, required, schema } }: { argument: Argument }) {
+  if (schema.type === 'boolean') {
+    return <label class="tick"><input type="checkbox" name={name} />{name}</label>;
+  }
+  const hint = schema.items ? `${schema.items.enum?.join(' ') ?? 'several, with blanks between'}` : type.replace('Ceph', '').toLowerCase();
+  return (
+    <label>
+      <span>{name}{required || <small class="faint"> optional</small>}</span>
+      {schema.enum
+        ? <select name={name} required={required}>{['', ...schema.enum].map((choice) => <option>{choice}</option>)}</select>
+        : <input name={name} required={required} placeholder={hint} type={['integer', 'number'].includes(schema.type) ? 'number' : 'text'}
+          min={schema.minimum} max={schema.maximum} step={schema.type === 'number' ? 'any' : 1} autocomplete="off" />}
+    </label>
+  );
+}
+
+function valuesOf(form: HTMLFormElement, command: Command): Values {
+  const typed = new FormData(form);
+  const values: Values = typed.get('inbuf') ? { inbuf: String(typed.get('inbuf')) } : {};
+  for (const { name, required, schema } of command.arguments) {
+    const text = String(typed.get(name) ?? '');
+    if (text || (required && schema.type === 'boolean')) {
+      values[name] = schema.type === 'boolean' ? text !== '' : schema.items ? text.trim().split(/\s+/) : text;
+    }
+  }
+  return values;
+}
+
+/** What is required goes by position; the rest by name, for one before it may be left out. */
+function lineOf(command: Command, values: Values): string {
+  const words = command.arguments.flatMap(({ name, required, schema }) => {
+    const value = values[name] ?? (required ? name.toUpperCase() : []);
+    const option = `--${name.replaceAll('_', '-')}`;
+    const isPlain = required || schema.items || schema.enum;
+    return value === true && !required ? [option] : [value].flat().map((one) => (isPlain ? `${one}` : `${option}=${one}`));
+  });
+  return shellLine(['ceph', ...command.prefix.split(' '), ...words, ...(values.inbuf ? ['-i', 'FILE'] : [])]);
+}
+
+export function CommandForm({ command }: { command: Command }) {
+  const form = useRef<HTMLFormElement>(null);
+  const [values, setValues] = useState<Values>({});
+  const [view, setView] = useState<View>('Text');
+  const [isAsking, setAsking] = useState(false);
+  const [outcome, setOutcome] = useState<{ answer?: Answer; failure?: string; isRunning?: boolean }>({});
+  const { read_only: isReadOnly } = useContext(SessionContext);
+  const onlyReads = !/[wx]/.test(command.perm);
+  const obstacle = command.shell_only ? "It reaches the cluster's own keys: run it in a shell."
+    : isReadOnly && !onlyReads ? 'Your key may only read.' : '';
+  const line = lineOf(command, values);
+  const read = () => setValues(valuesOf(form.current!, command));
+  useLayoutEffect(() => {
+    read();
+    form.current!.querySelector<HTMLElement>('input, select, .main')?.focus();
+  }, []);
+
+  async function send(wanted: View) {
+    setOutcome({ isRunning: true });
+    setOutcome(await run(command.prefix, { ...values, format: wanted === 'Text' ? 'plain' : 'json' }, onlyReads)
+      .then((answer) => ({ answer }), (error) => ({ failure: sentence(error) })));
+  }
+  function show(wanted: View) {
+    setView(wanted);
+    if (onlyReads && outcome.answer) {
+      void send(wanted); // Text and JSON are two answers. What changes something is never sent twice.
+    }
+  }
+  function submit(event: Event) {
+    event.preventDefault();
+    return outcome.isRunning || (onlyReads ? send(view) : setAsking(true));
+  }
+  return (
+    <div class="stack">
+      <form ref={form} class="card" onInput={read} onSubmit={submit}>
+        <h2>{command.prefix} <span class={`badge ${onlyReads ? 'good' : 'warn'}`}>{onlyReads ? 'reads' : 'changes'}</span></h2>
+        <p class="faint">{command.help}</p>
+        <div class="fields">{command.arguments.filter(({ name }) => name !== 'format').map((one) => <Field argument={one} />)}</div>
+        {onlyReads || <details><summary>Input, as with -i</summary><textarea name="inbuf" aria-label="Input" rows={5} /></details>}
+        <ShellLine line={line} />
+        <div class="bar">
+          <button class="main" disabled={obstacle !== ''}>{outcome.isRunning ? 'Running…' : 'Run'}</button>
+          <span class="faint grow">{obstacle}</span>
+          {VIEWS.map((name) => <button type="button" aria-pressed={name === view} onClick={() => show(name)}>{name}</button>)}
+        </div>
+      </form>
+      <Problem text={outcome.failure} />
+      {outcome.answer && <AnswerView answer={outcome.answer} view={view} />}
+      {isAsking && <Confirm change={{ ...command, values, line }} onAnswer={(isMeant) => (setAsking(false), isMeant && send(view))} />}
+    </div>
+  );
+}

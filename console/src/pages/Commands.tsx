@@ -1,0 +1,40 @@
+import { useState } from 'preact/hooks';
+import { useLive } from '../hooks';
+import { LongList } from '../parts/LongList';
+import { Problem } from '../parts/Notes';
+import { CommandForm, type Command } from './CommandForm';
+
+const linkTo = (command: Command) => `#commands/${command.prefix.replaceAll(' ', '+')}`;
+
+/** Those that begin so, then those that have all words, then those whose help has them. */
+function search(commands: Command[], text: string): Command[] {
+  const words = text.toLowerCase().replace(/^\s*ceph\s/, '').trim().split(/\s+/);
+  const hasAll = (where: string) => words.every((word) => where.toLowerCase().includes(word));
+  const rank = ({ prefix }: Command) => (prefix.startsWith(words.join(' ')) ? 0 : hasAll(prefix) ? 1 : 2);
+  return commands.filter(({ prefix, help }) => hasAll(`${prefix} ${help}`)).sort((one, other) => rank(one) - rank(other));
+}
+
+export function Commands({ chosen }: { chosen?: string }) {
+  const [commands = [], problem] = useLive<Command[]>('cluster/command', 60);
+  const [text, setText] = useState('');
+  const found = search(commands, text);
+  const command = commands.find(({ prefix }) => prefix === chosen);
+  return (
+    <div class="stack">
+      <Problem text={problem} />
+      <h1>Commands</h1>
+      <div class="split">
+        <form class="card" onSubmit={(event) => { event.preventDefault(); location.hash = found[0] ? linkTo(found[0]) : location.hash; }}>
+          <input type="search" aria-label="Search commands" placeholder={`Search ${commands.length} commands`}
+            onInput={(event) => setText(event.currentTarget.value)} />
+          <LongList key={text} label="Commands" items={found} rowHeight={50} row={(one) => (
+            <a key={one.prefix} class="choice" href={linkTo(one)} aria-current={one === command}>
+              {one.prefix}<br /><small class="faint">{one.help}</small>
+            </a>
+          )} />
+        </form>
+        {command ? <CommandForm key={chosen} command={command} /> : <p class="faint">Choose a command; Enter takes the first.</p>}
+      </div>
+    </div>
+  );
+}

@@ -1,0 +1,28 @@
+import { useState } from 'preact/hooks';
+import { get, sentence, setKey, type Session } from '../api';
+import { Problem } from '../parts/Notes';
+
+export function Login({ onEnter }: { onEnter: (session: Session) => void }) {
+  const [problem, setProblem] = useState('');
+  function submit(event: SubmitEvent) {
+    event.preventDefault();
+    const key = String(new FormData(event.target as HTMLFormElement).get('key')).replace(/\s/g, '');
+    if (!/^[\w.@-]+:\w+$/.test(key)) {
+      setProblem("Write the key's name, a colon and the key: ada:3f9c…");
+      return;
+    }
+    setKey(key);
+    get<Session>('session').then(onEnter, (error) => setProblem(sentence(error)));
+  }
+  return (
+    <form class="card login" onSubmit={submit}>
+      <h1 class="brand"><img src="icon.svg" alt="" />MgrPlatform</h1>
+      <label>Key<input name="key" type="password" placeholder="NAME:KEY" autocomplete="current-password" autofocus required /></label>
+      <Problem text={problem} />
+      <button class="main">Log in</button>
+      <p class="faint">
+        <code>mgrp dev</code> prints one at its start. <code>ceph tell mgr auth_key_create NAME</code> makes another.
+      </p>
+    </form>
+  );
+}

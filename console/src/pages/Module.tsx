@@ -1,0 +1,78 @@
+import { useContext, useRef, useState } from 'preact/hooks';
+import { events, get, run, sentence, type History } from '../api';
+import { shellLine } from '../format';
+import { SessionContext, useLive, useRepeat } from '../hooks';
+import { Confirm, type Change } from '../parts/Confirm';
+import { LongList } from '../parts/LongList';
+import { Problem } from '../parts/Notes';
+import { Spark } from '../parts/Plot';
+import { FIGURES, State, valueOf, type ModuleStatus } from './Modules';
+import { Options } from './Options';
+
+const KEPT_LINES = 20_000;
+
+function Log({ module }: { module: string }) {
+  const [lines, setLines] = useState<string[]>([]);
+  const next = useRef(0);
+  useRepeat(module, async () => {
+    const news = await get<{ next: number; lines: string[] }>(`module/${module}/log?after=${next.current}`);
+    const missed = next.current > 0 ? news.next - next.current - news.lines.length : 0;
+    const added = [...(missed > 0 ? [`… ${missed} lines are not shown`] : []), ...news.lines.flatMap((line) => line.split('\n'))];
+    next.current = news.next;
+    // Cut seldom: each cut moves the text under a reader who has scrolled back.
+    setLines((known) => (added.length === 0 ? known : known.slice(known.length > 2 * KEPT_LINES ? -KEPT_LINES : 0).concat(added)));
+  }, 0.5);
+  return (
+    <LongList label="Log" class="log" follows items={lines} rowHeight={20} row={(line, index) => (
+      <div key={index} class={/^\S+ (error|critical)/.test(line) ? 'bad' : /^\S+ warning/.test(line) ? 'warn' : ''}>{line}</div>
+    )} />
+  );
+}
+
+export function Module({ name }: { name: string }) {
+  const [modules, problem] = useLive<ModuleStatus[]>('module', 2, ['changed']);
+  const [history] = useLive<History>(`module/${name}/history`, 10);
+  const [change, setChange] = useState<Change>();
+  const [outcome, setOutcome] = useState<{ said?: string; failure?: string }>({});
+  const { read_only: isReadOnly } = useContext(SessionContext);
+  const module = modules?.find((one) => one.name === name);
+  if (!module) {
+    return <Problem text={problem || (modules && `There is no module ${name}.`)} />;
+  }
+
+  function ask(prefix: string, values: Record<string, string> = { module: name }) {
+    setChange({ prefix, values, line: shellLine(['ceph', ...prefix.split(' '), ...Object.values(values)]) });
+  }
+  async function carryOut(isMeant: boolean) {
+    setChange(undefined);
+    if (isMeant && change) {
+      setOutcome({ said: `${change.prefix}…` });
+      setOutcome(await run(change.prefix, change.values).then(
+        ({ stdout, stderr }) => ({ said: stdout || stderr || `Done: ${change.line}` }), (error) => ({ failure: sentence(error) })));
+      events.dispatchEvent(new Event('changed'));
+    }
+  }
+  const actions = module.state === 'disabled'
+    ? { Enable: 'mgr module enable' }
+    : { Reload: 'module reload', 'Roll back': 'module rollback', Disable: 'mgr module disable' };
+  return (
+    <div class="stack">
+      <div class="bar">
+        <h1>{name}</h1><State module={module} /><span class="faint grow">{module.language} {module.version}</span>
+        {Object.entries(actions).map(([title, prefix]) => <button disabled={isReadOnly} onClick={() => ask(prefix)}>{title}</button>)}
+      </div>
+      <Problem text={problem || module.reload_problem || module.reason} />
+      <div class="tiles five">
+        {FIGURES.map(([figure, title, format]) => (
+          <section class="card tile">
+            <h3>{title}</h3><b>{format(valueOf(module, figure, history))}</b><Spark values={history?.series[figure]} />
+          </section>
+        ))}
+      </div>
+      <section class="card"><h2>Log</h2><Log module={name} /></section>
+      <Options module={name} onChange={ask} />
+      <div class="toast"><Problem text={outcome.failure} />{outcome.said && <p class="note good" role="status">{outcome.said}</p>}</div>
+      {change && <Confirm change={change} onAnswer={carryOut} />}
+    </div>
+  );
+}

@@ -1,0 +1,74 @@
+import { useEffect, useState } from 'preact/hooks';
+import type { History } from '../api';
+import { bytes, count } from '../format';
+import { useLive } from '../hooks';
+import { LongList } from '../parts/LongList';
+import { Problem } from '../parts/Notes';
+import { Spark } from '../parts/Plot';
+
+type Figure = 'cpu_percent' | 'rss_bytes' | 'calls_per_s' | 'latency_p99_ms' | 'restarts';
+
+export interface ModuleStatus extends Partial<Record<Figure, number>> {
+  name: string; version: string; language: string; state: string; reason: string; reload_problem: string; runs: number;
+}
+
+export const FIGURES: [Figure, string, (value?: number) => string][] = [
+  ['cpu_percent', 'Processor', (value) => `${count(value)} %`],
+  ['rss_bytes', 'Memory', bytes],
+  ['calls_per_s', 'Calls a second', count],
+  ['latency_p99_ms', 'p99', (value) => `${count(value)} ms`],
+  ['restarts', 'Restarts', count],
+];
+
+export function State({ module }: { module: ModuleStatus }) {
+  return <span class={`badge ${{ running: 'good', failed: 'bad', disabled: '' }[module.state] ?? 'warn'}`}>{module.state}</span>;
+}
+
+/** The list has no rates; they are of the last ten seconds. */
+export const valueOf = (module: ModuleStatus, figure: Figure, history?: History) => module[figure] ?? history?.series[figure]?.at(-1);
+
+function Figures({ module, history }: { module: ModuleStatus; history?: History }) {
+  return <>{FIGURES.map(([figure, , format]) => (
+    <span role="cell">{format(valueOf(module, figure, history))}<Spark values={history?.series[figure]} /></span>
+  ))}</>;
+}
+
+function FiguresWithPlots({ module }: { module: ModuleStatus }) {
+  return <Figures module={module} history={useLive<History>(`module/${module.name}/history`, 10)[0]} />;
+}
+
+function Row({ module }: { module: ModuleStatus }) {
+  // A row that is only scrolled past asks for nothing.
+  const [stays, setStays] = useState(false);
+  useEffect(() => {
+    const timer = setTimeout(setStays, 200, true);
+    return () => clearTimeout(timer);
+  }, []);
+  return (
+    <div class="row" role="row">
+      <span role="cell">
+        <a href={`#modules/${module.name}`}>{module.name}</a><br /><small class="faint">{module.language} {module.version}</small>
+      </span>
+      <span role="cell"><State module={module} /></span>
+      {module.state !== 'disabled' && (stays ? <FiguresWithPlots module={module} /> : <Figures module={module} />)}
+    </div>
+  );
+}
+
+export function Modules() {
+  const [modules = [], problem] = useLive<ModuleStatus[]>('module', 2);
+  const [filter, setFilter] = useState('');
+  const found = modules.filter(({ name, state, language }) => `${name} ${state} ${language}`.includes(filter.trim().toLowerCase()))
+    .sort((one, other) => Number(one.state === 'disabled') - Number(other.state === 'disabled'));
+  return (
+    <div class="stack">
+      <Problem text={problem} />
+      <div class="bar">
+        <h1>Modules</h1>
+        <input type="search" aria-label="Filter" placeholder="A name, failed, python…" onInput={(e) => setFilter(e.currentTarget.value)} />
+      </div>
+      <LongList label="Modules" class="card modules" heads={['Name', 'State', ...FIGURES.map(([, title]) => title)]} items={found}
+        rowHeight={56} row={(module) => <Row key={module.name} module={module} />} />
+    </div>
+  );
+}

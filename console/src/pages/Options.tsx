@@ -1,0 +1,44 @@
+import { useContext, useState } from 'preact/hooks';
+import { SessionContext, useLive } from '../hooks';
+
+type Option = Record<'name' | 'type' | 'value' | 'default' | 'allowed' | 'description', string>;
+
+function Field({ option, onSave }: { option: Option; onSave: (value: string) => void }) {
+  const [value, setValue] = useState(option.value);
+  const { read_only: isReadOnly } = useContext(SessionContext);
+  const range = /^([^|]*)\.\.([^|]*)$/.exec(option.allowed);
+  const choices = option.type === 'bool' ? ['true', 'false'] : range ? [] : option.allowed.split('|').filter(Boolean);
+  const kind = ['int', 'uint', 'float'].includes(option.type) ? 'number' : /password|secret|token/.test(option.name) ? 'password' : 'text';
+  const common = {
+    id: `option-${option.name}`, value, disabled: isReadOnly, onInput: (event: Event) => setValue((event.target as HTMLInputElement).value),
+  };
+  return (
+    <form class="option" onSubmit={(event) => { event.preventDefault(); onSave(value); }}>
+      <div>
+        <label for={common.id}>{option.name}</label>
+        <small class="faint">
+          {option.description} ({option.type}{range?.[1] && `, from ${range[1]}`}{range?.[2] && `, up to ${range[2]}`})
+        </small>
+      </div>
+      {choices.length > 0
+        ? <select {...common}><option value="">default {option.default}</option>{choices.map((one) => <option>{one}</option>)}</select>
+        : <input {...common} type={kind} min={range?.[1]} max={range?.[2]} step={option.type === 'float' ? 'any' : 1} autocomplete="off"
+          placeholder={option.default} />}
+      <button disabled={value === option.value} aria-label={`Save ${option.name}`}>Save</button>
+    </form>
+  );
+}
+
+/** A form made of a module's declarations. An empty field is the default. */
+export function Options({ module, onChange }: { module: string; onChange: (prefix: string, values: Record<string, string>) => void }) {
+  const [options = []] = useLive<Option[]>(`module/${module}/option`, 2, ['changed']);
+  function save({ name }: Option, value: string) {
+    onChange(value ? 'config set' : 'config rm', { who: 'mgr', name: `mgr/${module}/${name}`, ...(value && { value }) });
+  }
+  return (
+    <section class="card">
+      <h2>Options</h2>
+      {options.map((option) => <Field key={`${option.name} ${option.value}`} option={option} onSave={(value) => save(option, value)} />)}
+    </section>
+  );
+}

@@ -1,0 +1,67 @@
+import { useMemo } from 'preact/hooks';
+import type { Answer } from '../api';
+import { LongList } from './LongList';
+
+export const VIEWS = ['Text', 'Table', 'JSON'] as const;
+export type View = typeof VIEWS[number];
+type Row = Record<string, unknown>;
+
+const MOST_COLUMNS = 24;
+
+const isRow = (value: unknown): value is Row => typeof value === 'object' && value !== null && !Array.isArray(value);
+const textOf = (value: unknown) => (typeof value === 'string' ? value : JSON.stringify(value) ?? '').slice(0, 300);
+
+function listsIn(value: unknown): Row[][] {
+  return isRow(value) ? Object.values(value).flatMap(listsIn) : Array.isArray(value) && value.some(isRow) ? [value.filter(isRow)] : [];
+}
+
+/** The longest list of objects in an answer, with the members of their members; else the answer's own members. */
+function rowsOf(output: object): Row[] {
+  const [longest] = listsIn(output).sort((one, other) => other.length - one.length);
+  const spread = ([name, value]: [string, unknown]) => (
+    isRow(value) ? Object.entries(value).map(([inner, its]) => [`${name}.${inner}`, its]) : [[name, value]]);
+  return longest?.map((row) => Object.fromEntries(Object.entries(row).flatMap(spread)))
+    ?? Object.entries(output).map(([name, value]) => ({ name, value }));
+}
+
+function Table({ output }: { output: object }) {
+  const rows = useMemo(() => rowsOf(output), [output]);
+  const all = useMemo(() => [...new Set(rows.flatMap(Object.keys))], [rows]);
+  const heads = all.slice(0, MOST_COLUMNS);
+  const widths = heads.map((head) => Math.min(40, Math.max(head.length, ...rows.slice(0, 50).map((row) => textOf(row[head]).length))));
+  return (
+    <div style={{ '--columns': widths.map((width) => `${8.5 * width + 8}px`).join(' ') }}>
+      <LongList label="Answer" heads={heads} items={rows} rowHeight={30} row={(row, index) => (
+        <div key={index} class="row" role="row">{heads.map((head) => <span role="cell">{textOf(row[head])}</span>)}</div>
+      )} />
+      {all.length > heads.length && <p class="faint">JSON has {all.length - heads.length} more columns.</p>}
+    </div>
+  );
+}
+
+/** From the text, for JSON.parse rounds Ceph's numbers of 64 bits. */
+function indented(json: string): string {
+  let depth = 0;
+  const next = (step: number) => `\n${'  '.repeat((depth += step))}`;
+  return json.replace(/"(?:\\.|[^"\\])*"|\[\]|\{\}|[[\]{},:]|\s+/g, (token) => {
+    switch (token) {
+      case '{': case '[': return token + next(1);
+      case '}': case ']': return next(-1) + token;
+      case ',': return token + next(0);
+      case ':': return ': ';
+      default: return token.trim();
+    }
+  });
+}
+
+export function AnswerView({ answer: { output, stdout, stderr }, view }: { answer: Answer; view: View }) {
+  const lines = useMemo(() => (output && view === 'JSON' ? indented(stdout) : stdout).trimEnd().split('\n'), [stdout, view]);
+  return (
+    <section class="card">
+      {(stderr || !stdout) && <p role="status">{stderr || 'Done.'}</p>}
+      {output && view === 'Table' ? <Table output={output} /> : stdout && (
+        <LongList label="Answer" class="text" items={lines} rowHeight={20} row={(line, index) => <div key={index}>{line}</div>} />
+      )}
+    </section>
+  );
+}

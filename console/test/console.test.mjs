@@ -1,0 +1,157 @@
+import assert from 'node:assert/strict';
+import { after, afterEach, before, test } from 'node:test';
+import { gzipSync } from 'node:zlib';
+import { go, launch, logIn, open, press, see, startDev } from './kit.mjs';
+
+const MARKUP = '<img src=x onerror=alert(1)>';
+let dev, browser, page;
+
+before(async () => {
+  dev = await startDev('--mgrs', '1');
+  await dev.ceph('module', 'install', '-i', await dev.packGreeter('1.0.0'));
+  browser = await launch();
+  page = await open(browser, dev.address);
+});
+afterEach(() => assert.deepEqual(page.troubles.splice(0), []));
+after(() => Promise.all([browser?.close(), dev?.stop()]));
+
+async function fillCommand(prefix, values) {
+  await go(page, `commands/${prefix.replaceAll(' ', '+')}`);
+  await page.getByRole('heading', { name: prefix }).waitFor();
+  for (const [name, value] of Object.entries(values)) {
+    const field = page.locator(`[name=${name}]`);
+    await (value === true ? field.check() : field.fill(value));
+  }
+  await press(page, 'Run');
+}
+
+async function tabTo(place) {
+  for (let tabs = 0; !await place.evaluate((element) => element === document.activeElement); tabs++) {
+    assert.ok(tabs < 40, `Tab does not reach ${place}`);
+    await page.keyboard.press('Tab');
+  }
+}
+
+test('only the key that was printed lets in, and a reload keeps it', async () => {
+  await logIn(page, 'console:wrong');
+  await see(page, 'This key is not valid.');
+  await logIn(page, ` ${dev.key} `);
+  await see(page, '3 of 3 up');
+  await page.reload();
+  await see(page, 'HEALTH_OK');
+});
+
+test('all its files are less than 300 KB, compressed', async () => {
+  const files = await page.evaluate(() => Promise.all(performance.getEntriesByType('resource')
+    .filter(({ name }) => name.includes('/console/')).map(async ({ name }) => (await fetch(name)).text())));
+  assert.ok(files.length >= 2 && gzipSync(files.join()).length < 300_000);
+});
+
+test('an OSD that stops is told of, with what to do', async () => {
+  dev.type('stop osd.2');
+  await see(page, '2 of 3 up');
+  await see(page, 'systemctl start ceph-osd@2');
+  await go(page, 'osds');
+  await page.getByTitle('osd.2: down, in').waitFor();
+  dev.type('start osd.2');
+  await page.getByTitle('osd.2: up, in').waitFor();
+  dev.type('latency osd.1 250');
+  await press(page, 'Latency');
+  assert.equal(await page.locator('.osd.bad').innerText(), '1');
+});
+
+test('a module is reloaded, rolled back, disabled and enabled', async () => {
+  const runs = async () => JSON.parse(await dev.ceph('module', 'ls', '-f', 'json')).find(({ name }) => name === 'greeter').runs;
+  await dev.ceph('module', 'upgrade', 'greeter', '-i', await dev.packGreeter('2.0.0'));
+  await go(page, 'modules');
+  await page.getByRole('link', { name: 'greeter' }).click();
+  const earlier = await runs();
+  await press(page, 'Reload');
+  await press(page, 'Run module reload');
+  await see(page.getByRole('status'), 'greeter');
+  assert.equal(await runs(), earlier + 1);
+  for (const [button, prefix, sign] of [
+    ['Roll back', 'module rollback', 'python 1.0.0'], ['Disable', 'mgr module disable', /^disabled$/],
+    ['Enable', 'mgr module enable', /^running$/],
+  ]) {
+    await press(page, button);
+    await press(page, `Run ${prefix}`);
+    await see(page, sign);
+  }
+});
+
+test('an option is set within its limits', async () => {
+  await go(page, 'modules/greeter');
+  await see(page, 'How often to greet (int, from 1, up to 5)');
+  const field = page.getByLabel('times', { exact: true });
+  await field.fill('6');
+  assert.equal(await field.evaluate((input) => input.validity.rangeOverflow), true);
+  await field.fill('2');
+  await press(page, 'Save times');
+  await press(page, 'Run config set');
+  await page.getByRole('button', { name: 'Save times', disabled: true }).waitFor();
+  assert.equal(await dev.ceph('config', 'get', 'mgr', 'mgr/greeter/times'), '2');
+});
+
+test('a command is found, run and read by keyboard alone', async () => {
+  await tabTo(page.getByRole('link', { name: 'Commands' }));
+  await page.keyboard.press('Enter');
+  await tabTo(page.getByPlaceholder(/Search \d{3} commands/));
+  await page.keyboard.type('ceph osd tree\n');
+  await see(page, 'ceph osd tree');
+  await page.keyboard.press('Enter');
+  await see(page.getByLabel('Answer'), 'root default');
+  await tabTo(page.getByRole('button', { name: 'Table' }));
+  await page.keyboard.press('Space');
+  await page.getByRole('cell', { name: 'osd.1' }).waitFor();
+  await page.keyboard.press('Tab');
+  await page.keyboard.press('Space');
+  await see(page.getByLabel('Answer'), '"nodes": [');
+});
+
+test('what users write stays text, in the page and in the line for the shell', async () => {
+  await fillCommand('greet', { whom: `</script>${MARKUP}'$HOME` });
+  await see(page, `ceph greet '</script>${MARKUP}'\\''$HOME'`);
+  await see(page.getByLabel('Answer'), `hello </script>${MARKUP}`);
+  await go(page, 'modules/greeter');
+  await see(page.getByLabel('Log'), `greeting </script>${MARKUP}`);
+  await fillCommand('osd pool create', { pool: MARKUP, pg_num: '4' });
+  await press(page, 'Run osd pool create');
+  await go(page, 'pools');
+  await press(page, MARKUP);
+  await page.getByRole('heading', { name: MARKUP }).waitFor();
+  assert.equal(await page.locator('main img').count(), 0);
+});
+
+test('what destroys asks first and names the loss, and Enter is no yes', async () => {
+  await dev.ceph('config', 'set', 'mon', 'mon_allow_pool_delete', 'true');
+  await dev.ceph('osd', 'pool', 'create', 'doomed', '1');
+  await fillCommand('osd pool rm', { pool: 'doomed', pool2: 'doomed', yes_i_really_really_mean_it: true });
+  await see(page.getByRole('dialog'), 'Pool “doomed” and every object, image and file in it will be lost.');
+  await page.keyboard.press('Enter');
+  await page.locator('dialog').waitFor({ state: 'detached' });
+  assert.match(await dev.ceph('osd', 'pool', 'ls'), /doomed/);
+  await press(page, 'Run');
+  await press(page, 'Run osd pool rm');
+  await see(page.getByRole('status'), "pool 'doomed'");
+  assert.doesNotMatch(await dev.ceph('osd', 'pool', 'ls'), /doomed/);
+});
+
+test('a read-only key sees all pages, on a phone and in the dark, until it is deleted', async () => {
+  await press(page, 'Log out');
+  await page.setViewportSize({ width: 360, height: 740 });
+  await page.emulateMedia({ colorScheme: 'dark' });
+  await logIn(page, `guest:${await dev.ceph('auth_key_create', 'guest', '--read-only')}`);
+  for (const [hash, sign] of Object.entries({
+    cluster: 'placement groups', osds: /^2$/, pools: 'fsdata', modules: 'greeter', 'commands/osd+out': 'Your key may only read.',
+    'modules/greeter': 'How often to greet',
+  })) {
+    await go(page, hash);
+    await see(page, sign);
+    assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 360, hash);
+  }
+  assert.equal(await page.evaluate(() => getComputedStyle(document.documentElement).backgroundColor), 'rgb(17, 21, 27)');
+  assert.equal(await page.getByRole('button', { name: 'Reload' }).isDisabled(), true);
+  await dev.ceph('auth_key_delete', 'guest');
+  await page.getByLabel('Key', { exact: true }).waitFor();
+});

@@ -1,0 +1,103 @@
+// 'mgrp dev' and a browser, as a newcomer has them. MGRP is the program; CHROMIUM another browser than Debian's.
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { createInterface } from 'node:readline';
+import { promisify } from 'node:util';
+import { chromium } from 'playwright-core';
+
+const MGRP = resolve(process.env.MGRP ?? join(import.meta.dirname, '../../artifacts/bin/MgrPlatform.Cli/debug/mgrp'));
+const PATIENCE_MS = Number(process.env.PATIENCE_MS ?? 120_000);
+
+const GREETER = `
+import time
+from mgr_module import CLIReadCommand, MgrModule, Option
+
+class Module(MgrModule):
+    MODULE_OPTIONS = [
+        Option(name='times', type='int', default=1, min=1, max=5, desc='How often to greet', runtime=True),
+        Option(name='word', type='str', default='hello', desc='What to say', runtime=True),
+    ]
+
+    @CLIReadCommand('greet')
+    def greet(self, whom: str):
+        'Greet somebody, in the log too'
+        self.log.warning('greeting %s', whom)
+        return 0, ' '.join([self.get_module_option('word')] * self.get_module_option('times') + [whom]), ''
+
+    @CLIReadCommand('chatter')
+    def chatter(self, seconds: int):
+        'Log 500 lines a second'
+        start = time.monotonic()
+        for line in range(500 * seconds):
+            self.log.warning('line %d', line)
+            time.sleep(max(0, start + line / 500 - time.monotonic()))
+        return 0, '', ''
+`;
+
+export const launch = () => chromium.launch({
+  executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', args: ['--no-proxy-server', '--disable-gpu'],
+});
+
+export async function startDev(...options) {
+  const cwd = mkdtempSync(join(tmpdir(), 'mgrp-console-'));
+  const child = spawn(MGRP, ['dev', ...options], { cwd, stdio: ['pipe', 'pipe', 'inherit'] });
+  const ended = once(child, 'exit');
+  process.on('exit', () => child.kill());
+  let printed = '';
+  for await (const line of createInterface({ input: child.stdout, signal: AbortSignal.timeout(120_000) })) {
+    if ((printed += `${line}\n`).includes('READY')) break;
+  }
+  child.stdout.resume();
+  const [, address, key] = /console: (\S+).*\n.*log in with (\S+)[^]*READY/.exec(printed) ?? [];
+  const mgrp = async (...words) => (await promisify(execFile)(MGRP, words, { cwd })).stdout.trim();
+  const dev = {
+    address,
+    key,
+    ceph: (...words) => mgrp('ceph', ...words),
+    type: (line) => child.stdin.write(`${line}\n`),
+    /** A module with two options and two commands, as a package. */
+    async packGreeter(version) {
+      mkdirSync(join(cwd, 'greeter'), { recursive: true });
+      writeFileSync(join(cwd, 'greeter/module.py'), GREETER);
+      const manifest = { name: 'greeter', version, description: 'Greets.', language: 'python' };
+      writeFileSync(join(cwd, 'greeter/plugin.json'), JSON.stringify(manifest));
+      await mgrp('module', 'pack', 'greeter');
+      return `greeter-${version}.mgrp`;
+    },
+    async stop() {
+      child.kill();
+      await ended;
+      rmSync(cwd, { recursive: true });
+    },
+  };
+  if (!key) {
+    await dev.stop();
+    throw new Error(`mgrp dev names no console:\n${printed}`);
+  }
+  return dev;
+}
+
+/** The login page. `page.troubles` gathers exceptions, alerts and requests to other places. */
+export async function open(browser, address, settings = {}) {
+  const page = await browser.newPage({ ignoreHTTPSErrors: true, viewport: { width: 1200, height: 760 }, locale: 'en-GB', ...settings });
+  page.setDefaultTimeout(PATIENCE_MS);
+  page.troubles = [];
+  page.on('pageerror', (error) => page.troubles.push(error.stack));
+  page.on('dialog', (dialog) => page.troubles.push(dialog.message()));
+  page.on('request', (request) => request.url().startsWith(new URL(address).origin) || page.troubles.push(request.url()));
+  await page.goto(address);
+  return page;
+}
+
+export async function logIn(page, key) {
+  await page.getByLabel('Key').fill(key);
+  await page.keyboard.press('Enter');
+  await page.getByRole('navigation').or(page.getByRole('alert')).first().waitFor();
+}
+
+export const go = (page, hash) => page.evaluate((to) => void (location.hash = to), hash);
+export const press = (page, name) => page.getByRole('button', { name, exact: true }).click();
+export const see = (place, text) => place.getByText(text).first().waitFor();

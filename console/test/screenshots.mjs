@@ -1,0 +1,44 @@
+// Makes the pictures of docs/operators/console.md, in some two minutes: plots need readings. The pools' past is made up.
+import { join } from 'node:path';
+import { go, launch, logIn, open, press, see, startDev } from './kit.mjs';
+
+const dev = await startDev('--osds', '48');
+const browser = await launch();
+try {
+  const page = await open(browser, dev.address);
+  const shoot = (name) => page.screenshot({ path: join(import.meta.dirname, `../../docs/operators/console/${name}.png`), fullPage: true });
+  await dev.ceph('module', 'install', '-i', await dev.packGreeter('1.0.0'));
+  for (let osd = 0; osd < 48; osd++) {
+    const [rack, host] = [osd < 24 ? 'a' : 'b', Math.floor(osd / 8)];
+    dev.type(`osd crush set osd.${osd} 1 root=default rack=rack-${rack} host=store-${host}`);
+    dev.type(`latency osd.${osd} ${osd === 29 ? 250 : host === 3 ? 60 : (osd * 7) % 12}`);
+  }
+  for (const { id, name, stats: { stored } } of JSON.parse(await dev.ceph('df', '-f', 'json')).pools.filter((pool) => pool.stats.stored)) {
+    const past = Array.from({ length: 100 }, (_, step) => [
+      Date.now() / 1000 - (100 - step) * 10800, stored * (0.4 + 0.006 * step + 0.01 * Math.sin(step / 1.3))].map(Math.round).join(':'));
+    await dev.ceph('config-key', 'set', `mgr/rest/growth/${id}`, past.join(' '));
+    await dev.ceph('osd', 'pool', 'set-quota', name, 'max_bytes', `${stored * (6 - id)}`);
+  }
+  await shoot('login');
+  await logIn(page, dev.key);
+  for (const [round, whom] of ['world', 'rack-a', 'rack-b', 'night shift', 'store-3', 'day shift', 'everybody'].entries()) {
+    await dev.ceph('greet', whom);
+    await page.waitForResponse(/pg_history/);
+    if (round === 3) dev.type('stop osd.2');
+  }
+  await see(page, 'ceph-osd@2');
+  await shoot('cluster');
+  for (const [name, hash, buttons, sign] of [
+    ['osds', 'osds', ['Latency', '29'], '.osd.bad'], ['pools', 'pools', [], 'canvas'], ['modules', 'modules', [], '[points*=" "]'],
+    ['module', 'modules/greeter', [], '.option'], ['commands', 'commands/osd+df', ['Table', 'Run'], '[role=cell]'],
+  ]) {
+    await page.emulateMedia({ colorScheme: name.startsWith('module') ? 'dark' : 'light' });
+    await go(page, hash);
+    for (const button of buttons) await press(page, button);
+    await page.locator(sign).first().waitFor({ state: 'attached' });
+    if (name.startsWith('module')) await page.waitForResponse(/module$/);
+    await shoot(name);
+  }
+} finally {
+  await Promise.all([browser.close(), dev.stop()]);
+}

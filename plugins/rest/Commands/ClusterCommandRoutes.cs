@@ -1,0 +1,59 @@
+using System.Text.Json.Nodes;
+using MgrPlatform.Plugins.Rest.Routes;
+using MgrPlatform.Plugins.Rest.Server;
+using MgrPlatform.PluginSdk;
+using Microsoft.AspNetCore.Http;
+
+namespace MgrPlatform.Plugins.Rest.Commands;
+
+/// <summary>Every command of the cluster: the monitors', the manager's own and the modules'.</summary>
+internal static class ClusterCommandRoutes
+{
+    private const string Root = RouteScope.Root + "/cluster/command";
+
+    public static IEnumerable<RestRoute> Of(CommandCatalog modules, ModuleHost host)
+    {
+        var monitors = new CommandCatalog(host, CephTarget.Mon);
+        yield return new RestRoute("GET", Root, "All commands of the cluster; with ?prefix= runs one that only reads", context =>
+            context.Request.Query.ContainsKey("prefix") ? RunAsync(context) : ListAsync(context))
+        {
+            Query = new Dictionary<string, string> { ["prefix"] = "the words of a command to run; its arguments are further parameters" },
+        };
+        yield return new RestRoute("POST", Root, "Run any command; its words and its arguments are the body", RunAsync)
+        {
+            Body = Schemas.Object(["prefix"], ("prefix", "string", "the command's words"), ("inbuf", "string", "what -i would pass")),
+        };
+
+        async Task ListAsync(HttpContext context)
+        {
+            var all = (await modules.ListAsync(context.RequestAborted))
+                .UnionBy(await monitors.ListAsync(context.RequestAborted), static command => command.Prefix)
+                .OrderBy(static command => command.Prefix, StringComparer.Ordinal);
+            await Responses.WriteAsync(context, new JsonArray([.. all.Select(Describe)]));
+        }
+
+        Task RunAsync(HttpContext context) => CommandRoutes.RunAsync(host, context, $"{context.Request.Query["prefix"]}", async prefix =>
+        {
+            if (IsForTheShell(prefix))
+            {
+                throw new ProblemException(StatusCodes.Status403Forbidden, $"'{prefix}' reaches the cluster's own keys: run it in a shell");
+            }
+
+            await modules.ListAsync(context.RequestAborted);
+            return modules.Has(prefix)
+                ? (CephTarget.Mgr, await modules.FindAsync(prefix, context.RequestAborted))
+                : (CephTarget.Mon, await monitors.FindAsync(prefix, context.RequestAborted));
+        });
+    }
+
+    /// <summary>With these a key of this module would be client.admin for ever, and could install code.</summary>
+    private static bool IsForTheShell(string prefix) => prefix.Split(' ') is ["auth" or "config-key", ..] or ["fs", "authorize"];
+
+    private static JsonObject Describe(CommandDescription command)
+    {
+        var described = CommandRoutes.ToJson(command);
+        described.Remove("path");
+        described["shell_only"] = IsForTheShell(command.Prefix);
+        return described;
+    }
+}

@@ -1,0 +1,66 @@
+using System.Text.Json;
+using MgrPlatform.PluginSdk;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Plugins.Rest.History;
+
+/// <summary>Notes every ten seconds what the console plots. The last hour is in memory, and begins anew with each run.</summary>
+internal sealed class HistoryRecorder(ModuleHost host)
+{
+    private const int Seconds = 10;
+    private const int Kept = 3600 / Seconds;
+
+    private readonly ClusterView _cluster = new(host);
+    private volatile Dictionary<string, (TimeSeries Series, double Cpu, double Calls)> _modules = [];
+
+    public TimeSeries Groups { get; } = new(Kept);
+
+    public PoolGrowth Pools { get; } = new(host.Store, host.Time);
+
+    public TimeSeries OfModule(string name) => _modules.GetValueOrDefault(name).Series ?? new TimeSeries(0);
+
+    public async Task RecordAsync(ILogger log, CancellationToken cancellationToken)
+    {
+        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(Seconds), host.Time);
+        for (var tick = 1; await timer.WaitForNextTickAsync(cancellationToken); tick++)
+        {
+            try
+            {
+                var now = host.Time.GetUtcNow().ToUnixTimeSeconds();
+                NoteModules(now, await _cluster.ModulesAsync(cancellationToken));
+                var states = (await _cluster.GetAsync("pg_status", cancellationToken)).GetProperty("pgs_by_state").EnumerateArray();
+                Groups.Add(
+                    now, [.. states.Select(static one => ($"{one.GetProperty("state_name")}", one.GetProperty("count").GetDouble()))]);
+
+                // Every five minutes, and so not while pools look empty after a take-over.
+                if (tick % (300 / Seconds) == 0)
+                {
+                    await Pools.KeepAsync(await _cluster.GetAsync("df", cancellationToken), cancellationToken);
+                }
+            }
+            catch (Exception error) when (error is not OperationCanceledException)
+            {
+                log.LogWarning("A point of the console's plots is missing: {Reason}", error.Message);
+            }
+        }
+    }
+
+    private void NoteModules(long now, JsonElement listed)
+    {
+        Dictionary<string, (TimeSeries, double, double)> modules = [];
+        foreach (var module in listed.EnumerateArray().Where(static module => module.GetProperty("runs").GetInt32() > 0))
+        {
+            double Figure(string field) => module.GetProperty(field).GetDouble();
+            double Rate(string field, double before) => Math.Round(Math.Max(0, Figure(field) - before) / Seconds, 4);
+            var name = $"{module.GetProperty("name")}";
+            var (series, cpu, calls) = _modules.GetValueOrDefault(name, (new TimeSeries(Kept), Figure("cpu_seconds"), Figure("calls")));
+            series.Add(
+                now,
+                ("cpu_percent", 100 * Rate("cpu_seconds", cpu)), ("rss_bytes", Figure("rss_bytes")), ("calls_per_s", Rate("calls", calls)),
+                ("latency_p99_ms", Figure("latency_p99_ms")), ("restarts", Figure("restarts")));
+            modules[name] = (series, Figure("cpu_seconds"), Figure("calls"));
+        }
+
+        _modules = modules;
+    }
+}

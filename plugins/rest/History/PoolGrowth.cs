@@ -1,0 +1,83 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MgrPlatform.PluginSdk;
+
+namespace MgrPlatform.Plugins.Rest.History;
+
+/// <summary>
+/// What each pool held, every three hours for 14 days. It is in the cluster's store, so a take-over loses nothing: a key for each pool,
+/// of <c>SECONDS:BYTES</c> with blanks between.
+/// </summary>
+internal sealed class PoolGrowth(ModuleStore store, TimeProvider time)
+{
+    private const string Prefix = "growth/";
+    private const long Hour = 3600;
+    private const long Day = 24 * Hour;
+
+    public async Task KeepAsync(JsonElement df, CancellationToken cancellationToken)
+    {
+        var pools = df.GetProperty("pools").EnumerateArray().ToDictionary(KeyOf);
+        foreach (var (key, pool) in pools)
+        {
+            var points = PointsOf(pool);
+            if (points is not [.., var last, var now] || now.Time - last.Time >= 3 * Hour)
+            {
+                await store.SetAsync(
+                    key, string.Join(' ', points.Select(static point => $"{point.Time}:{point.Bytes}")), cancellationToken);
+            }
+        }
+
+        foreach (var gone in store.WithPrefix(Prefix).Keys.Except(pools.Keys))
+        {
+            await store.RemoveAsync(gone, cancellationToken);
+        }
+    }
+
+    public JsonArray Describe(JsonElement df) => ClusterView.Select(df.GetProperty("pools"), pool =>
+    {
+        var points = PointsOf(pool);
+        var (now, stored) = points[^1];
+        var (free, quota) = (Figure(pool, "max_avail"), Figure(pool, "quota_bytes"));
+        var room = quota > 0 ? Math.Clamp(quota - stored, 0, free) : free;
+        var growth = Slope(points) * Day;
+        return new JsonObject
+        {
+            ["id"] = pool.GetProperty("id").GetInt64(),
+            ["name"] = pool.GetProperty("name").GetString(),
+            ["stored"] = stored,
+            ["room"] = room,
+            ["growth_per_day"] = growth,
+            ["full_at"] = growth > 0 && room / growth < 3650 ? now + (long)Math.Round(room / growth.Value * Day) : null,
+            ["history"] = new JsonArray([.. points.Select(static point => new JsonArray(point.Time, point.Bytes))]),
+        };
+    });
+
+    private static string KeyOf(JsonElement pool) => $"{Prefix}{pool.GetProperty("id")}";
+
+    private static long Figure(JsonElement pool, string name) => pool.GetProperty("stats").GetProperty(name).GetInt64();
+
+    /// <summary>Of the least squares, in bytes a second; null when less than an hour is known.</summary>
+    private static double? Slope(List<(long Time, long Bytes)> points)
+    {
+        var (time, bytes) = (points.Average(static point => (double)point.Time), points.Average(static point => (double)point.Bytes));
+        return points[^1].Time - points[0].Time < Hour ? null
+            : points.Sum(point => (point.Time - time) * (point.Bytes - bytes)) / points.Sum(point => Math.Pow(point.Time - time, 2));
+    }
+
+    /// <summary>Those that are kept and can be read, and this moment's.</summary>
+    private List<(long Time, long Bytes)> PointsOf(JsonElement pool)
+    {
+        var now = time.GetUtcNow().ToUnixTimeSeconds();
+        List<(long, long)> points = [];
+        foreach (var word in store.Get(KeyOf(pool))?.Split(' ') ?? [])
+        {
+            if (word.Split(':') is [var first, var second] && long.TryParse(first, out var at) && long.TryParse(second, out var bytes)
+                && at <= now && at >= now - (14 * Day))
+            {
+                points.Add((at, bytes));
+            }
+        }
+
+        return [.. points, (now, Figure(pool, "stored"))];
+    }
+}

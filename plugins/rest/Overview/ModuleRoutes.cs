@@ -1,0 +1,51 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MgrPlatform.Plugins.Rest.History;
+using MgrPlatform.Plugins.Rest.Keys;
+using MgrPlatform.Plugins.Rest.Routes;
+using MgrPlatform.Plugins.Rest.Server;
+using MgrPlatform.PluginSdk;
+using Microsoft.AspNetCore.Http;
+
+namespace MgrPlatform.Plugins.Rest.Overview;
+
+/// <summary>The manager's modules: what they cost, what they log, what can be set.</summary>
+internal static class ModuleRoutes
+{
+    private const string Root = RouteScope.Root + "/module";
+
+    public static IEnumerable<RestRoute> Of(ClusterView cluster, HistoryRecorder history)
+    {
+        yield return new RestRoute("GET", Root, "All modules, as 'module ls' has them", async context =>
+            await Responses.WriteAsync(context, await cluster.ModulesAsync(context.RequestAborted)));
+        yield return new RestRoute("GET", Root + "/{name}/history", "A module's figures in the last hour", context =>
+            Responses.WriteAsync(context, history.OfModule(RouteScope.NameOf(context, "name")).ToJson()));
+        yield return new RestRoute("GET", Root + "/{name}/log", "A module's last 500 lines, and the 'next' to ask after", async context =>
+            await Responses.WriteAsync(context, await AskAsync(context, new JsonObject
+            {
+                ["prefix"] = "module logs", ["lines"] = 500, ["after"] = context.Request.Query["after"].FirstOrDefault("0"),
+            })))
+        {
+            Query = new Dictionary<string, string> { ["after"] = "the 'next' of the last answer: only lines since then" },
+        };
+        yield return new RestRoute("GET", Root + "/{name}/option", "A module's options; read-only keys see no texts", async context =>
+        {
+            var options = JsonArray.Create(await AskAsync(context, new JsonObject { ["prefix"] = "module options" }))!;
+            foreach (var option in Caller.Of(context).IsReadOnly ? options : [])
+            {
+                if (($"{option!["type"]}", $"{option["allowed"]}", $"{option["value"]}") is ("str", "", not ""))
+                {
+                    option["value"] = "***";
+                }
+            }
+
+            await Responses.WriteAsync(context, options);
+        });
+
+        Task<JsonElement> AskAsync(HttpContext context, JsonObject command)
+        {
+            command["module"] = RouteScope.NameOf(context, "name");
+            return cluster.AskAsync(CephTarget.Mgr, command, context.RequestAborted);
+        }
+    }
+}

@@ -1,0 +1,77 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MgrPlatform.Plugins.Rest.History;
+using MgrPlatform.Plugins.Rest.Keys;
+using MgrPlatform.Plugins.Rest.Routes;
+using MgrPlatform.Plugins.Rest.Server;
+
+namespace MgrPlatform.Plugins.Rest.Overview;
+
+/// <summary>The cluster at a glance, in answers that stay small with ten thousand OSDs.</summary>
+internal static class OverviewRoutes
+{
+    private const string Root = RouteScope.Root + "/cluster";
+
+    private static readonly (string Rack, string Host) Nowhere = ("", "");
+
+    public static IEnumerable<RestRoute> Of(ClusterView cluster, ClusterStatus status, HistoryRecorder history, TimeProvider time) =>
+    [
+        new("GET", RouteScope.Root + "/session", "Whose key this is, and whether it may only read", static context => Responses.WriteAsync(
+            context, new JsonObject { ["name"] = Caller.Of(context).Name, ["read_only"] = Caller.Of(context).IsReadOnly })),
+        new("GET", Root + "/status", "What 'ceph -s' says; each health check with an explanation and a command", async context =>
+            await Responses.WriteAsync(context, await status.ReadAsync(cluster, time, context.RequestAborted))),
+        new("GET", Root + "/osd_usage", "Hosts with their rack and OSDs: [id, up, in, share used, latency in ms, groups]", async context =>
+        {
+            var tree = await cluster.GetAsync("osd_map_tree", context.RequestAborted);
+            var usage = await cluster.GetAsync("osd_usage", context.RequestAborted);
+            await Responses.WriteAsync(context, json => WriteHosts(json, tree, usage));
+        }),
+        new("GET", Root + "/pool_growth", "What each pool held in the last 14 days, and when it is full", async context =>
+            await Responses.WriteAsync(context, history.Pools.Describe(await cluster.GetAsync("df", context.RequestAborted)))),
+        new("GET", Root + "/pg_history", "Placement groups by state in the last hour", context =>
+            Responses.WriteAsync(context, history.Groups.ToJson())),
+    ];
+
+    private static void WriteHosts(Utf8JsonWriter json, JsonElement tree, JsonElement usage)
+    {
+        var nodes = tree.GetProperty("nodes").EnumerateArray().Concat(tree.GetProperty("stray").EnumerateArray())
+            .Select(static node => (Id: node.GetProperty("id").GetInt32(), Node: node)).ToList();
+        Dictionary<int, (string Rack, string Host)> places = [];
+        foreach (var (id, bucket) in nodes.Where(static node => node.Id < 0)) // A bucket comes before what lies in it.
+        {
+            var (place, name) = (places.GetValueOrDefault(id, Nowhere), $"{bucket.GetProperty("name")}");
+            place = $"{bucket.GetProperty("type")}" switch { "rack" => (name, ""), "host" => (place.Rack, name), _ => place };
+            foreach (var child in bucket.GetProperty("children").EnumerateArray())
+            {
+                places[child.GetInt32()] = place;
+            }
+        }
+
+        var figures = usage.EnumerateArray().ToDictionary(static row => row[0].GetInt32());
+        json.WriteStartArray();
+        foreach (var host in nodes.Where(static node => node.Id >= 0).GroupBy(osd => places.GetValueOrDefault(osd.Id, Nowhere)))
+        {
+            json.WriteStartObject();
+            json.WriteString("rack", host.Key.Rack);
+            json.WriteString("host", host.Key.Host);
+            json.WriteStartArray("osds");
+            foreach (var (id, osd) in host)
+            {
+                double Figure(int column) => figures.TryGetValue(id, out var row) ? row[column].GetDouble() : 0;
+                json.WriteStartArray();
+                json.WriteNumberValue(id);
+                json.WriteBooleanValue(osd.GetProperty("status").ValueEquals("up"));
+                json.WriteBooleanValue(osd.GetProperty("reweight").GetDouble() > 0);
+                json.WriteNumberValue(Figure(1) > 0 ? Math.Round(1 - (Figure(2) / Figure(1)), 4) : 0);
+                json.WriteNumberValue(Figure(3));
+                json.WriteNumberValue(Figure(5));
+                json.WriteEndArray();
+            }
+
+            json.WriteEndArray();
+            json.WriteEndObject();
+        }
+
+        json.WriteEndArray();
+    }
+}

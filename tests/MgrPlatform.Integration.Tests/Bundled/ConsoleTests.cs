@@ -1,0 +1,24 @@
+using System.Diagnostics;
+using MgrPlatform.Integration.Tests.Kit;
+using MgrPlatform.TestKit;
+using MgrPlatform.TestKit.Processes;
+
+namespace MgrPlatform.Integration.Tests.Bundled;
+
+/// <summary><c>console/test</c>, in a real browser.</summary>
+public sealed class ConsoleTests
+{
+    [Fact]
+    public async Task A_newcomer_works_with_the_console()
+    {
+        OfficialCeph.Need(Environment.GetEnvironmentVariable("CHROMIUM") ?? "/usr/bin/chromium", "chromium");
+        OfficialCeph.Need(RepositoryFolder.File("console/node_modules"), "npm and node 20.19");
+        var node = new ProcessStartInfo("node", ["--test-reporter=tap", RepositoryFolder.File("console/test/console.test.mjs")]);
+        node.Environment["MGRP"] = Mgrp.Program;
+
+        var run = await ToolRun.RunAsync(node, TimeSpan.FromMinutes(9), TestContext.Current.CancellationToken);
+
+        Assert.True(run.ExitCode == 0, run.Everything);
+        Assert.Matches("# pass [1-9]", run.Output);
+    }
+}
