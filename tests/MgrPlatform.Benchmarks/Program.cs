@@ -34,7 +34,7 @@ IBenchmark[] all =
     new ManagerRoundTrip(), new WholeProcess(), new RealStatus(), new OsdMapDump(), new PgReports(),
     new MessengerThroughput(), new ConnectionSetUp(),
     new QuorumWrites(), new LeaderLoss(), new ManagerLoss(), new MonthOfEpochs(),
-    new DaemonLoad(), new HundredModules(), new LongRun(),
+    new DaemonLoad(), new ScrapeCost(), new ConsoleSpeed(), new HundredModules(), new LongRun(),
 ];
 if (arguments.IsHelp)
 {

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
-using MgrPlatform.Benchmarks.Commands;
 using MgrPlatform.Benchmarks.Hosting;
 using MgrPlatform.TestKit.Processes;
 
@@ -22,7 +21,6 @@ internal sealed class CephManager : IAsyncDisposable
     private const string CephModules = "/usr/share/ceph/mgr";
     private static readonly string[] Needed = ["ceph", "ceph-mon", "ceph-mgr", "ceph-authtool", "monmaptool"];
     private static readonly string[] Modules = ["bench_py", "spin_py"];
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
 
     private readonly string _folder;
     private readonly List<Process> _daemons = [];
@@ -81,8 +79,7 @@ internal sealed class CephManager : IAsyncDisposable
             new BenchModule(module).Install(plugins);
         }
 
-        var program = Environment.GetEnvironmentVariable("MGRP") is { Length: > 0 } published ? published : WholeProcess.FindTool();
-        _daemons.Add(Tool.Start(new ProcessStartInfo(program,
+        _daemons.Add(Tool.Start(new ProcessStartInfo(Tool.Mgrp,
         [
             "mgr", "run", "--id", Ours, "-c", Conf, "-k", await MakeKeyAsync(Ours), "--state", Path.Combine(_folder, $"state.{Ours}"),
             "--plugin-path", plugins, "--log-file", Path.Combine(_folder, $"mgr.{Ours}.log"),
@@ -167,7 +164,7 @@ internal sealed class CephManager : IAsyncDisposable
         return keyring;
     }
 
-    private Task UntilActiveAsync(string manager) => UntilAsync(
+    private Task UntilActiveAsync(string manager) => Tool.UntilAsync(
         async () =>
         {
             using var map = JsonDocument.Parse(await CephAsync("mgr", "dump", "-f", "json"));
@@ -176,7 +173,7 @@ internal sealed class CephManager : IAsyncDisposable
         },
         $"mgr.{manager} is available");
 
-    private Task UntilStandsByAsync(string manager) => UntilAsync(
+    private Task UntilStandsByAsync(string manager) => Tool.UntilAsync(
         async () =>
         {
             using var map = JsonDocument.Parse(await CephAsync("mgr", "dump", "-f", "json"));
@@ -185,7 +182,7 @@ internal sealed class CephManager : IAsyncDisposable
         },
         $"mgr.{manager} stands by");
 
-    private Task UntilModulesAnswerAsync() => UntilAsync(
+    private Task UntilModulesAnswerAsync() => Tool.UntilAsync(
         async () =>
         {
             await Tool.RunAsync("/usr/bin/python3", [ClientScript, Conf, "0.01", "bench py", "spin py"]);
@@ -213,28 +210,4 @@ internal sealed class CephManager : IAsyncDisposable
         _daemons.Add(Tool.Start(new ProcessStartInfo(program, ["-c", Conf, "-f", .. arguments])));
 
     private Task<string> CephAsync(params string[] words) => Tool.RunAsync("ceph", ["-c", Conf, "--connect-timeout", "30", .. words]);
-
-    private static async Task UntilAsync(Func<Task<bool>> condition, string what)
-    {
-        var start = Stopwatch.GetTimestamp();
-        var last = "";
-        while (Stopwatch.GetElapsedTime(start) < Patience)
-        {
-            try
-            {
-                if (await condition())
-                {
-                    return;
-                }
-            }
-            catch (InvalidOperationException error)
-            {
-                last = error.Message;
-            }
-
-            await Task.Delay(TimeSpan.FromMilliseconds(500));
-        }
-
-        throw new TimeoutException($"after {Patience.TotalSeconds:0} s still not: {what}. {last}");
-    }
 }

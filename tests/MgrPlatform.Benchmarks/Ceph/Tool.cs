@@ -8,6 +8,9 @@ internal static class Tool
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
+    public static string Mgrp =>
+        Environment.GetEnvironmentVariable("MGRP") is { Length: > 0 } published ? published : Commands.WholeProcess.FindTool();
+
     /// <summary>The first folder of PATH that has the program, or null.</summary>
     public static string? Find(string name) =>
         (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Append("/usr/bin")
@@ -55,5 +58,29 @@ internal static class Tool
         {
             throw new InvalidOperationException($"{info.FileName} cannot be started: {error.Message}", error);
         }
+    }
+
+    public static async Task UntilAsync(Func<Task<bool>> condition, string what)
+    {
+        var start = Stopwatch.GetTimestamp();
+        var last = "";
+        while (Stopwatch.GetElapsedTime(start) < Patience)
+        {
+            try
+            {
+                if (await condition())
+                {
+                    return;
+                }
+            }
+            catch (InvalidOperationException error)
+            {
+                last = error.Message;
+            }
+
+            await Task.Delay(TimeSpan.FromMilliseconds(500));
+        }
+
+        throw new TimeoutException($"after {Patience.TotalSeconds:0} s still not: {what}. {last}");
     }
 }

@@ -9,8 +9,8 @@ namespace MgrPlatform.Benchmarks.Groups;
 /// <summary>Three pools with 10,041 placement groups on so many OSDs, each of which leads its share.</summary>
 internal sealed class PgScene(int osds)
 {
-    private const int Pools = 3;
-    private const uint GroupsPerPool = 3347;
+    public const int Pools = 3;
+    public const uint GroupsPerPool = 3347;
 
     public OsdMap Map(UTime now)
     {

@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Net;
 using System.Security.Cryptography;
 using System.Text.Json;
-using MgrPlatform.Benchmarks.Groups;
 using MgrPlatform.Benchmarks.Measuring;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Auth;
@@ -27,8 +26,6 @@ internal sealed class Crowd : IAsyncDisposable
     /// <summary>The first word of the command line that makes a process one.</summary>
     public const string Word = "as-crowd";
 
-    private const int Counters = 129;
-    private const int Rounds = 4;
     private const int AsksPerSecond = 20;
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(0.2); // Ceph's ms_initial_backoff.
@@ -44,9 +41,7 @@ internal sealed class Crowd : IAsyncDisposable
 
     private readonly EntityAddressVector _address;
     private readonly CrowdMember[] _daemons;
-    private readonly byte[][][] _groups;
-    private readonly byte[][] _first;
-    private readonly byte[][] _later;
+    private readonly CrowdReports _reports;
     private int _answers;
     private int _refused;
     private long _sent;
@@ -55,16 +50,7 @@ internal sealed class Crowd : IAsyncDisposable
     {
         _address = new EntityAddressVector([new EntityAddress(EntityAddressType.Msgr2, nonce, new IPEndPoint(IPAddress.Loopback, port))]);
         _daemons = new CrowdMember[count];
-        var scene = new PgScene(count);
-        _groups = [.. Enumerable.Range(1, Rounds).Select(scene.Reports)];
-        PerfCounterType[] types = [.. Enumerable.Range(0, Counters).Select(static number => new PerfCounterType(
-            $"osd.counter_{number:000}", "what it counts", "c", Kind(number), 5, PerfCounterUnit.None))];
-        var packed = PerfCounterSession.Pack(
-            types, [.. types.Select(static (_, at) => new PerfCounterValue((ulong)at * 1000, 10, 10))]);
-        _first = [.. Enumerable.Range(0, count).Select(
-            osd => MessageCodec.EncodeFront(new MMgrReport { DaemonName = $"{osd}", Declared = types, Packed = packed }))];
-        _later = [.. Enumerable.Range(0, count).Select(
-            osd => MessageCodec.EncodeFront(new MMgrReport { DaemonName = $"{osd}", Packed = packed }))];
+        _reports = new CrowdReports(count);
     }
 
     public static async Task<int> RunAsync(string[] words)
@@ -90,10 +76,6 @@ internal sealed class Crowd : IAsyncDisposable
     public ValueTask DisposeAsync() => _endpoint.DisposeAsync();
 
     private static void Say(CrowdAnswer answer) => Console.WriteLine(JsonSerializer.Serialize(answer));
-
-    private static PerfCounterKind Kind(int number) => number % 4 == 0
-        ? PerfCounterKind.Time | PerfCounterKind.Average
-        : PerfCounterKind.Number | PerfCounterKind.Counter;
 
     private CrowdMember Connect(EntityName name, Message? first, Action onAnswer, Action onRefused)
     {
@@ -136,7 +118,7 @@ internal sealed class Crowd : IAsyncDisposable
         var refused = _refused;
         for (var osd = 0; osd < _daemons.Length; osd++)
         {
-            Report(osd, _first[osd], round: 0);
+            Report(osd, round: 0, isFirst: true);
         }
 
         return new CrowdAnswer(_sent, took, 0, 0, refused);
@@ -179,7 +161,7 @@ internal sealed class Crowd : IAsyncDisposable
             for (; due < wanted; due++)
             {
                 var osd = (int)(due % _daemons.Length);
-                Report(osd, _later[osd], (int)(due / _daemons.Length % Rounds));
+                Report(osd, due / _daemons.Length, isFirst: false);
             }
 
             if (elapsed >= duration)
@@ -193,16 +175,9 @@ internal sealed class Crowd : IAsyncDisposable
         return new CrowdAnswer(_sent, Stopwatch.GetElapsedTime(start).TotalMilliseconds, samples.P50, samples.P99);
     }
 
-    private void Report(int osd, byte[] counters, int round)
+    private void Report(int osd, long round, bool isFirst)
     {
-        var connection = _daemons[osd].Connection;
-        var (report, stats) = (MMgrReport.KindOf, MPGStats.KindOf);
-        if (!connection.Send(new OutgoingMessage((ushort)report.Type, report.Version, report.OldestReader, counters))
-            || !connection.Send(new OutgoingMessage((ushort)stats.Type, stats.Version, stats.OldestReader, _groups[round][osd])))
-        {
-            throw new InvalidOperationException($"osd.{osd} cannot send: its connection is {_daemons[osd].Closed ?? "full"}");
-        }
-
+        _reports.Send(_daemons[osd], osd, round, isFirst);
         _sent++;
     }
 

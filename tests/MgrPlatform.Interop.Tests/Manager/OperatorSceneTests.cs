@@ -16,6 +16,16 @@ public sealed class OperatorSceneTests
         await ShellScript.RunAsync($"tests/assets/manager/{scene}.sh", ShellScript.Mgrp);
     }
 
+    [Theory]
+    [InlineData(CephRelease.Pacific)]
+    [InlineData(CephRelease.Reef)]
+    [InlineData(CephRelease.Tentacle)]
+    public async Task Our_metrics_are_those_of_Cephs_module(CephRelease release)
+    {
+        ClusterFixture.Need(release);
+        await ShellScript.RunAsync("tests/assets/manager/metrics.sh", ShellScript.Mgrp, CephInstallation.Of(release).Root);
+    }
+
     [Fact]
     public async Task Cephadm_manages_two_hosts()
     {

@@ -15,18 +15,20 @@ leave() {
 }
 trap leave EXIT
 
+get() { no_proxy='*' /usr/bin/python3 -c 'import sys, urllib.request as web; print(web.urlopen(sys.argv[1]).read().decode())' "http://127.0.0.1:$1"; }
+
 # cluster PORT OSDS [LINE...]
 cluster() {
   GLOBAL_LINES=$(printf '%s\n' 'osd_class_dir = /usr/lib/x86_64-linux-gnu/rados-classes' 'osd_pool_default_pg_autoscale_mode = off' "${@:3}") \
     bash "$assets/ceph/real-cluster.sh" up "$work" "$1" "$2"
 }
 
-# manager NAME [MODULES [PYTHON]]
+# manager NAME [MODULES [PYTHON]]; $first_plugins come before the modules
 manager() {
   mkdir -p "mgr.$1"
   [ -e "mgr.$1/keyring" ] || ceph auth get-or-create "mgr.$1" mon 'profile mgr' osd 'allow *' mds 'allow *' > "mgr.$1/keyring"
-  "$mgrp" mgr run --id "$1" -c "$CEPH_CONF" -k "$work/mgr.$1/keyring" --plugin-path "${2:-/usr/share/ceph/mgr}" \
-    --python "${3:-/usr/bin/python3}" >> "mgr.$1.out" 2>&1 &
+  "$mgrp" mgr run --id "$1" -c "$CEPH_CONF" -k "$work/mgr.$1/keyring" ${first_plugins:+--plugin-path "$first_plugins"} \
+    --plugin-path "${2:-/usr/share/ceph/mgr}" --python "${3:-/usr/bin/python3}" >> "mgr.$1.out" 2>&1 &
   echo $! > "mgr.$1.pid"
 }
 

@@ -2,7 +2,6 @@
 # modules.sh MGRP: what Ceph expects of a manager and its modules, with two of ours.
 . "$(dirname "$0")/common.sh"
 NO_MGR=1 cluster 31620 3
-get() { curl -s --noproxy '*' "http://127.0.0.1:$1"; }
 code() { "$@" > /dev/null 2>&1 && echo 0 || echo $?; }
 manager y
 active y

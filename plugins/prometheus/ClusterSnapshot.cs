@@ -1,0 +1,76 @@
+using System.Text.Json;
+using MgrPlatform.PluginSdk;
+
+namespace MgrPlatform.Plugins.Prometheus;
+
+/// <summary>All that a scrape reads, fetched before its first byte is sent: until then it can still fail with a status.</summary>
+/// <param name="Major">Of Ceph's version: 16.</param>
+/// <param name="Services">By <c>osd.0</c>: its host, and what <c>list_servers</c> says of it.</param>
+/// <param name="Mirrors">The metadata of each rbd-mirror, by its name.</param>
+internal sealed record ClusterSnapshot(
+    int Major,
+    string Release,
+    IReadOnlyDictionary<string, JsonElement> Documents,
+    IReadOnlyDictionary<string, (string Host, JsonElement Service)> Services,
+    IReadOnlyDictionary<string, JsonElement> Mirrors)
+{
+    private static readonly string[] Names =
+    [
+        "health", "mon_status", "df", "osd_pool_stats", "pool_stats", "pg_summary", "fs_map", "mgr_map", "osd_map", "osd_map_crush",
+        "osd_metadata", "osd_usage", "daemon_health_metrics",
+    ];
+
+    public JsonElement this[string name] => Documents.GetValueOrDefault(name);
+
+    public static int MajorOf(ModuleIdentity identity) =>
+        identity.CephVersion.Split(' ', '.') is [_, _, var number, ..] && int.TryParse(number, out var major) ? major : 16;
+
+    /// <returns>Null right after a take-over: empty pools and unknown groups would fire alerts.</returns>
+    public static async Task<ClusterSnapshot?> ReadAsync(ModuleHost host, CancellationToken cancellationToken)
+    {
+        if ((await ReadAsync(host, "pg_ready", cancellationToken)).At("pg_ready").ValueKind != JsonValueKind.True)
+        {
+            return null;
+        }
+
+        Dictionary<string, JsonElement> documents = [], mirrors = [];
+        foreach (var name in Names)
+        {
+            if ((documents[name] = await ReadAsync(host, name, cancellationToken)).ValueKind == JsonValueKind.Undefined)
+            {
+                return null;
+            }
+        }
+
+        Dictionary<string, (string, JsonElement)> services = [];
+        foreach (var server in (await host.ListServersAsync(cancellationToken)).Items())
+        {
+            foreach (var service in server.Items("services"))
+            {
+                var (type, id) = (service.Text("type"), service.Text("id"));
+                services[$"{type}.{id}"] = (server.Text("hostname"), service);
+                if (type == "rbd-mirror" && await host.GetMetadataAsync(type, id, cancellationToken) is { } metadata)
+                {
+                    mirrors[$"{type}.{id}"] = metadata;
+                }
+            }
+        }
+
+        return new ClusterSnapshot(MajorOf(host.Identity), host.Identity.Release, documents, services, mirrors);
+    }
+
+    /// <summary>A document, out of its envelope when it is the monitors' text.</summary>
+    public static async Task<JsonElement> ReadAsync(ModuleHost host, string name, CancellationToken cancellationToken)
+    {
+        var root = (await host.GetAsync(name, cancellationToken))?.Root ?? default;
+        return name is "health" or "mon_status" && root.Text("json") is { Length: > 0 } text ? JsonElement.Parse(text) : root;
+    }
+
+    /// <summary>The labels that every daemon's metadata has, and more.</summary>
+    public byte[] Describe(string daemon, params (string, string)[] more)
+    {
+        var (host, service) = Services.GetValueOrDefault(daemon);
+        return MetricWriter.Labels(
+            [("ceph_daemon", daemon), ("hostname", host ?? ""), ("ceph_version", service.Text("ceph_version")), .. more]);
+    }
+}

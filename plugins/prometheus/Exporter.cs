@@ -1,0 +1,93 @@
+using System.IO.Compression;
+using System.IO.Pipelines;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MgrPlatform.Plugins.Prometheus.Images;
+using MgrPlatform.Plugins.Prometheus.Metrics;
+using MgrPlatform.PluginSdk;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Primitives;
+
+namespace MgrPlatform.Plugins.Prometheus;
+
+/// <summary>Answers <c>/metrics</c>, from the cluster's state of that moment.</summary>
+internal sealed class Exporter(ModuleHost host, ImageStats images) : IDisposable
+{
+    private const string OpenMetrics = "application/openmetrics-text";
+
+    // The port asks for no key: whoever reaches it gets so much of the manager, and no more.
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
+    private readonly SemaphoreSlim _turns = new(4);
+
+    private long _scrapes;
+    private long _ticks;
+
+    public async Task AnswerAsync(HttpContext context, bool withCounters)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
+        limit.CancelAfter(Limit);
+        await _turns.WaitAsync(limit.Token);
+        try
+        {
+            await ScrapeAsync(context, withCounters, limit.Token);
+        }
+        finally
+        {
+            _turns.Release();
+        }
+    }
+
+    public void Dispose() => _turns.Dispose();
+
+    private async Task ScrapeAsync(HttpContext context, bool withCounters, CancellationToken cancellationToken)
+    {
+        var begun = host.Time.GetTimestamp();
+        var response = context.Response;
+        if (await ClusterSnapshot.ReadAsync(host, cancellationToken) is not { } cluster)
+        {
+            response.StatusCode = StatusCodes.Status503ServiceUnavailable;
+            await response.WriteAsync("the manager has just taken over, and waits for the daemons' reports\n", cancellationToken);
+            return;
+        }
+
+        var modules = await host.SendCommandAsync(
+            CephTarget.Mgr, new JsonObject { ["prefix"] = "module ls", ["format"] = "json" }, cancellationToken);
+        using var table = await host.GetCounterTableAsync(cancellationToken);
+        var counters = new CounterMetrics(table);
+        counters.AddManager(host.Identity.MgrId);
+        if (withCounters)
+        {
+            counters.AddDaemons(cluster.Major);
+        }
+
+        var asked = context.Request.GetTypedHeaders();
+        var isOpen = asked.Accept.MaxBy(static type => type.Quality ?? 1)?.MediaType == OpenMetrics;
+        var isZipped = asked.AcceptEncoding.Any(static coding => coding.Value == "gzip" && coding.Quality != 0);
+        response.ContentType = isOpen ? $"{OpenMetrics}; version=1.0.0; charset=utf-8" : "text/plain; version=0.0.4; charset=utf-8";
+        response.Headers.ContentEncoding = isZipped ? "gzip" : default(StringValues);
+        var output = PipeWriter.Create(
+            isZipped ? new GZipStream(response.Body, CompressionLevel.Fastest, leaveOpen: true) : response.Body,
+            new StreamPipeWriterOptions(minimumBufferSize: 64 * 1024, leaveOpen: !isZipped));
+
+        var writer = new MetricWriter(output, isOpen);
+        var history = HealthHistory.Parse(host.Store.Get(HealthHistory.Key)).With(cluster["health"], host.Time.GetUtcNow(), int.MaxValue);
+        DaemonMetrics.Write(writer, cluster, history);
+        OsdMetrics.Write(writer, cluster);
+        PoolMetrics.Write(writer, cluster);
+        ModuleMetrics.Write(writer, modules.IsSuccess ? JsonElement.Parse(modules.Output) : default);
+        await counters.WriteAsync(writer, cancellationToken);
+        await images.WriteAsync(writer, cancellationToken);
+        WriteOwnTime(writer, host.Time.GetElapsedTime(begun));
+        await writer.EndAsync(cancellationToken);
+        await output.CompleteAsync();
+    }
+
+    private void WriteOwnTime(MetricWriter writer, TimeSpan took)
+    {
+        var labels = MetricWriter.Labels(("method", "collect"));
+        writer.Family("ceph_prometheus_collect_duration_seconds_sum", "counter", "Time spent on scrapes");
+        writer.Sample(labels, TimeSpan.FromTicks(Interlocked.Add(ref _ticks, took.Ticks)).TotalSeconds);
+        writer.Family("ceph_prometheus_collect_duration_seconds_count", "counter", "Scrapes");
+        writer.Sample(labels, Interlocked.Increment(ref _scrapes));
+    }
+}

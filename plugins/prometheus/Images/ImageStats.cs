@@ -1,0 +1,156 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MgrPlatform.PluginSdk;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Plugins.Prometheus.Images;
+
+/// <summary>
+/// The traffic of each RBD image in <c>rbd_stats_pools</c>. One loop keeps it, apart from scrapes: a pool that does not answer must not
+/// take away the metrics that tell of it.
+/// </summary>
+internal sealed class ImageStats(ModuleHost host, ILogger log)
+{
+    private static readonly string[] Counters = ["write_ops", "read_ops", "write_bytes", "read_bytes", "write_latency", "read_latency"];
+
+    // Images in the trash have traffic too, and no listing will name them.
+    private static readonly TimeSpan ShortestRefresh = TimeSpan.FromSeconds(30);
+
+    private readonly bool _listsAll = ClusterSnapshot.MajorOf(host.Identity) >= 20;
+    private volatile Dictionary<(string Pool, string Namespace, string Id), Image> _images = [];
+    private string _listedFor = "";
+    private DateTimeOffset _listedAt;
+    private long? _query;
+    private string _problem = "";
+
+    /// <param name="wanted"><c>pool</c> or <c>pool/namespace</c>, with commas or blanks; <c>*</c> for any.</param>
+    public async Task UpdateAsync(string wanted, TimeSpan refresh, CancellationToken cancellationToken)
+    {
+        var age = host.Time.GetUtcNow() - _listedAt;
+        if (_listedFor.Length == 0 && wanted.Length == 0 && !_listsAll)
+        {
+            return;
+        }
+
+        var choice = wanted.Split([',', ' ', '\t', '\n'], StringSplitOptions.RemoveEmptyEntries)
+            .Select(static one => one.Split('/')).ToList();
+        bool IsChosen(string pool, string? space) => choice.Any(one =>
+            (one[0] == "*" || one[0] == pool) && (space is null || one is [_] or [_, "" or "*"] || one[1] == space));
+        var pools = (await ClusterSnapshot.ReadAsync(host, "osd_map", cancellationToken)).Items("pools")
+            .Where(static pool => pool.At("application_metadata").At("rbd").ValueKind == JsonValueKind.Object)
+            .Select(static pool => (Id: pool.Text("pool"), Name: pool.Text("pool_name")))
+            .Where(pool => _listsAll || IsChosen(pool.Name, null)).ToList();
+        var rows = _query is { } query ? (await host.TakePerfQueryAsync(query, cancellationToken)).Items("rows") : [];
+        var purpose = wanted + string.Concat(pools);
+        if (purpose != _listedFor)
+        {
+            await AskAsync([.. pools.Where(pool => IsChosen(pool.Name, null)).Select(static pool => pool.Id)], cancellationToken);
+        }
+
+        if (purpose != _listedFor || age > refresh || (age > ShortestRefresh && rows.Any(row => !_images.ContainsKey(KeyOf(row)))))
+        {
+            var login = await host.GetRadosLoginAsync(cancellationToken);
+            await Task.Run(() => List(login, pools, IsChosen), cancellationToken).WaitAsync(cancellationToken);
+            (_listedFor, _listedAt) = (purpose, host.Time.GetUtcNow());
+        }
+
+        foreach (var row in rows)
+        {
+            _images.GetValueOrDefault(KeyOf(row))?.Add(row.Items("counters"));
+        }
+    }
+
+    public async Task WriteAsync(MetricWriter writer, CancellationToken cancellationToken)
+    {
+        var images = _images;
+        if (_listsAll)
+        {
+            writer.Family(
+                "ceph_rbd_image_metadata", "untyped", "Each image", images.Where(static image => image.Key.Namespace.Length == 0),
+                static image => (MetricWriter.Labels(("pool_id", image.Key.Pool), ("image_name", image.Value.Name)), 1));
+        }
+
+        var counted = images.Values.Where(static image => image.Labels is not null).ToList();
+        foreach (var (place, counter) in counted.Count > 0 ? Counters.Index() : [])
+        {
+            string[] endings = counter.EndsWith("latency", StringComparison.Ordinal) ? ["_sum", "_count"] : [""];
+            foreach (var (half, ending) in endings.Index())
+            {
+                writer.Family($"ceph_rbd_{counter}{ending}", "counter", $"An image's {counter}; times are in ns", counted, image => (
+                    image.Labels!, image.Sums[(2 * place) + half]));
+                await writer.SendAsync(cancellationToken);
+            }
+        }
+    }
+
+    /// <summary>The objects of an image with a pool for its data have the image's own pool in their name.</summary>
+    private static (string, string, string) KeyOf(JsonElement row)
+    {
+        var key = row.At("key");
+        return ($"{key[2][0]}" is { Length: > 0 } own ? own : $"{key[0][0]}", $"{key[1][0]}", $"{key[2][1]}");
+    }
+
+    private async Task AskAsync(string[] pools, CancellationToken cancellationToken)
+    {
+        static JsonObject Key(string type, string regex) => new() { ["type"] = type, ["regex"] = regex };
+        await (_query is { } old ? host.RemovePerfQueryAsync(old, cancellationToken) : Task.CompletedTask);
+        _query = pools.Length == 0 ? null : await host.AddPerfQueryAsync(
+            "osd",
+            new JsonObject
+            {
+                ["key_descriptor"] = new JsonArray(
+                    Key("pool_id", $"^({string.Join('|', pools)})$"),
+                    Key("namespace", "^(.*)$"),
+                    Key("object_name", @"^(?:rbd|journal)_data\.(?:(\d+)\.)?([^.]+)\.")),
+                ["performance_counter_descriptors"] = new JsonArray([.. Counters.Select(static name => (JsonNode)name)]),
+            },
+            cancellationToken);
+    }
+
+    private void List(JsonElement login, List<(string Id, string Name)> pools, Func<string, string, bool> isChosen)
+    {
+        try
+        {
+            using var directory = new ImageDirectory();
+            if (pools.Count > 0)
+            {
+                directory.Connect(login);
+            }
+
+            Dictionary<(string, string, string), Image> found = [];
+            foreach (var pool in pools)
+            {
+                foreach (var (space, id, name) in directory.List(long.Parse(pool.Id, CultureInfo.InvariantCulture)))
+                {
+                    found[(pool.Id, space, id)] = new Image(
+                        name,
+                        isChosen(pool.Name, space) ? MetricWriter.Labels(("pool", pool.Name), ("namespace", space), ("image", name)) : null,
+                        _images.GetValueOrDefault((pool.Id, space, id))?.Sums ?? new double[2 * Counters.Length]);
+                }
+            }
+
+            (_images, _problem) = (found, "");
+        }
+        catch (Exception error) when (error is IOException or DllNotFoundException)
+        {
+            var problem = error is IOException ? error.Message : "install librbd1 on this host";
+            if (problem != _problem)
+            {
+                log.LogWarning("Images cannot be listed, so new ones have no metrics: {Problem}", _problem = problem);
+            }
+        }
+    }
+
+    /// <param name="Labels">Null when its traffic is not asked for.</param>
+    private sealed record Image(string Name, byte[]? Labels, double[] Sums)
+    {
+        public void Add(IEnumerable<JsonElement> pairs)
+        {
+            foreach (var (place, value) in pairs.SelectMany(JsonMembers.Items).Index())
+            {
+                Sums[place] += value.GetDouble();
+            }
+        }
+    }
+}

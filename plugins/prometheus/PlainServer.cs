@@ -1,0 +1,60 @@
+using System.Net;
+using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.AspNetCore.Hosting.Server.Features;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Options;
+
+namespace MgrPlatform.Plugins.Prometheus;
+
+/// <summary>Kestrel with one handler, and nothing else of ASP.NET.</summary>
+internal sealed class PlainServer : IHttpApplication<HttpContext>, IAsyncDisposable
+{
+    private readonly KestrelServer _kestrel;
+    private readonly RequestDelegate _handler;
+    private readonly ILogger _log;
+
+    public PlainServer(IPEndPoint place, RequestDelegate handler, ILogger log)
+    {
+        (_handler, _log) = (handler, log);
+        var options = new KestrelServerOptions { AddServerHeader = false };
+        options.Limits.MaxConcurrentConnections = 100;
+        options.Limits.MaxRequestBodySize = 0;
+        options.Limits.MaxResponseBufferSize = 512 * 1024;
+        options.Limits.RequestHeadersTimeout = TimeSpan.FromSeconds(10);
+        options.Listen(place);
+        var transport = new SocketTransportFactory(Options.Create(new SocketTransportOptions()), NullLoggerFactory.Instance);
+        _kestrel = new KestrelServer(Options.Create(options), transport, NullLoggerFactory.Instance);
+    }
+
+    /// <returns>The port that it listens on.</returns>
+    public async Task<int> StartAsync(CancellationToken cancellationToken)
+    {
+        await _kestrel.StartAsync(this, cancellationToken);
+        return new Uri(_kestrel.Features.Get<IServerAddressesFeature>()!.Addresses.First()).Port;
+    }
+
+    public HttpContext CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
+
+    public Task ProcessRequestAsync(HttpContext context) => _handler(context);
+
+    /// <summary>Kestrel has cut the answer off, so that nobody takes half of the metrics for all.</summary>
+    public void DisposeContext(HttpContext context, Exception? exception)
+    {
+        if (exception is not (null or OperationCanceledException))
+        {
+            _log.LogError(exception, "A request failed");
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(1));
+        await _kestrel.StopAsync(limit.Token);
+        _kestrel.Dispose();
+    }
+}

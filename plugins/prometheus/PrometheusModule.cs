@@ -1,0 +1,189 @@
+using System.Net;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MgrPlatform.Plugins.Prometheus.Images;
+using MgrPlatform.PluginSdk;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Plugins.Prometheus;
+
+/// <summary>The cluster's metrics for Prometheus, under the names, the port and the options of Ceph's own module.</summary>
+public sealed class PrometheusModule : MgrModule
+{
+    private const int DefaultPort = 9283;
+    private const string NoCache = "Without effect: every scrape reads the state of its moment";
+
+    private static readonly TimeSpan Beat = TimeSpan.FromSeconds(1);
+
+    [ModuleOption(Description = "Address to listen on; :: listens everywhere", Localized = true)]
+    public string ServerAddr { get; private set; } = "::";
+
+    [ModuleOption(Description = "Port to listen on", Localized = true, Min = 0, Max = 65535)]
+    public int ServerPort { get; private set; } = DefaultPort;
+
+    [ModuleOption(Description = "Leave daemons' counters to ceph-exporter. While it is not set, that is so from 18.2 on")]
+    public bool ExcludePerfCounters { get; private set; } = true;
+
+    [ModuleOption(Description = "Pools, or pool/namespace, whose images get metrics of their own; * for all", Localized = true)]
+    public string RbdStatsPools { get; private set; } = "";
+
+    [ModuleOption(Description = "Seconds between two listings of images", Min = 1, Localized = true)]
+    public int RbdStatsPoolsRefreshInterval { get; private set; } = 300;
+
+    [ModuleOption(Description = "What a standby answers at /: a link to the active manager, or an error", Allowed = ["default", "error"])]
+    public string StandbyBehaviour { get; private set; } = "default";
+
+    [ModuleOption(Description = "The status of that error", Min = 400, Max = 599)]
+    public int StandbyErrorStatusCode { get; private set; } = 500;
+
+    [ModuleOption(Description = "So many health checks are remembered", Min = 1)]
+    public int HealthcheckHistoryMaxEntries { get; private set; } = 1000;
+
+    [ModuleOption(Description = NoCache)]
+    public bool Cache { get; private set; } = true;
+
+    [ModuleOption(Description = NoCache)]
+    public double ScrapeInterval { get; private set; } = 15;
+
+    [ModuleOption(Description = NoCache)]
+    public string StaleCacheStrategy { get; private set; } = "log";
+
+    private bool WithCounters =>
+        Host.Options.Find("exclude_perf_counters") is null ? ClusterSnapshot.MajorOf(Host.Identity) < 18 : !ExcludePerfCounters;
+
+    private HealthHistory History => HealthHistory.Parse(Host.Store.Get(HealthHistory.Key));
+
+    [ModuleCommand("prometheus file_sd_config", Permission = "r", Description = "List the managers for Prometheus' file_sd_configs")]
+    public async Task<string> ListTargetsAsync(CancellationToken cancellationToken)
+    {
+        var targets = from server in (await Host.ListServersAsync(cancellationToken)).Items()
+                      from service in server.Items("services")
+                      where service.Text("type") == "mgr"
+                      let port = Host.Options.FindCommon($"{service.Text("id")}/server_port") ?? Host.Options.FindCommon("server_port")
+                      select $"{server.Text("hostname")}:{port ?? $"{DefaultPort}"}";
+        return JsonSerializer.Serialize(new[] { new { targets, labels = new { } } });
+    }
+
+    [ModuleCommand("healthcheck history ls", Permission = "r", Description = "List the health checks that were ever raised")]
+    public object ListHistory(CommandContext context) =>
+        context.Format is "json" or "json-pretty" or "yaml" ? JsonNode.Parse(History.ToJson())! : History.ToTable();
+
+    [ModuleCommand("healthcheck history clear", Description = "Forget the health checks that were raised")]
+    public async Task<string> ClearHistoryAsync(CancellationToken cancellationToken)
+    {
+        await Host.Store.SetAsync(HealthHistory.Key, "{}", cancellationToken);
+        return "healthcheck history cleared";
+    }
+
+    protected override async Task ServeAsync(CancellationToken cancellationToken)
+    {
+        var images = new ImageStats(Host, Log);
+        using var exporter = new Exporter(Host, images);
+        await using var listener = new Listener(Host, context => AnswerAsync(context, exporter), Log);
+        await await Task.WhenAny(
+            RepeatAsync(Beat, () => ListenAsync(listener, cancellationToken), cancellationToken),
+            RepeatAsync(5 * Beat, () => KeepHistoryAsync(cancellationToken), cancellationToken),
+            RepeatAsync(
+                5 * Beat,
+                () => images.UpdateAsync(RbdStatsPools, TimeSpan.FromSeconds(RbdStatsPoolsRefreshInterval), cancellationToken),
+                cancellationToken));
+    }
+
+    protected override async Task ServeStandbyAsync(CancellationToken cancellationToken)
+    {
+        await using var listener = new Listener(Host, AnswerAsStandbyAsync, Log);
+        await RepeatAsync(Beat, FollowAsync, cancellationToken);
+
+        // Two managers of one host may have one port, and then it is the active one's.
+        async Task FollowAsync()
+        {
+            if (await Host.GetActiveUriAsync(cancellationToken) is { } active)
+            {
+                await listener.FollowAsync(ServerAddr, ServerPort, active, cancellationToken);
+            }
+        }
+    }
+
+    private static Task LinkAsync(HttpContext context, string root)
+    {
+        context.Response.ContentType = "text/html; charset=utf-8";
+        return context.Response.WriteAsync(
+            $"<!DOCTYPE html><title>Ceph Exporter</title><a href='{WebUtility.HtmlEncode(root)}metrics'>Metrics</a>\n",
+            context.RequestAborted);
+    }
+
+    /// <summary>Monitors that are away are no reason to stop exporting.</summary>
+    private async Task RepeatAsync(TimeSpan pause, Func<Task> step, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            try
+            {
+                await step();
+            }
+            catch (ModuleCallException refused)
+            {
+                Log.LogWarning("{Refusal}", refused.Message);
+            }
+
+            await Task.Delay(pause, Host.Time, cancellationToken);
+        }
+    }
+
+    private async Task ListenAsync(Listener listener, CancellationToken cancellationToken)
+    {
+        if (await listener.FollowAsync(ServerAddr, ServerPort, null, cancellationToken))
+        {
+            await Host.SetUriAsync(listener.Uri, cancellationToken);
+            await Host.Health.SetAsync(
+                listener.Problem is { } problem ? [new("PROMETHEUS_NOT_LISTENING", $"module prometheus does not listen: {problem}")] : [],
+                cancellationToken);
+        }
+    }
+
+    private async Task KeepHistoryAsync(CancellationToken cancellationToken)
+    {
+        var health = await ClusterSnapshot.ReadAsync(Host, "health", cancellationToken);
+        var before = History;
+        var now = before.With(health, Host.Time.GetUtcNow(), HealthcheckHistoryMaxEntries);
+        if (health.ValueKind == JsonValueKind.Object && !now.Checks.SequenceEqual(before.Checks))
+        {
+            await Host.Store.SetAsync(HealthHistory.Key, now.ToJson(), cancellationToken);
+        }
+    }
+
+    private async Task AnswerAsync(HttpContext context, Exporter exporter)
+    {
+        switch (context.Request.Path.Value?.TrimEnd('/'))
+        {
+            case "/metrics":
+                await exporter.AnswerAsync(context, WithCounters);
+                break;
+            case "/sd/prometheus/sd-config":
+                context.Response.ContentType = "application/json";
+                var isOurs = context.Request.Query["service"].ToString() is "" or "ceph" or "mgr-prometheus";
+                await context.Response.WriteAsync(isOurs ? await ListTargetsAsync(context.RequestAborted) : "[]", context.RequestAborted);
+                break;
+            default:
+                await LinkAsync(context, "/");
+                break;
+        }
+    }
+
+    private async Task AnswerAsStandbyAsync(HttpContext context)
+    {
+        if (context.Request.Path.StartsWithSegments("/metrics"))
+        {
+            context.Response.ContentType = "text/plain"; // Empty: Prometheus scrapes all managers, and must get each series once.
+        }
+        else if (StandbyBehaviour == "error")
+        {
+            context.Response.StatusCode = StandbyErrorStatusCode;
+        }
+        else
+        {
+            await LinkAsync(context, $"{await Host.GetActiveUriAsync(context.RequestAborted)}");
+        }
+    }
+}
