@@ -32,6 +32,7 @@ public static class CommandAdmission
         var needs = isAdmin ? CommandPermission.Everything : entry.Declaration.Permission;
         var asked = new CommandPermission(entry.Module, entry.Prefix, binding.Arguments, needs) { Service = entry.Service };
         return request.Caller.IsAllowed(asked) ? null : CommandResult.Failure(
-            Errno.AccessDenied, $"{request.Caller.Entity} may not send '{entry.Prefix}': its mgr capabilities lack '{needs}' for it");
+            Errno.AccessDenied,
+            $"access denied: {request.Caller.Entity} may not send '{entry.Prefix}': its mgr capabilities lack '{needs}' for it");
     }
 }

@@ -23,4 +23,7 @@ public enum CommandTraits
 
     /// <summary>It needs <c>allow *</c>. A declaration cannot say so: Ceph's monitors know only the letters r, w and x.</summary>
     Admin = 1 << 5,
+
+    /// <summary>It stores what a monitor of format 1 would misread, and waits for the last of those to be upgraded.</summary>
+    Format2 = 1 << 6,
 }

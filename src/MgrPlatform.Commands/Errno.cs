@@ -17,6 +17,7 @@ public static class Errno
     public const int NoSpace = 28;             // ENOSPC
     public const int OutOfRange = 34;          // ERANGE
     public const int NotImplemented = 38;      // ENOSYS
+    public const int NotEmpty = 39; // ENOTEMPTY
     public const int NotSupported = 95;        // EOPNOTSUPP
     public const int AddressInUse = 98;        // EADDRINUSE
     public const int AddressNotAvailable = 99; // EADDRNOTAVAIL

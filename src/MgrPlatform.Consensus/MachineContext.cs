@@ -91,6 +91,9 @@ internal sealed class MachineContext(QuorumIdentity identity, QuorumOptions opti
         Emit(new QuorumEffect.SetTimer(timer, Now + wait));
     }
 
+    /// <summary>A timer after which others are given up on.</summary>
+    public void AwaitOthers(QuorumTimer timer, TimeSpan wait) => SetTimer(timer, wait * Peers.Patience);
+
     public bool IsSet(QuorumTimer timer) => _timers.ContainsKey(timer);
 
     public void CancelTimer(QuorumTimer timer)

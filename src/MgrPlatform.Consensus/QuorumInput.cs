@@ -32,6 +32,11 @@ public abstract record QuorumInput
     public sealed record StoreFailed(string Reason) : QuorumInput;
 
     /// <summary>
+    /// The machine is so busy that all takes so many times as long, and a silent member is more likely late than dead. No lease changes.
+    /// </summary>
+    public sealed record Slowed(double Factor) : QuorumInput;
+
+    /// <summary>
     /// Somebody wants this committed. Everything that waits while a round runs goes into the next one together, in order.
     /// Prepare it from the store only while <see cref="QuorumMachine.IsRecovered"/>: a leader that has just won may lack what others
     /// committed. Answered once, by <see cref="QuorumEffect.ProposalFinished"/>.

@@ -150,6 +150,9 @@ public sealed class QuorumMachine
             case QuorumInput.Stored stored:
                 _context.Stored(stored.Number);
                 break;
+            case QuorumInput.Slowed slowed:
+                _context.Peers.Patience = slowed.Factor;
+                break;
             case QuorumInput.StoreFailed failed:
                 Exit(ExitReason.StoreFailed, failed.Reason);
                 break;

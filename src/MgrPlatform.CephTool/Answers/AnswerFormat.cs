@@ -34,7 +34,7 @@ public sealed record AnswerFormat(string? Requested, AnswerRendering Rendering, 
             not null when text.StartsWith(ScribanPrefix, StringComparison.Ordinal) =>
                 new AnswerFormat("json", AnswerRendering.Template, ReadTemplate(text[ScribanPrefix.Length..])) { Templates = Scriban },
             null => new AnswerFormat(null, AnswerRendering.AsIs),
-            "plain" or "json" or "json-pretty" => new AnswerFormat(text, AnswerRendering.AsIs),
+            "plain" or "json" or "json-pretty" or "xml" or "xml-pretty" => new AnswerFormat(text, AnswerRendering.AsIs),
             "yaml" => new AnswerFormat("json", AnswerRendering.Yaml),
             _ => throw new CommandLineException(
                 $"ceph: no format '{text}'; use json, json-pretty, yaml, plain, scriban='{{{{ key }}}}' or template='{{{{key}}}}'"),

@@ -7,13 +7,19 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Cli.AsCeph;
 
 /// <summary>A log in Ceph's format (time, thread, level, text), in the places that Ceph's options name.</summary>
-internal sealed class CephLog(string program, TimeProvider time, TextWriter stderr, string journal = "/run/systemd/journal/socket")
+internal sealed class CephLog(string program, TimeProvider time, TextWriter stderr, string journal = CephLog.JournalSocket)
     : ILoggerProvider, IAsyncDisposable
 {
+    public const string JournalSocket = "/run/systemd/journal/socket";
+
     private readonly Lock _lock = new();
     private Places _places = new("", false, true, false, "");
     private LogFile? _file;
     private Task _closing = Task.CompletedTask;
+
+    /// <summary>A record a line: text after a line end must not become a field.</summary>
+    public static bool TrySend(string socket, string fields, string text) =>
+        text.Split('\n').All(part => Datagram.TrySend(socket, Encoding.UTF8.GetBytes($"{fields}\nMESSAGE={part}\n")));
 
     public ILogger CreateLogger(string categoryName) => new LineLogger(
         categoryName, (level, category, text, error) => Write(level, $"{category}: {text}{(error is null ? "" : $"\n{error}")}"));
@@ -37,7 +43,7 @@ internal sealed class CephLog(string program, TimeProvider time, TextWriter stde
         }
     }
 
-    public void Reopen()
+    public void Reopen(string cause = "SIGHUP")
     {
         lock (_lock)
         {
@@ -47,7 +53,7 @@ internal sealed class CephLog(string program, TimeProvider time, TextWriter stde
                 Open();
             }
 
-            Write(LogLevel.Information, "received SIGHUP: the log is opened anew");
+            Write(LogLevel.Information, $"received {cause}: the log is opened anew");
         }
     }
 
@@ -69,9 +75,7 @@ internal sealed class CephLog(string program, TimeProvider time, TextWriter stde
         {
             _file?.Write(line);
 
-            // A record a line: text after a line end must not become a field.
-            var isLost = (_places.Journal && !text.Split('\n').All(part => Datagram.TrySend(
-                    journal, Encoding.UTF8.GetBytes($"PRIORITY={priority}\nSYSLOG_IDENTIFIER={program}\nMESSAGE={part}\n"))))
+            var isLost = (_places.Journal && !TrySend(journal, $"PRIORITY={priority}\nSYSLOG_IDENTIFIER={program}", text))
                 || (_places.File.Length > 0 && _file is null);
             try
             {

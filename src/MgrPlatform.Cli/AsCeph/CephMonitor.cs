@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using System.Net;
+using System.Runtime.InteropServices;
 using MgrPlatform.Cli.Monitors;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Monitor.Configuration;
@@ -35,8 +37,14 @@ internal sealed class CephMonitor() : CephDaemon(EntityType.Monitor)
             throw new CommandLineException("this monitor always asks for keys; remove auth_cluster_required = none", ExitCode.Failure);
         }
 
+        await using var files = new ClusterLogFiles(configuration.Expand, log);
+        using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal => _ = files.Close());
+        var given = ConfigSchema.All(Release.Pacific).Concat(ConfigSchema.All(Release.Tentacle)).Select(static option => option.Name)
+            .Except(["key"]).Where(name => configuration.Find(name) is not null);
         var options = new MonitorDaemonOptions
         {
+            Monitor = new MonitorOptions { Given = given.ToImmutableDictionary(static name => name, name => configuration.Find(name)!) },
+            ClusterLog = files,
             Name = configuration.Name.Id,
             Directory = new MonitorDirectory(Data(configuration)),
             Addresses = Address(configuration.Get("public_addrv", configuration.Get("public_addr", ""))),

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net;
 using System.Security.Cryptography;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Mkfs;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Cephx;
@@ -92,8 +93,9 @@ internal static class MkfsVerb
     private static MonMap Add(MonMap map, string mon, UTime now)
     {
         var equals = mon.IndexOf('=', StringComparison.Ordinal);
+        var place = MonitorAddresses.Usual(mon[(equals + 1)..])?.ToString() ?? mon[(equals + 1)..];
         if (equals <= 0
-            || !EntityAddressParser.TryParse(mon.AsSpan(equals + 1), EntityAddressType.Msgr2, out EntityAddressVector? addresses)
+            || !EntityAddressParser.TryParse(place, EntityAddressType.Msgr2, out EntityAddressVector? addresses)
             || addresses.Msgr2?.EndPoint is null or { Port: 0 })
         {
             throw new CommandLineException($"'{mon}' is no monitor; write --mon NAME=IP:PORT");

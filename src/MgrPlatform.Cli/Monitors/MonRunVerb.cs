@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Messenger.Transport;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Daemon;
 using MgrPlatform.Monitor.Mkfs;
 using MgrPlatform.Monitor.Store;
@@ -35,8 +36,10 @@ internal static class MonRunVerb
         {
             Description = "An option under Ceph's name, in seconds or per cent: mon_lease=1, auth_service_ticket_ttl=60",
         };
+        var noLegacy = new Option<bool>("--no-v1") { Description = "Do not listen at the map's address of messenger v1" };
         var verbose = new Option<bool>("--verbose") { Description = "Tell more" };
-        var command = new Command("run", "Run a monitor in the foreground") { id, data, hosts, address, secure, settings, verbose };
+        var command = new Command(
+            "run", "Run a monitor in the foreground") { id, data, hosts, address, secure, noLegacy, settings, verbose };
         command.SetAction((parsed, cancellationToken) =>
         {
             var options = new MonitorDaemonOptions
@@ -47,7 +50,8 @@ internal static class MonRunVerb
                 Addresses = parsed.GetValue(address) is { } text ? Address(text) : EntityAddressVector.Empty,
                 Modes = parsed.GetValue(secure) ? [ConnectionMode.Secure] : [ConnectionMode.Secure, ConnectionMode.Crc],
             };
-            foreach (var setting in parsed.GetValue(settings) ?? [])
+            string[] implied = ["mon_cluster_log_file=$channel.log", $"ms_bind_msgr1={!parsed.GetValue(noLegacy)}"];
+            foreach (var setting in implied.Concat(parsed.GetValue(settings) ?? []))
             {
                 if (!options.TryApply(setting, out options, out var error))
                 {
@@ -73,6 +77,9 @@ internal static class MonRunVerb
             console.UseUtcTimestamp = true;
             console.TimestampFormat = "yyyy-MM-ddTHH:mm:ss.fffZ ";
         }).SetMinimumLevel(level));
+        await using var files = new ClusterLogFiles(
+            file => Path.Combine(options.Directory.Path, file.Replace("$cluster", "ceph", StringComparison.Ordinal)), null);
+        options = options with { ClusterLog = files };
         return await ServeAsync(options, Path.Combine(options.Directory.Path, "mon.asok"), loggers, output, cancellationToken);
     }
 
@@ -95,6 +102,8 @@ internal static class MonRunVerb
     {
         Environment.SetEnvironmentVariable(InlineCompletions, "1");
         using var transport = new SocketTransport();
+        var given = options.Monitor.Given.SetItem("host", Environment.MachineName);
+        options = options with { IsPatient = true, Monitor = options.Monitor with { Given = given } };
         try
         {
             await using var daemon = await MonitorDaemon.StartAsync(options, transport, WakingTime.Instance, loggers, cancellationToken);
@@ -120,7 +129,7 @@ internal static class MonRunVerb
         }
     }
 
-    private static EntityAddressVector Address(string text) =>
+    private static EntityAddressVector Address(string text) => MonitorAddresses.Usual(text) is { } both ? both :
         EntityAddressParser.TryParse(text, EntityAddressType.Msgr2, out EntityAddressVector? addresses) && addresses.Msgr2 is not null
             ? addresses
             : throw new CommandLineException($"'{text}' is no address; write IP:PORT");

@@ -85,6 +85,9 @@ internal sealed class ElectionRoutes(
 
         switch (message.Operation)
         {
+            case ElectionOperation.Propose or ElectionOperation.Ack when Lacks(message.Traits):
+                context.Send(from, elector.Message(ElectionOperation.Nak));
+                break;
             case ElectionOperation.Propose:
                 OnPropose(address, from, message);
                 break;
@@ -113,12 +116,6 @@ internal sealed class ElectionRoutes(
         if (propose.Epoch % 2 == 0)
         {
             context.Drop(DropReason.Malformed);
-            return;
-        }
-
-        if (Lacks(propose.Traits))
-        {
-            context.Send(from, elector.Message(ElectionOperation.Nak));
             return;
         }
 
@@ -227,7 +224,8 @@ internal sealed class ElectionRoutes(
     }
 
     private bool Lacks(MemberTraits traits) =>
-        (context.Options.RequiredMonFeatures & ~traits.MonFeatures) != 0 || traits.Release < context.Options.MinRelease;
+        ((context.Options.RequiredMonFeatures | context.Map.RequiredMonFeatures) & ~traits.MonFeatures) != 0
+            || traits.Release < context.Options.MinRelease;
 
     private void WinIf(bool isWon)
     {

@@ -68,7 +68,7 @@ internal sealed class Elector(MachineContext context)
             return;
         }
 
-        context.SetTimer(QuorumTimer.Election, context.Options.ElectionTimeout);
+        context.AwaitOthers(QuorumTimer.Election, context.Options.ElectionTimeout);
         Consider(proposers[0]); // The best of them.
     }
 
@@ -87,7 +87,7 @@ internal sealed class Elector(MachineContext context)
     {
         Reset();
         Epoch = epoch;
-        context.SetTimer(QuorumTimer.Election, context.Options.ElectionTimeout);
+        context.AwaitOthers(QuorumTimer.Election, context.Options.ElectionTimeout);
     }
 
     /// <summary>A proposal of the epoch under way.</summary>
@@ -232,8 +232,8 @@ internal sealed class Elector(MachineContext context)
     {
         _vote = context.Rank;
         _acks[context.Rank] = context.Identity.Traits;
-        context.SetTimer(QuorumTimer.Election, context.Options.ElectionTimeout);
-        context.SetTimer(QuorumTimer.Settle, context.Options.SettleTime);
+        context.AwaitOthers(QuorumTimer.Election, context.Options.ElectionTimeout);
+        context.AwaitOthers(QuorumTimer.Settle, context.Options.SettleTime);
         context.WriteDurably(EpochWrite(), Propose);
     }
 
@@ -270,7 +270,7 @@ internal sealed class Elector(MachineContext context)
                 _held = _held is { } held ? Math.Min(held, from) : from;
                 if (!IsStanding)
                 {
-                    context.SetTimer(QuorumTimer.Settle, context.Options.SettleTime / 2);
+                    context.AwaitOthers(QuorumTimer.Settle, context.Options.SettleTime / 2);
                 }
 
                 return;
@@ -288,7 +288,7 @@ internal sealed class Elector(MachineContext context)
         _vote = candidate;
         _isVoteStored = false;
         context.CancelTimer(QuorumTimer.Settle);
-        context.SetTimer(QuorumTimer.Election, context.Options.ElectionTimeout * 1.2);
+        context.AwaitOthers(QuorumTimer.Election, context.Options.ElectionTimeout * 1.2);
         var epoch = Epoch;
         context.WriteDurably(EpochWrite(), () => SendAck(candidate, epoch));
     }

@@ -8,6 +8,9 @@ public sealed record QuorumMap(uint Epoch, IReadOnlyList<QuorumMember> Members, 
     /// <summary>No rank: not in the map.</summary>
     public const int NoRank = -1;
 
+    /// <summary>Who lacks one of them is refused when it stands for election.</summary>
+    public ulong RequiredMonFeatures { get; init; }
+
     public int Majority => (Members.Count / 2) + 1;
 
     public int RankOf(string address)

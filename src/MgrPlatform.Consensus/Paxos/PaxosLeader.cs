@@ -119,7 +119,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
         context.Pass(Failpoint.Paxos1CollectChosen);
         if (_peons.Count > 0)
         {
-            context.SetTimer(QuorumTimer.AcceptTimeout, context.Options.AcceptTimeout);
+            context.AwaitOthers(QuorumTimer.AcceptTimeout, context.Options.AcceptTimeout);
         }
     }
 
@@ -310,7 +310,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
             context.Send(peon, begin);
         }
 
-        context.SetTimer(QuorumTimer.AcceptTimeout, context.Options.AcceptTimeout);
+        context.AwaitOthers(QuorumTimer.AcceptTimeout, context.Options.AcceptTimeout);
         context.Pass(Failpoint.Paxos4BeginSent);
     }
 
@@ -415,7 +415,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
         ScheduleRenewal();
         if (!context.IsSet(QuorumTimer.LeaseAckTimeout))
         {
-            context.SetTimer(QuorumTimer.LeaseAckTimeout, context.Options.LeaseAckTimeout);
+            context.AwaitOthers(QuorumTimer.LeaseAckTimeout, context.Options.LeaseAckTimeout);
         }
 
         context.Pass(Failpoint.Paxos10LeaseSent);

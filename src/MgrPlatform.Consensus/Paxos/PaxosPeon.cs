@@ -199,5 +199,5 @@ internal sealed class PaxosPeon(MachineContext context, PaxosLog log, LeaseKeepe
         }
     }
 
-    private void AwaitLeader() => context.SetTimer(QuorumTimer.LeaseTimeout, context.Options.LeaseAckTimeout);
+    private void AwaitLeader() => context.AwaitOthers(QuorumTimer.LeaseTimeout, context.Options.LeaseAckTimeout);
 }

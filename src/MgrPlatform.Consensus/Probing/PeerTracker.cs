@@ -6,6 +6,9 @@ internal sealed class PeerTracker(QuorumOptions options)
     private readonly Dictionary<string, TimeSpan> _heard = [];
     private readonly Dictionary<string, TimeSpan> _told = [];
 
+    /// <summary>Stretches every wait for another member.</summary>
+    public double Patience { get; set; } = 1;
+
     /// <summary>True when it was not reachable before.</summary>
     public bool Heard(string address, TimeSpan now)
     {
@@ -18,7 +21,8 @@ internal sealed class PeerTracker(QuorumOptions options)
 
     public void Lost(string address) => _heard.Remove(address);
 
-    public bool IsReachable(string address, TimeSpan now) => _heard.TryGetValue(address, out var heard) && now - heard <= options.PingGrace;
+    public bool IsReachable(string address, TimeSpan now) =>
+        _heard.TryGetValue(address, out var heard) && now - heard <= options.PingGrace * Patience;
 
     /// <summary>Whether it was told nothing for most of an interval.</summary>
     public bool NeedsPing(string address, TimeSpan now) =>

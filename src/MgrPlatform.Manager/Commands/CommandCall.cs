@@ -13,17 +13,19 @@ public sealed class CommandCall(JsonObject command)
     public string Prefix => Arguments.Prefix;
 
     /// <summary>Whether JSON is wanted; <c>pg dump_json</c> and its like always want it.</summary>
-    public bool WantsJson => Format is "json" or "json-pretty" || Prefix.EndsWith("_json", StringComparison.Ordinal);
+    public bool WantsJson =>
+        Format is "json" or "json-pretty" or "xml" or "xml-pretty" || Prefix.EndsWith("_json", StringComparison.Ordinal);
 
     private bool IsPretty => Format == "json-pretty";
 
     private string Format => Arguments.String("format", "plain");
 
     /// <summary>The JSON's bytes, in the layout that was asked for.</summary>
-    public ReadOnlyMemory<byte> Json(Action<Utf8JsonWriter> write) => Json(write, IsPretty);
+    public ReadOnlyMemory<byte> Json(Action<Utf8JsonWriter> write) => XmlAnswer.IfAsked(Arguments, Json(write, IsPretty));
 
     /// <summary>An answer that is JSON even when none was asked for, then laid out for people.</summary>
-    public ReadOnlyMemory<byte> JsonAnyway(Action<Utf8JsonWriter> write) => Json(write, IsPretty || !WantsJson);
+    public ReadOnlyMemory<byte> JsonAnyway(Action<Utf8JsonWriter> write) =>
+        XmlAnswer.IfAsked(Arguments, Json(write, IsPretty || !WantsJson));
 
     internal static ReadOnlyMemory<byte> Json(Action<Utf8JsonWriter> write, bool isPretty) =>
         JsonBytes.Write(write, isPretty, endsLine: isPretty);

@@ -14,6 +14,7 @@ public sealed class CephxMonitorVerifier(
     private ConnectionMode _mode;
     private MonitorLogin? _login;
     private Challenge? _challenge;
+    private ulong? _newId;
 
     public ServerAuthAnswer Begin(AuthRequest request)
     {
@@ -28,6 +29,8 @@ public sealed class CephxMonitorVerifier(
         _challenge = Challenge.Create(random);
         return new ServerAuthAnswer.Send(WireWriter.Encode(_challenge));
     }
+
+    public ulong ReserveGlobalId() => _login is { GlobalId: not 0 and var kept } ? kept : _newId ??= keys.NewGlobalId();
 
     public ServerAuthAnswer Continue(byte[] payload)
     {
@@ -44,14 +47,18 @@ public sealed class CephxMonitorVerifier(
             return _choice.Deny($"there is no {login.Name}, or its type of key may not log in");
         }
 
-        if (Challenge.Answer(credentials.Key, challenge.Value, authenticate.ClientChallenge) != authenticate.Answer)
+        bool IsProved(CephxKey key) => Challenge.Answer(key, challenge.Value, authenticate.ClientChallenge) == authenticate.Answer;
+        credentials = credentials.PendingKey is { } pending && IsProved(pending)
+            ? credentials with { Key = pending }
+            : credentials with { PendingKey = null };
+        if (!IsProved(credentials.Key))
         {
             return _choice.Deny($"it does not have the key of {login.Name}");
         }
 
         if (login.GlobalId == 0)
         {
-            return keys.NewGlobalId() is var globalId and not 0
+            return ReserveGlobalId() is var globalId and not 0
                 ? Accept(login.Name, globalId, credentials, authenticate.Services, null)
                 : new ServerAuthAnswer.NotNow("there is no number left for a new client");
         }
@@ -90,7 +97,10 @@ public sealed class CephxMonitorVerifier(
             tickets.Tickets.Count > 0 ? tickets : null);
         return new ServerAuthAnswer.Established(
             new AuthResult(globalId, _mode, session, secret),
-            new AuthenticatedPeer(name, globalId, AllowAll: false, credentials.Caps.GetValueOrDefault(EntityType.Monitor, "")),
+            new AuthenticatedPeer(name, globalId, AllowAll: false, credentials.Caps.GetValueOrDefault(EntityType.Monitor, ""))
+            {
+                PendingKeyStamp = credentials.PendingKey?.Created,
+            },
             WireWriter.Encode(reply));
     }
 }

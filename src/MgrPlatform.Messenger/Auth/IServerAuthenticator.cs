@@ -10,4 +10,7 @@ public interface IServerAuthenticator
 
     /// <summary>The client's answer to what we sent.</summary>
     ServerAuthAnswer Continue(byte[] payload);
+
+    /// <summary>The id that the client will have once it is let in. Over messenger v1 it must come with the challenge.</summary>
+    ulong ReserveGlobalId() => 0;
 }

@@ -11,7 +11,7 @@ namespace MgrPlatform.Messenger.Connections;
 /// One connection of the transport and the machine that speaks on it, from the first byte to the last. Until the session is open one
 /// loop reads and writes; then there is one loop for each direction, and both take the peer's lock to use the machine.
 /// </summary>
-internal sealed partial class Link(LinkContext context, ConnectionContext transport, ConnectionMachine machine, PeerConnection? owner)
+internal sealed partial class Link(LinkContext context, ConnectionContext transport, ILinkMachine machine, PeerConnection? owner)
 {
     // The peer makes us answer (acknowledgements, keepalives); over this we read no more until it has taken the answers.
     private const int AnswersLimit = 64 * 1024;
@@ -413,7 +413,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
 
     private async ValueTask DecideAsync(SessionRequest request)
     {
-        var server = (ServerMachine)machine;
+        var server = (IServerMachine)machine;
         var ruling = context.Desk.Decide(this, server, request);
         if (ruling.Before is { } before)
         {

@@ -48,7 +48,7 @@ internal sealed class SessionDesk(LocalEntity us, MessengerOptions options, Fill
         }
     }
 
-    public SessionRuling Decide(Link link, ServerMachine server, SessionRequest request)
+    public SessionRuling Decide(Link link, IServerMachine server, SessionRequest request)
     {
         lock (_gate)
         {
@@ -107,7 +107,7 @@ internal sealed class SessionDesk(LocalEntity us, MessengerOptions options, Fill
     }
 
     private SessionRuling Rule(
-        Link link, ServerMachine server, SessionDecision decision, EntityAddressVector peer, PeerConnection? existing)
+        Link link, IServerMachine server, SessionDecision decision, EntityAddressVector peer, PeerConnection? existing)
     {
         switch (decision)
         {
@@ -135,7 +135,7 @@ internal sealed class SessionDesk(LocalEntity us, MessengerOptions options, Fill
 
     /// <summary>The peer has begun anew. Whoever asked for the connection keeps it; one that the peer opened ends.</summary>
     private SessionRuling Replace(
-        Link link, ServerMachine server, SessionDecision.Open open, EntityAddressVector peer, PeerConnection existing)
+        Link link, IServerMachine server, SessionDecision.Open open, EntityAddressVector peer, PeerConnection existing)
     {
         _holders.Remove(existing.Session);
         if (existing.IsOurs && !open.Session.IsLossy)
@@ -148,7 +148,7 @@ internal sealed class SessionDesk(LocalEntity us, MessengerOptions options, Fill
         return new SessionRuling(open, Accept(link, server, open.Session, peer));
     }
 
-    private PeerConnection Accept(Link link, ServerMachine server, Session session, EntityAddressVector peer)
+    private PeerConnection Accept(Link link, IServerMachine server, Session session, EntityAddressVector peer)
     {
         var connection = link.NewConnection!(session, peer);
         _all.Add(connection);

@@ -67,7 +67,10 @@ internal sealed partial class Acceptor(
         }
 
         var seen = new EntityAddress(EntityAddressType.Msgr2, 0, new IPEndPoint(address, remote.Port));
-        var machine = new ServerMachine(us(), seen, authenticator, options.PolicyFor, context.Sequence);
+        var ours = us().Addresses.Addresses.FirstOrDefault(known => EndPoint.Equals(known.EndPoint));
+        IServerMachine machine = ours is { Type: EntityAddressType.Legacy }
+            ? new LegacyServerMachine(us(), ours, seen, authenticator)
+            : new ServerMachine(us(), seen, authenticator, options.PolicyFor, context.Sequence);
         var link = new Link(context, accepted, machine, owner: null)
         {
             BecameReady = halfOpen.Remove,

@@ -11,7 +11,7 @@ namespace MgrPlatform.Messenger.Protocol;
 /// A peer that breaks the format ends it with a <see cref="WireFormatException"/>; one that keeps the protocol but is unwelcome,
 /// with <see cref="ConnectionEffect.Refused"/>. Owned by one loop.
 /// </summary>
-public abstract class ConnectionMachine : IDisposable
+public abstract class ConnectionMachine : ILinkMachine
 {
     // So many effects are handed over at once, that a flood of small messages cannot fill memory.
     private const int EffectsAtOnce = 256;

@@ -15,7 +15,7 @@ public sealed class ServerMachine(
     IServerAuthenticator authenticator,
     Func<EntityType, PeerPolicy> policyFor,
     GlobalSequence connections)
-    : ConnectionMachine(us)
+    : ConnectionMachine(us), IServerMachine
 {
     private EntityType _clientType;
     private AuthResult? _auth;

@@ -19,6 +19,9 @@ public abstract record CommandOutcome
     /// <param name="result">Committed together with the change: a client whose monitor dies is told the same by another.</param>
     public static CommandOutcome AfterCommit(CommandResult result) => new Later(result);
 
+    /// <summary>A success that says this, once it is committed.</summary>
+    public static CommandOutcome AfterCommit(string status) => new Later(CommandResult.Said(status));
+
     /// <summary>It cannot be done now; do it all again when the next proposal of the service is committed.</summary>
     public static readonly CommandOutcome Retry = new Again();
 

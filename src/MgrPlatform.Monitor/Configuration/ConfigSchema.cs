@@ -1,7 +1,9 @@
 using System.Collections.Frozen;
 using System.Globalization;
 using MgrPlatform.Commands;
+using MgrPlatform.Wire.Maps;
 using MgrPlatform.Wire.Maps.Mgr;
+using MgrPlatform.Wire.Primitives;
 using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Monitor.Configuration;
@@ -9,7 +11,6 @@ namespace MgrPlatform.Monitor.Configuration;
 /// <summary>The options of 16.2.15, as its monitors list them, and those that the manager's modules declare.</summary>
 public static class ConfigSchema
 {
-    private const string Resource = "pacific-options.tsv";
     private const string ModulePrefix = "mgr/";
 
     // A daemon needs them before it has found a monitor, or they make a cluster once.
@@ -21,57 +22,67 @@ public static class ConfigSchema
         "mgr_initial_modules", "mgr_data", "rgw_data", "mds_data", "fuse_debug", "client_use_faked_inos",
     ]);
 
-    private static readonly Lazy<(FrozenDictionary<string, ConfigOption> ByName, IReadOnlyList<string> Names)> Known = new(Load);
+    // 17.2 and 19.2 have the table of the release after them.
+    private static readonly (Release Release, Lazy<OrderedDictionary<string, ConfigOption>> Options)[] Tables =
+    [
+        .. new[] { Release.Pacific, Release.Reef, Release.Tentacle }
+            .Select(static release => (release, new Lazy<OrderedDictionary<string, ConfigOption>>(() => Load(release)))),
+    ];
 
-    /// <summary>In the order in which Ceph declares them.</summary>
-    public static IReadOnlyList<string> Names => Known.Value.Names;
+    public static IEnumerable<ConfigOption> All(Release release) => Nearest(release).First().Values;
+
+    public static IEnumerable<string> OfModules(MgrMap modules) => modules.AvailableModules
+        .SelectMany(static module => module.Options.Keys, static (module, option) => $"{ModulePrefix}{module.Name}/{option}");
 
     /// <summary>Whether an option can be in files alone, never with the monitors.</summary>
     public static bool IsLocal(string name) => Local.Contains(name);
 
-    public static ConfigOption? Find(string name) => Known.Value.ByName.GetValueOrDefault(name);
+    /// <remarks>What that release lacks is looked for in the others: during an upgrade their daemons run too.</remarks>
+    public static ConfigOption? Find(string name, Release release = Release.Pacific) =>
+        Nearest(release).Select(table => table.GetValueOrDefault(name)).FirstOrDefault(static option => option is not null);
 
     /// <param name="modules">What the active manager and the standbys said they have.</param>
-    public static ConfigOption? Find(string name, MgrMap modules)
+    public static ConfigOption? Find(string name, MgrMap modules, Release release = Release.Pacific)
     {
-        if (Find(name) is { } option)
-        {
-            return option;
-        }
-
         // mgr/MODULE/OPTION, or mgr/MODULE/INSTANCE/OPTION for one manager alone.
         if (!name.StartsWith(ModulePrefix, StringComparison.Ordinal) || name.Split('/') is not [_, var module, .., var last])
         {
-            return null;
+            return Find(name, release);
         }
 
         var declared = modules.AvailableModules.Concat(modules.Standbys.Values.SelectMany(static standby => standby.AvailableModules))
             .FirstOrDefault(other => other.Name == module)?.Options.GetValueOrDefault(last);
         return declared is null ? null : new ConfigOption(
             name, TypeName(declared.Type), "advanced", (declared.Flags & 1) != 0, declared.DefaultValue, declared.EnumAllowed,
-            Limit(declared.Min), Limit(declared.Max));
+            Limit(declared.Min), Limit(declared.Max))
+        {
+            Description = declared.Description,
+        };
     }
 
     /// <summary>Names the option of a module that is a typing mistake or two away; empty when there is none.</summary>
-    public static string Hint(string name, MgrMap modules) => modules.AvailableModules
-        .SelectMany(static module => module.Options.Keys, static (module, option) => $"{ModulePrefix}{module.Name}/{option}")
+    public static string Hint(string name, MgrMap modules) => OfModules(modules)
         .FirstOrDefault(known => Math.Abs(known.Length - name.Length) <= 2 && EditDistance.Between(known, name) <= 2) is { } near
         ? $"; did you mean '{near}'?"
         : "";
 
     private static string TypeName(MgrOptionType type) => Enum.IsDefined(type) ? MgrModuleOption.ToName(type) : "str";
 
-    private static (FrozenDictionary<string, ConfigOption> ByName, IReadOnlyList<string> Names) Load()
+    private static IEnumerable<OrderedDictionary<string, ConfigOption>> Nearest(Release release) =>
+        Tables.OrderBy(table => table.Release < release).Select(static table => table.Options.Value);
+
+    private static OrderedDictionary<string, ConfigOption> Load(Release release)
     {
-        using var stream = typeof(ConfigSchema).Assembly.GetManifestResourceStream(Resource)
-            ?? throw new InvalidOperationException($"the assembly has no {Resource}");
+        var resource = $"{release.ToName()}-options.tsv";
+        using var stream = typeof(ConfigSchema).Assembly.GetManifestResourceStream(resource)
+            ?? throw new InvalidOperationException($"the assembly has no {resource}");
         using var reader = new StreamReader(stream);
-        List<ConfigOption> options = [];
+        OrderedDictionary<string, ConfigOption> options = [];
         while (reader.ReadLine() is { } line)
         {
             if (line.Split('\t') is [var name, var type, var level, var canUpdate, var byDefault, var choices, .. var range])
             {
-                options.Add(new ConfigOption(
+                options.Add(name, new ConfigOption(
                     name,
                     type,
                     level,
@@ -83,9 +94,7 @@ public static class ConfigSchema
             }
         }
 
-        return (
-            options.ToFrozenDictionary(static option => option.Name),
-            [.. options.Where(static option => option.Type != ConfigOption.DebugType).Select(static option => option.Name)]);
+        return options;
     }
 
     // A module may say anything; what is no number limits nothing.

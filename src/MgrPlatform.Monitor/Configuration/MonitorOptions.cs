@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace MgrPlatform.Monitor.Configuration;
 
 /// <summary>What a monitor may be told at its start; the rest is in the maps. Names and defaults are Ceph's where Ceph has them.</summary>
@@ -80,4 +82,7 @@ public sealed record MonitorOptions
 
     /// <summary>How file systems and their metadata servers are watched.</summary>
     public FsMapOptions Filesystems { get; init; } = new();
+
+    /// <summary>All of Ceph's options that its start has named, as they were written.</summary>
+    public ImmutableDictionary<string, string> Given { get; init; } = [];
 }

@@ -71,6 +71,8 @@ public static class MonitorSettings
 
     public static IReadOnlyCollection<string> Names { get; } = [.. OfQuorum.Keys, .. OfMonitor.Keys, .. OfOsds.Keys, .. OfWords.Keys];
 
+    internal static bool IsOfQuorum(string name) => OfQuorum.ContainsKey(name);
+
     /// <summary>With what the operator has set; what is no value of an option leaves it as it is.</summary>
     internal static MonitorOptions Apply(MonitorOptions options, IEnumerable<KeyValuePair<string, string>> configured)
     {

@@ -35,4 +35,6 @@ internal sealed class MonitorAuthenticator(
 
     public ServerAuthAnswer Continue(byte[] payload) =>
         _inner?.Continue(payload) ?? new ServerAuthAnswer.NotNow("it goes on with what it has not begun");
+
+    public ulong ReserveGlobalId() => _inner?.ReserveGlobalId() ?? 0;
 }

@@ -92,7 +92,7 @@ public sealed class MonitorCore
             case MonitorInput.ClientClosed closed when _monitor.Find(closed.Connection) is { } session:
                 OnClosed(session);
                 break;
-            case MonitorInput.MonitorMessage message:
+            case MonitorInput.MonitorMessage message when !_monitor.IsWithdrawn:
                 OnMonitorMessage(message.Address, message.Message);
                 break;
             case MonitorInput.MonitorLost lost:
@@ -121,6 +121,9 @@ public sealed class MonitorCore
                 break;
             case MonitorInput.Asked asked:
                 asked.Answer(_commands.Tell(Peer(), new MCommand(_monitor.Fsid, [asked.Command])));
+                break;
+            case MonitorInput.Slowed slowed:
+                _quorum.Step(new QuorumInput.Slowed(slowed.Factor));
                 break;
             case MonitorInput.Tick:
                 OnTick();
@@ -162,7 +165,9 @@ public sealed class MonitorCore
         var caps = identity.AllowAll ? MonitorCaps.AllowAll : MonitorCaps.Parse(identity.Caps);
         var session = new MonitorSession(
             ready.Connection, identity.Name, identity.GlobalId, ready.Peer.Addresses, ready.Socket, ready.Peer.Features, caps);
+        session.PendingKeyStamp = identity.PendingKeyStamp;
         _monitor.Add(session);
+        _monitor.Activity.Counters["session_add"]++;
         foreach (var service in _monitor.Services)
         {
             service.OnSessionStart(session);
@@ -173,6 +178,7 @@ public sealed class MonitorCore
     {
         _monitor.Remove(session.Connection);
         _requests.Drop(session);
+        _monitor.Activity.Leave(session);
         foreach (var service in _monitor.Services)
         {
             service.OnSessionEnd(session);

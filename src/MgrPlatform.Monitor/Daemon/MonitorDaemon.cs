@@ -12,6 +12,7 @@ using MgrPlatform.Monitor.Mkfs;
 using MgrPlatform.Monitor.Services.Auth;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Cephx;
+using MgrPlatform.Wire.Handshake;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging;
 
@@ -44,6 +45,7 @@ public sealed partial class MonitorDaemon : IAsyncDisposable
     private readonly MessengerEndpoint _endpoint;
     private readonly PeerKeys _peers;
     private readonly MonitorTimers _timers = new();
+    private readonly MachineLoad _load = new();
     private readonly ITimer _wake;
     private readonly long _started;
     private readonly EntityAddressVector _addresses;
@@ -55,6 +57,7 @@ public sealed partial class MonitorDaemon : IAsyncDisposable
     private long _unsynced;
     private TimeSpan? _syncBy;
     private TimeSpan _measureAt;
+    private TimeSpan _loadAt;
     private long _wakesAt = long.MaxValue;
 
     private MonitorDaemon(
@@ -173,7 +176,10 @@ public sealed partial class MonitorDaemon : IAsyncDisposable
             () => new MonitorAuthenticator(() => _core.Keys, _peers, _options.Modes, Now, RandomNumberGenerator.Fill),
             static type => type == EntityType.Monitor ? PeerPolicy.Lossless : PeerPolicy.Lossy,
             _connections);
-        await _endpoint.ListenAsync([_addresses.Msgr2!.EndPoint!], accept, cancellationToken, _addresses);
+        var speaksLegacy = _options.Modes.Contains(ConnectionMode.Crc) && _core.Context.Config.Flag("ms_bind_msgr1");
+        var legacy = _addresses.Addresses.Where(address => speaksLegacy && address.Type == EntityAddressType.Legacy);
+        await _endpoint.ListenAsync(
+            [.. legacy.Prepend(_addresses.Msgr2!).Select(static address => address.EndPoint!)], accept, cancellationToken, _addresses);
         _loop = RunAsync();
     }
 
@@ -183,6 +189,7 @@ public sealed partial class MonitorDaemon : IAsyncDisposable
         try
         {
             Step(new MonitorInput.Started(_options.Hints));
+            StepTimers();
             TimeSpan? busySince = null;
             while (_exit is null && await WaitAsync())
             {
@@ -263,6 +270,12 @@ public sealed partial class MonitorDaemon : IAsyncDisposable
 
     private void StepTimers()
     {
+        if (_options.IsPatient && _loadAt <= Elapsed())
+        {
+            _loadAt = Elapsed() + MachineLoad.Interval;
+            Step(new MonitorInput.Slowed(_load.Measure()));
+        }
+
         while (_exit is null && _timers.Take(Elapsed()) is { } due)
         {
             Step(due);
@@ -352,6 +365,15 @@ public sealed partial class MonitorDaemon : IAsyncDisposable
                 break;
             case MonitorEffect.Report report:
                 Log.Reported(_logger, report.Level, report.Text);
+                break;
+            case MonitorEffect.Configured configured:
+                _options.ClusterLog?.Follow(configured.Config);
+                break;
+            case MonitorEffect.Logged logged:
+                _options.ClusterLog?.Write(logged.Entry);
+                break;
+            case MonitorEffect.FlushLog:
+                _options.ClusterLog?.Flush();
                 break;
             case MonitorEffect.Exit exit:
                 Log.Left(_logger, exit.Reason);

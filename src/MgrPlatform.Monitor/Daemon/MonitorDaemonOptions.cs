@@ -7,6 +7,7 @@ using MgrPlatform.Monitor.Mkfs;
 using MgrPlatform.Monitor.Services;
 using MgrPlatform.Wire.Handshake;
 using MgrPlatform.Wire.Primitives;
+using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Monitor.Daemon;
 
@@ -49,6 +50,12 @@ public sealed record MonitorDaemonOptions
     /// <summary>Inputs of one client that may wait.</summary>
     public int PerClient { get; init; } = 128;
 
+    /// <summary>It waits longer for other members while this machine is overloaded.</summary>
+    public bool IsPatient { get; init; }
+
+    /// <summary>Where the cluster log goes besides the store.</summary>
+    public IClusterLogSink? ClusterLog { get; init; }
+
     /// <summary>The same for members that share a busy machine: only who is silent for so long counts as gone.</summary>
     public MonitorDaemonOptions WithGrace(TimeSpan grace) => this with
     {
@@ -63,11 +70,18 @@ public sealed record MonitorDaemonOptions
     public bool TryApply(string setting, out MonitorDaemonOptions changed, out string error)
     {
         var (monitor, quorum) = (Monitor, Quorum);
-        error = setting.Split('=', 2) is not [var name, var text] || !MonitorSettings.Names.Contains(name)
-            ? $"'{setting}' sets no option of a monitor; known are {string.Join(", ", MonitorSettings.Names.Order(StringComparer.Ordinal))}"
-            : MonitorSettings.Apply(name, text, ref monitor, ref quorum) is { } fault ? $"'{setting}': {fault}"
-            : "";
-        changed = this with { Monitor = monitor, Quorum = quorum };
-        return error.Length == 0;
+        changed = this;
+        if (setting.Split('=', 2) is not [var name, var text] || ConfigSchema.Find(name) is not { } option)
+        {
+            error = $"'{setting}' sets no option of a monitor; known are those of 'ceph config ls', such as "
+                + string.Join(", ", MonitorSettings.Names.Order(StringComparer.Ordinal));
+            return false;
+        }
+
+        var fault = MonitorSettings.Names.Contains(name) ? MonitorSettings.Apply(name, text, ref monitor, ref quorum)
+            : ConfigValue.TryParse(option, text, out _, out var refusal) ? null : refusal;
+        error = fault is null ? "" : $"'{setting}': {fault}";
+        changed = this with { Monitor = monitor with { Given = monitor.Given.SetItem(name, text) }, Quorum = quorum };
+        return fault is null;
     }
 }

@@ -1,4 +1,5 @@
 using MgrPlatform.Consensus.Members;
+using MgrPlatform.Monitor.Services.Monmap;
 using MgrPlatform.Wire.Maps.Mon;
 using MgrPlatform.Wire.Primitives;
 
@@ -14,6 +15,6 @@ public sealed record MonitorIdentity(Guid Fsid, string Name, EntityAddressVector
         Name,
         Addresses.ToString(),
         new MemberTraits(
-            (ulong)Features.Default, (ulong)(MonFeatures.AllOfPacific | MonFeatures.CephxAes256k), (byte)Release.Pacific, Metadata),
+            (ulong)Features.Default, (ulong)QuorumFormat.Supported, (byte)Release.Pacific, Metadata),
         []);
 }

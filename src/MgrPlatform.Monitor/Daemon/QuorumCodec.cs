@@ -68,7 +68,10 @@ internal sealed class QuorumCodec : IQuorumCodec
         map.Epoch,
         [.. map.Ranks
             .Select(name => new QuorumMember(name, map.Monitors.TryGetValue(name, out var monitor) ? monitor.Addresses.ToString() : ""))],
-        WireWriter.Encode(map));
+        WireWriter.Encode(map))
+    {
+        RequiredMonFeatures = (ulong)(map.PersistentFeatures & MonFeatures.MgrpFormat2),
+    };
 
     /// <summary>Null for bytes that are no map.</summary>
     public static MonMap? ToMonMap(QuorumMap? map)

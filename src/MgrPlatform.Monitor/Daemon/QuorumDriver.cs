@@ -109,7 +109,7 @@ internal sealed partial class QuorumDriver
         {
             switch (effect)
             {
-                case QuorumEffect.Send send when !_fellows.MaySend(send.Address, send.Message):
+                case QuorumEffect.Send send when _monitor.IsWithdrawn || !_fellows.MaySend(send.Address, send.Message):
                     break; // As if it were lost: whoever is one of ours is asked again.
                 case QuorumEffect.Send send:
                     _monitor.Effects.Add(
@@ -201,6 +201,8 @@ internal sealed partial class QuorumDriver
         if (_monitor.IsInQuorum)
         {
             _monitor.QuorumSince = _monitor.Elapsed;
+            _monitor.Activity.Counters["num_elections"]++;
+            _monitor.Activity.Counters[_monitor.IsLeader ? "election_win" : "election_lose"]++;
             _nextMissing = TimeSpan.Zero; // The next time is another night.
             _requests.TakeForwardedAgain();
         }
@@ -256,6 +258,7 @@ internal sealed partial class QuorumDriver
         }
 
         monmap.SetMetadata(new SortedDictionary<int, IReadOnlyDictionary<string, string>>(metadata));
+        QuorumFormat.Raise(monmap, _members);
         _monitor.Log(
             Wire.Messages.Mon.LogLevel.Information,
             $"mon.{_monitor.Name} is new leader, mons {string.Join(',', _monitor.Quorum.Select(rank => _monitor.MonMap.Ranks[rank]))} " +

@@ -4,6 +4,7 @@ using MgrPlatform.Monitor.Caps;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services;
 using MgrPlatform.Monitor.Services.Mgr;
+using MgrPlatform.Monitor.Services.Monmap;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Wire.Messages.Commands;
 using MgrPlatform.Wire.Messages.Mon;
@@ -37,7 +38,7 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
             }
         }
 
-        foreach (var command in TellCommands.Of(monitor))
+        foreach (var command in TellCommands.Of(monitor).Concat(TellConfigCommands.Of(monitor)).Concat(TellActivityCommands.Of(monitor)))
         {
             _tell.Add(command.Prefix, command);
         }
@@ -77,6 +78,11 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
         try
         {
             Audit(operation, write.Command.Declaration, $"cmd={Text(message)}: dispatch");
+            if (write.Command.Declaration.Traits.HasFlag(CommandTraits.Format2))
+            {
+                QuorumFormat.Require(monitor, $"'{write.Command.Prefix}'");
+            }
+
             return write.Command.WriteHandler!(write.Call);
         }
         catch (CommandException error)
@@ -134,9 +140,19 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
                 return CommandResult.Failure(Errno.AccessDenied, "insufficient caps");
             }
 
-            return _tell.TryGetValue(call.Arguments.Prefix, out var command)
-                ? Run(command, call)
-                : CommandResult.Failure(Errno.Invalid, $"unknown command '{call.Arguments.Prefix}'");
+            if (!_tell.TryGetValue(call.Arguments.Prefix, out var command))
+            {
+                return CommandResult.Failure(Errno.Invalid, $"unknown command '{call.Arguments.Prefix}'");
+            }
+
+            // Not what probes ask at the admin socket, every few seconds.
+            var changes = command.Declaration.Permission != "r";
+            if (changes || session.Connection != 0)
+            {
+                monitor.Log(changes ? LogLevel.Information : LogLevel.Debug, $"{From(session)} cmd='{command.Prefix}': dispatch", "audit");
+            }
+
+            return Run(command, call);
         }
         catch (CommandException error)
         {
@@ -168,11 +184,17 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
         {
             var managers = FindManagers(prefix) ?? throw new CommandException(Errno.Invalid, "command not known");
             Authorize(operation.Session, managers, call);
+            monitor.Activity.Begin(operation, prefix, monitor.Now);
             return new CommandVerdict.HandOn(managers);
         }
 
         var (command, service) = found;
         Authorize(operation.Session, command.Declaration, call);
+        monitor.Activity.Begin(operation, prefix, monitor.Now);
+        Refuse.If(
+            command.Declaration.Flags.HasFlag(CommandFlags.Deprecated) && monitor.Config.Flag("mon_debug_deprecated_as_obsolete"),
+            Errno.NotSupported,
+            "command is obsolete; please check usage and/or man page");
         if (command.ReadHandler is not null)
         {
             return command.Declaration.Traits.HasFlag(CommandTraits.Local)

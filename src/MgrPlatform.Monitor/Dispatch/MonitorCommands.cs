@@ -4,6 +4,7 @@ using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services;
 using MgrPlatform.Monitor.Services.Health;
+using MgrPlatform.Monitor.Services.Status;
 using MgrPlatform.Monitor.Services.TimeCheck;
 
 namespace MgrPlatform.Monitor.Dispatch;
@@ -32,6 +33,7 @@ internal static class MonitorCommands
         .Read("node ls", call => call.Json(json => WriteNodes(json, monitor, call.Arguments.String("type", "all")), prettyByDefault: true))
         .Read("mon_status", call => call.Json(json => MonitorStatus.Write(json, monitor), prettyByDefault: true))
         .Read("version", Version)
+        .Read("report", call => ClusterReport.Answer(monitor, call))
         .Commands;
 
     private static CommandResult Version(CommandCall call) => call.IsPlain

@@ -1,7 +1,9 @@
 using System.Globalization;
+using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Configuration;
+using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Services;
 using MgrPlatform.Monitor.Services.Config;
 using MgrPlatform.Monitor.Services.Health;
@@ -17,7 +19,10 @@ internal static class TellCommands
         .Read("mon_status", call => call.Json(
             json => MonitorStatus.Write(json, monitor), prettyByDefault: true))
         .Read("sessions", call => Sessions(monitor, call))
-        .Read("config get", call => ConfigGet(monitor, call))
+        .Read("log flush", call => FlushLog(monitor, call))
+        .Read("log reopen", call => FlushLog(monitor, call))
+        .Read("quorum exit", _ => Withdraw(monitor, true))
+        .Read("quorum enter", _ => Withdraw(monitor, false))
         .Read("help", Help)
         .Commands;
 
@@ -32,21 +37,20 @@ internal static class TellCommands
         },
         prettyByDefault: true);
 
-    private static CommandResult ConfigGet(MonitorContext monitor, CommandCall call)
+    private static CommandResult FlushLog(MonitorContext monitor, CommandCall call)
     {
-        var name = call.Arguments.String("var");
-        var resolved = monitor.Service<ConfigService>().Resolve(new EntityName(EntityType.Monitor, monitor.Name));
-        var value = resolved.GetValueOrDefault(name)?.Value
-            ?? ConfigSchema.Find(name, monitor.Service<Services.Mgr.MgrService>().Map)?.Default
-            ?? throw new CommandException(Errno.NotFound, $"error getting '{name}': (2) No such file or directory");
-        return call.Json(
-            json =>
-            {
-                json.WriteStartObject();
-                json.WriteString(name, value);
-                json.WriteEndObject();
-            },
-            prettyByDefault: true);
+        monitor.Effects.Add(new MonitorEffect.FlushLog());
+        return call.Json(new JsonObject());
+    }
+
+    /// <summary>To the quorum it is a cut in the network.</summary>
+    private static CommandResult Withdraw(MonitorContext monitor, bool isWithdrawn)
+    {
+        Refuse.If(isWithdrawn && monitor.MonMap.Ranks.Count == 1, Errno.Invalid, "this monitor is the whole quorum; stop it instead");
+        monitor.IsWithdrawn = isWithdrawn;
+        return CommandResult.Said(isWithdrawn
+            ? $"stopped responding to quorum; 'ceph daemon mon.{monitor.Name} quorum enter' or a restart ends that"
+            : "started responding to quorum");
     }
 
     private static CommandResult Help(CommandCall call) => call.Json(

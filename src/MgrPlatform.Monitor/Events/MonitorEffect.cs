@@ -59,6 +59,14 @@ public abstract record MonitorEffect
     /// <summary>A line for this process's own log.</summary>
     public sealed record Report(LogLevel Level, string Text) : MonitorEffect;
 
+    /// <summary>The monitor's own options have changed, or may have.</summary>
+    public sealed record Configured(Configuration.MonitorConfig Config) : MonitorEffect;
+
+    /// <summary>A line of the cluster log is committed.</summary>
+    public sealed record Logged(Wire.Messages.Mon.LogEntry Entry) : MonitorEffect;
+
+    public sealed record FlushLog : MonitorEffect;
+
     /// <summary>End the process.</summary>
     /// <param name="IsFailure">Whether somebody should look at why.</param>
     public sealed record Exit(bool IsFailure, string Reason) : MonitorEffect;

@@ -59,6 +59,9 @@ public abstract record MonitorInput
     /// <summary>How full the store's disk is; every now and then.</summary>
     public sealed record SpaceMeasured(StoreSpace Space) : MonitorInput;
 
+    /// <inheritdoc cref="QuorumInput.Slowed"/>
+    public sealed record Slowed(double Factor) : MonitorInput;
+
     /// <summary>
     /// Somebody on this machine asks this monitor itself, as with <c>ceph tell</c>; answered within the step, quorum or not.
     /// </summary>

@@ -31,7 +31,7 @@ public static class MonitorMkfs
         Fsid = fsid,
         Created = now,
         Modified = now,
-        PersistentFeatures = MonFeatures.AllOfPacific,
+        PersistentFeatures = MonFeatures.AllOfPacific | MonFeatures.MgrpFormat2,
         MinMonRelease = Release.Pacific,
         AuthServiceCipher = (int)cipher,
         AuthPreferredCipher = (int)cipher,

@@ -5,6 +5,7 @@ using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Cephx;
 using MgrPlatform.Wire.Maps.Mon;
 using MgrPlatform.Wire.Messages;
+using MgrPlatform.Wire.Messages.Commands;
 using MgrPlatform.Wire.Messages.Mon;
 using MgrPlatform.Wire.Messages.Quorum;
 using MgrPlatform.Wire.Primitives;
@@ -25,6 +26,16 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
 
     /// <summary>As this monitor was started, with what the operator has configured since.</summary>
     public MonitorOptions Options { get; private set; } = options;
+
+    public MonitorConfig Config { get; private set; } = new(options.Given);
+
+    /// <summary>The one that the cluster's last upgrade has ended with.</summary>
+    public Release Release { get; internal set; } = Release.Pacific;
+
+    internal MonitorActivity Activity { get; } = new();
+
+    /// <summary>After <c>quorum exit</c>: it neither hears nor tells the other monitors.</summary>
+    internal bool IsWithdrawn { get; set; }
 
     /// <summary>For reading. What is to be written goes through a service's pending state.</summary>
     public IMonitorStore Store { get; } = store;
@@ -150,6 +161,11 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
     /// <summary>A message to one of our own clients that answers nothing.</summary>
     public void Send(MonitorSession session, Message message, ulong transactionId = 0)
     {
+        if (message is MMonCommandAck)
+        {
+            Activity.End(session, transactionId, Now);
+        }
+
         if (session.Connection != 0)
         {
             Effects.Add(new MonitorEffect.Send(session.Connection, message, transactionId, session.Features));
@@ -211,9 +227,11 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
     /// </summary>
     internal Action<MonitorOperation>? TakeAgain { get; set; }
 
-    /// <summary>What the operator has set for this monitor is another.</summary>
-    internal void Configure(IEnumerable<KeyValuePair<string, string>> configured) =>
-        Options = MonitorSettings.Apply(_startedWith, configured);
+    internal void Configure(MonitorConfig config)
+    {
+        (Config, Options) = (config, MonitorSettings.Apply(_startedWith, config.Stored.SetItems(config.Told)));
+        Effects.Add(new MonitorEffect.Configured(config));
+    }
 
     internal void Add(MonitorSession session) => _sessions[session.Connection] = session;
 

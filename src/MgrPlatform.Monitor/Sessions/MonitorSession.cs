@@ -39,6 +39,9 @@ public sealed record MonitorSession(
     /// <summary>When it was last heard of, on the monitor's steady clock.</summary>
     public TimeSpan LastHeard { get; internal set; }
 
+    /// <inheritdoc cref="Messenger.Auth.AuthenticatedPeer.PendingKeyStamp"/>
+    internal UTime? PendingKeyStamp { get; set; }
+
     /// <summary>Requests of this session that wait to be tried again.</summary>
     internal int Waiting { get; set; }
 

@@ -26,4 +26,9 @@ public interface IMonitorStore : IDisposable
 
     /// <summary>Bytes that the store takes where it lies.</summary>
     long Size();
+
+    /// <summary>Releases that know only lower formats are to leave it alone. One that ends with its process has nothing to note.</summary>
+    void RaiseFormat(long number)
+    {
+    }
 }

@@ -30,6 +30,7 @@ public sealed class SqliteMonitorStore : IMonitorStore
     private readonly SqliteCommand _deleteCommits;
     private readonly CommitLog _log;
     private readonly FreePages _free;
+    private long? _raisedFormat;
     // By prefix and key; null for what is erased. Their order does not matter, for there is one value a key.
     private readonly Dictionary<(string Prefix, string Key), byte[]?> _gathered = [];
     private long _gatheredBytes;
@@ -173,6 +174,12 @@ public sealed class SqliteMonitorStore : IMonitorStore
             Run(_addCommit, _unsynced.Encode());
         }
 
+        if (_raisedFormat is { } format)
+        {
+            StoreFormat.Mark(_connection, format);
+            _raisedFormat = null;
+        }
+
         _log.Flush();
         _unsynced = new MonitorTransaction();
         if (isWhole)
@@ -182,6 +189,8 @@ public sealed class SqliteMonitorStore : IMonitorStore
 
         return true;
     });
+
+    public void RaiseFormat(long number) => _raisedFormat = number;
 
     public long Size() => new[] { _path, _path + "-wal" }.Where(File.Exists).Sum(static path => new FileInfo(path).Length);
 

@@ -13,7 +13,7 @@ internal static class StoreFormat
     /// Raised by each change that an older release would misread. 1 is what the first release wrote, without this table.
     /// <c>docs/decisions/0011-formats-and-the-oldest-member.md</c> says what else such a change needs.
     /// </summary>
-    public const long Current = 1;
+    public const long Current = 2;
 
     private static readonly string Release = $"mgrp {typeof(StoreFormat).Assembly.GetName().Version?.ToString(3)}";
 
@@ -30,9 +30,11 @@ internal static class StoreFormat
         }
     }
 
-    public static void Mark(SqliteConnection connection)
+    public static void Mark(SqliteConnection connection, long number = 1)
     {
-        if (Read(connection) is { } found && found == (Current, Release))
+        var found = Read(connection);
+        number = Math.Max(number, found?.Number ?? 1);
+        if (found == (number, Release))
         {
             return;
         }
@@ -41,7 +43,7 @@ internal static class StoreFormat
         command.CommandText =
             "BEGIN; CREATE TABLE IF NOT EXISTS format (number INTEGER NOT NULL, release TEXT NOT NULL); DELETE FROM format; "
             + "INSERT INTO format (number, release) VALUES ($number, $release); COMMIT;";
-        command.Parameters.AddWithValue("$number", Current);
+        command.Parameters.AddWithValue("$number", number);
         command.Parameters.AddWithValue("$release", Release);
         command.ExecuteNonQuery();
     }

@@ -1,8 +1,15 @@
 namespace MgrPlatform.Wire.Primitives;
 
-/// <summary>Ceph's words for its releases.</summary>
+/// <summary>Ceph's names for its releases.</summary>
 public static class ReleaseNames
 {
+    // In the order of their numbers, from argonaut, 1.
+    private static readonly string[] Names =
+    [
+        "unknown", "argonaut", "bobtail", "cuttlefish", "dumpling", "emperor", "firefly", "giant", "hammer", "infernalis", "jewel",
+        "kraken", "luminous", "mimic", "nautilus", "octopus", "pacific", "quincy", "reef", "squid", "tentacle",
+    ];
+
     public static string ToName(this Release release) =>
-        Enum.IsDefined(release) && release != Release.Unknown ? Enum.GetName(release)!.ToLowerInvariant() : "unknown";
+        (int)release < Names.Length ? Names[(int)release] : "unknown";
 }

@@ -28,6 +28,9 @@ public static class ReleaseTraits
     public const Release StretchPools = Release.Squid;
     public const Release ApplicationGrace = Release.Squid;
 
+    /// <summary><c>df</c> counts degraded copies as if they were there.</summary>
+    public const Release WholeCopies = Release.Reef;
+
     public const Release MonitorAge = Release.Tentacle;
     public const Release MonitorAuth = Release.Tentacle;
     public const Release PlainMonitorKeys = Release.Tentacle;

@@ -15,4 +15,7 @@ public sealed record ConfigOption(
     /// and Ceph does not list them.
     /// </summary>
     public const string DebugType = "debug";
+
+    /// <summary>Known of modules' options only.</summary>
+    public string Description { get; init; } = "";
 }

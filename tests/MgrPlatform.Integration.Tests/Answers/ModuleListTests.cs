@@ -28,7 +28,7 @@ public sealed class ModuleListTests
 
         var list = await cluster.JsonAsync("module ls");
 
-        Assert.Equal(["fsstatus", "rest", "webhook"], list.AsArray().Select(module => Text(module, "name")));
+        Assert.Equal(["fsstatus", "prometheus", "rest", "webhook"], list.AsArray().Select(module => Text(module, "name")));
         Assert.Equal(["python", "dotnet", "javascript"], list.AsArray().Select(module => Text(module, "language")));
         foreach (var module in list.AsArray())
         {

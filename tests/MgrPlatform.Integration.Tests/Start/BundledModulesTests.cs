@@ -13,7 +13,7 @@ public sealed class BundledModulesTests
         await using var cluster = await TestCluster.StartAsync();
 
         Assert.Equal(
-            ["fsstatus python Running", "rest dotnet Running", "webhook javascript Running"],
+            ["fsstatus python Running", "prometheus dotnet Disabled", "rest dotnet Running", "webhook javascript Running"],
             cluster.Dev.Managers.Modules.Select(module => $"{module.Name} {module.Kind} {module.State}"));
         await AssertAnswersAsync(cluster, "fs status", "webhook ls", "auth_key_list", "status", "osd tree");
     }

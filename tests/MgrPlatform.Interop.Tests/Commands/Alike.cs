@@ -27,7 +27,7 @@ internal static partial class Alike
         text = Age().Replace(text, "$1 AGE");
 
         // Only ours know the newer keys; they say so where Ceph's say what they know.
-        text = text.Replace(",cephx_auth_aes256k", "", StringComparison.Ordinal);
+        text = text.Replace(",cephx_auth_aes256k", "", StringComparison.Ordinal).Replace(",mgrp-format-2", "", StringComparison.Ordinal);
         text = Number().Replace(text, "N");
         text = Size().Replace(text, "SIZE");
         text = Merged().Replace(text, "");

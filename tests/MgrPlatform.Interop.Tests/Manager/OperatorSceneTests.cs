@@ -18,8 +18,7 @@ public sealed class OperatorSceneTests
 
     [Theory]
     [InlineData(CephRelease.Pacific)]
-    [InlineData(CephRelease.Reef)]
-    [InlineData(CephRelease.Tentacle)]
+    [InlineData(CephRelease.Tentacle)] // Debian's ceph-mgr 18.2.7 cannot load its own module.
     public async Task Our_metrics_are_those_of_Cephs_module(CephRelease release)
     {
         ClusterFixture.Need(release);

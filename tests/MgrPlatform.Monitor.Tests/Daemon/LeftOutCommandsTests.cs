@@ -9,7 +9,11 @@ namespace MgrPlatform.Monitor.Tests.Daemon;
 /// </summary>
 public sealed partial class LeftOutCommandsTests
 {
-    private static readonly string[] Later = ["auth rotate", "auth wipe-rotating-service-keys", "mon set"];
+    private static readonly string[] Later =
+    [
+        "auth clear-pending", "auth commit-pending", "auth get-or-create-pending", "auth rotate", "auth wipe-rotating-service-keys",
+        "mon set", "osd pg-upmap-primary", "osd rm-pg-upmap-primary", "osd rm-pg-upmap-primary-all",
+    ];
 
     [Fact]
     public void The_operators_page_names_every_command_that_is_left_out_and_none_that_is_there()

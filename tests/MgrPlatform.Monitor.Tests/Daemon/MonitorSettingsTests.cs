@@ -31,8 +31,8 @@ public sealed class MonitorSettingsTests
 
         Assert.True(Defaults.TryApply($"{name}={value}", out var changed, out error), error);
 
-        Assert.NotEqual(Defaults.Monitor, changed.Monitor);
-        Assert.Equal(MonitorSettings.Apply(Defaults.Monitor, [KeyValuePair.Create(name, stored)]), changed.Monitor);
+        Assert.NotEqual(Defaults.Monitor, changed.Monitor with { Given = [] });
+        Assert.Equal(MonitorSettings.Apply(Defaults.Monitor, [KeyValuePair.Create(name, stored)]), changed.Monitor with { Given = [] });
     }
 
     [Fact]

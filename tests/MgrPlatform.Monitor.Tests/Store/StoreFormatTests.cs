@@ -17,10 +17,13 @@ public sealed class StoreFormatTests : IDisposable
 
     public void Dispose() => _folder.Delete(recursive: true);
 
-    /// <summary>Written by <c>mgrp mon run</c> of the first release.</summary>
-    [Fact]
-    public void A_store_of_the_first_release_is_opened_and_goes_on()
+    /// <summary>Written by <c>mgrp mon run</c> of the first release with that format.</summary>
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_store_of_each_format_is_opened_and_goes_on(int format)
     {
+        File.Copy(Path.Combine(AppContext.BaseDirectory, "stores", $"format-{format}.db"), Folder.Store, overwrite: true);
         var cluster = new TestCluster(1);
         using (var old = SqliteMonitorStore.Open(Folder.Store))
         {
@@ -52,7 +55,7 @@ public sealed class StoreFormatTests : IDisposable
             connection.Open();
             using var command = connection.CreateCommand();
             command.CommandText =
-                "CREATE TABLE format (number INTEGER NOT NULL, release TEXT NOT NULL); INSERT INTO format VALUES (2, 'mgrp 7.1'); "
+                "CREATE TABLE format (number INTEGER NOT NULL, release TEXT NOT NULL); INSERT INTO format VALUES (3, 'mgrp 7.1'); "
                 + "DROP TABLE entries; DROP TABLE commits;";
             command.ExecuteNonQuery();
         }
@@ -60,7 +63,7 @@ public sealed class StoreFormatTests : IDisposable
         var before = File.ReadAllBytes(Folder.Store);
         var error = Assert.Throws<MonitorStoreException>(() => SqliteMonitorStore.Open(Folder.Store));
 
-        Assert.Contains("in format 2, written by mgrp 7.1", error.Message, StringComparison.Ordinal);
+        Assert.Contains("in format 3, written by mgrp 7.1", error.Message, StringComparison.Ordinal);
         Assert.Contains("Start this monitor with mgrp 7.1 or a later one", error.Message, StringComparison.Ordinal);
         Assert.Equal(before, File.ReadAllBytes(Folder.Store));
     }

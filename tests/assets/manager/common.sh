@@ -34,13 +34,24 @@ manager() {
 
 gone() { [ ! -e "/proc/$1/exe" ]; }
 
-# stop DAEMON
+# stop DAEMON [SIGNAL]
 stop() {
   local pid
   pid=$(cat "$1.pid")
-  kill "$pid"
+  kill "-${2:-TERM}" "$pid"
   soon gone "$pid"
   rm -f "$1.pid"
 }
 
 active() { soon says "mgr: $1\(active, since" ceph -s; }
+
+# stand_in NAME...: from now on mgrp is started under these names of Ceph's.
+stand_in() {
+  mkdir -p "$work/bin"
+  for name; do ln -sf "$mgrp" "$work/bin/$name"; done
+  PATH=$work/bin:$PATH
+}
+
+# of ROOT PROGRAM...: with that release's /usr.
+# shellcheck disable=SC2016
+of() { unshare -m -- bash -c 'mount --bind "$0/usr" /usr && exec "$@"' "$@"; }

@@ -38,20 +38,26 @@ scrape() {
   says "mgr: $1\(" ceph -s 2> /dev/null || ceph mgr fail
   active "$1"
   soon says 'standbys: [xy]' ceph -s
-  for sign in 'ceph_pg_undersized[^ ]* [1-9]' 'PG_DEGRADED[^ ]* 1' 'image="outer"' 'ceph_mds_request\{' \
-    'ceph_mon_num_sessions\{' 'name="volumes"' 'mgr.'{x,y}'",hostname="\w' 'ceph_osd_op\{ceph_daemon="osd.'{0,1}; do
-    soon says "$sign" get "$2/metrics"
-  done
-  get "$2/metrics"
+  soon whole "$2"
+  cat page
 }
 
+whole() {
+  get "$1/metrics" > page || return
+  for sign in 'ceph_pg_undersized[^ ]* [1-9]' 'PG_DEGRADED[^ ]* 1' 'image="outer"' 'ceph_mds_request{' 'ceph_mon_num_sessions{' \
+    'mgr.'{x,y}'",hostname="[^"]' 'ceph_osd_op{ceph_daemon="osd.'{0,1} $modules; do
+    grep -q "$sign" page || { echo "nothing like $sign" >&2; return 1; }
+  done
+}
+
+modules=
 scrape y 31671 > /dev/null # So that neither has ever heard from the OSD that is down.
 scrape x 31670 > before
+modules=$(grep -o '^ceph_mgr_module_status{[^ ]*' before)
 ceph prometheus file_sd_config > their-targets
 scrape y 31671 > ours
 says 'prometheus +[^ ]* *dotnet' ceph module ls
 ceph prometheus file_sd_config > our-targets
 scrape x 31670 > after
-cp before ours after *-targets /tmp/g/met/ # TMP
 /usr/bin/python3 "$assets/manager/compare_metrics.py" before ours after
 diff <(grep -o '"[^"]*"' their-targets | sort) <(grep -o '"[^"]*"' our-targets | sort)

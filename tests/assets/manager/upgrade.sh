@@ -3,9 +3,6 @@
 . "$(dirname "$0")/common.sh"
 NO_MGR=1 cluster 31640 2 'osd_fast_shutdown = false' # memstore writes its objects down only at a slow end.
 
-# of ROOT PROGRAM...: with that release's /usr.
-# shellcheck disable=SC2016
-of() { unshare -m -- bash -c 'mount --bind "$0/usr" /usr && exec "$@"' "$@"; }
 running() { of "$old" ceph module ls | awk '/ running / && $1 != "restful" && $1 != "nvmeof" { print $1 }'; } # 20.2 has no restful.
 ran() { [ -z "$(running | comm -13 - modules)" ]; }
 

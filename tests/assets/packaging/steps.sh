@@ -15,9 +15,9 @@ says() {
 
 fails() { ! "$@"; }
 
-# soon COMMAND...: it succeeds within two minutes.
+# soon COMMAND...: it succeeds within two minutes, or $patience seconds.
 soon() {
-  local end=$((SECONDS + 120))
+  local end=$((SECONDS + ${patience:-120}))
   while [ $SECONDS -lt $end ]; do
     "$@" > /dev/null 2>&1 && return
     sleep 0.5

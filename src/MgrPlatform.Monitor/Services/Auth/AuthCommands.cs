@@ -106,7 +106,7 @@ internal static class AuthCommands
             }
 
             CheckType(auth, entity.Key);
-            CapsCheck.Check(entity.Caps);
+            CapsCheck.CheckFile(entity.Caps);
         }
 
         foreach (var (name, entity) in entries)
@@ -139,7 +139,8 @@ internal static class AuthCommands
             return WhenCommitted(auth, name, existing, CommandResult.Done);
         }
 
-        CapsCheck.Check(caps);
+        CapsCheck.Check(Caps(call, null));
+        CapsCheck.CheckFile(caps);
         if (given is not null)
         {
             CheckType(auth, given.Key);
@@ -222,7 +223,7 @@ internal static class AuthCommands
             throw new CommandException(Errno.Invalid, "the monitors' own key is in their keyrings and cannot be replaced here");
         }
 
-        var rotated = entity with { Key = auth.NewKey(WantedType(call)) };
+        var rotated = entity with { Key = auth.NewKey(WantedType(call)), PendingKey = null };
         auth.Set(name, rotated);
         return CommandOutcome.AfterCommit(Show(auth, call, [new(name, rotated)], ""));
     }
@@ -240,7 +241,7 @@ internal static class AuthCommands
     }
 
     // Ceph says it in one way to who reads, and in another to who writes.
-    private static EntityName Name(CommandCall call, string otherwise = "bad entity name") =>
+    public static EntityName Name(CommandCall call, string otherwise = "bad entity name") =>
         EntityName.TryParse(call.Arguments.String("entity"), out var name) ? name : throw new CommandException(Errno.Invalid, otherwise);
 
     private static EntityName Asked(CommandCall call) => Name(call, $"invalid entity_auth {call.Arguments.String("entity")}");
@@ -317,7 +318,7 @@ internal static class AuthCommands
         }
     }
 
-    private static CommandResult Created(CommandCall call, EntityName name, EntityAuth entity, bool keyOnly)
+    public static CommandResult Created(CommandCall call, EntityName name, EntityAuth entity, bool keyOnly)
     {
         if (call.IsPlain)
         {
@@ -372,6 +373,11 @@ internal static class AuthCommands
             json.WriteStartObject();
             json.WriteString("entity", name.ToString());
             json.WriteString("key", entity.Key.ToBase64());
+            if (entity.PendingKey is { } pending)
+            {
+                json.WriteString("pending_key", pending.ToBase64());
+            }
+
             json.WriteStartObject("caps");
             foreach (var (service, caps) in entity.Caps.OrderBy(static cap => cap.Key, StringComparer.Ordinal))
             {

@@ -30,6 +30,7 @@ public static class AuthKeyring
     public static void Append(StringBuilder text, EntityName name, EntityAuth auth, bool withCaps = true)
     {
         text.Append('[').Append(name).Append("]\n\tkey = ").Append(auth.Key.ToBase64()).Append('\n');
+        text.Append(auth.PendingKey is { } pending ? $"\tpending key = {pending.ToBase64()}\n" : "");
         if (!withCaps)
         {
             return;

@@ -67,7 +67,8 @@ internal static class AuthRequests
             return Reply(session, AccessDenied, new RotatingKeysReply(AccessDenied, []));
         }
 
-        return Reply(session, 0, new RotatingKeysReply(0, Envelope.Seal(credentials.Key, KeyUsage.RotatingKeys, rotating, random)));
+        var key = credentials.PendingKey is { } pending && pending.Created == session.PendingKeyStamp ? pending : credentials.Key;
+        return Reply(session, 0, new RotatingKeysReply(0, Envelope.Seal(key, KeyUsage.RotatingKeys, rotating, random)));
     }
 
     private static MAuthReply Reply<T>(MonitorSession session, int result, T payload)

@@ -38,9 +38,11 @@ public sealed class AuthService(MonitorContext monitor) : PaxosService(monitor, 
     /// <summary>The committed keys; may be read from any thread.</summary>
     public KeyServer Keys => Volatile.Read(ref _keys);
 
-    public override IReadOnlyList<MonitorCommand> Commands => AuthCommands.Of(this);
+    public override IReadOnlyList<MonitorCommand> Commands => [.. AuthCommands.Of(this), .. PendingKeys.Commands];
 
     public override IReadOnlyList<MessageType> Messages => [MessageType.Auth, MessageType.MonGlobalId];
+
+    private PendingKeys PendingKeys => field ??= new PendingKeys(this, Monitor);
 
     /// <summary>Entities as they will be when what is pending is committed.</summary>
     internal EntityAuth? FindPending(EntityName name) =>
@@ -135,8 +137,11 @@ public sealed class AuthService(MonitorContext monitor) : PaxosService(monitor, 
 
     public override void OnRestart() => _globalIds.End();
 
+    public override void OnSessionStart(MonitorSession session) => PendingKeys.Note(session);
+
     public override void Tick()
     {
+        PendingKeys.Tick();
         if (Monitor.IsInQuorum && _globalIds.Left < Monitor.Options.GlobalIdBlock / (2 * (ulong)Math.Max(1, Monitor.MonMap.Ranks.Count)))
         {
             if (IsWriteable)

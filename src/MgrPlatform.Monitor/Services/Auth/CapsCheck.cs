@@ -20,6 +20,10 @@ internal static class CapsCheck
         }
     }
 
+    /// <summary>In a keyring an empty text stands for no rights.</summary>
+    public static void CheckFile(IReadOnlyDictionary<string, string> caps) =>
+        Check(caps.Where(static cap => cap.Value.Length > 0).ToDictionary());
+
     private static string? Fault(string service, string text)
     {
         var rest = text;

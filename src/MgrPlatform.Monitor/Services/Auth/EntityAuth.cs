@@ -7,23 +7,29 @@ namespace MgrPlatform.Monitor.Services.Auth;
 public sealed record EntityAuth(CephxKey Key, IReadOnlyDictionary<string, string> Caps) : IWireType<EntityAuth>
 {
     private const byte Version = 1;
+    private const byte PendingVersion = 2;
 
     public static int MinimumSize => 6;
 
+    /// <summary>It logs in too, and takes the key's place once it has.</summary>
+    public CephxKey? PendingKey { get; init; }
+
     public static EntityAuth Decode(ref WireReader reader)
     {
-        var scope = reader.BeginStruct(Version);
+        var scope = reader.BeginStruct(Version, PendingVersion);
         var key = reader.Read<CephxKey>();
         var caps = reader.ReadMap(Codecs.String, Codecs.String);
+        var pending = scope.Version >= PendingVersion ? reader.Read<CephxKey>() : null;
         reader.EndStruct(scope);
-        return new EntityAuth(key, caps);
+        return new EntityAuth(key, caps) { PendingKey = pending };
     }
 
     public void Encode(WireWriter writer)
     {
-        var scope = writer.BeginStruct(Version, Version);
+        var scope = writer.BeginStruct(PendingKey is null ? Version : PendingVersion, Version);
         writer.Write(Key);
         writer.WriteMap(Caps, Codecs.String, Codecs.String);
+        PendingKey?.Encode(writer);
         writer.EndStruct(scope);
     }
 

@@ -46,8 +46,10 @@ public sealed record KeyServer(
             }
         }
 
+        var pending = entity.PendingKey is { } next && AllowedTypes.Contains(next.Type) ? next : null;
+
         // Whoever may do nothing at the monitors may not even log in, as in Ceph.
-        return caps.ContainsKey(EntityType.Monitor) ? new EntityCredentials(entity.Key, caps) : null;
+        return caps.GetValueOrDefault(EntityType.Monitor) is { Length: > 0 } ? new EntityCredentials(entity.Key, caps, pending) : null;
     }
 
     public (ulong Id, CephxKey Key) CurrentKey(EntityType service)

@@ -30,7 +30,7 @@ internal static class ConfigCommands
         if (!call.Arguments.Flag("force"))
         {
             var managers = config.Context.Service<MgrService>().Map;
-            var option = ConfigSchema.Find(name, managers)
+            var option = ConfigSchema.Find(name, managers, config.Context.Release)
                 ?? throw new CommandException(Errno.Invalid, $"unrecognized config option '{name}'{ConfigSchema.Hint(name, managers)}");
             if (ConfigSchema.IsLocal(name))
             {

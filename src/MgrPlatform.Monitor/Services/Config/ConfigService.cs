@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.ConfigKey;
@@ -139,8 +140,9 @@ public sealed class ConfigService(MonitorContext monitor) : PaxosService(monitor
 
     protected override void PostRefresh()
     {
-        var ours = Resolve(new EntityName(EntityType.Monitor, Monitor.Name));
-        Monitor.Configure(ours.Select(static option => KeyValuePair.Create(option.Key, option.Value.Value)));
+        var ours = Resolve(new EntityName(EntityType.Monitor, Monitor.Name), Monitor.Config["host"]);
+        Monitor.Configure(
+            Monitor.Config with { Stored = ours.ToImmutableDictionary(static one => one.Key, static one => one.Value.Value) });
         Monitor.UpdateSubscribers(this);
     }
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Configuration;
@@ -19,13 +20,22 @@ internal static class ConfigShowCommands
         .Read("config get", call => Get(config, call))
         .Read("config dump", call => Dump(config, call))
         .Read("config help", call => Help(config, call))
-        .Read("config ls", List)
+        .Read("config ls", call => List(config.Context, call))
         .Read("config log", call => Log(config, call))
         .Read("config generate-minimal-conf", call => MinimalConf(config))
         .Commands;
 
+    public static JsonObject Describe(ConfigOption option) => new()
+    {
+        ["name"] = option.Name, ["type"] = option.Type, ["level"] = option.Level, ["desc"] = option.Description,
+        ["default"] = option.Default,
+        ["enum_values"] = new JsonArray([.. option.Choices]), ["min"] = (JsonNode?)option.Minimum ?? "",
+        ["max"] = (JsonNode?)option.Maximum ?? "",
+        ["can_update_at_runtime"] = option.CanUpdate,
+    };
+
     private static ConfigOption? Option(ConfigService config, string name) =>
-        ConfigSchema.Find(name, config.Context.Service<MgrService>().Map);
+        ConfigSchema.Find(name, config.Context.Service<MgrService>().Map, config.Context.Release);
 
     private static CommandResult Get(ConfigService config, CommandCall call)
     {
@@ -48,7 +58,7 @@ internal static class ConfigShowCommands
         var option = Option(config, key.Replace(' ', '_')) ?? throw new CommandException(Errno.NotFound, $"unrecognized key '{key}'");
         var value = option.Name == "fsid" ? config.Context.Fsid.ToString()
             : resolved.TryGetValue(option.Name, out var entry) ? entry.Value
-            : Shown(option);
+            : MonitorConfig.Normal(option, option.Default);
         return CommandResult.Success(value + "\n");
     }
 
@@ -134,35 +144,22 @@ internal static class ConfigShowCommands
         if (call.IsPlain)
         {
             return CommandResult.Success(
-                $"{option.Name} - \n  ({option.Type}, {option.Level})\n  Default: {option.Default}\n" +
+                $"{option.Name} - {option.Description}\n  ({option.Type}, {option.Level})\n  Default: {option.Default}\n" +
                 (option.Choices.Count > 0 ? $"  Possible values: {string.Join(' ', option.Choices)}\n" : "") +
+                (option.Minimum is null ? "" : $"  Minimum: {option.Minimum}\n") +
+                (option.Maximum is null ? "" : $"  Maximum: {option.Maximum}\n") +
                 $"  Can update at runtime: {(option.CanUpdate ? "true" : "false")}\n");
         }
 
-        return call.Json(json =>
-        {
-            json.WriteStartObject();
-            json.WriteString("name", option.Name);
-            json.WriteString("type", option.Type);
-            json.WriteString("level", option.Level);
-            json.WriteString("default", option.Default);
-            json.WriteBoolean("can_update_at_runtime", option.CanUpdate);
-            json.WriteEndObject();
-        });
+        return call.Json(Describe(option));
     }
 
-    private static CommandResult List(CommandCall call) => call.IsPlain
-        ? CommandResult.Success(string.Join('\n', ConfigSchema.Names) + "\n")
-        : call.Json(json =>
-        {
-            json.WriteStartArray();
-            foreach (var name in ConfigSchema.Names)
-            {
-                json.WriteStringValue(name);
-            }
-
-            json.WriteEndArray();
-        });
+    private static CommandResult List(MonitorContext monitor, CommandCall call)
+    {
+        var names = ConfigSchema.All(monitor.Release).Where(static option => option.Type != ConfigOption.DebugType)
+            .Select(static option => option.Name).Concat(ConfigSchema.OfModules(monitor.Service<MgrService>().Map));
+        return call.IsPlain ? CommandResult.Success(string.Join('\n', names) + "\n") : call.Json(new JsonArray([.. names]));
+    }
 
     private static CommandResult Log(ConfigService config, CommandCall call)
     {
@@ -225,7 +222,4 @@ internal static class ConfigShowCommands
         var hosts = string.Join(' ', map.Ranks.Select(name => map.Monitors[name].Addresses));
         return CommandResult.Success($"# minimal ceph.conf for {map.Fsid}\n[global]\n\tfsid = {map.Fsid}\n\tmon_host = {hosts}\n");
     }
-
-    private static string Shown(ConfigOption option) =>
-        ConfigValue.TryParse(option, option.Default, out var value, out _) ? value : option.Default;
 }

@@ -48,8 +48,12 @@ internal sealed class FsChangeCommands(FsMapService service)
 
         var name = call.Arguments.String("fs_name");
         var (metadataName, dataName) = (call.Arguments.String("metadata"), call.Arguments.String("data"));
-        if (Pending.Find(name) is not null)
+        if (Pending.Find(name)?.MdsMap is { } known)
         {
+            Refuse.If(
+                (FindPool(metadataName), FindPool(dataName)) != (known.MetadataPool, known.DataPools[0]),
+                Errno.Invalid,
+                $"filesystem already exists with name '{name}', and other pools");
             return service.Map.Filesystems.Any(filesystem => filesystem.MdsMap.FsName == name)
                 ? CommandOutcome.Answer(CommandResult.Said($"filesystem '{name}' already exists"))
                 : CommandOutcome.AfterCommit(CommandResult.Said($"filesystem '{name}' already exists"));
@@ -57,11 +61,6 @@ internal sealed class FsChangeCommands(FsMapService service)
 
         var metadata = FindPool(metadataName);
         var data = FindPool(dataName);
-        if (metadata == data)
-        {
-            throw new CommandException(Errno.Invalid, "data and metadata pools must not be the same");
-        }
-
         if (!call.Arguments.Flag("force") && HasObjects(metadata))
         {
             throw new CommandException(
@@ -78,6 +77,7 @@ internal sealed class FsChangeCommands(FsMapService service)
 
         CheckPool(data, dataName, FsPools.Use.DefaultData, call);
         CheckPool(metadata, metadataName, FsPools.Use.Metadata, call);
+        Refuse.If(metadata == data, Errno.Invalid, "data and metadata pools must not be the same");
         Mark(metadata, "metadata", name);
         Mark(data, "data", name);
         TuneMetadata(metadata);
@@ -92,7 +92,7 @@ internal sealed class FsChangeCommands(FsMapService service)
             : throw new CommandException(Errno.NotFound, $"pool '{name}' does not exist"));
 
     private void CheckPool(long id, string name, FsPools.Use use, CommandCall call) =>
-        FsPools.Check(id, name, service.Osds.Pending.FindPool(id)!, use, call.Arguments.Flag("force"));
+        FsPools.Check(id, name, service.Osds.Pending, use, call.Arguments.Flag("force"));
 
     // As far as the manager has told.
     private bool HasObjects(long pool)
@@ -176,7 +176,7 @@ internal sealed class FsChangeCommands(FsMapService service)
             return CommandOutcome.Retry;
         }
 
-        var filesystem = Find(call);
+        var filesystem = Find(Pending, call);
         Pending.ChangeFilesystem(filesystem.Id, static map => map with { Flags = map.Flags | MdsMapFlags.NotJoinable });
         foreach (var gid in filesystem.MdsMap.Daemons.Keys.ToList())
         {
@@ -188,7 +188,7 @@ internal sealed class FsChangeCommands(FsMapService service)
 
     private CommandOutcome Reset(CommandCall call)
     {
-        var filesystem = Find(call);
+        var filesystem = Find(Pending, call);
         if (filesystem.MdsMap.Daemons.Count > 0)
         {
             throw new CommandException(
@@ -219,7 +219,7 @@ internal sealed class FsChangeCommands(FsMapService service)
 
     private CommandOutcome Set(CommandCall call)
     {
-        var filesystem = Find(call);
+        var filesystem = Find(Pending, call);
         var variable = call.Arguments.String("var");
         var (change, said) = FsSettings.Read(
             filesystem.MdsMap, variable, call.Arguments.String("val"), call.Arguments.Flag("yes_i_really_really_mean_it"));
@@ -256,7 +256,7 @@ internal sealed class FsChangeCommands(FsMapService service)
             return CommandOutcome.Retry;
         }
 
-        var filesystem = Find(call);
+        var filesystem = Find(Pending, call);
         var name = call.Arguments.String("pool");
         var pool = FindPool(name);
         if (filesystem.MdsMap.DataPools.Contains(pool))
@@ -277,7 +277,7 @@ internal sealed class FsChangeCommands(FsMapService service)
 
     private CommandOutcome RemoveDataPool(CommandCall call)
     {
-        var filesystem = Find(call);
+        var filesystem = Find(Pending, call);
         var pool = FindPool(call.Arguments.String("pool"));
         if (filesystem.MdsMap.DataPools.FirstOrDefault(-1) == pool)
         {
@@ -309,7 +309,7 @@ internal sealed class FsChangeCommands(FsMapService service)
         }
 
         var who = call.Arguments.String("role_or_gid");
-        if (Resolve(who) is not { } info)
+        if (PendingFsMap.Resolve(Pending.Map, who) is not { } info)
         {
             // Pacific says it twice, without a blank between.
             return CommandOutcome.Answer(CommandResult.Said(
@@ -382,22 +382,10 @@ internal sealed class FsChangeCommands(FsMapService service)
             : throw new CommandException(Errno.Invalid, $"invalid role '{role}'");
     }
 
-    private MdsInfo? Resolve(string who)
-    {
-        var all = PendingFsMap.All(Pending.Map).ToList();
-        var colon = who.IndexOf(':', StringComparison.Ordinal);
-        return all.FirstOrDefault(info => info.Name == who || info.Gid.ToString(CultureInfo.InvariantCulture) == who)
-            ?? Pending.Map.Filesystems
-                .Where(filesystem => colon < 0 ? filesystem.Id == Pending.Map.DefaultFilesystem : filesystem.MdsMap.FsName == who[..colon])
-                .SelectMany(static filesystem => filesystem.MdsMap.Daemons.Values)
-                .FirstOrDefault(info => info.State != MdsState.StandbyReplay
-                    && info.Rank.ToString(CultureInfo.InvariantCulture) == who[(colon + 1)..]);
-    }
-
-    private Filesystem Find(CommandCall call)
+    public static Filesystem Find(PendingFsMap pending, CommandCall call)
     {
         var name = call.Arguments.String("fs_name");
-        return FsSubscriptions.VisibleTo(call.Session, Pending.Map).Filesystems.FirstOrDefault(
+        return FsSubscriptions.VisibleTo(call.Session, pending.Map).Filesystems.FirstOrDefault(
             filesystem => filesystem.MdsMap.FsName == name)
             ?? throw new CommandException(Errno.NotFound, $"Filesystem not found: '{name}'");
     }

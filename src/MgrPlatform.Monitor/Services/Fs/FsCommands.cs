@@ -113,7 +113,7 @@ internal sealed class FsCommands(FsMapService service)
     {
         if (call.Arguments.Find("who") is { Length: > 0 } who)
         {
-            var info = Resolve(who) ?? throw new CommandException(Errno.Invalid, $"mds.{who} does not exist");
+            var info = PendingFsMap.Resolve(service.Map, who) ?? throw new CommandException(Errno.Invalid, $"mds.{who} does not exist");
             return call.Json(json => WriteMetadata(json, info), prettyByDefault: true);
         }
 
@@ -142,9 +142,6 @@ internal sealed class FsCommands(FsMapService service)
 
         json.WriteEndObject();
     }
-
-    private MdsInfo? Resolve(string who) => PendingFsMap.All(service.Map).FirstOrDefault(info =>
-        info.Name == who || info.Gid.ToString(System.Globalization.CultureInfo.InvariantCulture) == who);
 
     private CommandResult Count(CommandCall call, string property)
     {

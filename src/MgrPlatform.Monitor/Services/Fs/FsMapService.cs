@@ -34,7 +34,8 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
     /// <summary>The committed map; of epoch 0 before there is one.</summary>
     public FsMap Map { get; private set; } = new();
 
-    public override IReadOnlyList<MonitorCommand> Commands => [.. FsCommands.Of(this), .. FsChangeCommands.Of(this)];
+    public override IReadOnlyList<MonitorCommand> Commands =>
+        [.. FsCommands.Of(this), .. FsChangeCommands.Of(this), .. FsFeatureCommands.Of(this)];
 
     public override IReadOnlyList<MessageType> Messages => [MessageType.MdsBeacon, MessageType.MdsLoadTargets];
 

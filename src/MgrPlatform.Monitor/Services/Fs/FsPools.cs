@@ -1,5 +1,7 @@
 using MgrPlatform.Commands;
+using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Osd;
+using MgrPlatform.Monitor.Services.Osd.Tiers;
 using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Monitor.Services.Fs;
@@ -18,8 +20,11 @@ internal static class FsPools
     }
 
     /// <exception cref="CommandException">It is none, and why.</exception>
-    public static void Check(long id, string name, PgPool pool, Use use, bool isForced)
+    public static void Check(long id, string name, PendingOsdMap map, Use use, bool isForced)
     {
+        var pool = map.FindPool(id)!;
+        Refuse.If(pool.TierOf >= 0, Errno.Invalid, $"pool '{name}' (id '{id}') is already in use as a cache tier.");
+
         // By the flag: a pool that had one snapshot of its own keeps none that a file system makes.
         if (pool.Snaps.Count > 0 || (pool.Flags & PoolSnapshots.Pooled) != 0)
         {
@@ -28,7 +33,7 @@ internal static class FsPools
 
         if (pool.Type == PoolType.Erasure)
         {
-            CheckErasureCoded($"pool '{name}' (id '{id}') is an erasure-coded pool", pool, use, isForced);
+            CheckErasureCoded($"pool '{name}' (id '{id}') is an erasure-coded pool", pool, map, use, isForced);
         }
 
         if (!isForced && pool.Applications.Count > 0 && !pool.Applications.ContainsKey(Application))
@@ -37,7 +42,9 @@ internal static class FsPools
         }
     }
 
-    private static void CheckErasureCoded(string what, PgPool pool, Use use, bool isForced)
+    public static bool CanOverwrite(PgPool pool) => pool.Type != PoolType.Erasure || (pool.Flags & Overwrites) != 0;
+
+    private static void CheckErasureCoded(string what, PgPool pool, PendingOsdMap map, Use use, bool isForced)
     {
         if (use == Use.Metadata)
         {
@@ -53,9 +60,14 @@ internal static class FsPools
                 + "information. Use --force to override.");
         }
 
-        if ((pool.Flags & Overwrites) == 0)
+        if (!CanOverwrite(pool))
         {
-            throw new CommandException(Errno.Invalid, $"{what}, with no overwrite support");
+            var cache = map.FindPool(pool.WriteTier);
+            Refuse.If(cache is null, Errno.Invalid, $"{what}, with no overwrite support");
+            Refuse.If(
+                (CacheMode)cache.CacheMode is not (CacheMode.WriteBack or CacheMode.ReadProxy),
+                Errno.Invalid,
+                $"{what}, and has a write tier ({map.PoolNames()[pool.WriteTier]}) that is configured to forward writes; use 'writeback'");
         }
     }
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Wire.Maps.Fs;
 using MgrPlatform.Wire.Primitives;
@@ -47,6 +48,18 @@ internal sealed class PendingFsMap(FsMap current, UTime now)
 
     public static IEnumerable<MdsInfo> All(FsMap map) =>
         map.Standbys.Values.Concat(map.Filesystems.SelectMany(static filesystem => filesystem.MdsMap.Daemons.Values));
+
+    public static MdsInfo? Resolve(FsMap map, string who)
+    {
+        var all = All(map).ToList();
+        var colon = who.IndexOf(':', StringComparison.Ordinal);
+        return all.FirstOrDefault(info => info.Name == who || info.Gid.ToString(CultureInfo.InvariantCulture) == who)
+            ?? map.Filesystems
+                .Where(filesystem => colon < 0 ? filesystem.Id == map.DefaultFilesystem : filesystem.MdsMap.FsName == who[..colon])
+                .SelectMany(static filesystem => filesystem.MdsMap.Daemons.Values)
+                .FirstOrDefault(info => info.State != MdsState.StandbyReplay
+                    && info.Rank.ToString(CultureInfo.InvariantCulture) == who[(colon + 1)..]);
+    }
 
     public void Change(Func<FsMap, FsMap> change)
     {

@@ -17,6 +17,7 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
 
     private static readonly Codec<OrderedDictionary<string, HealthMute>> MutesCodec = Codecs.Map(Codecs.String, Codecs.Of<HealthMute>());
 
+    private readonly VersionCheck _versions = new(monitor);
     private readonly SortedDictionary<string, HealthMute> _pendingMutes = new(StringComparer.Ordinal);
     private IReadOnlyDictionary<string, HealthCheck> _leaderChecks = new SortedDictionary<string, HealthCheck>();
     private SortedDictionary<string, string> _logged = new(StringComparer.Ordinal);
@@ -44,6 +45,7 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
             all[code] = check;
         }
 
+        HealthSwitches.Apply(all, Monitor.Config);
         return all;
     }
 
@@ -159,7 +161,7 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
     }
 
     private SortedDictionary<string, HealthCheck> OwnChecks() =>
-        MonitorChecks.Of(Monitor, _spaces, Monitor.Service<TimeCheck.TimeCheckService>());
+        MonitorChecks.Of(Monitor, _spaces, Monitor.Service<TimeCheck.TimeCheckService>(), _versions);
 
     private void LogChanges()
     {

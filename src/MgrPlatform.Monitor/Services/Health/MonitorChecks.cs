@@ -9,12 +9,24 @@ namespace MgrPlatform.Monitor.Services.Health;
 internal static class MonitorChecks
 {
     public static SortedDictionary<string, HealthCheck> Of(
-        MonitorContext monitor, IReadOnlyDictionary<string, StoreSpace> spaces, TimeCheckService clocks)
+        MonitorContext monitor, IReadOnlyDictionary<string, StoreSpace> spaces, TimeCheckService clocks, VersionCheck versions)
     {
         var checks = new SortedDictionary<string, HealthCheck>(StringComparer.Ordinal);
         AddMissing(monitor, checks);
         AddSpace(monitor, spaces, checks);
         AddSkew(monitor, clocks, checks);
+        if (versions.Find() is { } old)
+        {
+            checks["DAEMON_OLD_VERSION"] = old;
+        }
+
+        if (monitor.Options.Osds.DownOutInterval == TimeSpan.MaxValue)
+        {
+            checks["OSD_NO_DOWN_OUT_INTERVAL"] = new HealthCheck(
+                HealthSeverity.Warning, $"mon {monitor.Name} has mon_osd_down_out_interval set to 0",
+                ["what an OSD held is not copied anew when it fails, as with noout"], 1);
+        }
+
         return checks;
     }
 

@@ -1,5 +1,6 @@
 using MgrPlatform.Commands.Caps;
 using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Encoding;
@@ -167,6 +168,11 @@ public sealed class LogService : PaxosService
         {
             foreach (var entry in Entries(version))
             {
+                if (Monitor.IsInQuorum) // Not what it reads again at its start.
+                {
+                    Monitor.Effects.Add(new MonitorEffect.Logged(entry));
+                }
+
                 _recent.Enqueue(entry);
                 _recentLines.Add(LineId.Of(entry));
                 _recentLength += entry.Message.Length;
@@ -208,7 +214,7 @@ public sealed class LogService : PaxosService
     protected override ulong TrimTo() =>
         LastCommitted > Monitor.Options.LogVersionsKept ? LastCommitted - Monitor.Options.LogVersionsKept : 0;
 
-    internal static bool TryLevel(string name, out LogLevel level)
+    public static bool TryLevel(string name, out LogLevel level)
     {
         (var isKnown, level) = name switch
         {

@@ -1,5 +1,6 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Wire.Cephx;
 using MgrPlatform.Wire.Maps.Mon;
 using MgrPlatform.Wire.Primitives;
@@ -26,6 +27,11 @@ internal static class MonmapChangeCommands
     {
         var name = call.Arguments.String("name");
         var addresses = Addresses(call.Arguments.String("addr"));
+        if (monmap.Pending.Monitors.Values.Any(static member => member.Addresses.Addresses.Count > 1))
+        {
+            addresses = MonitorAddresses.Usual(call.Arguments.String("addr")) ?? addresses;
+        }
+
         var existing = monmap.Pending.Monitors.GetValueOrDefault(name);
         if (existing is not null && existing.Addresses.Equals(addresses))
         {

@@ -136,7 +136,7 @@ internal static class MonmapCommands
     {
         var map = monmap.Map;
         var withValue = call.Arguments.Flag("with_value");
-        const MonFeatures supported = MonFeatures.AllOfPacific | MonFeatures.CephxAes256k;
+        const MonFeatures supported = QuorumFormat.Supported;
         if (!call.IsPlain)
         {
             return call.Json(json =>

@@ -133,6 +133,7 @@ public sealed class MonmapService(MonitorContext monitor) : PaxosService(monitor
     protected override void UpdateFromStore()
     {
         Map = LastCommitted == 0 ? MonitorSeed.ReadMonMap(Store) ?? Map : LoadVersion<MonMap>(LastCommitted);
+        Store.RaiseFormat(QuorumFormat.Of(Map));
         if (LastCommitted > 0 && Map.Epoch >= Monitor.MonMap.Epoch)
         {
             Monitor.MonMap = Map;

@@ -22,7 +22,7 @@ internal sealed class CrushCommands(OsdMapService service)
             .Read("osd crush ls", words.List)
             .Read("osd crush class ls", words.ListClasses)
             .Read("osd crush class ls-osd", words.ListClassOsds)
-            .Read("osd crush get-device-class", words.GetClasses)
+            .Read("osd crush get-device-class", call => call.IsPlain ? words.NameClasses(call) : words.GetClasses(call))
             .Read("osd crush weight-set ls", words.ListWeightSets)
             .Write("osd crush create-or-move", words.CreateOrMove)
             .Write("osd crush set", call => call.Input.IsEmpty || call.Arguments.Has("weight")
@@ -40,6 +40,8 @@ internal sealed class CrushCommands(OsdMapService service)
             .Write("osd crush unlink", words.Remove)
             .Write("osd crush reweight", words.Reweight)
             .Write("osd crush reweight-subtree", words.ReweightSubtree)
+            .Write("osd crush reweight-all", _ => words.ReweightAll())
+            .Write("osd crush swap-bucket", words.Swap)
             .Write("osd setcrushmap", call => words.SetMap(call, call.Arguments.FindInteger("prior_version")))
             .Commands;
     }
@@ -50,7 +52,7 @@ internal sealed class CrushCommands(OsdMapService service)
 
     private CommandResult Tree(CommandCall call)
     {
-        var tree = new OsdTree(service.Map, []) { IsCrushOnly = true };
+        var tree = new OsdTree(service.Map, []) { IsCrushOnly = true, HasShadows = call.Arguments.Has("shadow") };
         return call.IsPlain ? CommandResult.Success(tree.ToText()) : call.Json(json => tree.Write(json));
     }
 
@@ -107,6 +109,12 @@ internal sealed class CrushCommands(OsdMapService service)
         json.WriteEndArray();
     });
 
+    private CommandResult NameClasses(CommandCall call)
+    {
+        var osds = OsdArguments.Ids(call.Arguments.Strings("ids"));
+        return Strings(call, [.. osds.Select(osd => $"{(osds.Count > 1 ? $"osd.{osd} " : "")}{Map.ClassOf(osd)}")]);
+    }
+
     private CommandResult ListWeightSets(CommandCall call)
     {
         var names = Map.ChooseArgs.Keys.Select(id => id == CrushMap.CompatChooseArgs ? "(compat)" : PoolName(id)).ToArray();
@@ -159,8 +167,14 @@ internal sealed class CrushCommands(OsdMapService service)
 
         var shown =
             $"item id {osd} name 'osd.{osd}' weight {NumberFormat.Number(weight)} at location {OsdArguments.Text(location)} to crush map";
+        if (word == "add" && !editor.IsAt(osd, location))
+        {
+            editor.Insert(osd, CrushEditor.ToWeight(weight), $"osd.{osd}", location); // It stays where it is, too.
+            return Changed(editor, $"add {shown}");
+        }
+
         var changes = editor.Update(osd, CrushEditor.ToWeight(weight), $"osd.{osd}", location);
-        var said = $"{(isKnown ? "set" : "add")} {shown}";
+        var said = $"set {shown}";
         return changes ? Changed(editor, said) : Unchanged(said);
     }
 
@@ -311,16 +325,13 @@ internal sealed class CrushCommands(OsdMapService service)
             return Unchanged($"device '{name}' does not appear in the crush map");
         }
 
-        if (editor.Rules.IsTaken(id))
+        if (call.Arguments.Prefix != "osd crush unlink" && (editor.Rules.IsTaken(id) || editor.Classes.IsTaken(id)))
         {
             throw new CommandException(Errno.Busy, $"(16) Device or resource busy");
         }
 
-        if (call.Arguments.Prefix == "osd crush unlink")
-        {
-            editor.Detach(id, call.Arguments.Find("ancestor"));
-        }
-        else
+        editor.Detach(id, call.Arguments.Find("ancestor") is { } ancestor ? Existing(ancestor, "ancestor") : null);
+        if (call.Arguments.Prefix != "osd crush unlink" && editor.WeightOf(id) is null)
         {
             editor.Remove(id);
         }
@@ -355,6 +366,29 @@ internal sealed class CrushCommands(OsdMapService service)
         editor.ReweightSubtree(id, CrushEditor.ToWeight(weight));
         return Changed(editor, $"reweighted subtree id {id} name '{name}' to {NumberFormat.Number(weight)} in crush map");
     }
+
+    private CommandOutcome ReweightAll()
+    {
+        var editor = new CrushEditor(Pending.Crush);
+        editor.SumAll();
+        return Changed(editor, "reweighted crush hierarchy");
+    }
+
+    private CommandOutcome Swap(CommandCall call)
+    {
+        var (source, target) = (call.Arguments.String("source"), call.Arguments.String("dest"));
+        var (first, second) = (Existing(source, "source"), Existing(target, "dest"));
+        Refuse.If(
+            Pending.Crush.ParentOf(first) is not null && !call.Arguments.Flag("yes_i_really_mean_it"),
+            Errno.PermissionDenied,
+            $"source item {source} is not an orphan bucket; pass --yes-i-really-mean-it to proceed anyway");
+        var editor = new CrushEditor(Pending.Crush);
+        editor.Swap(first, second);
+        return Changed(editor, $"swapped bucket of {source} to {target}");
+    }
+
+    private int Existing(string name, string role) =>
+        Pending.Crush.FindItem(name) ?? throw new CommandException(Errno.NotFound, $"{role} item {name} does not exist");
 
     private CommandOutcome SetMap(CommandCall call, long? priorVersion)
     {
@@ -409,7 +443,7 @@ internal sealed class CrushCommands(OsdMapService service)
 
     private CommandOutcome Changed(CrushEditor editor, string status)
     {
-        Pending.NewCrush = editor.Build();
+        Pending.NewCrush = editor.Build(service.Context.Config.Flag("osd_crush_update_weight_set"));
         return CommandOutcome.AfterCommit(CommandResult.Said(status));
     }
 

@@ -30,14 +30,14 @@ internal static class CrushMapCheck
         return FindStranger(next, map) ?? FindRuleFault(next, map) ?? FindNeeds(next, map) ?? TryPools(next, map);
     }
 
-    private static string? FindNeeds(OsdMap next, CrushMap map)
+    public static string? FindNeeds(OsdMap next, CrushMap map)
     {
         var allowed = next.Daemons.RequireMinCompatClient;
         var needed = (next with { Client = next.Client with { Crush = map } }).MinimumClient();
         return allowed == Release.Unknown || needed <= allowed || needed <= next.MinimumClient()
             ? null
-            : $"new crush map requires client version {Wire.Maps.ReleaseNames.ToName(needed)} but require_min_compat_client is "
-                + $"{Wire.Maps.ReleaseNames.ToName(allowed)}: older clients could not find their data. "
+            : $"new crush map requires client version {ReleaseNames.ToName(needed)} but require_min_compat_client is "
+                + $"{ReleaseNames.ToName(allowed)}: older clients could not find their data. "
                 + "'ceph features' shows who is connected";
     }
 

@@ -25,6 +25,8 @@ internal sealed class CrushRuleCommands(OsdMapService service)
             .Read("osd erasure-code-profile ls", words.ListProfiles)
             .Read("osd erasure-code-profile get", words.GetProfile)
             .Write("osd crush tunables", words.SetTunables)
+            .Write("osd crush set-tunable", words.SetStrawVersion)
+            .Write("osd crush set-all-straw-buckets-to-straw2", _ => words.UseStraw2())
             .Write("osd crush rule create-simple", call => words.Create(call, call.Arguments.Find("mode") == "indep"))
             .Write("osd crush rule create-replicated", call => words.Create(call, false))
             .Write("osd crush rule create-erasure", words.CreateErasure)
@@ -81,8 +83,30 @@ internal sealed class CrushRuleCommands(OsdMapService service)
     {
         var profile = call.Arguments.String("profile");
         var tunables = CrushTunables.OfProfile(profile) ?? throw new CommandException(Errno.Invalid, $"unrecognized profile '{profile}'");
-        Pending.NewCrush = Pending.Crush with { Tunables = tunables };
-        return After($"adjusted tunables profile to {profile}");
+        return Retune(Pending.Crush with { Tunables = tunables }, $"adjusted tunables profile to {profile}");
+    }
+
+    private CommandOutcome SetStrawVersion(CommandCall call)
+    {
+        var value = call.Arguments.Integer("value");
+        Refuse.If(value is not (0 or 1), Errno.Invalid, $"value must be 0 or 1; got {value}");
+        var tunables = Pending.Crush.Tunables with { StrawCalcVersion = (byte)value };
+        return Retune(Pending.Crush with { Tunables = tunables }, $"adjusted tunable straw_calc_version to {value}");
+    }
+
+    private CommandOutcome UseStraw2()
+    {
+        var buckets = Pending.Crush.Buckets.Select(static bucket =>
+            bucket?.Algorithm == CrushAlgorithm.Straw ? new EditedBucket(bucket).AsStraw2() : bucket);
+        return Retune(Pending.Crush with { Buckets = [.. buckets] }, "");
+    }
+
+    private CommandOutcome Retune(CrushMap map, string status)
+    {
+        Pending.NewCrush = CrushMapCheck.FindNeeds(Pending.Preview(), map) is { } fault
+            ? throw new CommandException(Errno.Invalid, fault)
+            : map;
+        return After(status);
     }
 
     private CommandOutcome Create(CommandCall call, bool independent)
@@ -119,6 +143,12 @@ internal sealed class CrushRuleCommands(OsdMapService service)
 
         var (crush, id) = ErasureRule.Add(Pending.Crush, name, profile);
         Pending.NewCrush = crush;
+        if (Pending.FindProfile(profileName) is null)
+        {
+            Pending.OldProfiles.Remove(profileName);
+            Pending.NewProfiles[profileName] = profile.Parameters;
+        }
+
         return After($"created rule {name} at {id}");
     }
 

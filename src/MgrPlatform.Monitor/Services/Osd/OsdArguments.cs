@@ -40,6 +40,13 @@ internal static class OsdArguments
         return PgId.TryParse(text, out var pg) ? pg : throw new CommandException(Errno.Invalid, $"invalid pgid '{text}'");
     }
 
+    /// <summary>The argument <c>pgid</c>, of a group that exists.</summary>
+    public static PgId Group(this PendingOsdMap map, CommandArguments arguments)
+    {
+        var pg = arguments.Pg();
+        return pg.Seed < map.FindPool(pg.Pool)?.PgCount ? pg : throw new CommandException(Errno.NotFound, $"pgid '{pg}' does not exist");
+    }
+
     /// <summary>Words like <c>host=vm</c>, as type to name.</summary>
     public static SortedDictionary<string, string> Location(this CommandArguments arguments)
     {

@@ -13,8 +13,13 @@ internal static class OsdBoot
 
     /// <summary>Why an OSD may not get up, as the end of a sentence: it would not do what the map says. Null when it may.</summary>
     /// <param name="features">None when it does not say.</param>
-    public static string? FindFault(OsdMap map, Features features)
+    public static string? FindFault(OsdMap map, Features features, Release? release)
     {
+        if (release >= Release.Pacific && release < map.Daemons.RequireOsdRelease)
+        {
+            return $"the map says require_osd_release {ReleaseNames.ToName(map.Daemons.RequireOsdRelease)}: upgrade it";
+        }
+
         if (features == Features.None)
         {
             return null;

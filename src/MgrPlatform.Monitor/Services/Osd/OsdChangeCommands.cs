@@ -28,12 +28,12 @@ internal sealed class OsdChangeCommands(OsdMapService service)
                 "osd set-backfillfull-ratio",
                 call => words.SetRatio(call, "set-backfillfull-ratio", static (map, ratio) => map.NewBackfillFullRatio = ratio))
             .Write("osd setmaxosd", words.SetMaxOsd)
-            .Write("osd require-osd-release", words.RequireOsdRelease)
+            .Write("osd require-osd-release", call => OsdReleases.Require(service, call))
             .Write("osd set-require-min-compat-client", words.RequireMinCompatClient)
             .Write("osd pg-temp", words.PgTemp)
             .Write("osd primary-temp", words.PrimaryTemp)
             .Commands;
-        return [.. commands, .. BlocklistCommands.Of(service), .. UpmapCommands.Of(service)];
+        return [.. commands, .. BlocklistCommands.Of(service), .. UpmapCommands.Of(service), .. PgRepairCommands.Of(service)];
     }
 
     private PendingOsdMap Pending => service.Pending;
@@ -54,6 +54,8 @@ internal sealed class OsdChangeCommands(OsdMapService service)
             "nodeep-scrub" => OsdMapFlags.NoDeepScrub,
             "notieragent" => OsdMapFlags.NoTierAgent,
             "nosnaptrim" => OsdMapFlags.NoSnapTrim,
+            "noautoscale" => OsdMapFlags.NoAutoscale,
+            "pglog_hardlimit" when isSet => OsdMapFlags.PgLogHardLimit,
             _ => throw new CommandException(Errno.Invalid, $"unrecognized flag '{key}'"),
         };
         var names = key == "pause" ? "pauserd,pausewr" : key;
@@ -95,57 +97,33 @@ internal sealed class OsdChangeCommands(OsdMapService service)
         return After($"set new max_osd = {count}");
     }
 
-    private CommandOutcome RequireOsdRelease(CommandCall call)
-    {
-        var name = call.Arguments.String("release");
-        var release = FindRelease(name);
-        if (release is null or < Release.Luminous or > Release.Pacific)
-        {
-            throw new CommandException(Errno.Invalid, $"unrecognized release {name}");
-        }
-
-        if (release < Pending.Current.Daemons.RequireOsdRelease)
-        {
-            throw new CommandException(Errno.PermissionDenied, "require_osd_release cannot be lowered once it has been set");
-        }
-
-        Pending.NewRequireOsdRelease = release;
-        return After("");
-    }
-
     private CommandOutcome RequireMinCompatClient(CommandCall call)
     {
         var name = call.Arguments.String("version");
-        var release = FindRelease(name) ?? throw new CommandException(Errno.Invalid, $"version {name} is not recognized");
+        var release = OsdReleases.Find(name) ?? throw new CommandException(Errno.Invalid, $"version {name} is not recognized");
         var needed = Pending.Preview().MinimumClient();
         if (needed > release)
         {
             throw new CommandException(
                 Errno.PermissionDenied,
-                $"osdmap current utilizes features that require {Wire.Maps.ReleaseNames.ToName(needed)}; "
+                $"osdmap current utilizes features that require {ReleaseNames.ToName(needed)}; "
                 + $"cannot set require_min_compat_client below that to {name}");
         }
 
+        // They would send to the wrong primary, and wait for ever. Only this monitor's sessions are known, and 17.2 looks like 18.2.
+        var old = service.Context.Sessions.Count(session => session.Type == EntityType.Client
+            && session.GlobalId != call.Session.GlobalId && !session.Features.HasFlag(Features.ServerQuincy));
+        Refuse.If(
+            release >= Release.Reef && old > 0 && !call.Arguments.Flag("yes_i_really_mean_it"),
+            Errno.PermissionDenied,
+            $"{old} connected client(s) are kernels, or older than {name}; see 'ceph features', or pass --yes-i-really-mean-it");
         Pending.NewRequireMinCompatClient = release;
         return After($"set require_min_compat_client to {name}");
     }
 
-    private static Release? FindRelease(string name)
-    {
-        for (var release = 1; release <= (int)Release.Tentacle; release++)
-        {
-            if (Wire.Maps.ReleaseNames.ToName((Release)release) == name)
-            {
-                return (Release)release;
-            }
-        }
-
-        return null;
-    }
-
     private CommandOutcome PgTemp(CommandCall call)
     {
-        var pg = RequirePg(call);
+        var pg = Pending.Group(call.Arguments);
         var osds = call.Arguments.Strings("id").Select(OsdArguments.Id).ToArray();
         RequireOsds(osds);
         var pool = Pending.FindPool(pg.Pool)!;
@@ -164,7 +142,7 @@ internal sealed class OsdChangeCommands(OsdMapService service)
 
     private CommandOutcome PrimaryTemp(CommandCall call)
     {
-        var pg = RequirePg(call);
+        var pg = Pending.Group(call.Arguments);
         var osd = call.Arguments.Osd();
         if (osd != -1)
         {
@@ -173,14 +151,6 @@ internal sealed class OsdChangeCommands(OsdMapService service)
 
         Pending.NewPrimaryTemp[pg] = osd;
         return After($"set {pg} primary_temp mapping to {osd}");
-    }
-
-    private PgId RequirePg(CommandCall call)
-    {
-        var pg = call.Arguments.Pg();
-        return Pending.FindPool(pg.Pool) is { } pool && pg.Seed < pool.PgCount
-            ? pg
-            : throw new CommandException(Errno.NotFound, $"pgid '{pg}' does not exist");
     }
 
     private void RequireOsds(IReadOnlyList<int> osds)

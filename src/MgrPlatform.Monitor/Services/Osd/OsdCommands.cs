@@ -39,12 +39,12 @@ internal sealed class OsdCommands(OsdMapService service)
             .Read("osd blocklist ls", words.Blocklist)
             .Read("osd blacklist ls", words.Blocklist)
             .Read("osd get-require-min-compat-client", call => call.IsPlain
-                ? CommandResult.Success(Wire.Maps.ReleaseNames.ToName(service.Map.Daemons.RequireMinCompatClient) + "\n")
+                ? CommandResult.Success(ReleaseNames.ToName(service.Map.Daemons.RequireMinCompatClient) + "\n")
                 : call.Json(json =>
                 {
                     json.WriteStartObject();
                     json.WriteString(
-                        "require_min_compat_client", Wire.Maps.ReleaseNames.ToName(service.Map.Daemons.RequireMinCompatClient));
+                        "require_min_compat_client", ReleaseNames.ToName(service.Map.Daemons.RequireMinCompatClient));
                     json.WriteEndObject();
                 }))
             .Read("osd utilization", call => OsdUtilization.Answer(call, service.Map, service.Mapper))
@@ -75,7 +75,7 @@ internal sealed class OsdCommands(OsdMapService service)
         var map = MapOf(call);
         return call.IsPlain
             ? CommandResult.Success(OsdMapText.Of(map))
-            : call.Json(json => map.Dump(json, Release.Pacific));
+            : call.Json(json => map.Dump(json, service.Context.Release));
     }
 
     private CommandResult Info(CommandCall call)

@@ -51,7 +51,7 @@ internal sealed class OsdCreationCommands(OsdMapService service)
         var id = wanted ?? FirstFree();
         if (wanted is not null && Pending.Exists(id) && !Pending.StateOf(id).HasFlag(OsdState.Destroyed))
         {
-            throw new CommandException(Errno.Exists, $"osd.{id} is already in use: destroy it first");
+            throw new CommandException(Taken(call), $"osd.{id} is already in use: destroy it first");
         }
 
         _ = service.Keys?.Has(id, uuid, secrets);
@@ -81,12 +81,14 @@ internal sealed class OsdCreationCommands(OsdMapService service)
         return CommandOutcome.AfterCommit(Id(call, id));
     }
 
+    private static int Taken(CommandCall call) => call.Arguments.Prefix == "osd create" ? Errno.Invalid : Errno.Exists;
+
     // An OSD that is there keeps its keys, or has none because somebody took them away: only who may change keys gives it others.
     private CommandOutcome Again(CommandCall call, int osd, int? wanted, Guid uuid, OsdSecrets secrets)
     {
         if (wanted is { } other && other != osd)
         {
-            throw new CommandException(Errno.Exists, $"uuid {uuid} already in use for different id {osd}");
+            throw new CommandException(Taken(call), $"uuid {uuid} already in use for different id {osd}");
         }
 
         if (service.Keys?.Has(osd, uuid, secrets) == false)

@@ -225,6 +225,6 @@ internal static class OsdHealth
     private static string Place(CrushMap crush, int item) => string.Join(',', crush.AncestorsOf(item).Reverse()
         .Select(bucket => $"{crush.TypeNames.GetValueOrDefault(bucket.Type)}={crush.ItemNames.GetValueOrDefault(bucket.Id)}"));
 
-    private static KeyValuePair<string, HealthCheck> Warning(string code, string summary, IReadOnlyList<string> detail, long count) =>
+    public static KeyValuePair<string, HealthCheck> Warning(string code, string summary, IReadOnlyList<string> detail, long count) =>
         new(code, new HealthCheck(HealthSeverity.Warning, summary, detail, count));
 }

@@ -6,6 +6,7 @@ using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Osd.Crush;
 using MgrPlatform.Monitor.Services.Osd.Texts;
 using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Messages.Mon;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
@@ -37,8 +38,8 @@ internal sealed class OsdLifeCommands(OsdMapService service)
             .Write("osd unset-group", call => words.Group(call, false));
         foreach (var (name, bit) in GroupFlags)
         {
-            commands.Write($"osd add-{name}", call => words.Mark(call, bit, true))
-                .Write($"osd rm-{name}", call => words.Mark(call, bit, false));
+            commands.Write($"osd add-{name}", call => words.Mark(call.Arguments.Strings("ids"), bit, true))
+                .Write($"osd rm-{name}", call => words.Mark(call.Arguments.Strings("ids"), bit, false));
         }
 
         return [.. OsdCreationCommands.Of(service), .. commands.Commands];
@@ -59,6 +60,8 @@ internal sealed class OsdLifeCommands(OsdMapService service)
         }
 
         Pending.MarkOut(osd, automatically: false);
+        var state = Pending.IsUp(osd) ? "while it was still marked up" : "after it was down";
+        service.Context.Log(LogLevel.Information, $"Client {call.Session.Name} marked osd.{osd} out, {state}");
         return $"marked out osd.{osd}. ";
     });
 
@@ -109,6 +112,8 @@ internal sealed class OsdLifeCommands(OsdMapService service)
     private CommandOutcome Remove(CommandCall call)
     {
         var ids = Named(call, Pending.Exists);
+        var up = ids.FirstOrDefault(Pending.IsUp, -1);
+        Refuse.If(up >= 0, Errno.Busy, $"osd.{up} is still up; must be down before removal. ");
         var text = new StringBuilder();
         foreach (var osd in ids)
         {
@@ -116,11 +121,6 @@ internal sealed class OsdLifeCommands(OsdMapService service)
             {
                 text.Append(CultureInfo.InvariantCulture, $"osd.{osd} does not exist. ");
                 continue;
-            }
-
-            if (Pending.IsUp(osd))
-            {
-                throw new CommandException(Errno.Busy, $"osd.{osd} is still up; must be down before removal. ");
             }
 
             Forget(osd);
@@ -312,21 +312,6 @@ internal sealed class OsdLifeCommands(OsdMapService service)
         service.RemoveMetadata(osd);
     }
 
-    private CommandOutcome Mark(CommandCall call, OsdState bit, bool isSet)
-    {
-        foreach (var osd in Named(call, osd => Pending.StateOf(osd).HasFlag(bit) != isSet))
-        {
-            if (!Pending.Exists(osd))
-            {
-                throw OsdArguments.NoSuchOsd(osd);
-            }
-
-            Flip(osd, bit, isSet);
-        }
-
-        return After("");
-    }
-
     private CommandOutcome Group(CommandCall call, bool isSet)
     {
         var bits = OsdState.None;
@@ -338,7 +323,20 @@ internal sealed class OsdLifeCommands(OsdMapService service)
                 : throw new CommandException(Errno.Invalid, $"unrecognized flag '{name}', must be one of {{noup,nodown,noin,noout}}");
         }
 
-        foreach (var who in call.Arguments.Strings("who"))
+        return Mark(call.Arguments.Strings("who"), bits, isSet);
+    }
+
+    private CommandOutcome Mark(string[] words, OsdState bits, bool isSet)
+    {
+        words = OsdArguments.IsAll(words)
+            ? [.. Enumerable.Range(0, Pending.MaxOsd).Where(Pending.Exists).Select(static osd => $"{osd}")]
+            : words;
+        foreach (var osd in words.Where(who => Pending.Crush.FindItem(who) is not < 0 && Pending.Crush.FindClass(who) is null))
+        {
+            Refuse.If(!Pending.Exists(OsdArguments.Id(osd)), Errno.NotFound, $"osd.{OsdArguments.Id(osd)} does not exist");
+        }
+
+        foreach (var who in words)
         {
             Group(who, bits, isSet);
         }
@@ -371,11 +369,6 @@ internal sealed class OsdLifeCommands(OsdMapService service)
         }
 
         var osd = OsdArguments.Id(who);
-        if (!Pending.Exists(osd))
-        {
-            throw OsdArguments.NoSuchOsd(osd);
-        }
-
         foreach (var (_, bit) in GroupFlags)
         {
             if (bits.HasFlag(bit))

@@ -67,6 +67,7 @@ public sealed class OsdMapService : PaxosService
         .. OsdCommands.Of(this), .. OsdChangeCommands.Of(this), .. OsdLifeCommands.Of(this),
         .. PoolCommands.Of(this), .. PoolSetCommands.Of(this),
         .. CrushCommands.Of(this), .. CrushRuleCommands.Of(this),
+        .. CrushClassCommands.Of(this), .. WeightSetCommands.Of(this), .. Tiers.TierCommands.Of(this), .. OsdReportCommands.Of(this),
     ];
 
     public override IReadOnlyList<MessageType> Messages =>
@@ -235,6 +236,9 @@ public sealed class OsdMapService : PaxosService
             ? StoreReading.Decode(Name, $"full_{epoch}", bytes, static (ref reader) => reader.Read<OsdMap>())
             : null;
 
+    /// <summary>As of the next epoch.</summary>
+    internal Release? ReleaseOf(int osd) => OsdReleases.Of(_pendingMetadata.GetValueOrDefault(osd) ?? FindMetadata(osd));
+
     internal void SetMetadata(int osd, IReadOnlyDictionary<string, string> metadata)
     {
         _pendingMetadata[osd] = new SortedDictionary<string, string>(metadata.ToDictionary(), StringComparer.Ordinal);
@@ -258,6 +262,7 @@ public sealed class OsdMapService : PaxosService
         }
 
         Map = LoadFull<OsdMap>(LastCommitted);
+        Monitor.Release = (Release)Math.Max((int)Release.Pacific, (int)Map.Daemons.RequireOsdRelease);
         _mapper = null;
         _groups.Load();
         _liveness.ForgetTheDead();
@@ -316,7 +321,8 @@ public sealed class OsdMapService : PaxosService
         }
 
         var map = _pending.Preview();
-        return [.. OsdHealth.Check(map), .. ErasureCodeHealth.Check(map)];
+        return OsdHealth.Check(map).Concat(ErasureCodeHealth.Check(map)).Concat(SettingsHealth.Check(map, Monitor.Config))
+            .Concat(OsdReleases.Check(this));
     }
 
     protected override ulong TrimTo() =>

@@ -40,7 +40,7 @@ internal sealed class OsdRequests(OsdMapService service, MapDistributor maps, Fa
             return true;
         }
 
-        if (OsdBoot.FindFault(Map, boot.Features) is { } fault)
+        if (OsdBoot.FindFault(Map, boot.Features, OsdReleases.Of(boot.Metadata)) is { } fault)
         {
             Monitor.Log(LogLevel.Warning, $"disallowing boot of osd.{osd} {operation.Session.Addresses} because {fault}");
             Monitor.NoReply(operation);

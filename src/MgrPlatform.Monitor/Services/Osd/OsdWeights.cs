@@ -11,7 +11,7 @@ internal static class OsdWeights
     {
         try
         {
-            using var document = JsonDocument.Parse(text);
+            using var document = JsonDocument.Parse(text.Replace('\'', '"')); // Managers write single quotes.
             if (document.RootElement.ValueKind != JsonValueKind.Object)
             {
                 return null;

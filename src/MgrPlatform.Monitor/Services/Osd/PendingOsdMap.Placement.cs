@@ -1,3 +1,4 @@
+using MgrPlatform.Monitor.Services.Osd.Crush;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
 
@@ -41,6 +42,8 @@ internal sealed partial class PendingOsdMap
         return any;
     }
 
+    public void DropPrimary(PgId pg) => Drop(NewPgUpmapPrimaries, OldPgUpmapPrimaries, Current.Client.PgUpmapPrimaries, pg);
+
     /// <summary>Called for every epoch before it is written.</summary>
     private void KeepRules()
     {
@@ -79,7 +82,52 @@ internal sealed partial class PendingOsdMap
             NewCrushNodeFlags[id] = 0;
         }
 
+        if (OldPools.Overlaps(Crush.ChooseArgs.Keys))
+        {
+            NewCrush = OldPools.Aggregate(Crush, WeightSets.Without);
+        }
+
+        ShareWithTiers();
         DropWrongUpmaps();
+        DropWrongPrimaries();
+    }
+
+    // A cache takes the writes, so it is the one that must know when to keep a clone.
+    private void ShareWithTiers()
+    {
+        foreach (var (id, pool) in NewPools.ToList())
+        {
+            foreach (var tier in pool.Tiers.Select(static tier => (long)tier).Where(tier => FindPool(tier)?.TierOf == id))
+            {
+                var cache = FindPool(tier)!;
+                NewPools[tier] = cache with
+                {
+                    SnapSequence = pool.SnapSequence, SnapEpoch = pool.SnapEpoch, Snaps = pool.Snaps, Applications = pool.Applications,
+                    Flags = (cache.Flags & ~PoolSnapshots.Modes) | (pool.Flags & PoolSnapshots.Modes),
+                };
+                if (NewRemovedSnaps.TryGetValue(id, out var removed))
+                {
+                    NewRemovedSnaps[tier] = removed;
+                }
+            }
+        }
+    }
+
+    private void DropWrongPrimaries()
+    {
+        var groups = Current.Client.PgUpmapPrimaries.Keys.Except(OldPgUpmapPrimaries)
+            .Where(pg => Concerns(pg) || OldPgUpmap.Contains(pg) || OldPgUpmapItems.Contains(pg)).Union(NewPgUpmapPrimaries.Keys).ToList();
+        if (groups.Count == 0)
+        {
+            return;
+        }
+
+        var next = Preview();
+        var mapper = new PgMapper(next);
+        foreach (var pg in groups.Where(pg => !HasGroup(pg) || !mapper.MapRaw(pg).Upmapped.Contains(next.Client.PgUpmapPrimaries[pg])))
+        {
+            DropPrimary(pg);
+        }
     }
 
     private bool HasGroup(PgId pg) => FindPool(pg.Pool) is { } pool && pg.Seed < pool.PgCount;

@@ -71,6 +71,10 @@ internal sealed partial class PendingOsdMap(OsdMap current)
 
     public SortedSet<PgId> OldPgUpmapItems { get; } = [];
 
+    public SortedDictionary<PgId, int> NewPgUpmapPrimaries { get; } = [];
+
+    public SortedSet<PgId> OldPgUpmapPrimaries { get; } = [];
+
     public SortedDictionary<string, OrderedDictionary<string, string>> NewProfiles { get; } = new(StringComparer.Ordinal);
 
     public SortedSet<string> OldProfiles { get; } = new(StringComparer.Ordinal);
@@ -107,6 +111,8 @@ internal sealed partial class PendingOsdMap(OsdMap current)
     public CrushMap? NewCrush { get; set; }
 
     public OsdMapFlags Flags => NewFlags ?? Current.Client.Flags;
+
+    public Release OsdRelease => NewRequireOsdRelease ?? Current.Daemons.RequireOsdRelease;
 
     public int MaxOsd => NewMaxOsd ?? Current.Client.MaxOsd;
 
@@ -231,6 +237,7 @@ internal sealed partial class PendingOsdMap(OsdMap current)
 
     private OsdIncrementalClientPart BuildClient(UTime now) => new()
     {
+        StructVersion = OsdRelease >= Release.Reef ? OsdIncrementalClientPart.ReefVersion : OsdIncrementalClientPart.PacificVersion,
         Fsid = Current.Client.Fsid,
         Epoch = Epoch,
         Modified = now,
@@ -253,6 +260,8 @@ internal sealed partial class PendingOsdMap(OsdMap current)
         OldPgUpmap = [.. OldPgUpmap],
         NewPgUpmapItems = NewPgUpmapItems,
         OldPgUpmapItems = [.. OldPgUpmapItems],
+        NewPgUpmapPrimaries = NewPgUpmapPrimaries,
+        OldPgUpmapPrimaries = [.. OldPgUpmapPrimaries],
         NewRemovedSnaps = NewRemovedSnaps,
         NewPurgedSnaps = NewPurgedSnaps,
         NewLastUpChange = NewUpClient.Count > 0 || NewState.Any(pair => GoesUpOrDown(pair.Key, pair.Value)) ? now : UTime.Zero,
@@ -294,7 +303,7 @@ internal sealed partial class PendingOsdMap(OsdMap current)
         NewUuid = NewUuid,
         NewExtraInfo = NewExtraInfo,
         NewHeartbeatFrontUp = NewHeartbeatFrontUp,
-        EncodeFeatures = features & SignificantFeatures,
+        EncodeFeatures = features & (SignificantFeatures | (OsdRelease >= Release.Reef ? Features.ServerReef : Features.None)),
         NewFullRatio = NewFullRatio ?? -1,
         NewNearFullRatio = NewNearFullRatio ?? -1,
         NewBackfillFullRatio = NewBackfillFullRatio ?? -1,

@@ -166,7 +166,10 @@ internal sealed class PoolCommands(OsdMapService service)
 
         if (pool.TierOf >= 0 || pool.Tiers.Count > 0)
         {
-            throw new CommandException(Errno.Busy, $"pool '{name}' has tiers or is one");
+            var names = Pending.PoolNames();
+            throw new CommandException(Errno.Busy, pool.TierOf >= 0
+                ? $"pool '{name}' is a tier of '{names.GetValueOrDefault(pool.TierOf)}'"
+                : $"pool '{name}' has tiers {string.Join(' ', pool.Tiers.Select(tier => names.GetValueOrDefault((long)tier)))}");
         }
 
         if (!service.AllowsPoolDelete)

@@ -139,7 +139,7 @@ internal static class PoolCreation
             ExpectedObjects = wish.ExpectedObjects,
             CreateTime = now,
             LastForceOpResend = wish.IsErasure ? 0 : 0u,
-            AutoscaleMode = wish.AutoscaleMode ?? options.PoolDefaultAutoscaleMode,
+            AutoscaleMode = wish.AutoscaleMode ?? (map.Flags.HasFlag(OsdMapFlags.NoAutoscale) ? (byte)0 : options.PoolDefaultAutoscaleMode),
         };
         creations.Order(id, 0, pgCount, new PgCreation(map.Epoch, now));
         return id;
@@ -209,8 +209,9 @@ internal static class PoolCreation
         }
 
         // An erasure-coded pool gets a rule of its own, unless it shares the one of the default profile.
-        var ruleName = wish.Rule is { Length: > 0 } given ? given
-            : profileName == ErasureCodeProfile.Default ? "erasure-code"
+        var ruleName = wish.Rule is { Length: > 0 } given && given != wish.Name
+            ? throw new CommandException(Errno.NotFound, $"specified rule {given} doesn't exist")
+            : wish.Rule is null && profileName == ErasureCodeProfile.Default ? "erasure-code"
             : wish.Name;
         return crush.FindRule(ruleName) is { } made ? (crush, made) : ErasureRule.Add(crush, ruleName, profile);
     }

@@ -51,7 +51,7 @@ internal static class PoolFullness
 
     private static bool IsReached(ulong quota, long contents) => quota > 0 && contents >= 0 && (ulong)contents >= quota;
 
-    private static IEnumerable<int> DevicesOf(CrushMap crush, PgPool pool)
+    public static IEnumerable<int> DevicesOf(CrushMap crush, PgPool pool)
     {
         var rule = pool.CrushRule < crush.Rules.Count ? crush.Rules[pool.CrushRule] : null;
         return rule is null

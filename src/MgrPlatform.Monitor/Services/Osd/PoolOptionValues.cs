@@ -34,6 +34,12 @@ internal static class PoolOptionValues
         ("dedup_cdc_chunk_size", 22, PoolOptionKind.Integer), ("pg_num_max", PgCountMax, PoolOptionKind.Integer),
     ];
 
+    // Numbered from 1.
+    private static readonly string[] Checksums = ["none", "xxhash32", "xxhash64", "crc32c", "crc32c_16", "crc32c_8"];
+
+    public static object Shown(string option, long number) =>
+        option == "csum_type" && Checksums.ElementAtOrDefault((int)number - 1) is { } name ? name : number;
+
     /// <summary>The number of an option that is set; 0 for one that is not.</summary>
     public static long Number(PgPool pool, int option) => pool.Options.Values.TryGetValue(option, out var value) ? value.Integer : 0;
 
@@ -80,16 +86,8 @@ internal static class PoolOptionValues
         ? PoolOption.Of(value)
         : throw Invalid($"unrecognized {what} '{value}'");
 
-    private static long ChecksumType(string value) => value switch
-    {
-        "none" => 1,
-        "xxhash32" => 2,
-        "xxhash64" => 3,
-        "crc32c" => 4,
-        "crc32c_16" => 5,
-        "crc32c_8" => 6,
-        _ => throw Invalid($"unrecognized csum_type '{value}'"),
-    };
+    private static long ChecksumType(string value) =>
+        Array.IndexOf(Checksums, value) is >= 0 and var at ? at + 1 : throw Invalid($"unrecognized csum_type '{value}'");
 
     private static long Tier(string value, PgPool pool, Func<string, long?> findPool)
     {

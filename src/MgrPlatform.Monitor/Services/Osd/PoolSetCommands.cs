@@ -6,6 +6,7 @@ using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Osd.Crush;
 using MgrPlatform.Monitor.Services.Osd.ErasureCode;
 using MgrPlatform.Monitor.Services.Osd.Texts;
+using MgrPlatform.Monitor.Services.Osd.Tiers;
 using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Monitor.Services.Osd;
@@ -15,21 +16,11 @@ internal sealed class PoolSetCommands(OsdMapService service)
 {
     public const ulong NoDelete = 1 << 4;
     public const ulong Bulk = 1 << 17;
-    private const double Micro = 1_000_000;
 
     private static readonly (string Name, ulong Bit)[] Flags =
     [
         ("hashpspool", 1), ("nodelete", NoDelete), ("nopgchange", 1 << 5), ("nosizechange", 1 << 6), ("write_fadvise_dontneed", 1 << 7),
         ("noscrub", 1 << 8), ("nodeep-scrub", 1 << 9), ("allow_ec_overwrites", 1 << 2), ("bulk", Bulk),
-    ];
-
-    // What only a pool has that lies before another as its cache.
-    private static readonly string[] OfCaches =
-    [
-        "hit_set_type", "hit_set_period", "hit_set_count", "hit_set_fpp", "target_max_objects", "target_max_bytes",
-        "cache_target_full_ratio", "cache_target_dirty_ratio", "cache_target_dirty_high_ratio", "use_gmt_hitset", "cache_min_flush_age",
-        "cache_min_evict_age", "hit_set_grade_decay_rate", "hit_set_search_last_n", "min_read_recency_for_promote",
-        "min_write_recency_for_promote",
     ];
 
     // What "all" shows, in Ceph's order.
@@ -42,6 +33,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
         "compression_algorithm", "compression_required_ratio", "compression_max_blob_size", "compression_min_blob_size", "csum_type",
         "csum_max_block", "csum_min_block", "fingerprint_algorithm", "pg_autoscale_mode", "pg_num_min", "target_size_bytes",
         "target_size_ratio", "dedup_tier", "dedup_chunk_algorithm", "dedup_cdc_chunk_size", "pg_autoscale_bias", "pg_num_max", "bulk",
+        .. TierSettings.Names,
     ];
 
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
@@ -71,7 +63,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
     {
         var (variable, value) = (call.Arguments.String("var"), call.Arguments.String("val"));
         var (id, pool) = Pending.Pool(call.Arguments.String("pool"));
-        if (pool.TierOf < 0 && OfCaches.Contains(variable))
+        if (pool.TierOf < 0 && (TierSettings.Names.Contains(variable) || variable == "use_gmt_hitset"))
         {
             throw new CommandException(Errno.AccessDenied, $"{variable} can only be set for a pool that is a cache tier");
         }
@@ -91,7 +83,13 @@ internal sealed class PoolSetCommands(OsdMapService service)
     {
         if (Array.FindIndex(Flags, flag => flag.Name == variable) is >= 0 and var flagAt)
         {
-            return SetFlag(pool, Flags[flagAt], value, isConfirmed);
+            var changed = SetFlag(pool, Flags[flagAt], value, isConfirmed);
+            if (variable == "allow_ec_overwrites")
+            {
+                RequireBlueStore(pool);
+            }
+
+            return changed;
         }
 
         if (PoolOptionValues.Known.FirstOrDefault(option => option.Name == variable) is { Name: not null } option)
@@ -103,7 +101,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
         {
             "size" => SetSize(id, pool, value, isConfirmed),
             "min_size" => SetMinSize(pool, value),
-            "pg_num" => SetPgCount(id, pool, PoolOptionValues.Whole(value)),
+            "pg_num" => SetPgCount(id, pool, PoolOptionValues.Whole(value), isConfirmed),
             "pg_num_actual" => SetPgCountNow(pool, PoolOptionValues.Whole(value)),
             "pgp_num" => SetPgpCount(pool, PoolOptionValues.Whole(value)),
             "pgp_num_actual" => SetPgpCountNow(pool, PoolOptionValues.Whole(value)),
@@ -111,8 +109,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
             "pg_autoscale_mode" => pool with { AutoscaleMode = AutoscaleMode(value) },
             "fast_read" => SetFastRead(pool, value),
             "use_gmt_hitset" => pool with { UseGmtHitSet = IsTrue(value) },
-            "target_max_bytes" => pool with { TargetMaxBytes = (ulong)OsdArguments.Size(value, binary: true) },
-            "target_max_objects" => pool with { TargetMaxObjects = (ulong)OsdArguments.Size(value, binary: false) },
+            _ when TierSettings.Names.Contains(variable) => TierSettings.Set(pool, variable, value),
             _ => throw new CommandException(Errno.Invalid, $"unrecognized variable '{variable}'"),
         };
     }
@@ -143,6 +140,13 @@ internal sealed class PoolSetCommands(OsdMapService service)
 
         return pool with { Flags = IsTrue(value) ? pool.Flags | flag.Bit : pool.Flags & ~flag.Bit };
     }
+
+    // Overwritten shards have no checksum of their own: only BlueStore's would find damage.
+    private void RequireBlueStore(PgPool pool) => Refuse.If(
+        !service.Context.Config.Flag("mon_debug_no_require_bluestore_for_ec_overwrites") && PoolFullness.DevicesOf(Pending.Crush, pool)
+            .Any(osd => service.FindMetadata(osd)?.GetValueOrDefault("osd_objectstore") is not (null or "bluestore")),
+        Errno.Invalid,
+        "pool must only be stored on bluestore for scrubbing to work; see 'ceph osd count-metadata osd_objectstore'");
 
     private PgPool SetSize(long id, PgPool pool, string value, bool isConfirmed)
     {
@@ -214,7 +218,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
     }
 
     // Only the goal: the manager moves the number step by step.
-    private PgPool? SetPgCount(long id, PgPool pool, long wanted)
+    private PgPool? SetPgCount(long id, PgPool pool, long wanted, bool isConfirmed)
     {
         CheckPgChange(pool, "pg_num");
         if (wanted == pool.PgCountTarget)
@@ -226,6 +230,10 @@ internal sealed class PoolSetCommands(OsdMapService service)
         if (count > pool.PgCountTarget)
         {
             PgLimits.Check(Pending, service.PendingCreations, count, pool.Size, id);
+            Refuse.If(
+                pool.CacheMode != 0 && !isConfirmed,
+                Errno.PermissionDenied,
+                "a cache may overfill after a split, until it is scrubbed; use --yes-i-really-mean-it to force");
         }
 
         var (min, max) = (
@@ -378,7 +386,8 @@ internal sealed class PoolSetCommands(OsdMapService service)
         {
             if (!Applies(pool, variable))
             {
-                throw new CommandException(Errno.AccessDenied, $"pool '{name}' is not a erasure pool: variable not applicable");
+                var kind = TierSettings.Names.Contains(variable) ? "tier" : "erasure";
+                throw new CommandException(Errno.AccessDenied, $"pool '{name}' is not a {kind} pool: variable not applicable");
             }
 
             values.Add((variable, ValueOf(pool, variable) ?? throw new CommandException(
@@ -388,8 +397,9 @@ internal sealed class PoolSetCommands(OsdMapService service)
         return call.IsPlain ? CommandResult.Success(ToText(values)) : call.Json(json => Write(json, name, id, values));
     }
 
-    private static bool Applies(PgPool pool, string variable) =>
-        pool.Type == PoolType.Erasure || variable is not ("erasure_code_profile" or "allow_ec_overwrites");
+    private static bool Applies(PgPool pool, string variable) => TierSettings.Names.Contains(variable)
+        ? pool.TierOf >= 0
+        : pool.Type == PoolType.Erasure || variable is not ("erasure_code_profile" or "allow_ec_overwrites");
 
     private object? ValueOf(PgPool pool, string variable)
     {
@@ -404,7 +414,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
                 ? option.Kind switch
                 {
                     PoolOptionKind.Text => option.Text,
-                    PoolOptionKind.Integer => option.Integer,
+                    PoolOptionKind.Integer => PoolOptionValues.Shown(variable, option.Integer),
                     _ => option.Real,
                 }
                 : null;
@@ -423,13 +433,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
             "erasure_code_profile" => pool.ErasureCodeProfile,
             "fast_read" => pool.FastRead ? 1L : 0L,
             "pg_autoscale_mode" => PoolLine.AutoscaleMode(pool.AutoscaleMode),
-            "target_max_bytes" => (long)pool.TargetMaxBytes,
-            "target_max_objects" => (long)pool.TargetMaxObjects,
-            "cache_target_dirty_ratio" => pool.CacheTargetDirtyRatioMicro / Micro,
-            "cache_target_dirty_high_ratio" => pool.CacheTargetDirtyHighRatioMicro / Micro,
-            "cache_target_full_ratio" => pool.CacheTargetFullRatioMicro / Micro,
-            "cache_min_flush_age" => (long)pool.CacheMinFlushAge,
-            "cache_min_evict_age" => (long)pool.CacheMinEvictAge,
+            _ when TierSettings.Names.Contains(variable) => TierSettings.Get(pool, variable),
             _ => throw new CommandException(Errno.Invalid, $"unrecognized variable '{variable}'"),
         };
     }

@@ -1,3 +1,5 @@
+using MgrPlatform.Commands;
+using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;
@@ -13,6 +15,8 @@ internal static class PoolSnapshots
     public const ulong SelfManaged = 1 << 13;
     public const ulong Pooled = 1 << 14;
 
+    public const ulong Modes = SelfManaged | Pooled;
+
     /// <summary>The first number that a client gets. Ceph leaves 1 out, by which old clients knew the mode.</summary>
     public const ulong FirstSelfManaged = 2;
 
@@ -24,6 +28,7 @@ internal static class PoolSnapshots
 
     public static PgPool Add(PgPool pool, string name, uint epoch, UTime now)
     {
+        RequireNoTier(pool);
         var id = pool.SnapSequence + 1;
         return pool with
         {
@@ -36,6 +41,7 @@ internal static class PoolSnapshots
 
     public static void Remove(PendingOsdMap map, long poolId, PgPool pool, string name)
     {
+        RequireNoTier(pool);
         var snaps = new SortedDictionary<ulong, PoolSnap>(pool.Snaps.ToDictionary());
         var id = snaps.First(pair => pair.Value.Name == name).Key;
         snaps.Remove(id);
@@ -46,6 +52,7 @@ internal static class PoolSnapshots
     /// <summary>The next number for a snapshot that a client manages.</summary>
     public static ulong AddSelfManaged(PendingOsdMap map, long poolId, PgPool pool)
     {
+        RequireNoTier(pool);
         var id = Math.Max(pool.SnapSequence + 1, FirstSelfManaged);
         map.NewPools[poolId] = pool with { Flags = pool.Flags | SelfManaged, SnapSequence = id, SnapEpoch = map.Epoch };
         return id;
@@ -54,6 +61,7 @@ internal static class PoolSnapshots
     /// <param name="isOfFilesystem">Metadata servers number their snapshots themselves, and may come to the number used up here.</param>
     public static void RemoveSelfManaged(PendingOsdMap map, long poolId, PgPool pool, ulong id, bool isOfFilesystem)
     {
+        RequireNoTier(pool);
         map.NewPools[poolId] = pool with { SnapSequence = pool.SnapSequence + 1, SnapEpoch = map.Epoch };
         Add(map.NewRemovedSnaps, poolId, id);
         if (!isOfFilesystem)
@@ -98,4 +106,7 @@ internal static class PoolSnapshots
 
     private static void Add(SortedDictionary<long, SnapInterval[]> sets, long pool, ulong id) =>
         sets[pool] = SnapIntervals.Union(sets.GetValueOrDefault(pool, []), [new SnapInterval(id, 1)]);
+
+    private static void RequireNoTier(PgPool pool) =>
+        Refuse.If(pool.TierOf >= 0, Errno.Invalid, "this pool is a cache tier: its snapshots are those of the pool behind it");
 }

@@ -1,5 +1,6 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Wire.Maps;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
 
@@ -21,6 +22,9 @@ internal sealed class UpmapCommands(OsdMapService service)
             .Write("osd rm-pg-upmap", words.Remove)
             .Write("osd pg-upmap-items", words.SetItems)
             .Write("osd rm-pg-upmap-items", words.RemoveItems)
+            .Write("osd pg-upmap-primary", words.SetPrimary)
+            .Write("osd rm-pg-upmap-primary", words.RemovePrimary)
+            .Write("osd rm-pg-upmap-primary-all", _ => words.RemovePrimaries())
             .Commands;
     }
 
@@ -130,6 +134,34 @@ internal sealed class UpmapCommands(OsdMapService service)
         return After($"clear {pg} pg_upmap_items mapping");
     }
 
+    private CommandOutcome SetPrimary(CommandCall call)
+    {
+        var ((pg, pool), osd) = (RequireGroup(call, Release.Reef), call.Arguments.Osd());
+        Refuse.If(Pending.OsdRelease < Release.Reef, Errno.PermissionDenied, "this needs 'ceph osd require-osd-release reef' first");
+        Refuse.If(pool.Type != PoolType.Replicated, Errno.Invalid, "pg-upmap-primary is only supported for replicated pools");
+        RequireOsds([osd]);
+        var place = new PgMapper(Pending.Preview()).Map(pg);
+        Refuse.If(place.ActingPrimary == osd, Errno.Invalid, $"osd.{osd} is already primary for pg {pg}");
+        Refuse.If(!place.Acting.Contains(osd), Errno.Invalid, $"osd.{osd} is not in acting set for pg {pg}");
+        Pending.OldPgUpmapPrimaries.Remove(pg);
+        Pending.NewPgUpmapPrimaries[pg] = osd;
+        return After($"change primary for pg {pg} to osd.{osd}");
+    }
+
+    private CommandOutcome RemovePrimary(CommandCall call)
+    {
+        var pg = Pending.Group(call.Arguments);
+        Pending.DropPrimary(pg);
+        return After($"clear {pg} pg_upmap_primary mapping");
+    }
+
+    private CommandOutcome RemovePrimaries()
+    {
+        Pending.NewPgUpmapPrimaries.Clear();
+        Pending.OldPgUpmapPrimaries.UnionWith(Pending.Current.Client.PgUpmapPrimaries.Keys);
+        return After("cleared all pg_upmap_primary mappings");
+    }
+
     private static CommandException Refused(PgId pg, IEnumerable<int> osds, string said, string fault) => new(
         Errno.Invalid,
         $"{said}{pg} cannot be mapped to {string.Join(", ", osds.Select(static osd => $"osd.{osd}"))}: {fault}. "
@@ -137,21 +169,19 @@ internal sealed class UpmapCommands(OsdMapService service)
 
     private static int[] Osds(CommandCall call) => [.. call.Arguments.Strings("id").Select(OsdArguments.Id)];
 
-    private (PgId Pg, PgPool Pool) RequireGroup(CommandCall call)
+    private (PgId Pg, PgPool Pool) RequireGroup(CommandCall call, Release needed = Release.Luminous)
     {
         var least = Pending.NewRequireMinCompatClient ?? Pending.Current.Daemons.RequireMinCompatClient;
-        if (least < Release.Luminous)
+        if (least < needed)
         {
             throw new CommandException(
                 Errno.PermissionDenied,
-                $"min_compat_client {Wire.Maps.ReleaseNames.ToName(least)} < luminous, which is required for pg-upmap. "
-                + "Try 'ceph osd set-require-min-compat-client luminous' before using the new interface");
+                $"min_compat_client {least.ToName()} < {needed.ToName()}, which is required for pg-upmap. "
+                + $"Try 'ceph osd set-require-min-compat-client {needed.ToName()}' before using the new interface");
         }
 
-        var pg = call.Arguments.Pg();
-        return Pending.FindPool(pg.Pool) is { } pool && pg.Seed < pool.PgCount
-            ? (pg, pool)
-            : throw new CommandException(Errno.NotFound, $"pgid '{pg}' does not exist");
+        var pg = Pending.Group(call.Arguments);
+        return (pg, Pending.FindPool(pg.Pool)!);
     }
 
     private void RequireOsds(IEnumerable<int> osds)

@@ -9,6 +9,7 @@ using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Mon;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Status;
 
@@ -73,7 +74,7 @@ public sealed class StatusService(MonitorContext monitor) : MonitorService(monit
             QuorumAge = Monitor.Elapsed - Monitor.QuorumSince,
             Monitors = map.Ranks,
             MonMapEpoch = map.Epoch,
-            MinMonRelease = Wire.Maps.ReleaseNames.ToName(map.MinMonRelease),
+            MinMonRelease = ReleaseNames.ToName(map.MinMonRelease),
             MgrMap = Monitor.Service<MgrService>().Map,
             OsdMap = Monitor.Service<OsdMapService>().Map,
             FsMap = Monitor.Service<FsMapService>().Map,

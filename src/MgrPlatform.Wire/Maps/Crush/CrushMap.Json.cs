@@ -28,6 +28,7 @@ public sealed partial record CrushMap
         DumpBuckets(json);
         DumpRules(json, release);
         DumpTunables(json);
+        json.WritePropertyName("choose_args");
         DumpChooseArgs(json);
         json.WriteEndObject();
     }
@@ -246,9 +247,10 @@ public sealed partial record CrushMap
         WriteFlag(json, "has_v5_rules", hasV5Rules);
     }
 
-    private void DumpChooseArgs(Utf8JsonWriter json)
+    /// <summary>As <c>osd crush weight-set dump</c>.</summary>
+    public void DumpChooseArgs(Utf8JsonWriter json)
     {
-        json.WriteStartObject("choose_args");
+        json.WriteStartObject();
         foreach (var (id, args) in ChooseArgs)
         {
             json.WriteStartArray(id.ToString(CultureInfo.InvariantCulture));

@@ -50,6 +50,7 @@ public static class MonFeaturesCodec
         MonFeatures.Tentacle => "tentacle",
         MonFeatures.CephxAes256k => "cephx_auth_aes256k",
         MonFeatures.NvmeofBeaconDiff => "nvmeof_beacon_diff",
+        MonFeatures.MgrpFormat2 => "mgrp-format-2",
         _ => "unknown",
     };
 }

@@ -52,6 +52,9 @@ public static class OsdMapUpdate
             PoolNames = Patch(map.PoolNames, changes.NewPoolNames, changes.OldPools),
             PoolMax = changes.NewPoolMax == OsdIncrementalClientPart.Unchanged ? map.PoolMax : (int)changes.NewPoolMax,
             Flags = changes.NewFlags == OsdIncrementalClientPart.Unchanged ? map.Flags : (OsdMapFlags)changes.NewFlags,
+            StructVersion = changes.StructVersion >= OsdIncrementalClientPart.ReefVersion
+                ? OsdMapClientPart.ReefVersion
+                : map.StructVersion,
             MaxOsd = osds.Count,
             OsdStates = osds.States,
             OsdWeights = osds.Weights,

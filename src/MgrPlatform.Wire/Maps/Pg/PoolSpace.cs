@@ -1,5 +1,6 @@
 using System.Globalization;
 using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Maps.Pg;
 
@@ -26,7 +27,7 @@ public sealed record PoolSpace(
     public static PoolSpace Of(OsdMap map, PgMapDigest digest, PgPool pool, PoolStat stat)
     {
         var available = Math.Max(0, digest.AvailableByRule.GetValueOrDefault(pool.CrushRule));
-        var rate = RawUsedRate(map, pool) * Present(stat.Stats);
+        var rate = RawUsedRate(map, pool) * (map.Daemons.RequireOsdRelease >= ReleaseTraits.WholeCopies ? 1 : Present(stat.Stats));
         var perPool = digest.OsdSum.OsdCount == digest.OsdSum.PerPoolOsdCount;
         var perPoolOmap = digest.OsdSum.OsdCount == digest.OsdSum.PerPoolOmapOsdCount;
 

@@ -52,6 +52,29 @@ internal sealed class CrushClassEditor(
         return true;
     }
 
+    public void Rename(int classId, string name)
+    {
+        _classNames[classId] = name;
+        if (_classBuckets.Values.Any(shadows => shadows.ContainsKey(classId)))
+        {
+            RebuildShadows();
+        }
+    }
+
+    /// <summary>Its devices are left without a class.</summary>
+    public void Delete(int classId)
+    {
+        _itemClasses.Where(pair => pair.Key >= 0 && pair.Value == classId).ToList().ForEach(pair => Forget(pair.Key));
+        _classNames.Remove(classId);
+        if (_classBuckets.Values.Any(shadows => shadows.ContainsKey(classId)))
+        {
+            RebuildShadows();
+        }
+    }
+
+    /// <summary>Whether a rule begins at this bucket, for any class.</summary>
+    public bool IsTaken(int bucketId) => _classBuckets.GetValueOrDefault(bucketId)?.Values.Any(tree.Rules.IsTaken) == true;
+
     /// <summary>A bucket's shadow for a class; null when there is none.</summary>
     public int? ShadowOf(int bucketId, int classId) =>
         _classBuckets.TryGetValue(bucketId, out var shadows) && shadows.TryGetValue(classId, out var shadow) ? shadow : null;
@@ -98,7 +121,7 @@ internal sealed class CrushClassEditor(
         throw new CommandException(Errno.NotFound, $"device class {className} does not exist");
     }
 
-    private int GetOrAddClass(string name)
+    public int GetOrAddClass(string name)
     {
         foreach (var (id, known) in _classNames)
         {

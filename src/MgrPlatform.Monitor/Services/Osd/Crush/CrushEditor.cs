@@ -1,4 +1,5 @@
 using MgrPlatform.Commands;
+using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Wire.Maps.Crush;
 
 namespace MgrPlatform.Monitor.Services.Osd.Crush;
@@ -16,6 +17,7 @@ internal sealed class CrushEditor
     private readonly CrushMap _map;
     private readonly List<EditedBucket?> _buckets;
     private readonly SortedDictionary<int, string> _itemNames;
+    private readonly HashSet<int> _weighed = [];
 
     public CrushEditor(CrushMap map)
     {
@@ -31,12 +33,12 @@ internal sealed class CrushEditor
     public CrushClassEditor Classes { get; }
 
     /// <summary>The changed map.</summary>
-    public CrushMap Build() => (Rules.Into(Classes.Into(_map)) with
+    /// <param name="updatesWeightSets">Ceph's osd_crush_update_weight_set.</param>
+    public CrushMap Build(bool updatesWeightSets = true)
     {
-        Buckets = [.. _buckets.Select(static bucket => bucket?.Build())],
-        ItemNames = _itemNames,
-        ChooseArgs = KeptChooseArgs(),
-    }).CountDevices();
+        var tree = _map with { Buckets = [.. _buckets.Select(static bucket => bucket?.Build())], ItemNames = _itemNames };
+        return WeightSets.Follow(_map, Rules.Into(Classes.Into(tree)).CountDevices(), _weighed, updatesWeightSets);
+    }
 
     public bool Exists(string name) => FindItem(name) is not null;
 
@@ -122,6 +124,7 @@ internal sealed class CrushEditor
                 return false;
             }
 
+            _weighed.Add(item);
             SetWeightAt(item, weight, location);
             _itemNames[item] = name;
             Classes.RebuildShadows();
@@ -180,16 +183,12 @@ internal sealed class CrushEditor
     }
 
     /// <summary>Takes an item out of one ancestor, or out of all; it stays in the map.</summary>
-    public void Detach(int item, string? ancestor)
+    public void Detach(int item, int? ancestor)
     {
-        if (ancestor is null)
-        {
-            Unlink(item);
-        }
-        else if (FindItem(ancestor) is { } id && BucketOf(id) is { } bucket && bucket.Items.IndexOf(item) is >= 0 and var at)
+        foreach (var bucket in Holders(item).Where(bucket => ancestor is not { } above || IsBelow(bucket.Id, above)).ToList())
         {
             Check(bucket);
-            bucket.RemoveAt(at);
+            bucket.RemoveAt(bucket.Items.IndexOf(item));
             Propagate(bucket);
         }
 
@@ -199,6 +198,7 @@ internal sealed class CrushEditor
     /// <summary>Gives an item this weight wherever it is.</summary>
     public void Reweight(int item, uint weight)
     {
+        _weighed.Add(item);
         foreach (var bucket in Holders(item).ToList())
         {
             SetWeight(bucket, item, weight);
@@ -212,6 +212,7 @@ internal sealed class CrushEditor
     {
         foreach (var device in DevicesBelow(bucketId))
         {
+            _weighed.Add(device);
             foreach (var bucket in Holders(device).ToList())
             {
                 SetWeight(bucket, device, weight);
@@ -225,6 +226,30 @@ internal sealed class CrushEditor
     {
         RequireName(name);
         _itemNames[id] = name;
+        Classes.RebuildShadows();
+    }
+
+    /// <summary>Each takes the other's place and number, by which data is placed: none moves between other buckets.</summary>
+    public void Swap(int first, int second)
+    {
+        if (BucketOf(first) is not { IsFixed: false } one || BucketOf(second) is not { IsFixed: false } other
+            || IsBelow(first, second) || IsBelow(second, first))
+        {
+            throw new CommandException(Errno.Invalid, "only straw2 buckets can be swapped, of which neither lies in the other");
+        }
+
+        Place(new EditedBucket(other.Build() with { Id = first, Type = one.Type }));
+        Place(new EditedBucket(one.Build() with { Id = second, Type = other.Type }));
+        (_itemNames[first], _itemNames[second]) = (_itemNames[second], _itemNames[first]);
+        Propagate(BucketOf(first)!);
+        Propagate(BucketOf(second)!);
+        Classes.RebuildShadows();
+    }
+
+    /// <summary>For a map that was edited by hand.</summary>
+    public void SumAll()
+    {
+        _buckets.OfType<EditedBucket>().ToList().ForEach(Propagate);
         Classes.RebuildShadows();
     }
 
@@ -248,7 +273,7 @@ internal sealed class CrushEditor
         }
     }
 
-    private void Insert(int item, uint weight, string name, IReadOnlyDictionary<string, string> location)
+    public void Insert(int item, uint weight, string name, IReadOnlyDictionary<string, string> location)
     {
         foreach (var place in location.Values)
         {
@@ -293,6 +318,8 @@ internal sealed class CrushEditor
                 throw new CommandException(40, $"(40) Too many levels of symbolic links");
             }
 
+            // Twice in one tree it could get two copies of a group.
+            Refuse.If(item >= 0 && IsBelow(item, id), Errno.Invalid, $"{name} is below {place} already; 'osd crush set' moves it");
             if (!bucket.Items.Contains(current))
             {
                 bucket.Add(current, 0);
@@ -349,7 +376,7 @@ internal sealed class CrushEditor
     private bool IsBelow(int item, int bucketId) =>
         item == bucketId || (BucketOf(bucketId)?.Items.Any(below => IsBelow(item, below)) ?? false);
 
-    private uint? WeightOf(int item) =>
+    public uint? WeightOf(int item) =>
         Holders(item).Select(bucket => (uint?)bucket.Weights[bucket.Items.IndexOf(item)]).FirstOrDefault();
 
     // Shadows are made anew after every change and never changed themselves.
@@ -368,20 +395,6 @@ internal sealed class CrushEditor
         }
 
         _buckets[slot] = bucket;
-    }
-
-    // Other weights hold for the items that a bucket had when they were set.
-    private SortedDictionary<long, CrushChooseArg[]> KeptChooseArgs()
-    {
-        var kept = new SortedDictionary<long, CrushChooseArg[]>();
-        foreach (var (id, args) in _map.ChooseArgs)
-        {
-            kept[id] = [.. args.Where(arg => BucketOf(-1 - (int)arg.BucketIndex) is { } bucket
-                && arg.WeightSets.All(weights => weights.Length == bucket.Items.Count)
-                && (arg.Ids.Count == 0 || arg.Ids.Count == bucket.Items.Count))];
-        }
-
-        return kept;
     }
 
     private static void Check(EditedBucket bucket)

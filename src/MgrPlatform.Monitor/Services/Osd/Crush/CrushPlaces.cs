@@ -52,6 +52,8 @@ internal static class CrushPlaces
 
     public static int? FindType(this CrushMap map, string name) => Find(map.TypeNames, name);
 
+    public static int? FindClass(this CrushMap map, string name) => Find(map.ClassNames, name);
+
     /// <summary>Null for a device without one.</summary>
     public static string? ClassOf(this CrushMap map, int device) =>
         map.ItemClasses.TryGetValue(device, out var id) ? map.ClassNames.GetValueOrDefault(id) : null;

@@ -1,4 +1,5 @@
 using MgrPlatform.Commands;
+using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
 
@@ -46,6 +47,7 @@ internal sealed class CrushRuleEditor(CrushEditor tree, CrushMap map)
 
         var id = _rules.FindIndex(static rule => rule is null);
         id = id < 0 ? _rules.Count : id;
+        Refuse.If(id > byte.MaxValue, Errno.NoSpace, "there are 256 rules, and a pool can name no more: remove one");
         List<CrushStep> steps = [];
         if (independent)
         {

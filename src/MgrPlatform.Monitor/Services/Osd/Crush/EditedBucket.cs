@@ -33,7 +33,10 @@ internal sealed class EditedBucket
 
     public bool IsFixed => _untouched is not null;
 
-    public uint Weight => Weights.Sum(static weight => (long)weight) is var sum and <= uint.MaxValue ? (uint)sum : throw TooHeavy();
+    public uint Weight => Total(Weights);
+
+    public static uint Total(IEnumerable<uint> weights) =>
+        weights.Sum(static weight => (long)weight) is var sum and <= uint.MaxValue ? (uint)sum : throw TooHeavy();
 
     /// <summary>For weights that would come out as others: data would go where nobody meant it to.</summary>
     public static CommandException TooHeavy() => new(
@@ -52,5 +55,7 @@ internal sealed class EditedBucket
         Weights.RemoveAt(at);
     }
 
-    public CrushBucket Build() => _untouched ?? new CrushBucket(Id, Type, CrushAlgorithm.Straw2, 0, Weight, [.. Items], [.. Weights], []);
+    public CrushBucket Build() => _untouched ?? AsStraw2();
+
+    public CrushBucket AsStraw2() => new(Id, Type, CrushAlgorithm.Straw2, 0, Weight, [.. Items], [.. Weights], []);
 }

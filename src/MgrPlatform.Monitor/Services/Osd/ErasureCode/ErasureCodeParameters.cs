@@ -58,7 +58,7 @@ internal sealed class ErasureCodeParameters
     public (int Data, int Coding) Counts(int data, int coding)
     {
         var (k, m) = (Number("k", data), Number("m", coding));
-        return k < 2 ? throw Refused($"k={k} must be at least 2") : m < 1 ? throw Refused($"m={m} must be at least 1") : (k, m);
+        return k < 2 ? throw Refused($"k={k} must be >= 2") : m < 1 ? throw Refused($"m={m} must be at least 1") : (k, m);
     }
 
     /// <summary>Only <c>lrc</c> knows what to do with a mapping; Ceph 16.2 refuses it for the other plugins.</summary>

@@ -36,7 +36,8 @@ internal sealed class LrcPlugin : ErasureCodePlugin
         if (groups == 0 || k % groups != 0 || m % groups != 0)
         {
             throw ErasureCodeParameters.Refused(
-                $"k={k} m={m} l={l}: l must be at least 2 and divide k+m, and k and m must be multiples of (k+m)/l; k=4 m=2 l=3 will do");
+                $"k={k} m={m} l={l}: l must be at least 2 and divide k+m, and k must be a multiple of (k + m) / l, as must m; "
+                    + "k=4 m=2 l=3 will do");
         }
 
         // Over all chunks lies jerasure's usual code, and each group has one parity of its own.

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
-
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd.Texts;
 
@@ -25,9 +25,9 @@ internal static class OsdMapText
             $"full_ratio {Ratio(daemons.FullRatio)}\nbackfillfull_ratio {Ratio(daemons.BackfillFullRatio)}\n");
         text.Append(CultureInfo.InvariantCulture, $"nearfull_ratio {Ratio(daemons.NearFullRatio)}\n");
         text.Append(
-            CultureInfo.InvariantCulture, $"require_min_compat_client {Wire.Maps.ReleaseNames.ToName(daemons.RequireMinCompatClient)}\n");
-        text.Append(CultureInfo.InvariantCulture, $"min_compat_client {Wire.Maps.ReleaseNames.ToName(map.MinimumClient())}\n");
-        text.Append(CultureInfo.InvariantCulture, $"require_osd_release {Wire.Maps.ReleaseNames.ToName(daemons.RequireOsdRelease)}\n");
+            CultureInfo.InvariantCulture, $"require_min_compat_client {ReleaseNames.ToName(daemons.RequireMinCompatClient)}\n");
+        text.Append(CultureInfo.InvariantCulture, $"min_compat_client {ReleaseNames.ToName(map.MinimumClient())}\n");
+        text.Append(CultureInfo.InvariantCulture, $"require_osd_release {ReleaseNames.ToName(daemons.RequireOsdRelease)}\n");
         text.Append(CultureInfo.InvariantCulture, $"stretch_mode_enabled {(daemons.Stretch.Enabled ? "true" : "false")}\n");
         foreach (var id in client.Pools.Keys)
         {
@@ -99,6 +99,7 @@ internal static class OsdMapText
                 $"pg_upmap_items {pg} [{string.Join(',', pairs.SelectMany(static pair => (int[])[pair.From, pair.To]))}]\n");
         }
 
+        text.AppendJoin("", client.PgUpmapPrimaries.Select(static pair => $"pg_upmap_primary {pair.Key} {pair.Value}\n"));
         foreach (var (pg, osds) in client.PgTemp)
         {
             text.Append(CultureInfo.InvariantCulture, $"pg_temp {pg} [{string.Join(',', osds.Select(Name))}]\n");

@@ -1,5 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
+using MgrPlatform.Commands;
+using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Osd.Crush;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
@@ -17,14 +19,19 @@ internal sealed class OsdTree(OsdMap map, IReadOnlyList<string> states, string? 
     private readonly CrushMap _crush = map.Client.Crush ?? new CrushMap();
 
     /// <summary>An item where it stands in the tree.</summary>
-    private sealed record Node(int Id, int Depth, double Weight, IReadOnlyList<int> Children);
+    private sealed record Node(int Id, int Depth, double Weight, IReadOnlyList<int> Children, CrushBucket? Parent = null);
 
     public bool IsCrushOnly { get; init; }
+
+    /// <summary>With the trees of device classes.</summary>
+    public bool HasShadows { get; init; }
 
     public string ToText()
     {
         var table = IsCrushOnly
-            ? new TextTable(("ID", true), ("CLASS", true), ("WEIGHT", true), ("TYPE NAME", false))
+            ? new TextTable([
+                ("ID", true), ("CLASS", true), ("WEIGHT", true), .. _crush.ChooseArgs.Keys.Select(set => (SetName(set), true)),
+                ("TYPE NAME", false)])
             : new TextTable(
                 ("ID", true),
                 ("CLASS", true),
@@ -35,17 +42,18 @@ internal sealed class OsdTree(OsdMap map, IReadOnlyList<string> states, string? 
                 ("PRI-AFF", true));
         foreach (var node in Nodes())
         {
+            string FirstWeight(long set) => WeightsIn(set, node) is [var first, ..] ? Sizes.Weight(first / UnitWeight) : "";
             var isOsd = node.Id >= 0;
             var name = string.Concat(Enumerable.Repeat(Indent, node.Depth))
                 + (isOsd ? NameOf(node.Id) : $"{TypeOf(node.Id)} {NameOf(node.Id)}");
             string[] own =
             [
                 node.Id.ToString(CultureInfo.InvariantCulture),
-                isOsd ? _crush.ClassOf(node.Id) ?? "" : "",
+                _crush.ClassOf(node.Id) ?? "",
                 node.Weight == 0 ? "0" : Sizes.Weight(node.Weight),
                 name,
             ];
-            table.Add(IsCrushOnly ? own : [.. own, .. State(node.Id)]);
+            table.Add(IsCrushOnly ? [.. own[..^1], .. _crush.ChooseArgs.Keys.Select(FirstWeight), name] : [.. own, .. State(node.Id)]);
         }
 
         foreach (var stray in Strays())
@@ -81,6 +89,8 @@ internal sealed class OsdTree(OsdMap map, IReadOnlyList<string> states, string? 
 
     private List<Node> Nodes()
     {
+        Refuse.If(states.Contains("in") && states.Contains("out"), Errno.Invalid, "cannot specify both 'in' and 'out'");
+        Refuse.If(states.Except(["in", "out"]).Count() > 1, Errno.Invalid, "can specify only one of 'up', 'down' and 'destroyed'");
         List<Node> nodes = [];
         if (from is not null && _crush.FindItem(from) is { } start)
         {
@@ -88,7 +98,7 @@ internal sealed class OsdTree(OsdMap map, IReadOnlyList<string> states, string? 
             return nodes;
         }
 
-        foreach (var root in _crush.Roots())
+        foreach (var root in _crush.Roots(HasShadows))
         {
             Visit(root.Id, 0, root.Weight / UnitWeight, nodes);
         }
@@ -96,7 +106,7 @@ internal sealed class OsdTree(OsdMap map, IReadOnlyList<string> states, string? 
         return nodes;
     }
 
-    private bool Visit(int id, int depth, double weight, List<Node> nodes)
+    private bool Visit(int id, int depth, double weight, List<Node> nodes, CrushBucket? parent = null)
     {
         if (id >= 0)
         {
@@ -105,7 +115,7 @@ internal sealed class OsdTree(OsdMap map, IReadOnlyList<string> states, string? 
                 return false;
             }
 
-            nodes.Add(new Node(id, depth, weight, []));
+            nodes.Add(new Node(id, depth, weight, [], parent));
             return true;
         }
 
@@ -115,12 +125,12 @@ internal sealed class OsdTree(OsdMap map, IReadOnlyList<string> states, string? 
         }
 
         var at = nodes.Count;
-        nodes.Add(new Node(id, depth, bucket.Weight / UnitWeight, []));
+        nodes.Add(new Node(id, depth, bucket.Weight / UnitWeight, [], parent));
         var children = Ordered(bucket);
         var any = false;
         foreach (var (child, childWeight) in children)
         {
-            any |= Visit(child, depth + 1, childWeight, nodes);
+            any |= Visit(child, depth + 1, childWeight, nodes, bucket);
         }
 
         // With a filter, buckets without a wanted OSD are left out.
@@ -182,7 +192,7 @@ internal sealed class OsdTree(OsdMap map, IReadOnlyList<string> states, string? 
     {
         json.WriteStartObject();
         json.WriteNumber("id", node.Id);
-        if (node.Id >= 0 && _crush.ClassOf(node.Id) is { } className)
+        if (_crush.ClassOf(node.Id) is { } className)
         {
             json.WriteString("device_class", className);
         }
@@ -199,6 +209,13 @@ internal sealed class OsdTree(OsdMap map, IReadOnlyList<string> states, string? 
         if (node.Depth > 0)
         {
             json.WriteStartObject("pool_weights");
+            foreach (var set in _crush.ChooseArgs.Keys)
+            {
+                json.WriteStartArray(SetName(set));
+                Array.ForEach(WeightsIn(set, node), weight => json.WriteNumberValue(weight / UnitWeight));
+                json.WriteEndArray();
+            }
+
             json.WriteEndObject();
         }
 
@@ -224,6 +241,12 @@ internal sealed class OsdTree(OsdMap map, IReadOnlyList<string> states, string? 
     }
 
     private double WeightOf(int id) => (_crush.BucketOf(id)?.Weight ?? 0) / UnitWeight;
+
+    private uint[] WeightsIn(long set, Node node) => node.Parent is null ? [] : WeightSets.Find(_crush, set, node.Parent, node.Id) ?? [];
+
+    private string SetName(long set) => set == CrushMap.CompatChooseArgs
+        ? "(compat)"
+        : map.Client.PoolNames.GetValueOrDefault(set, $"{set}");
 
     private string NameOf(int id) => _crush.ItemNames.GetValueOrDefault(id) ?? (id >= 0 ? $"osd.{id}" : $"bucket{id}");
 

@@ -47,6 +47,7 @@ internal static class PoolLine
         If(text, pool.CacheMode != 0, $" cache_mode {CacheModes[Math.Min(pool.CacheMode, CacheModes.Length - 1)]}");
         If(text, pool.TargetMaxBytes > 0, $" target_bytes {pool.TargetMaxBytes}");
         If(text, pool.TargetMaxObjects > 0, $" target_objects {pool.TargetMaxObjects}");
+        text.Append(Tiers.TierSettings.Describe(pool));
         text.Append(CultureInfo.InvariantCulture, $" stripe_width {pool.StripeWidth}");
         If(text, pool.ExpectedObjects > 0, $" expected_num_objects {pool.ExpectedObjects}");
         If(text, pool.FastRead, $" fast_read 1");

@@ -1,0 +1,121 @@
+using System.Text.RegularExpressions;
+using MgrPlatform.Cli.AsCeph;
+using MgrPlatform.Cli.Daemons;
+using MgrPlatform.Manager.State;
+using MgrPlatform.Monitor.Configuration;
+using MgrPlatform.Monitor.Daemon;
+using MgrPlatform.Monitor.Services.Log;
+using MgrPlatform.Wire.Messages.Mon;
+
+namespace MgrPlatform.Cli.Monitors;
+
+/// <summary>The cluster log in files, the journal and stderr, by Ceph's <c>mon_cluster_log_…</c>.</summary>
+/// <param name="expand">Fills in <c>$cluster</c> and the like.</param>
+/// <param name="own">The daemon's own log when it runs as ceph-mon; then logrotate looks after the files.</param>
+internal sealed partial class ClusterLogFiles(Func<string, string> expand, CephLog? own) : IClusterLogSink, IAsyncDisposable
+{
+    // Clients choose their channel.
+    private const int MostFiles = 16;
+
+    private static readonly TimeSpan FlushLimit = TimeSpan.FromMilliseconds(200);
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, LogFile?> _files = [];
+    private (string Files, string Levels, bool Journal, bool Stderr) _places = ("", "", false, false);
+    private Task _closing = Task.CompletedTask;
+
+    public string Journal { get; init; } = CephLog.JournalSocket;
+
+    public void Follow(MonitorConfig config) => _places = (
+        config.Flag("mon_cluster_log_to_file") ? config["mon_cluster_log_file"] : "",
+        config.FindSet("mon_cluster_log_level") ?? config["mon_cluster_log_file_level"],
+        OptionCatalog.IsTrue(config.FindSet("mon_cluster_log_to_journald") ?? ""),
+        config.Flag("mon_cluster_log_to_stderr"));
+
+    public void Write(LogEntry entry)
+    {
+        var channel = PlainWord().IsMatch(entry.Channel) ? entry.Channel : "cluster";
+        if (LogService.TryLevel(For(channel, _places.Levels), out var least) && entry.Level < least)
+        {
+            return;
+        }
+
+        var line = LogLine.Format(entry).ReplaceLineEndings("\n    "); // Nobody's text may pass for another's line.
+        lock (_lock)
+        {
+            Open(For(channel, _places.Files).Replace("$channel", channel, StringComparison.Ordinal))?.Write(line);
+        }
+
+        var priority = entry.Level switch { LogLevel.Debug => 7, LogLevel.Information => 6, LogLevel.Warning => 4, _ => 3 };
+        var isLost = _places.Journal
+            && !CephLog.TrySend(Journal, $"PRIORITY={priority}\nSYSLOG_IDENTIFIER=ceph-mon\nCEPH_CHANNEL={channel}", line);
+        if (isLost || _places.Stderr)
+        {
+            Say($"{channel} {line}");
+        }
+    }
+
+    public void Flush()
+    {
+        own?.Reopen("a command");
+        Close().Wait(FlushLimit);
+    }
+
+    /// <summary>Each file is opened anew for its next line.</summary>
+    public Task Close()
+    {
+        lock (_lock)
+        {
+            _closing = Task.WhenAll([_closing, .. _files.Values.OfType<LogFile>().Select(static file => file.DisposeAsync().AsTask())]);
+            _files.Clear();
+            return _closing;
+        }
+    }
+
+    public ValueTask DisposeAsync() => new(Close());
+
+    /// <summary>Of <c>default=a audit=b</c>, or of one value for all.</summary>
+    private static string For(string channel, string values) => !values.Contains('=', StringComparison.Ordinal) ? values
+        : values.Split(' ', ',', ';').Select(static pair => pair.Split('=', 2)).Where(pair => pair[0] == channel || pair[0] == "default")
+            .MaxBy(pair => pair[0] == channel)?[^1] ?? "";
+
+    private static void Say(string line)
+    {
+        try
+        {
+            Console.Error.WriteLine(line);
+        }
+        catch (IOException)
+        {
+            // No daemon ends for its log.
+        }
+    }
+
+    [GeneratedRegex(@"\A[A-Za-z0-9_-]{1,32}\z")]
+    private static partial Regex PlainWord();
+
+    private LogFile? Open(string path)
+    {
+        if (_files.TryGetValue(path, out var file) || path.Length == 0 || _files.Count >= MostFiles)
+        {
+            return file;
+        }
+
+        try
+        {
+            // The audit log has commands' arguments.
+            var mode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+            File.Open(expand(path), new FileStreamOptions
+            {
+                Mode = FileMode.Append, Access = FileAccess.Write, Share = FileShare.ReadWrite, UnixCreateMode = mode,
+            }).Dispose();
+            file = new LogFile(expand(path)) { RotatesItself = own is null };
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            Say($"mgrp: mon_cluster_log_file cannot be opened until the next 'log reopen': {error.Message}");
+        }
+
+        return _files[path] = file;
+    }
+}

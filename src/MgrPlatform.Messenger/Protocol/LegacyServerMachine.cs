@@ -1,0 +1,231 @@
+using System.Buffers;
+using System.Net;
+using MgrPlatform.Messenger.Auth;
+using MgrPlatform.Wire.Encoding;
+using MgrPlatform.Wire.Frames;
+using MgrPlatform.Wire.Handshake;
+using MgrPlatform.Wire.Legacy;
+using MgrPlatform.Wire.Messages;
+using MgrPlatform.Wire.Messages.Auth;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Messenger.Protocol;
+
+/// <summary>
+/// A monitor's end of messenger v1, for clients. They log in with messages there; these end here, so that the owner hears of a client
+/// only when it has proved who it is, as with v2. Pure.
+/// </summary>
+internal sealed class LegacyServerMachine(LocalEntity us, EntityAddress ours, EntityAddress seen, IServerAuthenticator authenticator)
+    : IServerMachine
+{
+    private const int EffectsAtOnce = 256;
+    private const int ItemsBeforeReady = 32;
+    private const int AccessDenied = -13;
+
+    // Maps are sent as they are stored, with address vectors.
+    private const Features Required = Features.MessageAddress2 | Features.ServerNautilus | Features.MessageAuthentication;
+
+    private ConnectionPhase _phase = ConnectionPhase.Banner;
+    private LegacyGreeting? _greeting;
+    private MAuthReply? _welcome;
+    private int _items;
+    private ulong _sent;
+    private ulong _received;
+    private ulong _acknowledged;
+
+    public Session? Session { get; private set; }
+
+    public AuthenticatedPeer? Client { get; private set; }
+
+    public PeerPolicy Policy => PeerPolicy.Lossy;
+
+    private EntityAddressVector Addresses =>
+        new([new EntityAddress(EntityAddressType.Any, _greeting!.Nonce, new IPEndPoint(seen.EndPoint!.Address, 0))]);
+
+    public void Start(IBufferWriter<byte> output) => LegacyGreeting.WriteWelcome(output, ours.EndPoint!, seen.EndPoint!);
+
+    public bool Receive(ref ReadOnlySequence<byte> input, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
+    {
+        if (_phase == ConnectionPhase.Banner)
+        {
+            Greet(ref input, output, effects);
+        }
+
+        for (var taken = 0; taken < EffectsAtOnce; taken++)
+        {
+            if (_phase is not (ConnectionPhase.Authentication or ConnectionPhase.Ready) || !TryRead(ref input, output, effects))
+            {
+                return false;
+            }
+
+            if (Session is null && ++_items > ItemsBeforeReady)
+            {
+                throw new WireFormatException($"after {ItemsBeforeReady} messages there is still no session", 0);
+            }
+        }
+
+        return true;
+    }
+
+    public void Answer(SessionDecision decision, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
+    {
+        if (decision is not SessionDecision.Open { Session: var session })
+        {
+            Refuse(RefusalKind.Crowded, (decision as SessionDecision.Crowded)?.Reason ?? "it has a session already", effects);
+            return;
+        }
+
+        session.Resume(receivedByPeer: 0);
+        session.Peer = new PeerEntity(
+            _greeting!.Type, Addresses, _greeting.Features & us.Supported, (long)Client!.GlobalId, ConnectionMode.Crc, Client);
+        (Session, _phase) = (session, ConnectionPhase.Ready);
+        Write(output, _welcome!);
+        effects.Add(new ConnectionEffect.Ready(session.Peer));
+    }
+
+    public bool Send(IBufferWriter<byte> output, int budget)
+    {
+        while (_phase == ConnectionPhase.Ready && budget > 0 && Session!.TryTake(out var frame))
+        {
+            Write(output, frame);
+            budget -= frame.Head.Length + frame.Front.Length + frame.Middle.Length + frame.Data.Length;
+        }
+
+        return _phase == ConnectionPhase.Ready && Session!.HasWaiting;
+    }
+
+    /// <summary>The kernel keeps what it has sent until then, in a lossy session too.</summary>
+    public bool WriteOwedAcknowledgement(IBufferWriter<byte> output)
+    {
+        if (_phase != ConnectionPhase.Ready || _acknowledged == _received)
+        {
+            return false;
+        }
+
+        var writer = new WireWriter();
+        writer.WriteByte((byte)LegacyTag.Ack);
+        writer.WriteUInt64(_acknowledged = _received);
+        output.Write(writer.Written);
+        return true;
+    }
+
+    public void AskKeepalive(UTime now, IBufferWriter<byte> output)
+    {
+        // The kernel takes a server's question for a breach. Clients ask by themselves, every ten seconds.
+    }
+
+    public void Dispose() => _phase = ConnectionPhase.Closed;
+
+    private void Greet(ref ReadOnlySequence<byte> input, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
+    {
+        if ((_greeting = LegacyGreeting.Read(input.Slice(0, Math.Min(input.Length, LegacyGreeting.Size)).ToArray())) is null)
+        {
+            return;
+        }
+
+        input = input.Slice(LegacyGreeting.Size);
+        var verdict = _greeting.ProtocolVersion != LegacyGreeting.MonitorProtocol ? LegacyTag.BadProtocolVersion
+            : _greeting.Features.HasFlag(Required) ? LegacyTag.Ready : LegacyTag.MissingFeatures;
+        _greeting.WriteReply(output, verdict, verdict == LegacyTag.Ready ? us.Supported : _greeting.Features | Required);
+        _phase = ConnectionPhase.Authentication;
+        if (verdict != LegacyTag.Ready)
+        {
+            Deny("it is older than Ceph 14.2 or Linux 5.11, and could not read our maps", effects);
+        }
+    }
+
+    private bool TryRead(ref ReadOnlySequence<byte> input, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
+    {
+        if (!new SequenceReader<byte>(input).TryPeek(out var first))
+        {
+            return false;
+        }
+
+        switch ((LegacyTag)first)
+        {
+            case LegacyTag.Keepalive or LegacyTag.Close: // The end of its connection follows.
+                input = input.Slice(1);
+                return true;
+            case LegacyTag.Ack or LegacyTag.Keepalive2 when input.Length < 9:
+                return false;
+            case LegacyTag.Keepalive2:
+                output.Write([(byte)LegacyTag.Keepalive2Ack, .. input.Slice(1, 8).ToArray()]);
+                goto case LegacyTag.Ack;
+            case LegacyTag.Ack:
+                input = input.Slice(9);
+                return true;
+            case LegacyTag.Message when LegacyMessage.Read(
+                ref input, Session is null ? FrameLimits.Handshake : FrameLimits.Session) is { } read:
+                OnMessage(new IncomingMessage(read.Header, read.Front, read.Middle, read.Data), output, effects);
+                return true;
+            case LegacyTag.Message:
+                return false;
+            default:
+                throw new WireFormatException($"a tag {first}, which no client of msgr v1 sends", 0);
+        }
+    }
+
+    private void OnMessage(IncomingMessage message, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
+    {
+        _received = message.Header.Sequence;
+        if (Session is not null)
+        {
+            effects.Add(new ConnectionEffect.Delivered(message));
+        }
+        else if (message.Header.Type == (ushort)MessageType.Auth && message.Decode() is MAuth request)
+        {
+            var answer = request.Protocol == 0 ? Begin(LegacyLogin.Read(request.Payload)) : authenticator.Continue(request.Payload);
+            OnAuthAnswer(answer, output, effects);
+        }
+    }
+
+    private ServerAuthAnswer Begin(LegacyLogin offer) => authenticator.Begin(new AuthRequest(
+        offer.Methods.Contains((uint)AuthMethod.Cephx) ? AuthMethod.Cephx : AuthMethod.None,
+        [(uint)ConnectionMode.Crc],
+        WireWriter.Encode(offer.Login)));
+
+    private void OnAuthAnswer(ServerAuthAnswer answer, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
+    {
+        static MAuthReply Reply(int result, ulong id, byte[] payload) => new((uint)AuthMethod.Cephx, result, id, payload, "");
+        switch (answer)
+        {
+            case ServerAuthAnswer.Send send:
+                Write(output, Reply(0, authenticator.ReserveGlobalId(), send.Payload));
+                break;
+            case ServerAuthAnswer.Established { Peer.Name.Type: not (EntityType.Monitor or EntityType.Osd or EntityType.Mds) } done:
+                (Client, _welcome, _phase) = (done.Peer, Reply(0, done.Peer.GlobalId, done.Payload), ConnectionPhase.Deciding);
+                effects.Add(new ConnectionEffect.SessionWanted(new SessionRequest.Open(
+                    new ClientIdent(Addresses, ours, (long)Client.GlobalId, 0, _greeting!.Features, Features.None, IdentFlags.Lossy, 0))));
+                break;
+            case ServerAuthAnswer.NotNow notNow:
+                Refuse(RefusalKind.NotNow, notNow.Reason, effects);
+                break;
+            default:
+                Write(output, Reply(AccessDenied, 0, []));
+                Deny((answer as ServerAuthAnswer.Refused)?.Reason ?? "daemons must use msgr v2: name that address in mon_host", effects);
+                break;
+        }
+    }
+
+    private void Write(IBufferWriter<byte> output, MAuthReply reply) => Write(
+        output, new OutgoingMessage((ushort)reply.Kind.Type, reply.Kind.Version, 1, MessageCodec.EncodeFront(reply)).ToFrame(0, 0));
+
+    /// <summary>Under our own numbers: the session has not counted the login.</summary>
+    private void Write(IBufferWriter<byte> output, Frame frame)
+    {
+        var header = new WireReader(frame.Head.Span).Read<MessageHeader>() with { Sequence = ++_sent };
+        new LegacyMessage(header, frame.Front, frame.Middle, frame.Data).Write(output, new EntityInstance(us.Type, us.Number ?? 0));
+    }
+
+    private void Deny(string reason, ICollection<ConnectionEffect> effects)
+    {
+        effects.Add(new ConnectionEffect.Denied(reason));
+        Refuse(RefusalKind.Authentication, reason, effects);
+    }
+
+    private void Refuse(RefusalKind kind, string reason, ICollection<ConnectionEffect> effects)
+    {
+        _phase = ConnectionPhase.Closed;
+        effects.Add(new ConnectionEffect.Refused(kind, reason));
+    }
+}

@@ -1,0 +1,71 @@
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Monitor.Services;
+using MgrPlatform.Monitor.Services.Osd;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Monitor.Dispatch;
+
+/// <summary><c>ceph tell mon.a ops</c> and <c>perf</c>.</summary>
+internal static class TellActivityCommands
+{
+    public static IReadOnlyList<MonitorCommand> Of(MonitorContext monitor) => new CommandHandlers(CommandCatalog.MonitorTell)
+        .Read("ops", call => call.Json(Operations(monitor.Activity.Open, monitor.Now)))
+        .Read("dump_historic_ops", call => call.Json(Operations(monitor.Activity.Last, monitor.Now)))
+        .Read("dump_historic_slow_ops", call => call.Json(Operations(monitor.Activity.Slow, monitor.Now)))
+        .Read("perf dump", call => Counters(monitor, call, static (_, value) => value))
+        .Read("perf schema", call => Counters(monitor, call, (name, _) => Schema(monitor.Activity.Counters.ContainsKey(name))))
+        .Read("perf reset", call => Reset(monitor.Activity, call))
+        .Commands;
+
+    private static JsonObject Operations(IEnumerable<MonitorActivity.Operation> operations, UTime now)
+    {
+        JsonArray all =
+        [
+            .. from operation in operations
+               let age = now.ToTimeSpan() - operation.Begun.ToTimeSpan()
+               select (JsonNode)new JsonObject
+               {
+                   ["description"] = $"mon_command({operation.Prefix}) of {operation.Client}", ["initiated_at"] = $"{operation.Begun}",
+                   ["age"] = age.TotalSeconds, ["duration"] = (operation.Took ?? age).TotalSeconds,
+               },
+        ];
+        return new JsonObject { ["ops"] = all, ["num_ops"] = all.Count };
+    }
+
+    private static JsonObject Schema(bool grows) =>
+        new() { ["type"] = grows ? 10 : 2, ["metric_type"] = grows ? "counter" : "gauge", ["value_type"] = "integer" };
+
+    private static CommandResult Counters(MonitorContext monitor, CommandCall call, Func<string, long, JsonNode> show)
+    {
+        var map = monitor.Service<OsdMapService>().Map;
+        var osds = Enumerable.Range(0, map.Client.MaxOsd);
+        (string Group, string Name, long Value)[] counters =
+        [
+            ("cluster", "num_mon", monitor.MonMap.Ranks.Count), ("cluster", "num_mon_quorum", monitor.Quorum.Count),
+            ("cluster", "num_osd", osds.Count(map.Exists)), ("cluster", "num_osd_up", osds.Count(map.IsUp)),
+            ("cluster", "num_osd_in", osds.Count(map.IsIn)), ("cluster", "osd_epoch", map.Epoch),
+            ("cluster", "num_pool", map.Client.Pools.Count), ("mon", "num_sessions", monitor.Sessions.Count),
+            .. monitor.Activity.Counters.Select(static counter => ("mon", counter.Key, counter.Value)),
+        ];
+        JsonObject all = [];
+        foreach (var (group, name, value) in counters)
+        {
+            if (call.Arguments.String("logger", group) == group && call.Arguments.String("counter", name) == name)
+            {
+                (all[group] ??= new JsonObject())[name] = show(name, value);
+            }
+        }
+
+        return call.Json(all);
+    }
+
+    private static CommandResult Reset(MonitorActivity activity, CommandCall call)
+    {
+        var group = call.Arguments.String("var");
+        Refuse.If(group is not ("all" or "mon"), Errno.NotFound, $"'{group}' has no counters that grow; say 'all'");
+        activity.Counters.Keys.ToList().ForEach(name => activity.Counters[name] = 0);
+        return call.Json(new JsonObject { ["success"] = $"perf reset {group}" });
+    }
+}

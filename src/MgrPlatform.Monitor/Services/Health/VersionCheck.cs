@@ -1,0 +1,45 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using MgrPlatform.Wire.Maps.Health;
+
+namespace MgrPlatform.Monitor.Services.Health;
+
+/// <summary>An upgrade that was left half done. Daemons are held against those of their kind: ours have numbers of their own.</summary>
+internal sealed partial class VersionCheck(MonitorContext monitor)
+{
+    // It reads every daemon's metadata.
+    private static readonly TimeSpan Interval = TimeSpan.FromMinutes(10);
+
+    private TimeSpan _lookedAt;
+    private TimeSpan? _since;
+    private List<string> _old = [];
+
+    public HealthCheck? Find()
+    {
+        var delay = double.TryParse(monitor.Config["mon_warn_older_version_delay"], CultureInfo.InvariantCulture, out var seconds)
+            ? seconds
+            : 0;
+        if ((monitor.Elapsed - _lookedAt).TotalSeconds >= Math.Min(delay, Interval.TotalSeconds))
+        {
+            (_lookedAt, _old) = (monitor.Elapsed, [.. monitor.PaxosServices.SelectMany(Behind)]);
+            _since = _old.Count == 0 ? null : _since ?? _lookedAt;
+        }
+
+        return (monitor.Elapsed - _since)?.TotalSeconds >= delay
+            ? new HealthCheck(HealthSeverity.Warning, "There are daemons running an older version of ceph", _old, _old.Count)
+            : null;
+    }
+
+    private static IEnumerable<string> Behind(PaxosService service) => service.DaemonMetadata
+        .GroupBy(daemon => VersionOf(service.DaemonKind, daemon.Value), daemon => $"{service.DaemonKind}.{daemon.Key}")
+        .Where(static daemons => daemons.Key is not null).OrderBy(static daemons => daemons.Key).SkipLast(1)
+        .Select(static daemons => $"{daemons.Count()} running an older version, {daemons.Key}: {string.Join(' ', daemons.Take(20))}");
+
+    /// <summary>All our monitors say 16.2.15 first, and then their own.</summary>
+    private static Version? VersionOf(string kind, IReadOnlyDictionary<string, string> metadata) => Version.TryParse(
+        Number().Matches(metadata.GetValueOrDefault(DaemonMetadata.Version, "")).ElementAtOrDefault(kind == "mon" ? 1 : 0)?.Value,
+        out var version) ? version : null;
+
+    [GeneratedRegex(@"\d{1,4}\.\d{1,4}\.\d{1,4}")]
+    private static partial Regex Number();
+}

@@ -1,0 +1,72 @@
+using MgrPlatform.Monitor.Sessions;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Monitor.Services;
+
+/// <summary>The commands that clients wait for at this monitor, the last that it answered, and its counters.</summary>
+internal sealed class MonitorActivity
+{
+    private const int Kept = 20;
+    private const int MostOpen = 10_000;
+
+    // Ceph's mon_op_history_slow_op_threshold.
+    private static readonly TimeSpan SlowFrom = TimeSpan.FromSeconds(10);
+
+    private readonly Dictionary<(long Connection, ulong Id), Operation> _open = [];
+
+    public IEnumerable<Operation> Open => _open.Values.OrderBy(static operation => operation.Begun.ToTimeSpan());
+
+    public Queue<Operation> Last { get; } = [];
+
+    public Queue<Operation> Slow { get; } = [];
+
+    /// <summary>By Ceph's names.</summary>
+    public OrderedDictionary<string, long> Counters { get; } = new()
+    {
+        ["session_add"] = 0, ["session_rm"] = 0, ["num_elections"] = 0, ["election_win"] = 0, ["election_lose"] = 0,
+    };
+
+    /// <param name="prefix">Its words alone: arguments may be secrets.</param>
+    public void Begin(MonitorOperation operation, string prefix, UTime now)
+    {
+        if (operation.Session.Connection != 0 && _open.Count < MostOpen)
+        {
+            _open.TryAdd((operation.Session.Connection, operation.TransactionId), new Operation(operation.Session.Name, prefix, now));
+        }
+    }
+
+    public void End(MonitorSession session, ulong transactionId, UTime now)
+    {
+        if (!_open.Remove((session.Connection, transactionId), out var operation))
+        {
+            return;
+        }
+
+        operation = operation with { Took = now.ToTimeSpan() - operation.Begun.ToTimeSpan() };
+        Keep(Last, operation);
+        if (operation.Took >= SlowFrom)
+        {
+            Keep(Slow, operation);
+        }
+    }
+
+    public void Leave(MonitorSession session)
+    {
+        Counters["session_rm"]++;
+        foreach (var key in _open.Keys.Where(key => key.Connection == session.Connection))
+        {
+            _open.Remove(key);
+        }
+    }
+
+    private static void Keep(Queue<Operation> history, Operation operation)
+    {
+        history.Enqueue(operation);
+        if (history.Count > Kept)
+        {
+            history.Dequeue();
+        }
+    }
+
+    internal readonly record struct Operation(EntityName Client, string Prefix, UTime Begun, TimeSpan? Took = null);
+}

@@ -1,0 +1,31 @@
+using MgrPlatform.Commands;
+using MgrPlatform.Consensus.Members;
+using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Wire.Maps.Mon;
+using MgrPlatform.Wire.Messages.Mon;
+
+namespace MgrPlatform.Monitor.Services.Monmap;
+
+/// <summary>A quorum writes for its oldest member, until the last one is upgraded: docs/decisions/0011.</summary>
+internal static class QuorumFormat
+{
+    public const MonFeatures Supported = MonFeatures.AllOfPacific | MonFeatures.CephxAes256k | MonFeatures.MgrpFormat2;
+
+    public static long Of(MonMap map) => map.PersistentFeatures.HasFlag(MonFeatures.MgrpFormat2) ? 2 : 1;
+
+    /// <summary>For a new leader. A member that is down counts as old.</summary>
+    public static void Raise(MonmapService monmap, IReadOnlyDictionary<int, MemberTraits> members)
+    {
+        var (monitor, map) = (monmap.Context, monmap.Pending);
+        if (Of(map) == 1 && members.Values.Count(static one => ((MonFeatures)one.MonFeatures).HasFlag(Supported)) == map.Ranks.Count)
+        {
+            monmap.Change(map with { PersistentFeatures = map.PersistentFeatures | MonFeatures.MgrpFormat2 });
+            monitor.Log(LogLevel.Information, "all monitors are upgraded: their stores go to format 2, and 0.1.0 can no longer join");
+        }
+    }
+
+    public static void Require(MonitorContext monitor, string what) => Refuse.If(
+        Of(monitor.Service<MonmapService>().Map) == 1,
+        Errno.PermissionDenied,
+        $"{what} must wait until all monitors are upgraded and in the quorum; see 'ceph versions' and 'ceph mon stat'");
+}

@@ -1,0 +1,77 @@
+using System.Collections.Immutable;
+using MgrPlatform.Wire.Maps.Crush;
+
+namespace MgrPlatform.Monitor.Services.Osd.Crush;
+
+/// <summary>
+/// Other weights than the tree's, for one pool or for all: Ceph's choose args. Only devices' weights are chosen; a bucket's is the sum of
+/// what lies in it, so the sets are made anew from those whenever the tree changes.
+/// </summary>
+internal static class WeightSets
+{
+    public static CrushMap Without(CrushMap map, long set) => With(map, set, null);
+
+    public static int Positions(CrushMap map, long set) => map.ChooseArgs[set].Select(static arg => arg.WeightSets.Count).Append(1).Max();
+
+    /// <summary>An item's weight at each position; null where the tree's holds.</summary>
+    public static uint[]? Find(CrushMap map, long set, CrushBucket bucket, int item) =>
+        Read(map.ChooseArgs[set].FirstOrDefault(arg => arg.BucketIndex == -1 - bucket.Id), bucket, item);
+
+    public static CrushMap Create(CrushMap map, long set, int positions) => With(map, set, Sum(map, positions, static (_, _) => null));
+
+    public static CrushMap Reweight(CrushMap map, long set, int device, uint[] weights) =>
+        With(map, set, Carry(map, map, set, (item, kept) => item == device ? weights : kept));
+
+    /// <summary>A device takes its weights along when it moves.</summary>
+    /// <param name="weighed">Devices that were given a weight in the tree.</param>
+    /// <param name="followsTree">These get it in the sets too; else they keep theirs, and a new one begins with none.</param>
+    public static CrushMap Follow(CrushMap before, CrushMap after, IReadOnlySet<int> weighed, bool followsTree) =>
+        before.ChooseArgs.Keys.Aggregate(after, (map, set) => With(map, set, Carry(before, after, set, (item, kept) =>
+            followsTree ? (weighed.Contains(item) ? null : kept) : kept ?? (before.ParentOf(item) is null ? [0] : null))));
+
+    private static CrushChooseArg[] Carry(CrushMap before, CrushMap after, long set, Func<int, uint[]?, uint[]?> choose)
+    {
+        var args = before.ChooseArgs[set].DistinctBy(static arg => arg.BucketIndex).ToDictionary(static arg => -1 - (int)arg.BucketIndex);
+        uint[]? In(CrushBucket? bucket, int item) => bucket is null ? null : Read(args.GetValueOrDefault(bucket.Id), bucket, item);
+        var summed = Sum(after, Positions(before, set), (bucket, item) =>
+            choose(item, In(before.BucketOf(bucket), item) ?? In(before.ParentOf(item), item)));
+        return [.. summed.Select(arg => arg with { Ids = IdsOf(-1 - (int)arg.BucketIndex) })];
+
+        // Numbers by which items are drawn in the place of their own; only crushtool sets them.
+        int[] IdsOf(int bucket)
+        {
+            var known = (before.BucketOf(bucket)?.Items ?? []).Zip(args.GetValueOrDefault(bucket)?.Ids ?? []).ToList();
+            return known.Count == 0 ? []
+                : [.. after.BucketOf(bucket)!.Items.Select(item => known.FirstOrDefault(pair => pair.Item1 == item, (item, item)).Item2)];
+        }
+    }
+
+    private static uint[]? Read(CrushChooseArg? arg, CrushBucket bucket, int item) =>
+        arg is { WeightSets.Count: > 0 } && bucket.Items.ToList().IndexOf(item) is >= 0 and var at
+            ? [.. arg.WeightSets.Select(weights => weights.ElementAtOrDefault(at))]
+            : null;
+
+    private static CrushChooseArg[] Sum(CrushMap map, int positions, Func<int, int, uint[]?> ofDevice)
+    {
+        Dictionary<(int Bucket, int Position), uint[]> known = [];
+        return
+        [
+            .. from bucket in map.Buckets.OfType<CrushBucket>()
+               where bucket.Algorithm == CrushAlgorithm.Straw2
+               select new CrushChooseArg((uint)(-1 - bucket.Id), [.. Enumerable.Range(0, positions).Select(at => Weights(bucket, at))], []),
+        ];
+
+        uint[] Weights(CrushBucket bucket, int position) =>
+            known.GetValueOrDefault((bucket.Id, position)) ?? (known[(bucket.Id, position)] =
+        [
+            .. bucket.Items.Select((item, at) => map.BucketOf(item) is { } below ? EditedBucket.Total(Weights(below, position))
+                : ofDevice(bucket.Id, item) is { } own ? own[Math.Min(position, own.Length - 1)] : bucket.ItemWeight(at)),
+        ]);
+    }
+
+    private static CrushMap With(CrushMap map, long set, CrushChooseArg[]? args)
+    {
+        var sets = map.ChooseArgs.ToImmutableSortedDictionary();
+        return map with { ChooseArgs = args is null ? sets.Remove(set) : sets.SetItem(set, args) };
+    }
+}

@@ -1,0 +1,57 @@
+using MgrPlatform.Commands;
+using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Monitor.Services.Monmap;
+using MgrPlatform.Wire.Maps;
+using MgrPlatform.Wire.Maps.Health;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Monitor.Services.Osd;
+
+/// <summary>
+/// <c>require_osd_release</c>, with which an upgrade ends. An OSD's release is read from its metadata: 17.2 and 18.2 say the same features.
+/// </summary>
+internal static class OsdReleases
+{
+    public static Release? Find(string? name) => Enumerable.Range(1, (int)Release.Tentacle).Select(static number => (Release?)number)
+        .FirstOrDefault(release => release!.Value.ToName() == name);
+
+    /// <returns>Null for one that is newer than all that we know, or does not say.</returns>
+    public static Release? Of(IReadOnlyDictionary<string, string>? metadata) => Find(metadata?.GetValueOrDefault("ceph_release"));
+
+    public static CommandOutcome Require(OsdMapService service, CommandCall call)
+    {
+        var (name, pending) = (call.Arguments.String("release"), service.Pending);
+        var release = Find(name);
+        Refuse.If(release is null or < Release.Luminous, Errno.Invalid, $"unrecognized release {name}");
+        Refuse.If(release < pending.OsdRelease, Errno.PermissionDenied, "require_osd_release cannot be lowered once it has been set");
+        if (release > pending.OsdRelease)
+        {
+            QuorumFormat.Require(service.Context, $"require_osd_release {name}");
+            if (!call.Arguments.Flag("yes_i_really_mean_it"))
+            {
+                var up = Up(pending).ToList();
+                var old = string.Join(", ", up.Where(osd => service.ReleaseOf(osd) < release).Take(10).Select(static osd => $"osd.{osd}"));
+                Refuse.If(up.Count == 0, Errno.PermissionDenied, "no OSDs are up to tell their release; pass --yes-i-really-mean-it");
+                Refuse.If(old.Length > 0, Errno.PermissionDenied, $"not all up OSDs are {name}: first upgrade {old}");
+            }
+
+            pending.NewRequireOsdRelease = release;
+        }
+
+        return CommandOutcome.AfterCommit("");
+    }
+
+    public static IEnumerable<KeyValuePair<string, HealthCheck>> Check(OsdMapService service)
+    {
+        // The first OSD that is not ahead ends the search: nearly always the very first.
+        var releases = Up(service.Pending).Select(service.ReleaseOf);
+        if (releases.All(release => release > service.Pending.OsdRelease) && releases.Min()?.ToName() is { } name)
+        {
+            var summary = $"all OSDs are running {name} or later but require_osd_release < {name}";
+            yield return OsdHealth.Warning(
+                "OSD_UPGRADE_FINISHED", summary, [$"end the upgrade with 'ceph osd require-osd-release {name}'"], 0);
+        }
+    }
+
+    private static IEnumerable<int> Up(PendingOsdMap map) => Enumerable.Range(0, map.MaxOsd).Where(map.IsUp);
+}

@@ -1,0 +1,52 @@
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Wire.Text;
+
+namespace MgrPlatform.Monitor.Services.Osd;
+
+/// <summary>What OSDs have told of themselves, beside the map.</summary>
+internal static class OsdReportCommands
+{
+    private const int MostProcessors = 8192;
+
+    private static readonly string[] Nodes = ["network_numa_node", "objectstore_numa_node", "numa_node"];
+    private static readonly string[] Lists = ["network_numa_nodes", "objectstore_numa_nodes", "numa_node_cpus"];
+
+    public static IReadOnlyList<MonitorCommand> Of(OsdMapService service) => new CommandHandlers()
+        .Read("osd last-stat-seq", call => CommandResult.Success(
+            $"{service.Digest()?.OsdLastSequence.ElementAtOrDefault(call.Arguments.Osd()) ?? 0}\n"))
+        .Read("osd numa-status", call => call.IsPlain ? NumaTable(service) : call.Json(Numa(service)))
+        .Commands;
+
+    private static CommandResult NumaTable(OsdMapService service)
+    {
+        string[] keys = ["hostname", "network_numa_nodes", "objectstore_numa_nodes", "numa_node", "numa_node_cpus"];
+        var table = new TextTable(
+            ("OSD", true), ("HOST", false), ("NETWORK", true), ("STORAGE", true), ("AFFINITY", true), ("CPUS", false));
+        foreach (var (osd, said) in service.DaemonMetadata)
+        {
+            table.Add([osd, .. keys.Select(key => said.GetValueOrDefault(key, "-"))]);
+        }
+
+        return CommandResult.Success(table.ToString());
+    }
+
+    private static JsonArray Numa(OsdMapService service) => [.. service.DaemonMetadata.Select(static osd =>
+    {
+        var row = new JsonObject { ["osd"] = OsdArguments.Id(osd.Key), ["host"] = osd.Value.GetValueOrDefault("hostname", "") };
+        foreach (var key in Nodes.Concat(Lists).Where(osd.Value.ContainsKey))
+        {
+            var numbers = osd.Value[key].Split(',').SelectMany(Range).Take(MostProcessors);
+            row[key] = Nodes.Contains(key) ? numbers.FirstOrDefault(-1) : new JsonArray([.. numbers]);
+        }
+
+        return (JsonNode)row;
+    })];
+
+    /// <summary><c>3</c>, or <c>0-7</c>.</summary>
+    private static IEnumerable<int> Range(string text) =>
+        text.Split('-') is var ends && ushort.TryParse(ends[0], out var first) && ushort.TryParse(ends[^1], out var last) && first <= last
+            ? Enumerable.Range(first, last - first + 1)
+            : [];
+}

@@ -1,0 +1,51 @@
+using MgrPlatform.Commands;
+using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Wire.Maps.Crush;
+using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Messages.Osd;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Monitor.Services.Osd;
+
+/// <summary>The last steps for a group that is stuck, or lost.</summary>
+internal static class PgRepairCommands
+{
+    public static IReadOnlyList<MonitorCommand> Of(OsdMapService service) => new CommandHandlers()
+        .Write("pg repeer", call => Repeer(service.Pending, service.Pending.Group(call.Arguments)))
+        .Write("osd force-create-pg", call => Create(service, call))
+        .Commands;
+
+    /// <summary>Any other acting set makes the primary peer, and then ask for the right one.</summary>
+    private static CommandOutcome Repeer(PendingOsdMap map, PgId pg)
+    {
+        var place = new PgMapper(map.Preview()).Map(pg);
+        var primary = place.ActingPrimary;
+        Refuse.If(primary < 0, Errno.TryAgain, "pg currently has no primary");
+        int[] other = map.FindPool(pg.Pool)!.Type == PoolType.Erasure
+            ? [.. place.Acting.Select(osd => osd == primary ? osd : CrushMapper.NoDevice)] // There a position is a shard.
+            : place.Acting.Count > 1 ? [primary]
+            : [primary, .. Enumerable.Range(0, map.MaxOsd).Where(osd => osd != primary && map.IsUp(osd)).Take(1)];
+        Refuse.If(other.SequenceEqual(place.Acting), Errno.TryAgain, "not enough up OSDs in the cluster to force repeer");
+        map.NewPgTemp[pg] = other;
+        return CommandOutcome.AfterCommit("");
+    }
+
+    private static CommandOutcome Create(OsdMapService service, CommandCall call)
+    {
+        var map = service.Pending;
+        var pg = map.Group(call.Arguments);
+        Refuse.If(
+            !call.Arguments.Flag("yes_i_really_mean_it"),
+            Errno.PermissionDenied,
+            $"{pg} would be made anew and empty, and all its objects given up for ever. If no copy is left, pass --yes-i-really-mean-it");
+        if (service.PendingCreations.Groups.ContainsKey(pg))
+        {
+            return CommandOutcome.AfterCommit($"pg {pg} already creating");
+        }
+
+        var pool = map.FindPool(pg.Pool)!;
+        map.NewPools[pg.Pool] = pool with { Flags = pool.Flags | PoolCreation.Creating };
+        service.PendingCreations.Order(pg.Pool, pg.Seed, pg.Seed + 1, new PgCreation(map.Epoch, service.Context.Now));
+        return CommandOutcome.AfterCommit($"pg {pg} now creating, ok");
+    }
+}

@@ -1,0 +1,78 @@
+using System.Globalization;
+using MgrPlatform.Commands;
+using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Monitor.Services.Osd.Crush;
+using MgrPlatform.Wire.Maps.Crush;
+using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Monitor.Services.Osd;
+
+/// <summary><c>osd crush weight-set</c>. The one for all pools, "compat", is what the balancer's mode crush-compat works with.</summary>
+internal sealed class WeightSetCommands(OsdMapService service)
+{
+    private const string Words = "osd crush weight-set";
+
+    private PendingOsdMap Pending => service.Pending;
+
+    public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
+    {
+        var words = new WeightSetCommands(service);
+        return new CommandHandlers()
+            .Read($"{Words} dump", call => call.Json(service.Map.Client.Crush!.DumpChooseArgs, prettyByDefault: true))
+            .Write($"{Words} create", words.CreateForPool)
+            .Write($"{Words} create-compat", _ => words.Create(CrushMap.CompatChooseArgs, 1, "compat weight-set"))
+            .Write($"{Words} rm", call => words.Remove(words.PoolOf(call).Id))
+            .Write($"{Words} rm-compat", _ => words.Remove(CrushMap.CompatChooseArgs))
+            .Write($"{Words} reweight", call => words.Reweight(call, words.PoolOf(call).Id))
+            .Write($"{Words} reweight-compat", call => words.Reweight(call, CrushMap.CompatChooseArgs))
+            .Commands;
+    }
+
+    private static uint Weight(string text) => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var weight)
+        ? CrushEditor.ToWeight(weight)
+        : throw new CommandException(Errno.Invalid, $"'{text}' is no weight");
+
+    private (long Id, PgPool Pool) PoolOf(CommandCall call) => Pending.Pool(call.Arguments.String("pool"));
+
+    private CommandOutcome CreateForPool(CommandCall call)
+    {
+        Refuse.If(
+            (Pending.NewRequireMinCompatClient ?? Pending.Current.Daemons.RequireMinCompatClient) < Release.Luminous,
+            Errno.PermissionDenied,
+            "older clients know no weight-sets of pools: first 'ceph osd set-require-min-compat-client luminous'");
+        var (id, pool) = PoolOf(call);
+        return Create(
+            id, call.Arguments.String("mode") == "flat" ? 1 : pool.Size, $"weight-set for pool '{call.Arguments.String("pool")}'");
+    }
+
+    private CommandOutcome Create(long set, int positions, string name)
+    {
+        Refuse.If(
+            Pending.Crush.Buckets.Any(static bucket => bucket is { Algorithm: not CrushAlgorithm.Straw2 }),
+            Errno.PermissionDenied,
+            "crush map contains one or more bucket(s) that are not straw2");
+        return Pending.Crush.ChooseArgs.ContainsKey(set)
+            ? CommandOutcome.AfterCommit($"{name} already created")
+            : Change(WeightSets.Create(Pending.Crush, set, positions));
+    }
+
+    private CommandOutcome Remove(long set) => Change(WeightSets.Without(Pending.Crush, set));
+
+    private CommandOutcome Reweight(CommandCall call, long set)
+    {
+        var (map, name) = (Pending.Crush, call.Arguments.String("item"));
+        Refuse.If(!map.ChooseArgs.ContainsKey(set), Errno.NotFound, $"there is no such weight-set; see 'ceph {Words} ls'");
+        var item = map.FindItem(name) ?? throw new CommandException(Errno.NotFound, $"item '{name}' does not exist");
+        Refuse.If(item < 0, Errno.Invalid, $"'{name}' weighs what lies in it: reweight its devices");
+        var (weights, positions) = (call.Arguments.Strings("weight"), WeightSets.Positions(map, set));
+        Refuse.If(weights.Length != positions, Errno.Invalid, $"must specify exact {positions} weight values");
+        return Change(WeightSets.Reweight(map, set, item, [.. weights.Select(Weight)]));
+    }
+
+    private CommandOutcome Change(CrushMap map)
+    {
+        Pending.NewCrush = map;
+        return CommandOutcome.AfterCommit("");
+    }
+}

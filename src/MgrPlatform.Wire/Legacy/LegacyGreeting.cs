@@ -1,0 +1,75 @@
+using System.Buffers;
+using System.Net;
+using MgrPlatform.Wire.Encoding;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Wire.Legacy;
+
+/// <summary>A client's first bytes in messenger v1: the banner, its address, and what it can.</summary>
+public sealed record LegacyGreeting(uint Nonce, Features Features, EntityType Type, uint ConnectSequence, uint ProtocolVersion)
+{
+    public const int Size = 9 + AddressSize + 33;
+
+    /// <summary>Between a monitor and its clients.</summary>
+    public const uint MonitorProtocol = 15;
+
+    private const int AddressSize = 136;
+    private const byte Lossy = 1;
+
+    private static ReadOnlySpan<byte> Banner => "ceph v027"u8;
+
+    /// <returns>Null while bytes are missing.</returns>
+    public static LegacyGreeting? Read(ReadOnlySpan<byte> bytes)
+    {
+        if (!Banner.StartsWith(bytes[..Math.Min(bytes.Length, Banner.Length)]))
+        {
+            throw new WireFormatException("the peer does not speak msgr v1; does it take this for the v2 port?", 0);
+        }
+
+        if (bytes.Length < Size)
+        {
+            return null;
+        }
+
+        var reader = new WireReader(bytes[(Banner.Length + 4)..]);
+        var nonce = reader.ReadUInt32();
+        reader.Skip(AddressSize - 8); // Blank in most: they learn their address from us.
+        var (features, type, _) = ((Features)reader.ReadUInt64(), (EntityType)reader.ReadUInt32(), reader.ReadUInt32());
+        var (sequence, version, _, authorizerLength) = (reader.ReadUInt32(), reader.ReadUInt32(), reader.ReadUInt32(), reader.ReadUInt32());
+        return authorizerLength == 0
+            ? new LegacyGreeting(nonce, features, type, sequence, version)
+            : throw new WireFormatException("an authorizer over msgr v1: monitors speak v2 with each other", reader.Position);
+    }
+
+    /// <summary>What the server says first, without waiting.</summary>
+    public static void WriteWelcome(IBufferWriter<byte> output, IPEndPoint server, IPEndPoint client)
+    {
+        var writer = new WireWriter();
+        writer.WriteBytes(Banner);
+        foreach (var end in (ReadOnlySpan<IPEndPoint>)[server, client])
+        {
+            var (start, address) = (writer.Length, end.Address.GetAddressBytes());
+            writer.WriteZeros(8); // Type and nonce.
+            writer.WritePort((ushort)(address.Length == 4 ? 2 : 10)); // The family is big-endian here.
+            writer.WritePort((ushort)end.Port);
+            writer.WriteZeros(address.Length == 4 ? 0 : 4);
+            writer.WriteBytes(address);
+            writer.WriteZeros(start + AddressSize - writer.Length);
+        }
+
+        output.Write(writer.Written);
+    }
+
+    public void WriteReply(IBufferWriter<byte> output, LegacyTag verdict, Features ours)
+    {
+        var writer = new WireWriter();
+        writer.WriteByte((byte)verdict);
+        writer.WriteUInt64((ulong)ours);
+        writer.WriteUInt32(1); // The global sequence, which only lossless peers look at.
+        writer.WriteUInt32(unchecked(ConnectSequence + 1));
+        writer.WriteUInt32(MonitorProtocol);
+        writer.WriteUInt32(0);
+        writer.WriteByte(Lossy);
+        output.Write(writer.Written);
+    }
+}

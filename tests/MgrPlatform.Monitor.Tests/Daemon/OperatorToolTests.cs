@@ -1,0 +1,106 @@
+using MgrPlatform.Commands;
+using MgrPlatform.Monitor.Events;
+using MgrPlatform.Monitor.Mkfs;
+using MgrPlatform.Monitor.Services.Auth;
+using MgrPlatform.Monitor.Services.Monmap;
+using MgrPlatform.Monitor.Tests.Harness;
+using MgrPlatform.Wire.Cephx;
+using MgrPlatform.Wire.Maps.Mon;
+
+namespace MgrPlatform.Monitor.Tests.Daemon;
+
+public sealed class OperatorToolTests
+{
+    private readonly TestCluster _cluster = new TestCluster(3).Start();
+
+    [Fact]
+    public void An_option_that_is_told_holds_for_that_monitor_before_the_clusters()
+    {
+        _cluster.Tell("b", "config set mon_data_avail_warn 7");
+        _cluster.Connect("a").Type("config set mon mon_data_avail_warn 9");
+        _cluster.Pass(TimeSpan.FromSeconds(1));
+
+        Assert.Equal([9, 7, 9], _cluster.Monitors.Values.Select(static monitor => monitor.Context.Options.DataAvailableWarn));
+        _cluster.Tell("b", "config unset mon_data_avail_warn");
+        Assert.Equal(9, _cluster.Monitors["b"].Context.Options.DataAvailableWarn);
+        _cluster.Tell("b", "config set mon_lease 9", Errno.PermissionDenied);
+    }
+
+    [Fact]
+    public void A_command_waits_in_sight_while_its_monitor_is_withdrawn_without_its_secret()
+    {
+        var client = _cluster.Connect("c");
+        _cluster.Tell("c", "quorum exit");
+        var asked = client.Ask(new { prefix = "config-key set", key = "k", val = "hidden" });
+        _cluster.Until(() => _cluster.Monitors["a"].Context.Quorum.Count == 2);
+
+        Assert.Matches("mon_command\\(config-key set\\) of client.admin", _cluster.Tell("c", "ops"));
+        _cluster.Tell("c", "quorum enter");
+        _cluster.Until(() => client.Answer(asked) is not null);
+        Assert.Matches("\"num_ops\": 0", _cluster.Tell("c", "ops"));
+        Assert.Matches("(?s)^(?!.*hidden).*config-key set", _cluster.Tell("c", "dump_historic_ops"));
+    }
+
+    [Fact]
+    public void A_busy_machine_waits_longer_for_a_silent_member_but_not_for_ever()
+    {
+        _cluster.Monitors.Keys.ToList().ForEach(name => _cluster.Give(name, new MonitorInput.Slowed(10)));
+        _cluster.Pass(TimeSpan.FromSeconds(3));
+        var epoch = _cluster.Leader.Context.ElectionEpoch;
+        _cluster.Tell("c", "quorum exit");
+        _cluster.Pass(TimeSpan.FromSeconds(5));
+
+        Assert.Equal(epoch, _cluster.Leader.Context.ElectionEpoch);
+        _cluster.Until(() => _cluster.Monitors["a"].Context.Quorum.Count == 2);
+    }
+
+    [Fact]
+    public void A_pending_key_that_is_used_at_a_peon_replaces_the_old_one()
+    {
+        _cluster.Connect("a").TypeAll("auth add client.ada", "auth get-or-create-pending client.ada");
+        _cluster.Connect("b", "client.ada");
+        _cluster.Pass(TimeSpan.FromSeconds(3));
+        var peon = _cluster.Monitors["b"].Context;
+        var (auth, session) = (peon.Service<AuthService>(), peon.Sessions.Single());
+        var pending = auth.Keys.Entities[session.Name].PendingKey!;
+
+        session.PendingKeyStamp = pending.Created;
+        auth.OnSessionStart(session);
+        _cluster.Until(() => auth.Keys.Entities[session.Name].PendingKey is null);
+
+        Assert.Equal(pending.ToBase64(), auth.Keys.Entities[session.Name].Key.ToBase64());
+    }
+
+    [Fact]
+    public void The_new_format_waits_for_the_last_member()
+    {
+        var cluster = new TestCluster(0);
+        string[] names = ["a", "b", "c"];
+        var map = names.Index().Aggregate(
+            MonitorMkfs.NewMap(TestCluster.Fsid, KeyType.Aes256k, cluster.Wall) with { PersistentFeatures = MonFeatures.AllOfPacific },
+            (before, one) => MonitorMkfs.Add(before, one.Item, TestCluster.Address(one.Index), cluster.Wall));
+        Array.ForEach(names[..2], Join);
+        cluster.Until(() => cluster.Monitors["a"].Context.Quorum.Count == 2);
+        cluster.Connect("a").Type("osd crush weight-set create-compat", Errno.PermissionDenied);
+
+        Join("c");
+        cluster.Until(() => cluster.Monitors.Values.All(static monitor => QuorumFormat.Of(monitor.Context.MonMap) == 2));
+        cluster.Connect("a").Type("osd crush weight-set create-compat");
+
+        void Join(string name)
+        {
+            cluster.Add(name, map, map.Monitors[name].Addresses);
+            cluster.Restart(name);
+        }
+    }
+
+    [Fact]
+    public void Xml_has_Cephs_names_and_keeps_users_text_text()
+    {
+        var admin = _cluster.Connect("a");
+        admin.Type("osd pool create <a&b> 1");
+
+        Assert.Equal(
+            "<pools><pool_name>&lt;a&amp;b&gt;</pool_name></pools>", admin.Run(new { prefix = "osd pool ls", format = "xml" }).Output);
+    }
+}
