@@ -29,8 +29,8 @@ public sealed class ModuleListTests
         var list = await cluster.JsonAsync("module ls");
 
         Assert.Equal(["fsstatus", "prometheus", "rest", "webhook"], list.AsArray().Select(module => Text(module, "name")));
-        Assert.Equal(["python", "dotnet", "javascript"], list.AsArray().Select(module => Text(module, "language")));
-        foreach (var module in list.AsArray())
+        Assert.Equal(["python", "dotnet", "dotnet", "javascript"], list.AsArray().Select(module => Text(module, "language")));
+        foreach (var module in list.AsArray().Where(module => Text(module, "name") != "prometheus")) // It is not enabled.
         {
             var pid = module!["pid"]!.GetValue<int>();
             var environment = await File.ReadAllTextAsync($"/proc/{pid}/environ", TestContext.Current.CancellationToken);
@@ -56,7 +56,7 @@ public sealed class ModuleListTests
         var lines = (await cluster.AskAsync("module ls")).TrimEnd('\n').Split('\n');
         var json = (await cluster.JsonAsync("module ls"))[0]!;
 
-        Assert.Equal(4, lines.Length);
+        Assert.Equal(5, lines.Length);
         Assert.Equal(
             ["NAME", "LANGUAGE", "STATE", "SINCE", "PID", "CPU", "MEMORY", "CALLS", "P99", "RESTARTS", "DENIED", "VERSION", "LAST ERROR"],
             Cells(lines[0]));

@@ -18,8 +18,9 @@ public sealed class OperatorWordsTests
         Assert.Equal(
             ["fsstatus", "iostat", "nfs", "rest", "restful", "webhook"], // Three are mgr_initial_modules.
             list["enabled_modules"]!.AsArray().Select(name => name!.ToString()));
-        var found = Assert.Single(list["disabled_modules"]!.AsArray())!;
-        Assert.Equal("greeter_js true ", $"{found["name"]} {found["can_run"]} {found["error_string"]}");
+        Assert.Equal(
+            ["greeter_js true ", "prometheus true "],
+            list["disabled_modules"]!.AsArray().Select(found => $"{found!["name"]} {found["can_run"]} {found["error_string"]}"));
 
         Assert.Equal(-Errno.NotFound, (await cluster.SayAsync("mgr module enable nosuch")).Code);
         await cluster.EnableAsync("greeter_js");

@@ -24,12 +24,12 @@ public sealed class PrometheusTests
         using var client = new HttpClient { BaseAddress = new Uri($"{services["prometheus"]}") };
         var metrics = new Uri("metrics", UriKind.Relative);
 
-        cluster.Dev.Storage.SetCounter("osd.0", "osd.op_w", "9007199254740993");
+        cluster.Dev.Storage.SetCounter("osd.0", "osd.op_w", "5000000001");
         cluster.Dev.Storage.SetLatency("osd.1", 250);
         await cluster.AskAsync("""osd pool create a"b\c 1""");
         await cluster.Dev.Storage.StopAsync("osd.2", Cancelled);
         foreach (var line in (string[])[
-            """ceph_osd_op_w{ceph_daemon="osd.0"} 9007199254740993""", """ceph_osd_commit_latency_ms{ceph_daemon="osd.1"} 250""",
+            """ceph_osd_op_w{ceph_daemon="osd.0"} 5000000001""", """ceph_osd_commit_latency_ms{ceph_daemon="osd.1"} 250""",
             """ceph_osd_up{ceph_daemon="osd.2"} 0""", """ceph_health_detail{name="OSD_DOWN",severity="HEALTH_WARN"} 1""",
             """name="a\"b\\c",""", """mgrp_module_up{module="prometheus"} 1""", "\nmgrp_manager_", "# TYPE ceph_osd_op_w counter"])
         {

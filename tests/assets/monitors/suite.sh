@@ -50,7 +50,7 @@ check() {
   steps > case.log 2>&1 3>&- &
   wait $! || { result=FAIL; [ -n "${2:-}" ] || { echo "$SIDE, $1:"; tail -n 12 case.log; } >&2; }
   printf '%s\t%s\t%s\n' "$result" "$1" "${2:-}" >&3
-  for pool in $(ceph osd pool ls | grep -vE '^(fs|device_)'); do drop "$pool" 2> /dev/null || true; done
+  for pool in $(ceph osd pool ls | sed -E '/^(fs|device_)/d'); do drop "$pool" 2> /dev/null || true; done
 }
 
 for file in "$here"/cases/*.sh; do . "$file"; done
