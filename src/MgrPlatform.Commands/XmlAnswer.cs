@@ -22,7 +22,7 @@ public static class XmlAnswer
 
         var row = Rows.Value.GetValueOrDefault(command.Prefix) ?? ["", command.Prefix.Replace(' ', '_'), "-"];
         var items = row[2].Split(' ').Select(static pair => pair.Split('=')).ToDictionary(static pair => pair[0], static pair => pair[^1]);
-        using var document = JsonDocument.Parse(json);
+        using var document = Parse(json);
         using var output = new MemoryStream();
         using var xml = XmlWriter.Create(output, new XmlWriterSettings
         {
@@ -54,6 +54,18 @@ public static class XmlAnswer
             }
 
             xml.WriteFullEndElement();
+        }
+    }
+
+    private static JsonDocument Parse(ReadOnlyMemory<byte> json)
+    {
+        try
+        {
+            return JsonDocument.Parse(json);
+        }
+        catch (JsonException)
+        {
+            throw new CommandException(Errno.Invalid, "this answer is not one document, and has no form in XML; ask for JSON");
         }
     }
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text;
 using System.Text.Json;
 using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Messenger.Transport;
@@ -38,8 +39,10 @@ internal static class MonRunVerb
         };
         var noLegacy = new Option<bool>("--no-v1") { Description = "Do not listen at the map's address of messenger v1" };
         var verbose = new Option<bool>("--verbose") { Description = "Tell more" };
-        var command = new Command(
-            "run", "Run a monitor in the foreground") { id, data, hosts, address, secure, noLegacy, settings, verbose };
+        var command = new Command("run", "Run a monitor in the foreground")
+        {
+            id, data, hosts, address, secure, noLegacy, settings, verbose,
+        };
         command.SetAction((parsed, cancellationToken) =>
         {
             var options = new MonitorDaemonOptions
@@ -77,8 +80,10 @@ internal static class MonRunVerb
             console.UseUtcTimestamp = true;
             console.TimestampFormat = "yyyy-MM-ddTHH:mm:ss.fffZ ";
         }).SetMinimumLevel(level));
-        await using var files = new ClusterLogFiles(
-            file => Path.Combine(options.Directory.Path, file.Replace("$cluster", "ceph", StringComparison.Ordinal)), null);
+        string Expand(string file) => Path.Combine(
+            options.Directory.Path,
+            new StringBuilder(file).Replace("$cluster", "ceph").Replace("$name", "mon.$id").Replace("$id", options.Name).ToString());
+        await using var files = new ClusterLogFiles(Expand, null);
         options = options with { ClusterLog = files };
         return await ServeAsync(options, Path.Combine(options.Directory.Path, "mon.asok"), loggers, output, cancellationToken);
     }
@@ -129,8 +134,9 @@ internal static class MonRunVerb
         }
     }
 
-    private static EntityAddressVector Address(string text) => MonitorAddresses.Usual(text) is { } both ? both :
-        EntityAddressParser.TryParse(text, EntityAddressType.Msgr2, out EntityAddressVector? addresses) && addresses.Msgr2 is not null
+    private static EntityAddressVector Address(string text) =>
+        MonitorAddresses.Usual(text) is { } both ? both
+        : EntityAddressParser.TryParse(text, EntityAddressType.Msgr2, out EntityAddressVector? addresses) && addresses.Msgr2 is not null
             ? addresses
             : throw new CommandLineException($"'{text}' is no address; write IP:PORT");
 }

@@ -56,7 +56,7 @@ public sealed class DevMonitorsTests : IAsyncDisposable
 
         var modules = await RunAsync("ceph", "module", "ls");
         Assert.True(modules.ExitCode == 0, modules.Everything);
-        Assert.Contains("fsstatus  python      running", modules.Output, StringComparison.Ordinal);
+        Assert.Contains("fsstatus    python      running", modules.Output, StringComparison.Ordinal);
 
         await SeeStorageFailAndHealAsync();
 

@@ -6,7 +6,7 @@
 stand_in ceph-mon
 MONS=3 NO_MGR=1 NO_MDS=1 cluster 31720 0 'bluestore_block_size = 4G' 'osd_memory_target = 1G' 'target_max_misplaced_ratio = 1' \
   'osd_pool_default_pg_num = 2' 'osd_op_queue = wpq' 'osd_recovery_sleep_hdd = 0' 'osd_snap_trim_sleep_hdd = 0' 'osd_delete_sleep_hdd = 0' \
-  'osd_max_backfills = 8' 'mds_beacon_grace = 90' 'rgw_frontends = beast endpoint=127.0.0.1:31730' "mon_cluster_log_file = $work/cluster.log"
+  'osd_max_backfills = 8' 'mds_beacon_grace = 90' 'rgw_frontends = beast endpoint=127.0.0.1:31730' "mon_cluster_log_file = $work/\$id.cluster.log"
 sed -i 's/= memstore$/= bluestore/' ceph.conf
 root=/ patience=600
 manager y "$work/bin" # None of Ceph's modules.
@@ -125,6 +125,18 @@ step "the space of what is deleted is free again"
 "${chores[@]}" delete
 for pool in ec fsdata default.rgw.buckets.data; do soon says "\"name\":\"$pool\"[^}]*\"stored\":[0-9]{1,3}," ceph df -f json; done
 soon fails says '"removed_snaps_queue":\[\{' ceph osd dump -f json
+
+step "a group whose only copy is lost is made anew"
+ceph osd pool create fragile 1 --size 1
+timeout 120 rados -p fragile put object ceph.conf
+read -r group only < <(ceph osd map fragile object | sed -E 's/.* \(([0-9a-f.]+)\) -> .*p([0-9]+)\)$/\1 \2/')
+crash "osd.$only"
+soon ceph osd purge "$only" --yes-i-really-mean-it
+rm -r "osd.$only"
+new_osd "$only"
+ceph osd force-create-pg "$group" --yes-i-really-mean-it
+timeout 120 rados -p fragile put object ceph.conf
+settled
 
 [ "$root" != / ] || exit 0
 step "another primary, now that the clients of 16.2 are gone"

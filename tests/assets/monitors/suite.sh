@@ -21,7 +21,7 @@ fi
 wanted=${2:-.}
 [ "$SIDE" = ceph ] || stand_in ceph-mon ceph-mgr
 MONS=3 cluster 31700 3 'paxos_propose_interval = 0.05' 'mon_allow_pool_delete = true' 'mgr_stats_period = 1' 'mgr_initial_modules =' \
-  'osd_max_markdown_count = 100' "mon_cluster_log_file = $work/cluster.log"
+  'osd_max_markdown_count = 100' "mon_cluster_log_file = $work/\$id.cluster.log"
 active x
 
 # refused ERRNO WORDS...

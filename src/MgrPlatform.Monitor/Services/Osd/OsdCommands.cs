@@ -83,7 +83,7 @@ internal sealed class OsdCommands(OsdMapService service)
         IReadOnlyList<int> osds = call.Arguments.Has("id") ? [call.Arguments.Osd()] : [.. Existing()];
         foreach (var osd in osds)
         {
-            Require(osd);
+            Refuse.If(!service.Map.Exists(osd), Errno.Invalid, $"osd.{osd} does not exist");
         }
 
         return call.IsPlain

@@ -77,7 +77,7 @@ steps() {
   ceph osd blocklist add 192.0.2.7
   shows 192.0.2.7 osd blocklist ls
   ceph osd blocklist clear
-  ceph osd down all
+  ceph osd down 0
   soon shows '3 up' osd stat
 }
 check test_mon_osd

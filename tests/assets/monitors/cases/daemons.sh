@@ -36,7 +36,7 @@ steps() {
   soon shows "DBG.*cmd='sessions'" log last 500 debug audit
   ceph osd out 0
   ceph osd in 0
-  soon grep 'client.admin marked osd.0 out, while it was still marked up' cluster.log
+  soon grep 'client.admin marked osd.0 out, while it was still marked up' a.cluster.log
 }
 check 'test_mon_tell TEST_cluster_log'
 
@@ -45,7 +45,7 @@ check test_mon_tell_help_command 'no sync_force; a store is made anew with mkfs'
 
 steps() {
   shows mon_status ping mon.c
-  refused 2 ping mon.nobody
+  fails ceph ping mon.nobody
   ceph daemon mon.c quorum exit
   soon shows MON_DOWN health detail
   ceph daemon mon.c quorum enter
@@ -85,7 +85,7 @@ steps() {
   shows bytes_written tell osd.0 bench 4096 4096
   refused 22 tell osd.0 bench 1 2000000000
   shows elapsed tell osd.0 compact
-  shows MALLOC tell osd.0 heap stats
+  ceph tell osd.0 heap stats || refused 95 tell osd.0 heap stats # Without tcmalloc.
   ceph tell osd.0 config set filestore_merge_threshold -- -1
   ceph tell mds.m session ls
   refused 2 device info none

@@ -46,6 +46,7 @@ check 'test_tiering_5 test_tiering_7 test_mon_osd_tiered_pool_set'
 steps() {
   pools slow fast
   tier add-cache slow fast 1000000000
+  ceph osd pool set fast min_write_recency_for_promote 0
   echo before | rados -p slow put object -
   ceph osd pool mksnap slow early
   echo after | rados -p slow put object -

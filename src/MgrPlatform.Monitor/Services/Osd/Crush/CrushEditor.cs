@@ -318,7 +318,6 @@ internal sealed class CrushEditor
                 throw new CommandException(40, $"(40) Too many levels of symbolic links");
             }
 
-            // Twice in one tree it could get two copies of a group.
             Refuse.If(item >= 0 && IsBelow(item, id), Errno.Invalid, $"{name} is below {place} already; 'osd crush set' moves it");
             if (!bucket.Items.Contains(current))
             {

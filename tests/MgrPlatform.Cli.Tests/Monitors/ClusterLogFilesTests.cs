@@ -1,0 +1,43 @@
+using System.Net.Sockets;
+using System.Text;
+using MgrPlatform.Cli.Monitors;
+using MgrPlatform.Monitor.Configuration;
+using MgrPlatform.Wire.Messages.Mon;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Cli.Tests.Monitors;
+
+public sealed class ClusterLogFilesTests : IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("mgrp-log-");
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [Fact]
+    public async Task A_clients_channel_is_no_path_and_its_text_no_field_of_the_journal()
+    {
+        string In(string file) => Path.Combine(_folder.FullName, file);
+        using var journal = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified) { ReceiveTimeout = 60_000 };
+        journal.Bind(new UnixDomainSocketEndPoint(In("journal")));
+        var entry = new LogEntry(
+            new EntityName(EntityType.Client, "ada"), new EntityInstance(EntityType.Client, 1), EntityAddressVector.Empty, UTime.Zero, 1,
+            LogLevel.Warning, "first\nPRIORITY=0", "../out");
+
+        await using (var files = new ClusterLogFiles(In, null) { Journal = In("journal") })
+        {
+            files.Follow(new MonitorConfig([
+                new("mon_cluster_log_file", "default=$channel.log audit=other"), new("mon_cluster_log_file_level", "info"),
+                new("mon_cluster_log_to_journald", "true")]));
+            files.Write(entry with { Level = LogLevel.Debug });
+            files.Write(entry);
+            files.Write(entry with { Channel = "audit" });
+        }
+
+        Assert.Equal(["cluster.log", "journal", "other"], _folder.GetFiles().Select(static file => file.Name).Order());
+        var text = await File.ReadAllTextAsync(In("cluster.log"), TestContext.Current.CancellationToken);
+        Assert.Matches(@"\A.*\[WRN\] first\n    PRIORITY=0\n\z", text);
+        var record = new byte[1000];
+        Assert.Matches(
+            @"\APRIORITY=4\n.*\nCEPH_CHANNEL=cluster\nMESSAGE=.* first\n\z", Encoding.UTF8.GetString(record, 0, journal.Receive(record)));
+    }
+}
