@@ -216,6 +216,8 @@ public sealed partial class MonitorDaemon : IAsyncDisposable
                     busySince = null;
                 }
             }
+
+            _store.Sync(); // A map that has ended it says where it is to listen next.
         }
         catch (MonitorStoreException error)
         {

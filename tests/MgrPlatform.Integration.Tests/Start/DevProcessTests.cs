@@ -16,6 +16,7 @@ public sealed class DevProcessTests : IDisposable
         await using var dev = await DevProcess.StartAsync(_folder);
         Assert.DoesNotContain("READY, but", dev.Printed, StringComparison.Ordinal);
         var modules = (await DevProcess.JsonAsync(_folder, "module", "ls")).AsArray();
+        Assert.Equal(1, modules.RemoveAll(static module => $"{module!["name"]} {module["state"]}" == "prometheus disabled"));
         Assert.All(modules, module => Assert.Equal("running", module!["state"]!.ToString()));
         var children = dev.Children();
         Assert.All(modules, module => Assert.Contains(module!["pid"]!.GetValue<int>(), children));
@@ -69,7 +70,7 @@ public sealed class DevProcessTests : IDisposable
         await using var dev = await DevProcess.StartAsync(_folder, "--node", "/nowhere/node", "--python", "/nowhere/python3");
 
         var modules = (await DevProcess.JsonAsync(_folder, "module", "ls")).AsArray();
-        Assert.Equal(["unsupported", "running", "running"], modules.Select(module => module!["state"]!.ToString()));
+        Assert.Equal(["unsupported", "disabled", "running", "running"], modules.Select(module => module!["state"]!.ToString()));
         Assert.Contains("/nowhere/python3 is not installed", dev.Printed, StringComparison.Ordinal);
         Assert.Equal(0, (await Mgrp.RunAsync(_folder, "ceph", "-s")).ExitCode);
         Assert.Equal(0, await dev.SignalAsync("INT"));

@@ -49,7 +49,7 @@ check 'test_mon_osd_erasure_code TEST_ec_profile TEST_pool_lrc'
 steps() {
   pools small
   ceph osd pool set-quota small max_bytes 10K
-  shows '10 KiB' osd pool get-quota small
+  soon shows '10 KiB' osd pool get-quota small
   head -c 16K /dev/zero | rados -p small put first -
   soon shows '"name":"small"[^}]*"stored":16384[^}]*"objects":1,' df -f json
   soon shows full_quota osd dump
