@@ -13,4 +13,10 @@ public static class MonitorAddresses
                 new EntityAddress(EntityAddressType.Msgr2, 0, new IPEndPoint(host.Address, 3300)),
                 new EntityAddress(EntityAddressType.Legacy, 0, new IPEndPoint(host.Address, 6789))])
             : null;
+
+    /// <summary>Whether both lead to the same monitor over messenger v2.</summary>
+    internal static bool AreOfOnePort(string one, string other) => Port(one)?.Equals(Port(other)) == true;
+
+    private static IPEndPoint? Port(string text) =>
+        EntityAddressParser.TryParse(text, EntityAddressType.Msgr2, out EntityAddressVector? addresses) ? addresses.Msgr2?.EndPoint : null;
 }

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Threading.Channels;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Protocol;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Events;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Primitives;
@@ -102,7 +103,7 @@ internal sealed class MonitorConnections(
         {
             var address = peer.Addresses.ToString();
             connection.Tag = address;
-            _monitors[address] = connection;
+            Keep(address, connection);
             return ValueTask.CompletedTask;
         }
 
@@ -187,8 +188,19 @@ internal sealed class MonitorConnections(
                 Tag = address,
             });
         connection.Tag ??= address;
-        _monitors[address] = connection;
+        Keep(address, connection);
         return connection;
+    }
+
+    /// <summary>Two sessions with one port, under addresses with and without v1, would replace each other for ever.</summary>
+    private void Keep(string address, PeerConnection connection)
+    {
+        _monitors[address] = connection;
+        foreach (var other in _monitors.Where(other => other.Value != connection && MonitorAddresses.AreOfOnePort(other.Key, address)))
+        {
+            _monitors.TryRemove(other);
+            other.Value.Abort("this monitor has other addresses now");
+        }
     }
 
     private bool Queue(PeerConnection connection, Message message, ulong transactionId)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using MgrPlatform.Consensus;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Events;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Messages;
@@ -121,6 +122,11 @@ internal sealed partial class QuorumDriver
             _monitor.Effects.Add(new MonitorEffect.Report(LogLevel.Warning, text));
         }
     }
+
+    /// <summary>A hint may name another member by one of its two addresses.</summary>
+    private string AsInMap(string address) => _machine.Map.RankOf(address) >= 0 ? address : _machine.Map.Members
+        .FirstOrDefault(member => member.Name != _monitor.Name && MonitorAddresses.AreOfOnePort(member.Address, address))
+        ?.Address ?? address;
 
     /// <summary>A monitor of another cluster with our key goes on asking for ever: said now and then.</summary>
     private void NoteStranger(string address)

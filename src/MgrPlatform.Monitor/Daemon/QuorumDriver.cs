@@ -113,7 +113,7 @@ internal sealed partial class QuorumDriver
                     break; // As if it were lost: whoever is one of ours is asked again.
                 case QuorumEffect.Send send:
                     _monitor.Effects.Add(
-                        new MonitorEffect.SendToMonitor(send.Address, WireMapping.ToWire(send.Message, _monitor.Addresses)));
+                        new MonitorEffect.SendToMonitor(AsInMap(send.Address), WireMapping.ToWire(send.Message, _monitor.Addresses)));
                     break;
                 case QuorumEffect.Write write:
                     _monitor.Store.Apply(QuorumCodec.ToMonitor(write.Transaction));

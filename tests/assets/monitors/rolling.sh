@@ -68,8 +68,11 @@ step "a port for kernel clients"
 ceph mon set-addrs c "[v2:$net.3:3300,v1:$net.3:6789]"
 soon gone "$(cat c.pid)"
 rm c.pid
+elections=$(grep -c electing b.out)
 turn "$mgrp" c
 says "$fsid" ceph -m "v1:$net.3:6789" fsid
+turn "$mgrp" a --mon-host "$net.3:3300"
+[ "$(grep -c electing b.out)" -le $((elections + 8)) ]
 turn "$mgrp" c --no-v1
 fails bash -c ": < /dev/tcp/$net.3/6789"
 
