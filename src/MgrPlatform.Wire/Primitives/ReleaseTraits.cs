@@ -29,7 +29,7 @@ public static class ReleaseTraits
     public const Release ApplicationGrace = Release.Squid;
 
     /// <summary><c>df</c> counts degraded copies as if they were there.</summary>
-    public const Release WholeCopies = Release.Reef;
+    public const Release WholeCopies = Release.Tentacle;
 
     public const Release MonitorAge = Release.Tentacle;
     public const Release MonitorAuth = Release.Tentacle;
