@@ -49,6 +49,9 @@ public abstract record QuorumInput
     /// </summary>
     public sealed record MapChanged(QuorumMap Map) : QuorumInput;
 
+    /// <summary>Leave the quorum, and replace the store with a copy of the one that the others form.</summary>
+    public sealed record SyncForced : QuorumInput;
+
     /// <summary>Leave in good order: tell the others, so that they need not wait for a timeout.</summary>
     public sealed record StopRequested : QuorumInput;
 }

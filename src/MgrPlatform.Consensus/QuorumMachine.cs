@@ -166,6 +166,9 @@ public sealed class QuorumMachine
                 _context.Map = changed.Map;
                 _context.Want(Transition.Bootstrap, "the monmap changed");
                 break;
+            case QuorumInput.SyncForced:
+                _requester.Force();
+                break;
             case QuorumInput.StopRequested:
                 OnStopRequested();
                 break;
@@ -221,15 +224,11 @@ public sealed class QuorumMachine
         Role = QuorumRole.Electing;
     }
 
-    internal void BecomeSynchronizing(string provider, bool isFull)
+    internal void BecomeSynchronizing(string provider, bool isFull, ulong known)
     {
         LeaveRole();
         Role = QuorumRole.Synchronizing;
         Announce($"copying {(isFull ? "everything" : "what is missing")} from {_context.NameOf(provider)}");
-        // For a full copy 0 says that nobody can know what we ever had; for a recent one it is the version to go on from.
-        var known = !isFull ? _log.Last
-            : _membership.IsTrusted || HasJoined ? Math.Max(_log.Last, Math.Max(_requester.Floor, 1))
-            : 0;
         _requester.Start(provider, isFull, known);
     }
 

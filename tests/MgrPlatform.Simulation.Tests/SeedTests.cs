@@ -36,6 +36,14 @@ public sealed class SeedTests(ITestOutputHelper output)
         Assert.Empty(Enum.GetValues<Failpoint>().Except([Failpoint.None]).Except(failpoints));
     }
 
+    [Fact]
+    public void The_other_election_strategies_keep_them_too()
+    {
+        var options = new SimulationOptions { Duration = TimeSpan.FromMinutes(2), VariesStrategy = true };
+
+        Assert.All(Enumerable.Range(1, 30), seed => Assert.Null(Simulator.Run((ulong)seed, options).Violation));
+    }
+
     [Theory]
     [InlineData(3)]
     [InlineData(41)]

@@ -44,7 +44,11 @@ public sealed class Cluster
             AddProcess();
         }
 
-        SeedMap = VirtualCodec.Map(0, _members.Select(static member => new QuorumMember(member.Name, member.Address)));
+        var members = _members.Select(static member => new QuorumMember(member.Name, member.Address));
+        SeedMap = options.VariesStrategy
+            ? VirtualCodec.Map(
+                0, members, _random.Chance(0.7), [.. _members.Select(static one => one.Name).Where(_ => _random.Chance(0.3))])
+            : VirtualCodec.Map(0, members);
         for (var index = 0; index < options.Clients; index++)
         {
             Clients.Add(new Client(index + 1, this, _random.Fork()));

@@ -14,6 +14,7 @@ public static class Program
         --minutes N           virtual minutes of each (5)
         --fault-interval N    virtual seconds between two faults (8)
         --bug NAME|all        plants a bug, and tells how many seeds it took to find it
+        --strategies          with other election strategies than the classic one
         --stop                at the first seed that is broken
         --trace               tells all that happens
         """;
@@ -32,6 +33,7 @@ public static class Program
         {
             Duration = TimeSpan.FromMinutes(Number(arguments, "--minutes", 5)),
             FaultInterval = TimeSpan.FromSeconds(Number(arguments, "--fault-interval", 8)),
+            VariesStrategy = arguments.Contains("--strategies"),
         };
         if (arguments.Contains("--trace"))
         {

@@ -17,6 +17,9 @@ public sealed record SimulationOptions
     /// </summary>
     public bool AreFaultsAimed { get; init; } = true;
 
+    /// <summary>Whether the seed also chooses an election strategy, and members that should not lead.</summary>
+    public bool VariesStrategy { get; init; }
+
     /// <summary>What a seed must have borne to count: 20 faults in five minutes, and as many for each minute otherwise.</summary>
     public int LeastFaults => (int)(Duration.TotalMinutes * 4);
 

@@ -119,6 +119,7 @@ internal sealed class ElectionRoutes(
             return;
         }
 
+        elector.Order.Note(from, propose.Epoch, propose.Silent.Count);
         if (machine.Role == QuorumRole.Probing)
         {
             elector.Remember(from, propose.Epoch);
@@ -187,7 +188,6 @@ internal sealed class ElectionRoutes(
     private void OnVictory(int from, ElectionMessage victory)
     {
         if (machine.Role == QuorumRole.Electing
-            && from < context.Rank
             && victory.Quorum.All(rank => rank >= 0 && rank < context.Map.Members.Count)
             && elector.OnVictory(from, victory.Epoch, victory.Quorum))
         {

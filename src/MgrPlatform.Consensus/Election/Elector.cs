@@ -5,7 +5,7 @@ using MgrPlatform.Consensus.Store;
 namespace MgrPlatform.Consensus.Election;
 
 /// <summary>
-/// Elects the lowest rank that a majority can hear (Ceph's classic strategy). An odd epoch is an election under way, an even one a settled
+/// Elects the first of <see cref="Order"/> that a majority can hear. An odd epoch is an election under way, an even one a settled
 /// quorum. Unlike Ceph's a member votes once in an epoch, so an even epoch has one leader; in return it gives a better candidate a short
 /// time to appear.
 /// </summary>
@@ -16,6 +16,8 @@ internal sealed class Elector(MachineContext context)
     private int? _vote;
     private int? _held;
     private bool _isVoteStored;
+
+    public CandidateOrder Order { get; } = new(context);
 
     public uint Epoch { get; private set; }
 
@@ -62,14 +64,16 @@ internal sealed class Elector(MachineContext context)
         Epoch = Math.Max(next, early);
         var proposers = _early.Where(pair => pair.Value == Epoch).Select(static pair => pair.Key).ToList();
         _early.Clear();
-        if (proposers.Count == 0 || proposers[0] > context.Rank)
+        Order.Begin(Epoch);
+        var best = Order.Best([context.Rank, .. proposers]);
+        if (best == context.Rank)
         {
             Stand();
             return;
         }
 
         context.AwaitOthers(QuorumTimer.Election, context.Options.ElectionTimeout);
-        Consider(proposers[0]); // The best of them.
+        Consider(best);
     }
 
     /// <summary>The only member of the map needs nobody's vote.</summary>
@@ -87,6 +91,7 @@ internal sealed class Elector(MachineContext context)
     {
         Reset();
         Epoch = epoch;
+        Order.Begin(epoch);
         context.AwaitOthers(QuorumTimer.Election, context.Options.ElectionTimeout);
     }
 
@@ -103,7 +108,7 @@ internal sealed class Elector(MachineContext context)
             return;
         }
 
-        if (from > context.Rank)
+        if (Order.IsBefore(context.Rank, from))
         {
             if (!IsStanding)
             {
@@ -220,6 +225,7 @@ internal sealed class Elector(MachineContext context)
         Epoch = Epoch,
         Map = context.Map,
         Traits = context.Identity.Traits,
+        Silent = Order.Silent,
     };
 
     private bool Win()
@@ -255,7 +261,7 @@ internal sealed class Elector(MachineContext context)
         }
     }
 
-    /// <summary>A better rank asks for our vote; there is one vote, so we wait a little if a still better one is likely to ask.</summary>
+    /// <summary>A better one asks for our vote; there is one vote, so we wait a little if a still better one is likely to ask.</summary>
     private void Consider(int from)
     {
         if (_vote is { } vote && vote != context.Rank)
@@ -263,21 +269,17 @@ internal sealed class Elector(MachineContext context)
             return;
         }
 
-        for (var better = 0; better < from; better++)
+        if (!Order.MayBeBeaten(from))
         {
-            if (context.Peers.IsReachable(context.Map.Members[better].Address, context.Now))
-            {
-                _held = _held is { } held ? Math.Min(held, from) : from;
-                if (!IsStanding)
-                {
-                    context.AwaitOthers(QuorumTimer.Settle, context.Options.SettleTime / 2);
-                }
-
-                return;
-            }
+            Vote(from);
+            return;
         }
 
-        Vote(from);
+        _held = Order.Best([_held ?? from, from]);
+        if (!IsStanding)
+        {
+            context.AwaitOthers(QuorumTimer.Settle, context.Options.SettleTime / 2);
+        }
     }
 
     private void Vote(int candidate)

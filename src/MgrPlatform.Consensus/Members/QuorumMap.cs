@@ -11,6 +11,12 @@ public sealed record QuorumMap(uint Epoch, IReadOnlyList<QuorumMember> Members, 
     /// <summary>Who lacks one of them is refused when it stands for election.</summary>
     public ulong RequiredMonFeatures { get; init; }
 
+    /// <summary>Names of members that come last in every election.</summary>
+    public IReadOnlyList<string> DisallowedLeaders { get; init; } = [];
+
+    /// <summary>Whether who hears more members comes before who has a lower rank.</summary>
+    public bool PrefersConnected { get; init; }
+
     public int Majority => (Members.Count / 2) + 1;
 
     public int RankOf(string address)

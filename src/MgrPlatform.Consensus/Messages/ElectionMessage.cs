@@ -24,6 +24,6 @@ public sealed record ElectionMessage : QuorumMessage
     /// <summary>Opaque; only in a victory: the commands that the leader answers.</summary>
     public byte[] Commands { get; init; } = [];
 
-    /// <summary>1 classic; nothing else is known here.</summary>
-    public byte Strategy { get; init; } = 1;
+    /// <summary>Ranks of which the sender heard nothing when this election began; only where the map prefers the connected.</summary>
+    public IReadOnlyList<int> Silent { get; init; } = [];
 }

@@ -15,6 +15,9 @@ internal sealed class ProbeRoutes(
     SyncRequester requester,
     QuorumMachine machine)
 {
+    /// <summary>0 says that nobody can know, and is served only by a quorum that knows everything.</summary>
+    private ulong EverHad => membership.IsTrusted || membership.HasJoined ? Math.Max(log.Last, Math.Max(requester.Floor, 1)) : 0;
+
     public ProbeMessage Message(ProbeOperation operation) => new()
     {
         Operation = operation,
@@ -142,6 +145,17 @@ internal sealed class ProbeRoutes(
             return BeginsFirstSync(from, reply);
         }
 
+        if (requester.IsForced)
+        {
+            // We forget what we accepted: only a quorum that has recovered without us is sure to have it.
+            if (reply.Quorum.Count > 0 && reply.PaxosLast >= log.Last)
+            {
+                machine.BecomeSynchronizing(from, isFull: true, known: 0);
+            }
+
+            return true;
+        }
+
         if (reply.PaxosLast < requester.Floor || !reply.HasEverJoined)
         {
             return false;
@@ -149,13 +163,13 @@ internal sealed class ProbeRoutes(
 
         if (log.Last + 1 < reply.PaxosFirst && reply.PaxosFirst > 1)
         {
-            machine.BecomeSynchronizing(from, isFull: true);
+            machine.BecomeSynchronizing(from, isFull: true, EverHad);
             return true;
         }
 
         if (log.Last + context.Options.PaxosMaxJoinDrift < reply.PaxosLast)
         {
-            machine.BecomeSynchronizing(from, isFull: false);
+            machine.BecomeSynchronizing(from, isFull: false, log.Last);
             return true;
         }
 
@@ -173,7 +187,7 @@ internal sealed class ProbeRoutes(
         var mayProvide = reply.PaxosLast > 0 && (membership.HasJoined ? reply.PaxosLast >= requester.Floor : reply.Quorum.Count > 0);
         if (mayProvide)
         {
-            machine.BecomeSynchronizing(from, isFull: true);
+            machine.BecomeSynchronizing(from, isFull: true, EverHad);
         }
 
         return true;

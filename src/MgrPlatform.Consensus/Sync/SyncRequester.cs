@@ -16,6 +16,7 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
     private bool _isFull;
     private ulong _cookie;
     private ulong _start;
+    private TimeSpan? _forcedUntil;
 
     public bool IsActive => _provider.Length > 0;
 
@@ -27,7 +28,16 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
     /// <summary>Who has less than this must not be copied.</summary>
     public ulong Floor => context.Store.GetNumber(StoreKeys.MonSync, StoreKeys.LastCommittedFloor);
 
+    public bool IsForced => context.Now < _forcedUntil;
+
     public bool IsProvider(string address) => IsActive && _provider == address;
+
+    /// <summary>If the others form no quorum in time they need us, and we come back as we are.</summary>
+    public void Force()
+    {
+        _forcedUntil = context.Now + (context.Options.SyncTimeout * context.Peers.Patience);
+        context.Want(Transition.Bootstrap, "the store is to be copied anew");
+    }
 
     /// <param name="known">What to say we have: 0 when nobody can know what we ever had.</param>
     public void Start(string provider, bool isFull, ulong known)
@@ -89,6 +99,7 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
         _start = message.LastCommitted;
         if (_isFull)
         {
+            _forcedUntil = null;
             Flag();
             Clear();
         }

@@ -90,22 +90,31 @@ public sealed class VirtualCodec : IQuorumCodec
     public bool TryDecodeMap(byte[] bytes, [NotNullWhen(true)] out QuorumMap map)
     {
         var words = Encoding.UTF8.GetString(bytes).Split('|');
-        if (words.Length != 2 || !uint.TryParse(words[0], out var epoch))
+        if (words.Length is not (2 or 4) || !uint.TryParse(words[0], out var epoch))
         {
             map = new QuorumMap(0, [], []);
             return false;
         }
 
         var members = words[1].Split(',', StringSplitOptions.RemoveEmptyEntries).Select(static member => member.Split('@'));
-        map = new QuorumMap(epoch, [.. members.Select(static member => new QuorumMember(member[0], member[1]))], bytes);
+        map = new QuorumMap(epoch, [.. members.Select(static member => new QuorumMember(member[0], member[1]))], bytes)
+        {
+            PrefersConnected = words is [_, _, "True", _],
+            DisallowedLeaders = words is [_, _, _, var names] ? names.Split(',', StringSplitOptions.RemoveEmptyEntries) : [],
+        };
         return true;
     }
 
-    public static QuorumMap Map(uint epoch, IEnumerable<QuorumMember> members)
+    public static QuorumMap Map(
+        uint epoch, IEnumerable<QuorumMember> members, bool prefersConnected = false, params IReadOnlyList<string> disallowed)
     {
         var list = members.ToList();
         var text = $"{epoch}|{string.Join(',', list.Select(static member => $"{member.Name}@{member.Address}"))}";
-        return new QuorumMap(epoch, list, Encoding.UTF8.GetBytes(text));
+        text += prefersConnected || disallowed.Count > 0 ? $"|{prefersConnected}|{string.Join(',', disallowed)}" : "";
+        return new QuorumMap(epoch, list, Encoding.UTF8.GetBytes(text))
+        {
+            PrefersConnected = prefersConnected, DisallowedLeaders = disallowed,
+        };
     }
 
     private void Remember(byte[] bytes, StoreTransaction transaction)

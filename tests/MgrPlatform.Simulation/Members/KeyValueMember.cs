@@ -387,7 +387,7 @@ public sealed class KeyValueMember : ISimulatedMember
 
     private void ProposeMap(IEnumerable<QuorumMember> members)
     {
-        var map = VirtualCodec.Map(_machine.Map.Epoch + 1, members);
+        var map = VirtualCodec.Map(_machine.Map.Epoch + 1, members, _machine.Map.PrefersConnected, _machine.Map.DisallowedLeaders);
         if (_isMapUnderWay || map.Members.Count == 0)
         {
             return;

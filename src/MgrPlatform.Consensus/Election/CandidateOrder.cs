@@ -1,0 +1,38 @@
+namespace MgrPlatform.Consensus.Election;
+
+/// <summary>
+/// Who should lead: who is allowed to, then who hears more members, then the lower rank. What a member hears is fixed for an epoch and
+/// travels with its proposal, so any two candidates agree on which is better. Safety does not depend on it: that is the one vote's.
+/// </summary>
+internal sealed class CandidateOrder(MachineContext context)
+{
+    private readonly Dictionary<int, (uint Epoch, int Silent)> _told = [];
+    private uint _epoch;
+
+    public IReadOnlyList<int> Silent { get; private set; } = [];
+
+    private IEnumerable<int> Others => Enumerable.Range(0, context.Map.Members.Count).Where(rank => rank != context.Rank);
+
+    public void Begin(uint epoch)
+    {
+        _epoch = epoch;
+        Silent = context.Map.PrefersConnected ? [.. Others.Where(rank => !IsHeard(rank))] : [];
+        Note(context.Rank, epoch, Silent.Count);
+    }
+
+    public void Note(int rank, uint epoch, int silent) => _told[rank] = (epoch, silent);
+
+    public int Best(IEnumerable<int> ranks) => ranks.MinBy(Place);
+
+    public bool IsBefore(int rank, int other) => Place(rank).CompareTo(Place(other)) < 0;
+
+    public bool MayBeBeaten(int candidate) => Others.Any(rank => IsHeard(rank) && IsBefore(rank, candidate));
+
+    private bool IsHeard(int rank) => context.Peers.IsReachable(context.Map.Members[rank].Address, context.Now);
+
+    /// <summary>Who has not proposed yet may hear everybody.</summary>
+    private (bool IsDisallowed, int Silent, int Rank) Place(int rank) => (
+        context.Map.Members.ElementAtOrDefault(rank) is not { } member || context.Map.DisallowedLeaders.Contains(member.Name),
+        _told.TryGetValue(rank, out var told) && told.Epoch == _epoch ? told.Silent : 0,
+        rank);
+}
