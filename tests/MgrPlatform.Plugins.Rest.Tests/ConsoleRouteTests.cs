@@ -11,7 +11,8 @@ public sealed class ConsoleRouteTests
         {"a": {"sig": ["osd", "reweight", {"name": "id", "type": "CephOsdName"}, {"name": "weight", "type": "CephFloat", "range": "0|1"}],
                "perm": "rw"},
          "b": {"sig": ["config", "dump"], "perm": "r"},
-         "c": {"sig": ["auth", "ls"], "perm": "rx"},
+         "c": {"sig": ["auth", "ls"], "perm": "rx", "module": "auth"},
+         "e": {"sig": ["osd", "new"], "perm": "rw", "module": "osd"},
          "d": {"sig": ["osd", "stat"], "perm": "r"}}
         """;
 
@@ -56,6 +57,7 @@ public sealed class ConsoleRouteTests
         async Task<HttpStatusCode> PostAsync(string body) => (await rest.SendAsync("POST", "cluster/command", body)).Status;
 
         Assert.Equal(HttpStatusCode.Forbidden, await PostAsync("""{"prefix": "auth ls"}"""));
+        Assert.Equal(HttpStatusCode.Forbidden, await PostAsync("""{"prefix": "osd new"}"""));
         Assert.Equal(HttpStatusCode.BadRequest, await PostAsync("""{"prefix": "osd reweight", "id": 1, "weight": 1.5}"""));
         Assert.Equal(HttpStatusCode.BadRequest, await PostAsync("""{"prefix": "osd reweight", "id": 1}"""));
         Assert.Equal(HttpStatusCode.OK, await PostAsync("""{"prefix": "osd reweight", "id": "osd.1", "weight": "1"}"""));

@@ -34,26 +34,26 @@ internal static class ClusterCommandRoutes
 
         Task RunAsync(HttpContext context) => CommandRoutes.RunAsync(host, context, $"{context.Request.Query["prefix"]}", async prefix =>
         {
-            if (IsForTheShell(prefix))
+            // The monitors list the manager's commands too, so the manager is asked first.
+            if (!modules.Has(prefix) && !monitors.Has(prefix))
             {
-                throw new ProblemException(StatusCodes.Status403Forbidden, $"'{prefix}' reaches the cluster's own keys: run it in a shell");
+                await modules.ListAsync(context.RequestAborted);
             }
 
-            await modules.ListAsync(context.RequestAborted);
-            return modules.Has(prefix)
-                ? (CephTarget.Mgr, await modules.FindAsync(prefix, context.RequestAborted))
-                : (CephTarget.Mon, await monitors.FindAsync(prefix, context.RequestAborted));
+            var (target, catalog) = modules.Has(prefix) ? (CephTarget.Mgr, modules) : (CephTarget.Mon, monitors);
+            var command = await catalog.FindAsync(prefix, context.RequestAborted);
+            return command.ReachesKeys
+                ? throw new ProblemException(
+                    StatusCodes.Status403Forbidden, $"'{prefix}' reaches the cluster's own keys: run it in a shell")
+                : (target, command);
         });
     }
-
-    /// <summary>With these a key of this module would be client.admin for ever, and could install code.</summary>
-    private static bool IsForTheShell(string prefix) => prefix.Split(' ') is ["auth" or "config-key", ..] or ["fs", "authorize"];
 
     private static JsonObject Describe(CommandDescription command)
     {
         var described = CommandRoutes.ToJson(command);
         described.Remove("path");
-        described["shell_only"] = IsForTheShell(command.Prefix);
+        described["shell_only"] = command.ReachesKeys;
         return described;
     }
 }

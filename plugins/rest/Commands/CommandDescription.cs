@@ -12,6 +12,14 @@ internal sealed partial record CommandDescription(string Prefix, IReadOnlyList<C
     /// <summary>Obsolete or hidden, by Ceph's flags.</summary>
     public bool IsRetired { get; private init; }
 
+    /// <summary>What capabilities are asked for: <c>osd</c>, <c>auth</c> …</summary>
+    public string? Service { get; private init; }
+
+    /// <summary>
+    /// With these a key of this module would get one of the cluster's, for ever. Two make keys without declaring it.
+    /// </summary>
+    public bool ReachesKeys => Service is "auth" or "config-key" || Prefix is "osd new" or "fs authorize";
+
     /// <summary>Ceph lets some commands that show a secret, or may, pass for reading.</summary>
     public bool MayShowSecrets => Secret().IsMatch(Prefix);
 
@@ -37,6 +45,7 @@ internal sealed partial record CommandDescription(string Prefix, IReadOnlyList<C
             description.TryGetProperty("perm", out var permission) ? permission.GetString() ?? "rw" : "rw")
         {
             IsRetired = description.TryGetProperty("flags", out var flags) && (flags.GetInt32() & (2 | 32)) != 0,
+            Service = description.TryGetProperty("module", out var service) ? service.GetString() : null,
         };
     }
 
