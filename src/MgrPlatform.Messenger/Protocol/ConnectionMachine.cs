@@ -100,7 +100,8 @@ public abstract class ConnectionMachine : ILinkMachine
     /// <summary>Asks the peer whether it is there; it answers with <see cref="ConnectionEffect.KeepaliveAnswered"/>.</summary>
     public void AskKeepalive(UTime now, IBufferWriter<byte> output)
     {
-        if (Phase == ConnectionPhase.Ready)
+        // The kernel takes the question for a breach of the protocol. It asks by itself, every ten seconds.
+        if (Phase == ConnectionPhase.Ready && Session?.Peer?.Features.IsKernel() != true)
         {
             Channel.Write(output, new Keepalive2(now));
         }

@@ -22,7 +22,7 @@ internal sealed class LegacyServerMachine(LocalEntity us, EntityAddress ours, En
     private const int ItemsBeforeReady = 32;
     private const int AccessDenied = -13;
 
-    // Maps are sent as they are stored, with address vectors.
+    // Older programs would misread the options of pools, which kernels skip.
     private const Features Required = Features.MessageAddress2 | Features.ServerNautilus | Features.MessageAuthentication;
 
     private ConnectionPhase _phase = ConnectionPhase.Banner;
@@ -77,7 +77,8 @@ internal sealed class LegacyServerMachine(LocalEntity us, EntityAddress ours, En
 
         session.Resume(receivedByPeer: 0);
         session.Peer = new PeerEntity(
-            _greeting!.Type, Addresses, _greeting.Features & us.Supported, (long)Client!.GlobalId, ConnectionMode.Crc, Client);
+            _greeting!.Type, Addresses, _greeting.Features & (us.Supported | Features.SincePacific), (long)Client!.GlobalId,
+            ConnectionMode.Crc, Client);
         (Session, _phase) = (session, ConnectionPhase.Ready);
         Write(output, _welcome!);
         effects.Add(new ConnectionEffect.Ready(session.Peer));
@@ -125,12 +126,12 @@ internal sealed class LegacyServerMachine(LocalEntity us, EntityAddress ours, En
 
         input = input.Slice(LegacyGreeting.Size);
         var verdict = _greeting.ProtocolVersion != LegacyGreeting.MonitorProtocol ? LegacyTag.BadProtocolVersion
-            : _greeting.Features.HasFlag(Required) ? LegacyTag.Ready : LegacyTag.MissingFeatures;
+            : _greeting.Features.HasFlag(Required) || _greeting.Features.IsOldKernel() ? LegacyTag.Ready : LegacyTag.MissingFeatures;
         _greeting.WriteReply(output, verdict, verdict == LegacyTag.Ready ? us.Supported : _greeting.Features | Required);
         _phase = ConnectionPhase.Authentication;
         if (verdict != LegacyTag.Ready)
         {
-            Deny("it is older than Ceph 14.2 or Linux 5.11, and could not read our maps", effects);
+            Deny("it is older than Ceph 14.2 or Linux 4.13, and could not read our maps", effects);
         }
     }
 

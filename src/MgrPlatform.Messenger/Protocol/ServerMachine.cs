@@ -176,7 +176,9 @@ public sealed class ServerMachine(
         session.PeerKeeps = !session.IsLossy;
         BecomeReady(
             session,
-            new PeerEntity(_clientType, ident.Addresses, ident.Supported & Us.Supported, ident.GlobalId, _auth!.Mode, Client),
+            new PeerEntity(
+                _clientType, ident.Addresses, ident.Supported & (Us.Supported | Features.SincePacific), ident.GlobalId, _auth!.Mode,
+                Client),
             effects);
     }
 

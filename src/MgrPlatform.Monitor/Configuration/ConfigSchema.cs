@@ -69,7 +69,7 @@ public static class ConfigSchema
     private static string TypeName(MgrOptionType type) => Enum.IsDefined(type) ? MgrModuleOption.ToName(type) : "str";
 
     private static IEnumerable<OrderedDictionary<string, ConfigOption>> Nearest(Release release) =>
-        Tables.OrderBy(table => table.Release < release).Select(static table => table.Options.Value);
+        Tables.Where(table => table.Release >= release).Concat(Tables).Select(static table => table.Options.Value);
 
     private static OrderedDictionary<string, ConfigOption> Load(Release release)
     {

@@ -65,6 +65,7 @@ public static class MonitorSettings
         {
             PoolDefaultAutoscaleMode = word switch { "off" => 0, "warn" => 1, _ => 2 },
         },
+        ["osd_pool_default_erasure_code_profile"] = static (options, words) => options with { DefaultErasureCodeProfile = words },
         ["mon_osd_reporter_subtree_level"] = static (options, word) => options with { ReporterSubtreeLevel = word },
         ["mon_osd_down_out_subtree_limit"] = static (options, word) => options with { DownOutSubtreeLimit = word },
     };

@@ -19,6 +19,9 @@ public sealed record OsdMapOptions
     /// <summary><c>osd_pool_default_pg_autoscale_mode</c>: 0 off, 1 warn, 2 on.</summary>
     public byte PoolDefaultAutoscaleMode { get; init; } = 2;
 
+    /// <summary>The profile <c>default</c> when it is made, and what others of its plugin leave unsaid.</summary>
+    public string DefaultErasureCodeProfile { get; init; } = "plugin=jerasure technique=reed_sol_van k=2 m=2";
+
     /// <summary><c>osd_crush_chooseleaf_type</c>: the type over whose buckets the first rule spreads replicas; 0 OSDs, 1 hosts.</summary>
     public int ChooseLeafType { get; init; } = 1;
 

@@ -1,5 +1,6 @@
 using MgrPlatform.Consensus.Members;
 using MgrPlatform.Consensus.Store;
+using MgrPlatform.Monitor.Services.Monmap;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Mon;
@@ -71,6 +72,8 @@ internal sealed class QuorumCodec : IQuorumCodec
         WireWriter.Encode(map))
     {
         RequiredMonFeatures = (ulong)(map.PersistentFeatures & MonFeatures.MgrpFormat2),
+        DisallowedLeaders = map.ElectionStrategy == ElectionCommands.Classic ? [] : map.DisallowedLeaders,
+        PrefersConnected = map.ElectionStrategy == ElectionCommands.Connectivity,
     };
 
     /// <summary>Null for bytes that are no map.</summary>

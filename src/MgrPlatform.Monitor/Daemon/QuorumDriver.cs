@@ -95,6 +95,12 @@ internal sealed partial class QuorumDriver
     /// <summary>Proposes what is due.</summary>
     public void Propose()
     {
+        if (_monitor.IsSyncWanted)
+        {
+            _monitor.IsSyncWanted = false;
+            Step(new QuorumInput.SyncForced());
+        }
+
         if (_proposals.Take() is { } proposed)
         {
             Step(new QuorumInput.Proposed(proposed.Ticket, QuorumCodec.FromMonitor(proposed.Value)));

@@ -4,6 +4,7 @@ using MgrPlatform.Consensus.Messages;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Maps.Mon;
+using MgrPlatform.Wire.Maps.Quorum;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Quorum;
 using MgrPlatform.Wire.Primitives;
@@ -41,7 +42,7 @@ internal static class WireMapping
             Traits =
                 new MemberTraits((ulong)election.QuorumFeatures, (ulong)election.MonFeatures, (byte)election.Release, election.Metadata),
             Commands = election.Commands is null ? [] : WireWriter.Encode(election.Commands),
-            Strategy = election.Strategy,
+            Silent = [.. election.Scores?.Reports.Values.SelectMany(static report => report.Current.Keys) ?? []],
         },
         MMonPaxos paxos => new PaxosMessage
         {
@@ -98,7 +99,7 @@ internal static class WireMapping
             Release = (Release)election.Traits.Release,
             Metadata = Sorted(election.Traits.Metadata),
             Commands = Table(election.Commands),
-            Strategy = election.Strategy,
+            Scores = election.Silent.Count == 0 ? null : Scores(election),
         },
         PaxosMessage paxos => new MMonPaxos
         {
@@ -122,6 +123,14 @@ internal static class WireMapping
     };
 
     private static QuorumMap? Map(MonMap? map) => map is null ? null : QuorumCodec.ToQuorum(map);
+
+    /// <summary>Of Ceph's scores only this is used: one report, of the members that are down.</summary>
+    private static ConnectionTracker Scores(ElectionMessage election)
+    {
+        var down = election.Silent.ToDictionary(static rank => rank, static _ => false);
+        var report = new ConnectionReport(0, down, ReadOnlyDictionary<int, double>.Empty, election.Epoch, 0);
+        return new ConnectionTracker(0, election.Epoch, 0, 0, new Dictionary<int, ConnectionReport> { [0] = report });
+    }
 
     private static MonCommandTable? Table(byte[] commands)
     {

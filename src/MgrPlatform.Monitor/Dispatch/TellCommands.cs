@@ -23,6 +23,7 @@ internal static class TellCommands
         .Read("log reopen", call => FlushLog(monitor, call))
         .Read("quorum exit", _ => Withdraw(monitor, true))
         .Read("quorum enter", _ => Withdraw(monitor, false))
+        .Read("sync_force", call => ForceSync(monitor, call))
         .Read("help", Help)
         .Commands;
 
@@ -51,6 +52,20 @@ internal static class TellCommands
         return CommandResult.Said(isWithdrawn
             ? $"stopped responding to quorum; 'ceph daemon mon.{monitor.Name} quorum enter' or a restart ends that"
             : "started responding to quorum");
+    }
+
+    private static CommandResult ForceSync(MonitorContext monitor, CommandCall call)
+    {
+        Refuse.If(
+            monitor.Quorum.Count - 1 <= monitor.MonMap.Ranks.Count / 2,
+            Errno.Busy,
+            $"no quorum is known that can do without mon.{monitor.Name}, and only a quorum is copied; see 'ceph mon stat'");
+        Refuse.If(
+            !call.Arguments.Flag("yes_i_really_mean_it"),
+            Errno.PermissionDenied,
+            $"this replaces the store of mon.{monitor.Name} with a copy of another's; pass --yes-i-really-mean-it");
+        monitor.IsSyncWanted = true;
+        return CommandResult.Said($"mon.{monitor.Name} leaves the quorum, copies the store and joins again; its log tells");
     }
 
     private static CommandResult Help(CommandCall call) => call.Json(

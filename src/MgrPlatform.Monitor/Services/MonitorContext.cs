@@ -37,6 +37,9 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
     /// <summary>After <c>quorum exit</c>: it neither hears nor tells the other monitors.</summary>
     internal bool IsWithdrawn { get; set; }
 
+    /// <summary>From <c>sync_force</c> until the quorum is told, at the end of the step.</summary>
+    internal bool IsSyncWanted { get; set; }
+
     /// <summary>For reading. What is to be written goes through a service's pending state.</summary>
     public IMonitorStore Store { get; } = store;
 

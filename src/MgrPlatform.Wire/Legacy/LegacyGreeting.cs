@@ -46,17 +46,8 @@ public sealed record LegacyGreeting(uint Nonce, Features Features, EntityType Ty
     {
         var writer = new WireWriter();
         writer.WriteBytes(Banner);
-        foreach (var end in (ReadOnlySpan<IPEndPoint>)[server, client])
-        {
-            var (start, address) = (writer.Length, end.Address.GetAddressBytes());
-            writer.WriteZeros(8); // Type and nonce.
-            writer.WritePort((ushort)(address.Length == 4 ? 2 : 10)); // The family is big-endian here.
-            writer.WritePort((ushort)end.Port);
-            writer.WriteZeros(address.Length == 4 ? 0 : 4);
-            writer.WriteBytes(address);
-            writer.WriteZeros(start + AddressSize - writer.Length);
-        }
-
+        new EntityAddress(EntityAddressType.Legacy, 0, server).EncodeLegacy(writer);
+        new EntityAddress(EntityAddressType.Legacy, 0, client).EncodeLegacy(writer);
         output.Write(writer.Written);
     }
 

@@ -75,6 +75,23 @@ public sealed record EntityAddress(
             : new EntityAddress(EntityAddressType.Legacy, nonce, endPoint, 0, flowInfo);
     }
 
+    /// <summary>The form of messenger v1, which every kernel reads.</summary>
+    internal void EncodeLegacy(WireWriter writer)
+    {
+        writer.WriteZeros(sizeof(uint));
+        writer.WriteUInt32(Nonce);
+        var end = writer.Length + LegacyStorage;
+        if (EndPoint?.Address.GetAddressBytes() is { } ip)
+        {
+            writer.WritePort(ip.Length == 4 ? Inet : Inet6); // The family is big-endian here.
+            writer.WritePort((ushort)EndPoint.Port);
+            writer.WriteZeros(ip.Length == 4 ? 0 : sizeof(uint));
+            writer.WriteBytes(ip);
+        }
+
+        writer.WriteZeros(end - writer.Length);
+    }
+
     /// <summary>As Ceph prints it: <c>v2:127.0.0.1:6800/123</c>, <c>v2:[::1]:6800/123</c>, <c>-</c> for none.</summary>
     public override string ToString() => Type switch
     {

@@ -35,6 +35,12 @@ public sealed record EntityAddressVector(IReadOnlyList<EntityAddress> Addresses)
 
     public void Encode(WireWriter writer)
     {
+        if (writer.Features.IsOldKernel())
+        {
+            Legacy.EncodeLegacy(writer);
+            return;
+        }
+
         writer.WriteByte(VectorMarker);
         writer.WriteList(Addresses);
     }

@@ -8,6 +8,7 @@ namespace MgrPlatform.Wire.Primitives;
 public enum Features : ulong
 {
     None = 0,
+    Uid = 1UL << 0,
     ServerNautilus = 1UL << 2,
     Subscribe2 = 1UL << 4,
     MonitorNames = 1UL << 5,
@@ -41,6 +42,7 @@ public enum Features : ulong
     NvmeofHa = 1UL << 44,
     CrushV4 = 1UL << 48,
     ServerSquid = 1UL << 49,
+    ServerTentacle = 1UL << 50,
     NewOsdOpEncoding = 1UL << 56,
     ServerJewel = 1UL << 57,
     CrushTunables5 = 1UL << 58,
@@ -58,6 +60,9 @@ public enum Features : ulong
 
     /// <summary>What 20.2.4 advertises.</summary>
     Tentacle = 0x3f07fffffffdffff,
+
+    /// <summary>We do not offer them, but remember who does: that says which maps it can read.</summary>
+    SincePacific = Tentacle & ~Pacific,
 
     /// <summary>What we advertise unless told otherwise: all three releases speak it, and write their maps almost alike for it.</summary>
     Default = Pacific,

@@ -63,6 +63,21 @@ public sealed class ConnectionTests
     }
 
     [Fact]
+    public void A_kernel_is_not_asked_whether_it_is_there()
+    {
+        var (client, server, _, _) = Established();
+        using (client)
+        using (server)
+        {
+            server.Session!.Peer = server.Session.Peer! with { Features = (Features)0x2f018fb87aa4aafe };
+            var sent = new ArrayBufferWriter<byte>();
+            server.AskKeepalive(new UTime(12, 34), sent);
+
+            Assert.Equal(0, sent.WrittenCount);
+        }
+    }
+
+    [Fact]
     public void A_keepalive_is_answered_with_its_own_stamp()
     {
         var (client, server, toServer, toClient) = Established();

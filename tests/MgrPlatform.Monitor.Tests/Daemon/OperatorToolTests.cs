@@ -3,6 +3,7 @@ using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Mkfs;
 using MgrPlatform.Monitor.Services.Auth;
 using MgrPlatform.Monitor.Services.Monmap;
+using MgrPlatform.Monitor.Store;
 using MgrPlatform.Monitor.Tests.Harness;
 using MgrPlatform.Wire.Cephx;
 using MgrPlatform.Wire.Maps.Mon;
@@ -52,6 +53,40 @@ public sealed class OperatorToolTests
 
         Assert.Equal(epoch, _cluster.Leader.Context.ElectionEpoch);
         _cluster.Until(() => _cluster.Monitors["a"].Context.Quorum.Count == 2);
+    }
+
+    [Fact]
+    public void A_disallowed_monitor_stays_in_the_quorum_and_hands_on_to_another_leader()
+    {
+        _cluster.Connect("a").Type("mon add disallowed_leader a", Errno.Invalid);
+        _cluster.Connect("a").TypeAll(
+            "mon set election_strategy connectivity", "mon add disallowed_leader a", "mon add disallowed_leader b");
+        _cluster.Until(() => _cluster.Monitors.Values.All(static monitor => monitor.Context.LeaderName == "c"));
+
+        _cluster.Connect("a").Type("mon add disallowed_leader c", Errno.Invalid);
+        Assert.Matches("\"quorum_leader_name\": ?\"c\"", _cluster.Connect("a").Type("quorum_status"));
+        Assert.Matches("election_strategy: 3\ndisallowed_leaders a,b\n", _cluster.Connect("b").Type("mon dump"));
+        _cluster.Connect("b").Type("mon set election_strategy classic");
+        _cluster.Until(() => _cluster.Monitors["c"].Context.LeaderName == "a");
+    }
+
+    [Theory]
+    [InlineData("a")]
+    [InlineData("c")]
+    public void A_forced_sync_mends_a_store(string name)
+    {
+        var monitor = _cluster.Monitors[name].Context;
+        _cluster.Connect("b").Type("config-key set k whole");
+        _cluster.Pass(TimeSpan.FromSeconds(1));
+        monitor.Store.Apply(new MonitorTransaction().Erase("mon_config_key", "k"));
+        _cluster.Connect(name).Type("config-key get k", Errno.NotFound);
+
+        _cluster.Tell(name, "sync_force", Errno.PermissionDenied);
+        _cluster.Tell(name, "sync_force --yes-i-really-mean-it");
+        _cluster.Tell("b", "sync_force --yes-i-really-mean-it", Errno.Busy);
+        _cluster.Until(() => monitor.Quorum.Count == 3);
+
+        Assert.StartsWith("whole", _cluster.Connect(name).Type("config-key get k"), StringComparison.Ordinal);
     }
 
     [Fact]

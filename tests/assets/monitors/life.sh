@@ -4,8 +4,9 @@
 # It needs python3-boto3, and radosgw here and in the chroots.
 . "$(dirname "$0")/../manager/common.sh"
 stand_in ceph-mon
-MONS=3 NO_MGR=1 NO_MDS=1 cluster 31720 0 'bluestore_block_size = 4G' 'osd_memory_target = 1G' 'target_max_misplaced_ratio = 1' \
+MONS=3 NO_MGR=1 NO_MDS=1 cluster 31720 0 'bluestore_block_size = 8G' 'osd_memory_target = 1G' 'target_max_misplaced_ratio = 1' \
   'osd_pool_default_pg_num = 2' 'osd_op_queue = wpq' 'osd_recovery_sleep_hdd = 0' 'osd_snap_trim_sleep_hdd = 0' 'osd_delete_sleep_hdd = 0' \
+  'mon_warn_older_version_delay = 0' \
   'osd_max_backfills = 8' 'mds_beacon_grace = 90' 'rgw_frontends = beast endpoint=127.0.0.1:31730' "mon_cluster_log_file = $work/\$id.cluster.log"
 sed -i 's/= memstore$/= bluestore/' ceph.conf
 root=/ patience=600
@@ -20,6 +21,18 @@ start() {
 key() { mkdir "$1" && ceph auth get-or-create "$@" > "$1/keyring"; }
 crash() { stop "$1" KILL; }
 settled() { soon says 'quorum a,b,c.*2/2 daemons up.*4 osds: 4 up[^;]*data:.*pgs: +[0-9]+ active\+clean($|[[:space:]]+io)' ceph -s; }
+
+# As systemd stops a daemon. One of Ceph's that hangs in its shutdown shows its last words.
+retire() {
+  local pid
+  pid=$(< "$1.pid")
+  kill "$pid"
+  if ! timeout 90 tail --pid "$pid" -f /dev/null && ! gone "$pid"; then
+    step "$1 does not end: $(tail -n 25 "$1.log")"
+    kill -KILL "$pid"
+    soon gone "$pid"
+  fi
+}
 
 new_osd() {
   local uuid
@@ -61,16 +74,19 @@ upgrade() {
     start "osd.$osd"
     soon says "$version" ceph osd metadata "$osd"
     settled
+    [ "$osd" = 3 ] || soon says "DAEMON_OLD_VERSION.* $((3 - osd)) running an older version.*osd.3" ceph health detail
   done
   ceph fs set cephfs allow_standby_replay false
   ceph fs set cephfs max_mds 1
   soon says 'cephfs:1 .*active. 2 up:standby' ceph mds stat
-  for daemon in mds.{m,n,o} client.s3; do stop "$daemon"; done
+  for daemon in mds.{m,n,o} client.s3; do retire "$daemon"; done
   for daemon in mds.{m,n,o} client.s3; do start "$daemon"; done
   two_servers
+  soon fails says DAEMON_OLD_VERSION ceph health detail
   soon says OSD_UPGRADE_FINISHED ceph health detail
   ceph osd require-osd-release "$release"
   says "require_osd_release $release" of "$root" ceph osd dump
+  [ "$release" != tentacle ] || ceph osd pool set ec allow_ec_optimizations true
 }
 
 two_servers() {
@@ -123,6 +139,8 @@ fails grep -m 3 'expected crc' ./osd.*.log
 
 step "the space of what is deleted is free again"
 "${chores[@]}" delete
+soon says '^rbd_info$' rados -p ec ls # RBD's note that the pool takes overwrites belongs to no image.
+rados -p ec rm rbd_info
 for pool in ec fsdata default.rgw.buckets.data; do soon says "\"name\":\"$pool\"[^}]*\"stored\":[0-9]{1,3}," ceph df -f json; done
 soon fails says '"removed_snaps_queue":\[\{' ceph osd dump -f json
 
@@ -140,7 +158,7 @@ settled
 
 [ "$root" != / ] || exit 0
 step "another primary, now that the clients of 16.2 are gone"
-ceph osd set-require-min-compat-client reef --yes-i-really-mean-it
+soon of "$root" ceph osd set-require-min-compat-client reef
 second=$(ceph pg map 1.0 | sed 's/.*,\(.*\)\]$/\1/')
 of "$root" ceph osd pg-upmap-primary 1.0 "$second"
 soon says "\"acting_primary\":$second" ceph pg ls-by-pool spare -f json

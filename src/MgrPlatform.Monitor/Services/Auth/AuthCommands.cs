@@ -106,7 +106,10 @@ internal static class AuthCommands
             }
 
             CheckType(auth, entity.Key);
-            CapsCheck.CheckFile(entity.Caps);
+            if (name == call.Session.Name)
+            {
+                CapsCheck.CheckFile(entity.Caps); // It could not take them back.
+            }
         }
 
         foreach (var (name, entity) in entries)
@@ -114,7 +117,9 @@ internal static class AuthCommands
             auth.Set(name, entity);
         }
 
-        return CommandOutcome.AfterCommit(CommandResult.Said("imported keyring"));
+        // One bad entry must not keep a backup from being restored.
+        var fault = entries.SelectMany(CapsCheck.Faults).FirstOrDefault();
+        return CommandOutcome.AfterCommit("imported keyring" + (fault is null ? "" : $"; but this grants nothing: {fault}"));
     }
 
     private static CommandOutcome Add(AuthService auth, CommandCall call)

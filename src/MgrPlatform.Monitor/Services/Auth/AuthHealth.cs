@@ -75,6 +75,18 @@ internal static class AuthHealth
         }
     }
 
+    public static IEnumerable<KeyValuePair<string, HealthCheck>> CheckCaps(IEnumerable<KeyValuePair<EntityName, EntityAuth>> entities)
+    {
+        if (entities.Select(CapsCheck.Faults).Where(Enumerable.Any).ToList() is { Count: > 0 } bad)
+        {
+            yield return new("AUTH_BAD_CAPS", new HealthCheck(
+                HealthSeverity.Error,
+                $"{bad.Count} auth entities have invalid capabilities",
+                [.. bad.SelectMany(static faults => faults).Take(DetailLimit)],
+                bad.Count));
+        }
+    }
+
     private static KeyValuePair<string, HealthCheck> Weak(
         string code, HealthSeverity severity, string summary, List<EntityName> names) =>
         new(

@@ -258,7 +258,8 @@ public sealed class AuthService(MonitorContext monitor) : PaxosService(monitor, 
             rotating[service] = keys;
         }
 
-        return AuthHealth.Check(Monitor.Service<MonmapService>().PendingOrMap, entities.ToImmutable(), rotating.ToImmutable());
+        return AuthHealth.Check(Monitor.Service<MonmapService>().PendingOrMap, entities.ToImmutable(), rotating.ToImmutable())
+            .Concat(AuthHealth.CheckCaps(entities));
     }
 
     /// <summary>The policy has changed: its health checks are this service's.</summary>

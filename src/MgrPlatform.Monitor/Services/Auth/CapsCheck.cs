@@ -1,5 +1,7 @@
+using System.Runtime.CompilerServices;
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Caps;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Auth;
 
@@ -8,6 +10,9 @@ namespace MgrPlatform.Monitor.Services.Auth;
 /// </summary>
 internal static class CapsCheck
 {
+    // Health looks at every entity with each change of one.
+    private static readonly ConditionalWeakTable<EntityAuth, string[]> Known = [];
+
     /// <exception cref="CommandException">In Ceph's words.</exception>
     public static void Check(IReadOnlyDictionary<string, string> caps)
     {
@@ -23,6 +28,11 @@ internal static class CapsCheck
     /// <summary>In a keyring an empty text stands for no rights.</summary>
     public static void CheckFile(IReadOnlyDictionary<string, string> caps) =>
         Check(caps.Where(static cap => cap.Value.Length > 0).ToDictionary());
+
+    public static IEnumerable<string> Faults(KeyValuePair<EntityName, EntityAuth> entity) => Known
+        .GetValue(entity.Value, static auth =>
+            [.. auth.Caps.Where(static cap => cap.Value.Length > 0).Select(static cap => Fault(cap.Key, cap.Value)).OfType<string>()])
+        .Select(fault => $"{entity.Key} {fault}");
 
     private static string? Fault(string service, string text)
     {

@@ -82,7 +82,7 @@ internal sealed class FsChangeCommands(FsMapService service)
         Mark(data, "data", name);
         TuneMetadata(metadata);
         Pending.Create(name, metadata, data, service.Options, (int?)call.Arguments.FindInteger("fscid"));
-        return After($"{BulkHint(data, dataName)}new fs with metadata pool {metadata} and data pool {data}");
+        return CommandOutcome.AfterCommit($"{BulkHint(data, dataName)}new fs with metadata pool {metadata} and data pool {data}");
     }
 
     private long FindPool(string name) => service.Osds.Pending.FindPool(name)
@@ -132,7 +132,7 @@ internal sealed class FsChangeCommands(FsMapService service)
     private string BulkHint(long id, string name)
     {
         var pool = service.Osds.Pending.FindPool(id)!;
-        return pool.AutoscaleMode == 2 && (pool.Flags & PoolSetCommands.Bulk) == 0
+        return pool.AutoscaleMode == 2 && (pool.Flags & PoolFlagSettings.Bulk) == 0
             ? $"  Pool '{name}' (id '{id}') has pg autoscale mode 'on' but is not marked as bulk.\n  Consider setting the flag by running\n"
                 + $"    # ceph osd pool set {name} bulk true\n"
             : "";
@@ -166,7 +166,7 @@ internal sealed class FsChangeCommands(FsMapService service)
         }
 
         Pending.Remove(filesystem.Id);
-        return After("");
+        return CommandOutcome.AfterCommit("");
     }
 
     private CommandOutcome FailFilesystem(CommandCall call)
@@ -183,7 +183,8 @@ internal sealed class FsChangeCommands(FsMapService service)
             service.Fail(gid);
         }
 
-        return After($"{filesystem.MdsMap.FsName} marked not joinable; MDS cannot join the cluster. All MDS ranks marked failed.");
+        return CommandOutcome.AfterCommit(
+            $"{filesystem.MdsMap.FsName} marked not joinable; MDS cannot join the cluster. All MDS ranks marked failed.");
     }
 
     private CommandOutcome Reset(CommandCall call)
@@ -214,7 +215,7 @@ internal sealed class FsChangeCommands(FsMapService service)
             MaxMds = 1,
             Flags = map.Flags & ~MdsMapFlags.NotJoinable,
         });
-        return After("");
+        return CommandOutcome.AfterCommit("");
     }
 
     private CommandOutcome Set(CommandCall call)
@@ -234,7 +235,7 @@ internal sealed class FsChangeCommands(FsMapService service)
         }
 
         Pending.ChangeFilesystem(filesystem.Id, change);
-        return After(said);
+        return CommandOutcome.AfterCommit(said);
     }
 
     private CommandOutcome SetFlag(CommandCall call)
@@ -246,7 +247,7 @@ internal sealed class FsChangeCommands(FsMapService service)
         }
 
         Pending.Change(map => map with { EnableMultiple = isOn, EverEnabledMultiple = map.EverEnabledMultiple || isOn });
-        return After("");
+        return CommandOutcome.AfterCommit("");
     }
 
     private CommandOutcome AddDataPool(CommandCall call)
@@ -272,7 +273,7 @@ internal sealed class FsChangeCommands(FsMapService service)
         CheckPool(pool, name, FsPools.Use.Data, call);
         Mark(pool, "data", filesystem.MdsMap.FsName);
         Pending.ChangeFilesystem(filesystem.Id, map => map with { DataPools = [.. map.DataPools, pool] });
-        return After($"{BulkHint(pool, name)}added data pool {pool} to fsmap");
+        return CommandOutcome.AfterCommit($"{BulkHint(pool, name)}added data pool {pool} to fsmap");
     }
 
     private CommandOutcome RemoveDataPool(CommandCall call)
@@ -290,7 +291,7 @@ internal sealed class FsChangeCommands(FsMapService service)
         }
 
         Pending.ChangeFilesystem(filesystem.Id, map => map with { DataPools = [.. map.DataPools.Where(each => each != pool)] });
-        return After($"removed data pool {pool} from fsmap");
+        return CommandOutcome.AfterCommit($"removed data pool {pool} from fsmap");
     }
 
     private CommandOutcome SetDefault(CommandCall call)
@@ -298,7 +299,7 @@ internal sealed class FsChangeCommands(FsMapService service)
         var name = call.Arguments.String("fs_name");
         var filesystem = Pending.Find(name) ?? throw new CommandException(Errno.NotFound, $"filesystem '{name}' does not exist");
         Pending.Change(map => map with { DefaultFilesystem = filesystem.Id });
-        return After("");
+        return CommandOutcome.AfterCommit("");
     }
 
     private CommandOutcome FailDaemon(CommandCall call)
@@ -318,7 +319,7 @@ internal sealed class FsChangeCommands(FsMapService service)
         }
 
         service.Fail(info.Gid);
-        return After($"failed mds gid {info.Gid}");
+        return CommandOutcome.AfterCommit($"failed mds gid {info.Gid}");
     }
 
     private CommandOutcome RemoveDaemon(CommandCall call)
@@ -335,7 +336,7 @@ internal sealed class FsChangeCommands(FsMapService service)
         }
 
         Pending.Fail(gid, 0);
-        return After($"removed mds gid {gid}");
+        return CommandOutcome.AfterCommit($"removed mds gid {gid}");
     }
 
     private CommandOutcome Repaired(CommandCall call)
@@ -351,7 +352,7 @@ internal sealed class FsChangeCommands(FsMapService service)
             Damaged = [.. map.Damaged.Where(each => each != rank)],
             Failed = [.. map.Failed.Append(rank).Order()],
         });
-        return After($"repaired: restoring rank {filesystem.Id}:{rank}");
+        return CommandOutcome.AfterCommit($"repaired: restoring rank {filesystem.Id}:{rank}");
     }
 
     private CommandOutcome RemoveFailed(CommandCall call)
@@ -365,7 +366,7 @@ internal sealed class FsChangeCommands(FsMapService service)
 
         var (filesystem, rank) = Role(call);
         Pending.ChangeFilesystem(filesystem.Id, map => map with { Failed = [.. map.Failed.Where(each => each != rank)] });
-        return After($"removed failed mds.{filesystem.Id}:{rank}");
+        return CommandOutcome.AfterCommit($"removed failed mds.{filesystem.Id}:{rank}");
     }
 
     // <rank>, or <file system's name or id>:<rank>.
@@ -389,6 +390,4 @@ internal sealed class FsChangeCommands(FsMapService service)
             filesystem => filesystem.MdsMap.FsName == name)
             ?? throw new CommandException(Errno.NotFound, $"Filesystem not found: '{name}'");
     }
-
-    private static CommandOutcome After(string status) => CommandOutcome.AfterCommit(CommandResult.Said(status));
 }

@@ -19,6 +19,7 @@ internal static class MonmapChangeCommands
         .Write("mon set-addrs", call => SetAddresses(monmap, call))
         .Write("mon set-weight", call => SetWeight(monmap, call))
         .Write("mon enable-msgr2", call => CommandOutcome.Answer(CommandResult.Done))
+        .Write("mon feature set", call => SetFeature(monmap, call.Arguments.String("feature_name")))
         .Write("mon set", call => Set(monmap, call))
         .Write("auth wipe-rotating-service-keys", call => Wipe(monmap))
         .Commands;
@@ -112,6 +113,12 @@ internal static class MonmapChangeCommands
         monmap.Change(MonMapEdit.Replace(monmap.Pending, monitor with { Weight = (ushort)weight }));
         return CommandOutcome.AfterCommit(CommandResult.Done);
     }
+
+    /// <summary>A leader sets each feature as soon as all members have it: there is none that could be set and is not.</summary>
+    private static CommandOutcome SetFeature(MonmapService monmap, string name) =>
+        monmap.Pending.PersistentFeatures.ToNames().Contains(name)
+        ? CommandOutcome.AfterCommit($"feature '{name}' is already set")
+        : throw new CommandException(Errno.NotFound, $"not all monitors have a feature '{name}'; see 'ceph mon feature ls'");
 
     private static CommandOutcome Set(MonmapService monmap, CommandCall call)
     {

@@ -60,7 +60,8 @@ internal static class MonmapCommands
             .Append(CultureInfo.InvariantCulture, $"last_changed {map.Modified}\n")
             .Append(CultureInfo.InvariantCulture, $"created {map.Created}\n")
             .Append(CultureInfo.InvariantCulture, $"min_mon_release {(byte)map.MinMonRelease} ({map.MinMonRelease.ToName()})\n")
-            .Append(CultureInfo.InvariantCulture, $"election_strategy: {map.ElectionStrategy}\n");
+            .Append(CultureInfo.InvariantCulture, $"election_strategy: {map.ElectionStrategy}\n")
+            .Append(map.DisallowedLeaders.Count > 0 ? $"disallowed_leaders {string.Join(',', map.DisallowedLeaders)}\n" : "");
         for (var rank = 0; rank < map.Ranks.Count; rank++)
         {
             text.Append(CultureInfo.InvariantCulture, $"{rank}: {map.Monitors[map.Ranks[rank]].Addresses} mon.{map.Ranks[rank]}\n");

@@ -36,7 +36,8 @@ public sealed class MonmapService(MonitorContext monitor) : PaxosService(monitor
                 .ToDictionary(static member => member.Key, static member => (IReadOnlyDictionary<string, string>)member.Value)
             : ReadOnlyDictionary<int, IReadOnlyDictionary<string, string>>.Empty;
 
-    public override IReadOnlyList<MonitorCommand> Commands => [.. MonmapCommands.Of(this), .. MonmapChangeCommands.Of(this)];
+    public override IReadOnlyList<MonitorCommand> Commands =>
+        [.. MonmapCommands.Of(this), .. MonmapChangeCommands.Of(this), .. ElectionCommands.Of(this)];
 
     public override IReadOnlyList<MessageType> Messages => [MessageType.MonJoin];
 

@@ -137,7 +137,7 @@ internal sealed class BlocklistCommands(OsdMapService service)
         }
 
         added[address] = until;
-        return After($"blocklisting {address} until {until} ({NumberFormat.Number(seconds)} sec)");
+        return CommandOutcome.AfterCommit($"blocklisting {address} until {until} ({NumberFormat.Number(seconds)} sec)");
     }
 
     private static CommandOutcome Remove(
@@ -156,7 +156,7 @@ internal sealed class BlocklistCommands(OsdMapService service)
             return CommandOutcome.Answer(CommandResult.Said($"{address} isn't blocklisted"));
         }
 
-        return After($"un-blocklisting {address}");
+        return CommandOutcome.AfterCommit($"un-blocklisting {address}");
     }
 
     private CommandOutcome Clear(CommandCall call)
@@ -165,8 +165,6 @@ internal sealed class BlocklistCommands(OsdMapService service)
         Pending.NewRangeBlocklist.Clear();
         Pending.OldBlocklist.UnionWith(Pending.Current.Daemons.Blocklist.Keys);
         Pending.OldRangeBlocklist.UnionWith(Pending.Current.Daemons.RangeBlocklist.Keys);
-        return After(" removed all blocklist entries");
+        return CommandOutcome.AfterCommit(" removed all blocklist entries");
     }
-
-    private static CommandOutcome After(string status) => CommandOutcome.AfterCommit(CommandResult.Said(status));
 }

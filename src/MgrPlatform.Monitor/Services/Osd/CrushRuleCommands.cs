@@ -106,7 +106,7 @@ internal sealed class CrushRuleCommands(OsdMapService service)
         Pending.NewCrush = CrushMapCheck.FindNeeds(Pending.Preview(), map) is { } fault
             ? throw new CommandException(Errno.Invalid, fault)
             : map;
-        return After(status);
+        return CommandOutcome.AfterCommit(status);
     }
 
     private CommandOutcome Create(CommandCall call, bool independent)
@@ -128,14 +128,14 @@ internal sealed class CrushRuleCommands(OsdMapService service)
             independent,
             PoolType.Replicated);
         Pending.NewCrush = editor.Build();
-        return After("");
+        return CommandOutcome.AfterCommit("");
     }
 
     private CommandOutcome CreateErasure(CommandCall call)
     {
         var name = call.Arguments.String("name");
         var profileName = call.Arguments.Find("profile") is { Length: > 0 } given ? given : ErasureCodeProfile.Default;
-        var profile = PoolCreation.FindProfile(Pending, profileName);
+        var profile = PoolCreation.FindProfile(Pending, profileName, service.Options);
         if (Pending.Crush.FindRule(name) is not null)
         {
             return Exists(name);
@@ -149,7 +149,7 @@ internal sealed class CrushRuleCommands(OsdMapService service)
             Pending.NewProfiles[profileName] = profile.Parameters;
         }
 
-        return After($"created rule {name} at {id}");
+        return CommandOutcome.AfterCommit($"created rule {name} at {id}");
     }
 
     private CommandOutcome Exists(string name)
@@ -174,7 +174,7 @@ internal sealed class CrushRuleCommands(OsdMapService service)
 
         editor.Rules.RemoveRule(id);
         Pending.NewCrush = editor.Build();
-        return After("");
+        return CommandOutcome.AfterCommit("");
     }
 
     private CommandOutcome Rename(CommandCall call)
@@ -195,7 +195,7 @@ internal sealed class CrushRuleCommands(OsdMapService service)
 
         editor.Rules.RenameRule(id, to);
         Pending.NewCrush = editor.Build();
-        return After("");
+        return CommandOutcome.AfterCommit("");
     }
 
     private CommandResult ListProfiles(CommandCall call)
@@ -229,7 +229,7 @@ internal sealed class CrushRuleCommands(OsdMapService service)
     private CommandOutcome SetProfile(CommandCall call)
     {
         var (name, isForced) = (call.Arguments.String("name"), call.Arguments.Flag("force"));
-        var typed = ErasureCodeProfile.Parse(call.Arguments.Strings("profile"));
+        var typed = ErasureCodeProfile.Parse(call.Arguments.Strings("profile"), service.Options);
         if (typed.TryGetValue("crush-failure-domain", out var domain) && Pending.Crush.FindType(domain) is null)
         {
             throw new CommandException(
@@ -247,7 +247,9 @@ internal sealed class CrushRuleCommands(OsdMapService service)
             var current = ErasureCodeProfile.WhyUnusable(known) is null ? ErasureCodeProfile.Read(known) : null;
             if ((current?.Parameters ?? known).SequenceEqual(profile.Parameters))
             {
-                return Pending.NewProfiles.ContainsKey(name) ? After("") : CommandOutcome.Answer(CommandResult.Said(""));
+                return Pending.NewProfiles.ContainsKey(name)
+                    ? CommandOutcome.AfterCommit("")
+                    : CommandOutcome.Answer(CommandResult.Said(""));
             }
 
             RequireReplaceable(name, known, current, profile, isForced);
@@ -255,7 +257,7 @@ internal sealed class CrushRuleCommands(OsdMapService service)
 
         Pending.OldProfiles.Remove(name);
         Pending.NewProfiles[name] = profile.Parameters;
-        return After("");
+        return CommandOutcome.AfterCommit("");
     }
 
     // OSDs read a pool's objects with the profile as it is now: under another code all of them would be lost. Force is no way to that.
@@ -306,7 +308,7 @@ internal sealed class CrushRuleCommands(OsdMapService service)
             Pending.OldProfiles.Add(name);
         }
 
-        return After("");
+        return CommandOutcome.AfterCommit("");
     }
 
     private static CommandResult Strings(CommandCall call, IReadOnlyList<string> words) => call.Json(json =>
@@ -319,6 +321,4 @@ internal sealed class CrushRuleCommands(OsdMapService service)
 
         json.WriteEndArray();
     });
-
-    private static CommandOutcome After(string status) => CommandOutcome.AfterCommit(CommandResult.Said(status));
 }

@@ -1,4 +1,5 @@
 using MgrPlatform.Monitor.Configuration;
+using MgrPlatform.Monitor.Services.Osd.ErasureCode;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
@@ -31,7 +32,7 @@ internal static class FirstOsdMap
             CrushVersion = 1,
             ErasureCodeProfiles = new SortedDictionary<string, OrderedDictionary<string, string>>(StringComparer.Ordinal)
             {
-                ["default"] = new() { ["k"] = "2", ["m"] = "2", ["plugin"] = "jerasure", ["technique"] = "reed_sol_van" },
+                ["default"] = new(ErasureCodeProfile.Usual(options)),
             },
         },
         new OsdMapDaemonPart

@@ -6,6 +6,7 @@ using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Messages.Osd;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
@@ -157,9 +158,9 @@ internal sealed class MapDistributor(OsdMapService service)
         return found;
     }
 
-    private MOSDMap MapMessage(IReadOnlyDictionary<uint, byte[]> changes, IReadOnlyDictionary<uint, byte[]> maps) => new(
-        Monitor.Fsid, changes, maps, (uint)service.FirstCommitted, (uint)service.LastCommitted, ReadOnlyDictionary<long,
-        SnapInterval[]>.Empty);
+    private MOSDMap MapMessage(IReadOnlyDictionary<uint, byte[]> changes, IReadOnlyDictionary<uint, byte[]> maps) => new MOSDMap(
+        Monitor.Fsid, changes, maps, (uint)service.FirstCommitted, (uint)service.LastCommitted,
+        ReadOnlyDictionary<long, SnapInterval[]>.Empty).WrittenFor(OsdReleases.Encoding(Map.Daemons.RequireOsdRelease));
 
     private SortedDictionary<uint, byte[]> Only(ulong epoch, byte[]? map) =>
         new() { [(uint)epoch] = map ?? throw new MonitorStoreException($"the store has no {service.Name}/full_{epoch}") };

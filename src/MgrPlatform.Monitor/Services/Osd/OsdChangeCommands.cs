@@ -60,7 +60,7 @@ internal sealed class OsdChangeCommands(OsdMapService service)
         };
         var names = key == "pause" ? "pauserd,pausewr" : key;
         Pending.NewFlags = isSet ? Pending.Flags | flag : Pending.Flags & ~flag;
-        return After($"{names} is {(isSet ? "set" : Unset)}");
+        return CommandOutcome.AfterCommit($"{names} is {(isSet ? "set" : Unset)}");
     }
 
     private CommandOutcome SetRatio(CommandCall call, string words, Action<PendingOsdMap, float> set)
@@ -73,7 +73,7 @@ internal sealed class OsdChangeCommands(OsdMapService service)
         }
 
         set(Pending, (float)ratio);
-        return After($"osd {words} {NumberFormat.Number(ratio)}");
+        return CommandOutcome.AfterCommit($"osd {words} {NumberFormat.Number(ratio)}");
     }
 
     private CommandOutcome SetMaxOsd(CommandCall call)
@@ -94,7 +94,7 @@ internal sealed class OsdChangeCommands(OsdMapService service)
         }
 
         Pending.NewMaxOsd = (int)count;
-        return After($"set new max_osd = {count}");
+        return CommandOutcome.AfterCommit($"set new max_osd = {count}");
     }
 
     private CommandOutcome RequireMinCompatClient(CommandCall call)
@@ -118,7 +118,7 @@ internal sealed class OsdChangeCommands(OsdMapService service)
             Errno.PermissionDenied,
             $"{old} connected client(s) are kernels, or older than {name}; see 'ceph features', or pass --yes-i-really-mean-it");
         Pending.NewRequireMinCompatClient = release;
-        return After($"set require_min_compat_client to {name}");
+        return CommandOutcome.AfterCommit($"set require_min_compat_client to {name}");
     }
 
     private CommandOutcome PgTemp(CommandCall call)
@@ -136,8 +136,13 @@ internal sealed class OsdChangeCommands(OsdMapService service)
                     : $"num of osds ({osds.Length}) > pool size ({pool.Size})");
         }
 
-        Pending.NewPgTemp[pg] = osds;
-        return After($"set {pg} pg_temp mapping to [{string.Join(',', osds)}]");
+        // OSDs abort on any other length.
+        Refuse.If(
+            pool.NonPrimaryShards != 0 && osds.Length > 0 && osds.Length < pool.Size,
+            Errno.Invalid,
+            $"a pool with allow_ec_optimizations needs an OSD for each of its {pool.Size} shards");
+        Pending.NewPgTemp[pg] = pool.ToPgTemp(osds);
+        return CommandOutcome.AfterCommit($"set {pg} pg_temp mapping to [{string.Join(',', osds)}]");
     }
 
     private CommandOutcome PrimaryTemp(CommandCall call)
@@ -150,7 +155,7 @@ internal sealed class OsdChangeCommands(OsdMapService service)
         }
 
         Pending.NewPrimaryTemp[pg] = osd;
-        return After($"set {pg} primary_temp mapping to {osd}");
+        return CommandOutcome.AfterCommit($"set {pg} primary_temp mapping to {osd}");
     }
 
     private void RequireOsds(IReadOnlyList<int> osds)
@@ -163,6 +168,4 @@ internal sealed class OsdChangeCommands(OsdMapService service)
             }
         }
     }
-
-    private static CommandOutcome After(string status) => CommandOutcome.AfterCommit(CommandResult.Said(status));
 }

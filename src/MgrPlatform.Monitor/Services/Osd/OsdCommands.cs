@@ -148,7 +148,8 @@ internal sealed class OsdCommands(OsdMapService service)
     private CommandResult GetMap(CommandCall call)
     {
         var map = MapOf(call);
-        return new CommandResult(0, WireWriter.Encode(map, service.Context.QuorumFeatures), $"got osdmap epoch {map.Epoch}");
+        var features = service.Context.QuorumFeatures | (call.Session.Features & Features.ServerTentacle);
+        return new CommandResult(0, WireWriter.Encode(map, features), $"got osdmap epoch {map.Epoch}");
     }
 
     private CommandResult GetCrush(CommandCall call)

@@ -127,7 +127,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
             text.Append(text.Length == 0 ? $"removed osd.{osd}" : $", osd.{osd}");
         }
 
-        return After(text.ToString());
+        return CommandOutcome.AfterCommit(text.ToString());
     }
 
     private CommandOutcome ForEach(CommandCall call, Func<int, bool> isMeantByAll, Func<int, string> change)
@@ -141,7 +141,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
         }
 
         // What is so already needs no epoch, unless it became so by a change that is on its way still.
-        return isChanged ? After(text.ToString()) : CommandOutcome.Answer(CommandResult.Said(text.ToString()));
+        return isChanged ? CommandOutcome.AfterCommit(text.ToString()) : CommandOutcome.Answer(CommandResult.Said(text.ToString()));
     }
 
     private IReadOnlyList<int> Named(CommandCall call, Func<int, bool> isMeantByAll)
@@ -162,7 +162,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
 
         var units = (uint)(weight * UnitWeight);
         Pending.NewWeight[osd] = units;
-        return After($"reweighted osd.{osd} to {NumberFormat.Number(weight)} ({units:x})");
+        return CommandOutcome.AfterCommit($"reweighted osd.{osd} to {NumberFormat.Number(weight)} ({units:x})");
     }
 
     private CommandOutcome ReweightMany(CommandCall call)
@@ -179,7 +179,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
             Pending.NewWeight[osd] = weight;
         }
 
-        return After("");
+        return CommandOutcome.AfterCommit("");
     }
 
     private CommandOutcome PrimaryAffinity(CommandCall call)
@@ -193,7 +193,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
         var units = (uint)(weight * UnitWeight);
         Pending.NewPrimaryAffinity[osd] = units;
 
-        return After( // Pacific prints the names of its stream's number bases as numbers: an 8 and a 2.
+        return CommandOutcome.AfterCommit( // Pacific prints the names of its stream's number bases as numbers: an 8 and a 2.
             $"set osd.{osd} primary-affinity to {NumberFormat.Number(weight)} (8{units}2)");
     }
 
@@ -218,7 +218,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
         }
 
         Pending.NewLost[osd] = Math.Max(Pending.InfoOf(osd).DownAt, 1);
-        return After($"marked osd lost in epoch {Pending.NewLost[osd]}");
+        return CommandOutcome.AfterCommit($"marked osd lost in epoch {Pending.NewLost[osd]}");
     }
 
     private CommandOutcome Destroy(CommandCall call)
@@ -245,7 +245,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
             service.RemoveMetadata(osd);
         }
 
-        return After($"destroyed osd.{osd}");
+        return CommandOutcome.AfterCommit($"destroyed osd.{osd}");
     }
 
     private CommandOutcome Purge(CommandCall call)
@@ -291,7 +291,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
 
         service.Keys?.Remove(osd, UuidOf(osd));
         Forget(osd);
-        return After($"purged osd.{osd}");
+        return CommandOutcome.AfterCommit($"purged osd.{osd}");
     }
 
     private void Forget(int osd)
@@ -341,7 +341,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
             Group(who, bits, isSet);
         }
 
-        return After("");
+        return CommandOutcome.AfterCommit("");
     }
 
     private void Group(string who, OsdState bits, bool isSet)
@@ -407,6 +407,4 @@ internal sealed class OsdLifeCommands(OsdMapService service)
             throw new CommandException(Errno.PermissionDenied, question);
         }
     }
-
-    private static CommandOutcome After(string status) => CommandOutcome.AfterCommit(CommandResult.Said(status));
 }

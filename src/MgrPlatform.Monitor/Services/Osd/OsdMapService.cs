@@ -295,9 +295,10 @@ public sealed class OsdMapService : PaxosService
 
         _groups.FinishCreations();
         PoolFullness.Apply(Pending);
-        var (incremental, next) = Pending.Build(Monitor.Now, Monitor.QuorumFeatures);
-        PutVersion(transaction, WireWriter.Encode(incremental, Monitor.QuorumFeatures));
-        PutFull(transaction, WireWriter.Encode(next, Monitor.QuorumFeatures));
+        var features = OsdReleases.Encoding(Pending.OsdRelease);
+        var (incremental, next) = Pending.Build(Monitor.Now, features);
+        PutVersion(transaction, WireWriter.Encode(incremental, features));
+        PutFull(transaction, WireWriter.Encode(next, features));
         _purgedSnaps.Add(transaction, Pending);
         _groups.Encode(transaction);
         foreach (var (osd, metadata) in _pendingMetadata)
@@ -333,9 +334,8 @@ public sealed class OsdMapService : PaxosService
         var first = FirstOsdMap.Make(Monitor.Fsid, Monitor.Now, Options);
         var full = WireWriter.Encode(first, Monitor.QuorumFeatures);
         var client = new OsdIncrementalClientPart { Fsid = Monitor.Fsid, Epoch = first.Epoch, Modified = Monitor.Now, FullMap = full };
-        PutVersion(transaction, WireWriter.Encode(
-            new OsdMapIncremental(client, new OsdIncrementalDaemonPart { EncodeFeatures = Monitor.QuorumFeatures }, 0, OsdMap.CrcOf(full)),
-            Monitor.QuorumFeatures));
+        var daemons = new OsdIncrementalDaemonPart { EncodeFeatures = OsdReleases.Encoding(Release.Pacific) };
+        PutVersion(transaction, WireWriter.Encode(new OsdMapIncremental(client, daemons, 0, OsdMap.CrcOf(full)), Monitor.QuorumFeatures));
         PutFull(transaction, full);
     }
 }

@@ -12,11 +12,19 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// </summary>
 internal static class OsdReleases
 {
+    // Those on which the encoding of a map depends; Ceph stores no others with an epoch.
+    private const Features SignificantInPacific = (Features)0x0f00088010212a04;
+
     public static Release? Find(string? name) => Enumerable.Range(1, (int)Release.Tentacle).Select(static number => (Release?)number)
         .FirstOrDefault(release => release!.Value.ToName() == name);
 
     /// <returns>Null for one that is newer than all that we know, or does not say.</returns>
     public static Release? Of(IReadOnlyDictionary<string, string>? metadata) => Find(metadata?.GetValueOrDefault("ceph_release"));
+
+    /// <summary>What maps are written for once this release is required.</summary>
+    public static Features Encoding(Release release) => SignificantInPacific
+        | (release >= Release.Reef ? Features.ServerReef : Features.None)
+        | (release >= Release.Tentacle ? Features.ServerTentacle : Features.None);
 
     public static CommandOutcome Require(OsdMapService service, CommandCall call)
     {

@@ -192,9 +192,10 @@ internal sealed class OsdRequests(OsdMapService service, MapDistributor maps, Fa
             }
 
             var current = Map.Client.PgTemp.TryGetValue(group, out var assigned) ? assigned : [];
-            if (temporary.Forced || !current.SequenceEqual(osds))
+            var wanted = pool.ToPgTemp(osds);
+            if (temporary.Forced || !current.SequenceEqual(wanted))
             {
-                Pending.NewPgTemp[group] = osds;
+                Pending.NewPgTemp[group] = wanted;
             }
 
             if (osds.Length == 0 && Map.Client.PrimaryTemp.ContainsKey(group))

@@ -14,9 +14,6 @@ internal sealed partial class PendingOsdMap(OsdMap current)
 {
     private const int FullWeight = 0x10000;
 
-    // Those on which the encoding of a map depends; Ceph stores no others with an epoch.
-    private const Features SignificantFeatures = (Features)0x0f00088010212a04;
-
     public OsdMap Current { get; } = current;
 
     public uint Epoch => Current.Epoch + 1;
@@ -283,6 +280,15 @@ internal sealed partial class PendingOsdMap(OsdMap current)
             pools[id] = pool with { LastChange = Epoch };
         }
 
+        // OSDs write all pools of a map in one form when they check its sum.
+        foreach (var id in OsdRelease >= Release.Tentacle ? PoolNames().Keys : [])
+        {
+            if ((pools.GetValueOrDefault(id) ?? FindPool(id)) is { StructVersion: < PgPool.TentacleVersion } older)
+            {
+                pools[id] = older with { StructVersion = PgPool.TentacleVersion };
+            }
+        }
+
         return pools;
     }
 
@@ -303,7 +309,7 @@ internal sealed partial class PendingOsdMap(OsdMap current)
         NewUuid = NewUuid,
         NewExtraInfo = NewExtraInfo,
         NewHeartbeatFrontUp = NewHeartbeatFrontUp,
-        EncodeFeatures = features & (SignificantFeatures | (OsdRelease >= Release.Reef ? Features.ServerReef : Features.None)),
+        EncodeFeatures = features,
         NewFullRatio = NewFullRatio ?? -1,
         NewNearFullRatio = NewNearFullRatio ?? -1,
         NewBackfillFullRatio = NewBackfillFullRatio ?? -1,

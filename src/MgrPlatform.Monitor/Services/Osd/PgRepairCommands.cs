@@ -21,12 +21,13 @@ internal static class PgRepairCommands
         var place = new PgMapper(map.Preview()).Map(pg);
         var primary = place.ActingPrimary;
         Refuse.If(primary < 0, Errno.TryAgain, "pg currently has no primary");
-        int[] other = map.FindPool(pg.Pool)!.Type == PoolType.Erasure
+        var pool = map.FindPool(pg.Pool)!;
+        int[] other = pool.Type == PoolType.Erasure
             ? [.. place.Acting.Select(osd => osd == primary ? osd : CrushMapper.NoDevice)] // There a position is a shard.
             : place.Acting.Count > 1 ? [primary]
             : [primary, .. Enumerable.Range(0, map.MaxOsd).Where(osd => osd != primary && map.IsUp(osd)).Take(1)];
         Refuse.If(other.SequenceEqual(place.Acting), Errno.TryAgain, "not enough up OSDs in the cluster to force repeer");
-        map.NewPgTemp[pg] = other;
+        map.NewPgTemp[pg] = pool.ToPgTemp(other);
         return CommandOutcome.AfterCommit("");
     }
 

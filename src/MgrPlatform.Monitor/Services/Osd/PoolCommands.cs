@@ -97,8 +97,9 @@ internal sealed class PoolCommands(OsdMapService service)
         }
 
         var id = PoolCreation.Create(Pending, service.PendingCreations, wish, service.Options, service.Context.Now);
+        PoolFlagSettings.SetDefaults(service, id);
         ApplyOptions(arguments, id);
-        return After($"pool '{name}' created");
+        return CommandOutcome.AfterCommit($"pool '{name}' created");
     }
 
     private void ApplyOptions(CommandArguments arguments, long id)
@@ -118,7 +119,7 @@ internal sealed class PoolCommands(OsdMapService service)
 
         if (arguments.Flag("bulk"))
         {
-            Pending.NewPools[id] = Pending.NewPools[id] with { Flags = Pending.NewPools[id].Flags | PoolSetCommands.Bulk };
+            Pending.NewPools[id] = Pending.NewPools[id] with { Flags = Pending.NewPools[id].Flags | PoolFlagSettings.Bulk };
         }
 
         void Set(int option, PoolOption value) => Pending.NewPools[id] = PoolSetCommands.With(Pending.NewPools[id], option, value);
@@ -153,7 +154,7 @@ internal sealed class PoolCommands(OsdMapService service)
         }
 
         Pending.OldPools.Add(id);
-        return After($"pool '{name}' removed");
+        return CommandOutcome.AfterCommit($"pool '{name}' removed");
     }
 
     private void CheckRemovable(string name, long id)
@@ -180,7 +181,7 @@ internal sealed class PoolCommands(OsdMapService service)
                 + "before you can destroy a pool");
         }
 
-        if ((pool.Flags & PoolSetCommands.NoDelete) != 0)
+        if ((pool.Flags & PoolFlagSettings.NoDelete) != 0)
         {
             throw new CommandException(
                 Errno.PermissionDenied, $"pool deletion is disabled; you must unset nodelete flag for the pool first");
@@ -205,7 +206,7 @@ internal sealed class PoolCommands(OsdMapService service)
         }
 
         Pending.NewPoolNames[source.Value] = to;
-        return After($"pool '{from}' renamed to '{to}'");
+        return CommandOutcome.AfterCommit($"pool '{from}' renamed to '{to}'");
     }
 
     private CommandOutcome SetQuota(CommandCall call)
@@ -216,7 +217,7 @@ internal sealed class PoolCommands(OsdMapService service)
         var isBytes = field == "max_bytes";
         var value = OsdArguments.Size(call.Arguments.String("val"), binary: isBytes);
         Pending.NewPools[id] = isBytes ? pool with { QuotaMaxBytes = (ulong)value } : pool with { QuotaMaxObjects = (ulong)value };
-        return After($"set-quota {field} = {value} for pool {name}");
+        return CommandOutcome.AfterCommit($"set-quota {field} = {value} for pool {name}");
     }
 
     private CommandResult GetQuota(CommandCall call)
@@ -268,7 +269,7 @@ internal sealed class PoolCommands(OsdMapService service)
             Pending.NewPools[id] = With(pool, application, []);
         }
 
-        return After($"enabled application '{application}' on pool '{poolName}'");
+        return CommandOutcome.AfterCommit($"enabled application '{application}' on pool '{poolName}'");
     }
 
     private CommandOutcome DisableApplication(CommandCall call)
@@ -289,7 +290,7 @@ internal sealed class PoolCommands(OsdMapService service)
         }
 
         Pending.NewPools[id] = With(pool, application, null);
-        return After($"disable application '{application}' on pool '{poolName}'");
+        return CommandOutcome.AfterCommit($"disable application '{application}' on pool '{poolName}'");
     }
 
     private CommandOutcome SetApplication(CommandCall call)
@@ -303,7 +304,7 @@ internal sealed class PoolCommands(OsdMapService service)
         }
 
         Pending.NewPools[id] = With(pool, application, Patched(metadata, key, value));
-        return After($"set application '{application}' key '{key}' to '{value}' on pool '{poolName}'");
+        return CommandOutcome.AfterCommit($"set application '{application}' key '{key}' to '{value}' on pool '{poolName}'");
     }
 
     private CommandOutcome RemoveApplication(CommandCall call)
@@ -322,7 +323,7 @@ internal sealed class PoolCommands(OsdMapService service)
         }
 
         Pending.NewPools[id] = With(pool, application, Patched(metadata, key, null));
-        return After($"removed application '{application}' key '{key}' on pool '{poolName}'");
+        return CommandOutcome.AfterCommit($"removed application '{application}' key '{key}' on pool '{poolName}'");
     }
 
     private CommandResult GetApplication(CommandCall call)
@@ -380,7 +381,7 @@ internal sealed class PoolCommands(OsdMapService service)
         }
 
         Pending.NewPools[id] = PoolSnapshots.Add(pool, snap, Pending.Epoch, service.Context.Now);
-        return After($"created pool {poolName} snap {snap}");
+        return CommandOutcome.AfterCommit($"created pool {poolName} snap {snap}");
     }
 
     private CommandOutcome RemoveSnap(CommandCall call)
@@ -393,7 +394,7 @@ internal sealed class PoolCommands(OsdMapService service)
         }
 
         PoolSnapshots.Remove(Pending, id, pool, snap);
-        return After($"removed pool {poolName} snap {snap}");
+        return CommandOutcome.AfterCommit($"removed pool {poolName} snap {snap}");
     }
 
     private static PgPool With(PgPool pool, string application, OrderedDictionary<string, string>? metadata)
@@ -464,6 +465,4 @@ internal sealed class PoolCommands(OsdMapService service)
 
         json.WriteEndObject();
     }
-
-    private static CommandOutcome After(string status) => CommandOutcome.AfterCommit(CommandResult.Said(status));
 }

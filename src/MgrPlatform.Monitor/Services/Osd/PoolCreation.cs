@@ -92,7 +92,7 @@ internal static class PoolCreation
         }
 
         var profileName = wish.IsErasure ? wish.Profile ?? ErasureCodeProfile.Default : "";
-        var profile = wish.IsErasure ? FindProfile(map, profileName) : null;
+        var profile = wish.IsErasure ? FindProfile(map, profileName, options) : null;
         var (size, minSize) = Sizes(wish, profile, options);
         var pgCount = wish.PgCount is > 0 and var wanted ? wanted : options.PoolDefaultPgCount;
         CheckPgCount("pg_num", pgCount, options.MaxPoolPgCount);
@@ -157,7 +157,7 @@ internal static class PoolCreation
     }
 
     /// <exception cref="CommandException">There is none, or one of an older release that OSDs would abort on.</exception>
-    public static ErasureCodeProfile FindProfile(PendingOsdMap map, string name)
+    public static ErasureCodeProfile FindProfile(PendingOsdMap map, string name, OsdMapOptions options)
     {
         var stored = map.FindProfile(name);
         if (stored is null && name != ErasureCodeProfile.Default)
@@ -168,7 +168,7 @@ internal static class PoolCreation
 
         try
         {
-            return ErasureCodeProfile.Read(stored ?? ErasureCodeProfile.Usual);
+            return ErasureCodeProfile.Read(stored ?? new(ErasureCodeProfile.Usual(options)));
         }
         catch (CommandException refused)
         {

@@ -112,7 +112,7 @@ internal sealed class PoolOperations(OsdMapService service)
             Rule = change.CrushRule < 0 ? null
                 : Pending.Crush.RuleNames.GetValueOrDefault(change.CrushRule) ?? throw new CommandException(Errno.NotFound, ""),
         };
-        PoolCreation.Create(Pending, service.PendingCreations, wish, Options, Monitor.Now);
+        PoolFlagSettings.SetDefaults(service, PoolCreation.Create(Pending, service.PendingCreations, wish, Options, Monitor.Now));
         return PoolOpOutcome.Changed([]);
     }
 
@@ -123,7 +123,7 @@ internal sealed class PoolOperations(OsdMapService service)
             throw new CommandException(Errno.Busy, "");
         }
 
-        if (!service.AllowsPoolDelete || (pool.Flags & PoolSetCommands.NoDelete) != 0)
+        if (!service.AllowsPoolDelete || (pool.Flags & PoolFlagSettings.NoDelete) != 0)
         {
             throw new CommandException(Errno.PermissionDenied, "");
         }

@@ -32,6 +32,7 @@ internal static class PoolOptionValues
         ("pg_autoscale_bias", 18, PoolOptionKind.Real), ("read_lease_interval", 19, PoolOptionKind.Real),
         ("dedup_tier", 20, PoolOptionKind.Integer), ("dedup_chunk_algorithm", 21, PoolOptionKind.Text),
         ("dedup_cdc_chunk_size", 22, PoolOptionKind.Integer), ("pg_num_max", PgCountMax, PoolOptionKind.Integer),
+        ("read_ratio", 24, PoolOptionKind.Integer),
     ];
 
     // Numbered from 1.
@@ -132,6 +133,10 @@ internal static class PoolOptionValues
             "pg_num_min" when number > pool.PgCountTarget => throw Invalid($"specified pg_num_min {number} > pg_num {pool.PgCountTarget}"),
             "pg_num_max" when number != 0 && number < pool.PgCountTarget =>
                 throw Invalid($"specified pg_num_max {number} < pg_num {pool.PgCountTarget}"),
+            "read_ratio" when pool.Type == PoolType.Erasure =>
+                throw new CommandException(Errno.AccessDenied, "read_ratio is for replicated pools"),
+            "read_ratio" when number is < 0 or > 100 =>
+                throw new CommandException(Errno.OutOfRange, "read_ratio must be between 0 and 100"),
             "recovery_priority" when number is < -10 or > 10 => throw Invalid("pool recovery_priority must be between -10 and 10"),
             "pg_num_min" or "target_size_bytes" or "dedup_cdc_chunk_size" when number < 0 => throw Invalid($"{name} cannot be negative"),
             _ => number,

@@ -8,21 +8,13 @@ using MgrPlatform.Monitor.Services.Osd.ErasureCode;
 using MgrPlatform.Monitor.Services.Osd.Texts;
 using MgrPlatform.Monitor.Services.Osd.Tiers;
 using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>The settings of a pool: <c>osd pool set</c>, <c>osd pool get</c>.</summary>
 internal sealed class PoolSetCommands(OsdMapService service)
 {
-    public const ulong NoDelete = 1 << 4;
-    public const ulong Bulk = 1 << 17;
-
-    private static readonly (string Name, ulong Bit)[] Flags =
-    [
-        ("hashpspool", 1), ("nodelete", NoDelete), ("nopgchange", 1 << 5), ("nosizechange", 1 << 6), ("write_fadvise_dontneed", 1 << 7),
-        ("noscrub", 1 << 8), ("nodeep-scrub", 1 << 9), ("allow_ec_overwrites", 1 << 2), ("bulk", Bulk),
-    ];
-
     // What "all" shows, in Ceph's order.
     private static readonly string[] Shown =
     [
@@ -33,7 +25,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
         "compression_algorithm", "compression_required_ratio", "compression_max_blob_size", "compression_min_blob_size", "csum_type",
         "csum_max_block", "csum_min_block", "fingerprint_algorithm", "pg_autoscale_mode", "pg_num_min", "target_size_bytes",
         "target_size_ratio", "dedup_tier", "dedup_chunk_algorithm", "dedup_cdc_chunk_size", "pg_autoscale_bias", "pg_num_max", "bulk",
-        .. TierSettings.Names,
+        "eio", "read_ratio", "allow_ec_optimizations", .. TierSettings.Names,
     ];
 
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
@@ -81,15 +73,13 @@ internal sealed class PoolSetCommands(OsdMapService service)
 
     private PgPool? Changed(long id, PgPool pool, string variable, string value, bool isConfirmed)
     {
-        if (Array.FindIndex(Flags, flag => flag.Name == variable) is >= 0 and var flagAt)
+        Refuse.If(
+            Since(variable) > Pending.OsdRelease,
+            Errno.Invalid,
+            $"{variable} needs newer OSDs: upgrade them, then 'ceph osd require-osd-release {Since(variable).ToName()}'");
+        if (PoolFlagSettings.Bits.ContainsKey(variable))
         {
-            var changed = SetFlag(pool, Flags[flagAt], value, isConfirmed);
-            if (variable == "allow_ec_overwrites")
-            {
-                RequireBlueStore(pool);
-            }
-
-            return changed;
+            return PoolFlagSettings.Set(service, id, variable, IsTrue(value), isConfirmed);
         }
 
         if (PoolOptionValues.Known.FirstOrDefault(option => option.Name == variable) is { Name: not null } option)
@@ -113,40 +103,6 @@ internal sealed class PoolSetCommands(OsdMapService service)
             _ => throw new CommandException(Errno.Invalid, $"unrecognized variable '{variable}'"),
         };
     }
-
-    private static PgPool SetFlag(PgPool pool, (string Name, ulong Bit) flag, string value, bool isConfirmed)
-    {
-        if (flag.Name == "allow_ec_overwrites")
-        {
-            if (pool.Type != PoolType.Erasure)
-            {
-                throw new CommandException(Errno.Invalid, "ec overwrites can only be enabled for an erasure coded pool");
-            }
-
-            // Whatever was overwritten since could not be read any more.
-            if (!IsTrue(value))
-            {
-                throw new CommandException(Errno.Invalid, "ec overwrites cannot be disabled once enabled");
-            }
-        }
-
-        if (flag.Name == "hashpspool" && !isConfirmed)
-        {
-            throw new CommandException(
-                Errno.PermissionDenied,
-                "are you SURE?  this will remap all placement groups in this pool, this triggers large data movement, "
-                + "pass --yes-i-really-mean-it if you really do.");
-        }
-
-        return pool with { Flags = IsTrue(value) ? pool.Flags | flag.Bit : pool.Flags & ~flag.Bit };
-    }
-
-    // Overwritten shards have no checksum of their own: only BlueStore's would find damage.
-    private void RequireBlueStore(PgPool pool) => Refuse.If(
-        !service.Context.Config.Flag("mon_debug_no_require_bluestore_for_ec_overwrites") && PoolFullness.DevicesOf(Pending.Crush, pool)
-            .Any(osd => service.FindMetadata(osd)?.GetValueOrDefault("osd_objectstore") is not (null or "bluestore")),
-        Errno.Invalid,
-        "pool must only be stored on bluestore for scrubbing to work; see 'ceph osd count-metadata osd_objectstore'");
 
     private PgPool SetSize(long id, PgPool pool, string value, bool isConfirmed)
     {
@@ -376,7 +332,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
         {
             foreach (var shown in Shown)
             {
-                if (Applies(pool, shown) && ValueOf(pool, shown) is { } value)
+                if (Since(shown) <= service.Map.Daemons.RequireOsdRelease && Applies(pool, shown) && ValueOf(pool, shown) is { } value)
                 {
                     values.Add((shown, value));
                 }
@@ -399,13 +355,21 @@ internal sealed class PoolSetCommands(OsdMapService service)
 
     private static bool Applies(PgPool pool, string variable) => TierSettings.Names.Contains(variable)
         ? pool.TierOf >= 0
-        : pool.Type == PoolType.Erasure || variable is not ("erasure_code_profile" or "allow_ec_overwrites");
+        : pool.Type == PoolType.Erasure || variable is not ("erasure_code_profile" or "allow_ec_overwrites" or "allow_ec_optimizations");
+
+    private static Release Since(string variable) => variable switch
+    {
+        "eio" => Release.Quincy,
+        "read_ratio" => Release.Squid,
+        "allow_ec_optimizations" => Release.Tentacle,
+        _ => default,
+    };
 
     private object? ValueOf(PgPool pool, string variable)
     {
-        if (Array.FindIndex(Flags, flag => flag.Name == variable) is >= 0 and var flagAt)
+        if (PoolFlagSettings.Bits.TryGetValue(variable, out var bit))
         {
-            return (pool.Flags & Flags[flagAt].Bit) != 0;
+            return (pool.Flags & bit) != 0;
         }
 
         if (PoolOptionValues.Known.FirstOrDefault(option => option.Name == variable) is { Name: not null } known)

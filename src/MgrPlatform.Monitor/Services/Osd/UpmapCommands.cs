@@ -60,7 +60,7 @@ internal sealed class UpmapCommands(OsdMapService service)
             throw Refused(pg, osds, twice, fault);
         }
 
-        return After($"{twice}set {pg} pg_upmap mapping to [{string.Join(',', osds)}]");
+        return CommandOutcome.AfterCommit($"{twice}set {pg} pg_upmap mapping to [{string.Join(',', osds)}]");
     }
 
     private CommandOutcome Remove(CommandCall call)
@@ -68,7 +68,7 @@ internal sealed class UpmapCommands(OsdMapService service)
         var (pg, _) = RequireGroup(call);
         Pending.NewPgUpmap.Remove(pg);
         Pending.OldPgUpmap.Add(pg);
-        return After($"clear {pg} pg_upmap mapping");
+        return CommandOutcome.AfterCommit($"clear {pg} pg_upmap mapping");
     }
 
     private CommandOutcome SetItems(CommandCall call)
@@ -123,7 +123,7 @@ internal sealed class UpmapCommands(OsdMapService service)
         }
 
         var shown = string.Join(',', pairs.Select(static pair => $"{pair.From}->{pair.To}"));
-        return After($"{said}set {pg} pg_upmap_items mapping to [{shown}]");
+        return CommandOutcome.AfterCommit($"{said}set {pg} pg_upmap_items mapping to [{shown}]");
     }
 
     private CommandOutcome RemoveItems(CommandCall call)
@@ -131,7 +131,7 @@ internal sealed class UpmapCommands(OsdMapService service)
         var (pg, _) = RequireGroup(call);
         Pending.NewPgUpmapItems.Remove(pg);
         Pending.OldPgUpmapItems.Add(pg);
-        return After($"clear {pg} pg_upmap_items mapping");
+        return CommandOutcome.AfterCommit($"clear {pg} pg_upmap_items mapping");
     }
 
     private CommandOutcome SetPrimary(CommandCall call)
@@ -145,21 +145,21 @@ internal sealed class UpmapCommands(OsdMapService service)
         Refuse.If(!place.Acting.Contains(osd), Errno.Invalid, $"osd.{osd} is not in acting set for pg {pg}");
         Pending.OldPgUpmapPrimaries.Remove(pg);
         Pending.NewPgUpmapPrimaries[pg] = osd;
-        return After($"change primary for pg {pg} to osd.{osd}");
+        return CommandOutcome.AfterCommit($"change primary for pg {pg} to osd.{osd}");
     }
 
     private CommandOutcome RemovePrimary(CommandCall call)
     {
         var pg = Pending.Group(call.Arguments);
         Pending.DropPrimary(pg);
-        return After($"clear {pg} pg_upmap_primary mapping");
+        return CommandOutcome.AfterCommit($"clear {pg} pg_upmap_primary mapping");
     }
 
     private CommandOutcome RemovePrimaries()
     {
         Pending.NewPgUpmapPrimaries.Clear();
         Pending.OldPgUpmapPrimaries.UnionWith(Pending.Current.Client.PgUpmapPrimaries.Keys);
-        return After("cleared all pg_upmap_primary mappings");
+        return CommandOutcome.AfterCommit("cleared all pg_upmap_primary mappings");
     }
 
     private static CommandException Refused(PgId pg, IEnumerable<int> osds, string said, string fault) => new(
@@ -194,6 +194,4 @@ internal sealed class UpmapCommands(OsdMapService service)
             }
         }
     }
-
-    private static CommandOutcome After(string status) => CommandOutcome.AfterCommit(CommandResult.Said(status));
 }

@@ -99,6 +99,12 @@ public sealed record MonMap : IWireType<MonMap>
 
     public void Encode(WireWriter writer)
     {
+        if (writer.Features.IsOldKernel())
+        {
+            EncodeFirstForm(writer);
+            return;
+        }
+
         var scope = writer.BeginStruct(StructVersion, OldestReader);
         writer.WriteUuid(Fsid);
         writer.WriteUInt32(Epoch);
@@ -175,6 +181,22 @@ public sealed record MonMap : IWireType<MonMap>
     {
         json.WriteString("name", cipher switch { 0 => "none", Aes => "aes", 2 => "aes256k", _ => "unknown" });
         json.WriteNumber("value", cipher);
+    }
+
+    private void EncodeFirstForm(WireWriter writer)
+    {
+        writer.WriteUInt16(1);
+        writer.WriteUuid(Fsid);
+        writer.WriteUInt32(Epoch);
+        writer.WriteInt32(Ranks.Count);
+        foreach (var (rank, name) in Ranks.Index())
+        {
+            writer.Write(new EntityInstance(EntityType.Monitor, rank));
+            writer.Write(Monitors[name].Addresses);
+        }
+
+        writer.WriteUTime(Modified);
+        writer.WriteUTime(Created);
     }
 
     private void DumpAuth(Utf8JsonWriter json)

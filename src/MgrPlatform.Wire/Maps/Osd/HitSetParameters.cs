@@ -49,13 +49,7 @@ public readonly record struct HitSetParameters(HitSetKind Kind, uint FalsePositi
     internal void Dump(Utf8JsonWriter json)
     {
         json.WriteStartObject("hit_set_params");
-        json.WriteString("type", Kind switch
-        {
-            HitSetKind.ExplicitHash => "explicit_hash",
-            HitSetKind.ExplicitObject => "explicit_object",
-            HitSetKind.Bloom => "bloom",
-            _ => "none",
-        });
+        json.WriteString("type", Kind.ToName());
         if (Kind == HitSetKind.Bloom)
         {
             json.WriteNumber("false_positive_probability", FalsePositiveMicro / 1_000_000.0);

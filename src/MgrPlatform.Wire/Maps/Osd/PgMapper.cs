@@ -167,7 +167,7 @@ public sealed class PgMapper
             primary = first < 0 ? -1 : osds[first];
         }
 
-        return osds;
+        return pool.FromPgTemp(osds);
     }
 
     // In replicated pools the others move up; in erasure-coded ones each place means something.

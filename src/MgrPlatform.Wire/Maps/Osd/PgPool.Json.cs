@@ -11,7 +11,6 @@ public sealed partial record PgPool
     // A pool that claims more hit sets than any has is not listed to its end.
     private const uint DumpedGrades = 10_000;
 
-    private static readonly string[] CacheModes = ["none", "writeback", "forward", "readonly", "readforward", "readproxy", "proxy"];
     private static readonly string[] AutoscaleModes = ["off", "warn", "on"];
 
     /// <summary>
@@ -113,7 +112,7 @@ public sealed partial record PgPool
         json.WriteNumber("tier_of", TierOf);
         json.WriteNumber("read_tier", ReadTier);
         json.WriteNumber("write_tier", WriteTier);
-        json.WriteString("cache_mode", CacheMode < CacheModes.Length ? CacheModes[CacheMode] : "unknown");
+        json.WriteString("cache_mode", ((CacheMode)CacheMode).ToName());
         json.WriteNumber("target_max_bytes", TargetMaxBytes);
         json.WriteNumber("target_max_objects", TargetMaxObjects);
         json.WriteNumber("cache_target_dirty_ratio_micro", CacheTargetDirtyRatioMicro);

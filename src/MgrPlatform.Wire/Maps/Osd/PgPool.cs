@@ -14,9 +14,6 @@ public sealed partial record PgPool : IWireType<PgPool>
     public const byte TentacleVersion = 32;
     private const byte OldestReader = 5;
 
-    // The bits that tell a Tentacle peer from a Reef one.
-    private const Features TentacleOnly = Features.Tentacle & ~Features.Reef;
-
     public static int MinimumSize => 6;
 
     /// <summary>The version that it was read in. It is written in an older one to peers that lack Tentacle's features.</summary>
@@ -137,7 +134,7 @@ public sealed partial record PgPool : IWireType<PgPool>
     public UInt128 NonPrimaryShards { get; init; }
 
     private byte VersionFor(Features features) =>
-        StructVersion > StretchVersion && (features & TentacleOnly) != TentacleOnly
+        StructVersion > StretchVersion && !features.HasFlag(Features.ServerTentacle)
             ? PeeringCrush is null ? PacificVersion : StretchVersion
             : StructVersion;
 }

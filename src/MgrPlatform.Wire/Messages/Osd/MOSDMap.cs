@@ -2,6 +2,7 @@ using System.Collections.ObjectModel;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Messages.Osd;
 
@@ -22,9 +23,14 @@ public sealed record MOSDMap(
     private const ushort GapVersion = 4;
     private const ushort OldestReaderVersion = 3;
 
+    private Features _writtenFor;
+
     public static MessageKind KindOf => new(MessageType.OsdMap, GapVersion, OldestReaderVersion);
 
     public override MessageKind Kind => KindOf;
+
+    /// <summary>Says what the maps' bytes were written for: a peer that cannot read them gets them written anew.</summary>
+    public MOSDMap WrittenFor(Features features) => this with { _writtenFor = features };
 
     public static MOSDMap Decode(ref WireReader front, ushort version)
     {
@@ -41,11 +47,26 @@ public sealed record MOSDMap(
 
     public override void EncodeFront(WireWriter writer)
     {
+        var peer = writer.Features;
+        var canRead = !peer.IsOldKernel() && peer.HasFlag(_writtenFor & Features.ServerTentacle);
         writer.WriteUuid(Fsid);
-        writer.WriteMap(Incrementals, Codecs.UInt32, Codecs.Blob);
-        writer.WriteMap(Maps, Codecs.UInt32, Codecs.Blob);
+        writer.WriteMap(canRead ? Incrementals : Each(Incrementals, peer, RewriteIncremental), Codecs.UInt32, Codecs.Blob);
+        writer.WriteMap(canRead ? Maps : Each(Maps, peer, RewriteMap), Codecs.UInt32, Codecs.Blob);
         writer.WriteUInt32(Oldest);
         writer.WriteUInt32(Newest);
         writer.WriteMap(GapRemovedSnaps, Codecs.Int64, OsdMapCodecs.Snaps);
+    }
+
+    private static OrderedDictionary<uint, byte[]> Each(
+        IReadOnlyDictionary<uint, byte[]> maps, Features peer, Func<byte[], Features, byte[]> rewrite) =>
+        new(maps.Select(map => KeyValuePair.Create(map.Key, rewrite(map.Value, peer))));
+
+    private static byte[] RewriteMap(byte[] bytes, Features peer) => WireWriter.Encode(new WireReader(bytes).Read<OsdMap>(), peer);
+
+    private static byte[] RewriteIncremental(byte[] bytes, Features peer)
+    {
+        var changes = new WireReader(bytes).Read<OsdMapIncremental>();
+        var whole = changes.Client.FullMap is [] ? [] : RewriteMap(changes.Client.FullMap, peer);
+        return WireWriter.Encode(changes with { Client = changes.Client with { FullMap = whole } }, peer);
     }
 }

@@ -54,6 +54,19 @@ public sealed class KeyringTests
     }
 
     [Fact]
+    public void Capabilities_that_cannot_be_read_are_imported_with_an_alarm_but_not_for_oneself()
+    {
+        var client = new TestCluster(1).Start().Connect("a");
+        int Import(string name) => client.Run(
+            new { prefix = "auth import" }, Encoding.UTF8.GetBytes($"[client.{name}]\nkey = {Key}\ncaps mon = alow r\n")).Code;
+
+        Assert.Equal((0, -22), (Import("odd"), Import("admin")));
+        Assert.Matches("AUTH_BAD_CAPS: 1 .*\n.*client.odd mon capability", client.Type("health detail"));
+        client.Type("auth rm client.odd");
+        Assert.DoesNotMatch("AUTH_BAD_CAPS", client.Type("health detail"));
+    }
+
+    [Fact]
     public void A_keyring_that_is_not_in_utf8_is_refused_and_changes_nothing()
     {
         var client = new TestCluster(1).Start().Connect("a");

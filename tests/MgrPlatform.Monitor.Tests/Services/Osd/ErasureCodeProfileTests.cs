@@ -81,7 +81,7 @@ public sealed class ErasureCodeProfileTests
 
     [Fact]
     public void Blaum_and_roths_code_has_a_width_with_which_all_comes_back() => Assert.Equal(
-        "6", ErasureCodeProfile.Read(ErasureCodeProfile.Parse(["technique=blaum_roth"])).Parameters["w"]);
+        "6", ErasureCodeProfile.Read(ErasureCodeProfile.Parse(["technique=blaum_roth"], new())).Parameters["w"]);
 
     [Fact]
     public void Health_tells_of_profiles_and_pools_that_an_older_release_has_stored()

@@ -51,7 +51,7 @@ steps() {
   soon shows AUTH_BAD_CAPS health detail
   ceph auth rm client.odd
 }
-check test_caps_sh 'capabilities that cannot be read are refused at import, not warned of later'
+check test_caps_sh
 
 steps() {
   echo -n piped | ceph config-key set team/a -i -

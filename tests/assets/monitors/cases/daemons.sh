@@ -41,7 +41,7 @@ steps() {
 check 'test_mon_tell TEST_cluster_log'
 
 steps() { shows 'config diff get.*sync_force' tell mon.a help; }
-check test_mon_tell_help_command 'no sync_force; a store is made anew with mkfs'
+check test_mon_tell_help_command
 
 steps() {
   shows mon_status ping mon.c
@@ -54,12 +54,17 @@ steps() {
 check 'test_mon_ping test_ping_py'
 
 steps() {
+  ceph mon feature set kraken --yes-i-really-mean-it
+  fails ceph mon feature set nothing --yes-i-really-mean-it
+  refused 22 mon add disallowed_leader a
+  ceph mon set election_strategy disallow
+  ceph mon add disallowed_leader a
+  soon shows 'leader 1 b' mon stat
   ceph mon set election_strategy connectivity
-  ceph mon add disallowed_leader c
-  ceph mon rm disallowed_leader c
+  ceph mon rm disallowed_leader a
   ceph mon set election_strategy classic
 }
-check test_mon_mon "one election strategy; the others are stretch mode's"
+check test_mon_mon
 
 steps() {
   shows 'required: \[kraken,luminous' mon feature ls

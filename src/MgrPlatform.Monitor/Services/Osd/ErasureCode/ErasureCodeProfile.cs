@@ -1,21 +1,14 @@
+using System.Text.RegularExpressions;
 using MgrPlatform.Commands;
+using MgrPlatform.Monitor.Configuration;
 
 namespace MgrPlatform.Monitor.Services.Osd.ErasureCode;
 
 /// <summary>A profile that OSDs can work with: all its parameters, and what a pool must be like that uses it. Pure.</summary>
-internal sealed record ErasureCodeProfile(ErasureCode Code, OrderedDictionary<string, string> Parameters, long Chunk)
+internal sealed partial record ErasureCodeProfile(ErasureCode Code, OrderedDictionary<string, string> Parameters, long Chunk)
 {
     public const string Default = "default";
     private const int BestUnit = 4096;
-
-    /// <summary><c>osd_pool_default_erasure_code_profile</c>, which is also the profile called default.</summary>
-    public static IReadOnlyDictionary<string, string> Usual { get; } = new SortedDictionary<string, string>(StringComparer.Ordinal)
-    {
-        ["k"] = "2",
-        ["m"] = "2",
-        ["plugin"] = "jerasure",
-        ["technique"] = "reed_sol_van",
-    };
 
     /// <summary>The bytes of an object that lie in one row of chunks.</summary>
     public uint StripeWidth => (uint)(Chunk * Code.DataChunks);
@@ -27,33 +20,30 @@ internal sealed record ErasureCodeProfile(ErasureCode Code, OrderedDictionary<st
         Parameters["crush-device-class"] is { Length: > 0 } name ? name : null);
 
     /// <summary>What an operator typed, on top of the usual profile, unless it names another plugin.</summary>
-    public static SortedDictionary<string, string> Parse(IReadOnlyList<string> words)
+    public static SortedDictionary<string, string> Parse(IReadOnlyList<string> words, OsdMapOptions options)
     {
-        var typed = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        foreach (var word in words)
+        var (typed, usual) = (Pairs(words), Usual(options));
+        if (typed.Keys.FirstOrDefault(static name => name.StartsWith("ruleset-", StringComparison.Ordinal)) is { } gone)
         {
-            var equals = word.IndexOf('=', StringComparison.Ordinal);
-            var name = equals < 0 ? word : word[..equals];
-            if (name.StartsWith("ruleset-", StringComparison.Ordinal))
-            {
-                throw ErasureCodeParameters.Refused($"{name} is gone since Ceph 12; use crush-{name["ruleset-".Length..]}");
-            }
-
-            typed[name] = equals < 0 ? "" : word[(equals + 1)..];
+            throw ErasureCodeParameters.Refused($"{gone} is gone since Ceph 12; use crush-{gone["ruleset-".Length..]}");
         }
 
-        if (typed.TryGetValue("plugin", out var plugin) && plugin != Usual["plugin"])
+        if (typed.TryGetValue("plugin", out var plugin) && plugin != usual.GetValueOrDefault("plugin"))
         {
             return typed;
         }
 
-        foreach (var (name, value) in Usual)
+        foreach (var (name, value) in usual)
         {
             typed.TryAdd(name, value);
         }
 
         return typed;
     }
+
+    /// <summary>From words, or from a flat object of JSON. Checked only when it is used.</summary>
+    public static SortedDictionary<string, string> Usual(OsdMapOptions options) => Pairs(
+        Pair().Matches(options.DefaultErasureCodeProfile).Select(static pair => $"{pair.Groups[1]}={pair.Groups[2]}"));
 
     /// <exception cref="CommandException">OSDs could not work with it.</exception>
     public static ErasureCodeProfile Read(IEnumerable<KeyValuePair<string, string>> given)
@@ -115,4 +105,18 @@ internal sealed record ErasureCodeProfile(ErasureCode Code, OrderedDictionary<st
     // A pool keeps the places and the stripes with which it was made.
     private static IEnumerable<KeyValuePair<string, string>> Content(ErasureCodeProfile profile) =>
         profile.Parameters.Where(static pair => pair.Key != "stripe_unit" && !pair.Key.StartsWith("crush-", StringComparison.Ordinal));
+
+    private static SortedDictionary<string, string> Pairs(IEnumerable<string> words)
+    {
+        var pairs = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        foreach (var parts in words.Select(static word => word.Split('=', 2)))
+        {
+            pairs[parts[0]] = parts.ElementAtOrDefault(1) ?? "";
+        }
+
+        return pairs;
+    }
+
+    [GeneratedRegex("""([\w-]+)(?:=|"\s*:\s*"?)([^\s",}]*)""", RegexOptions.NonBacktracking)]
+    private static partial Regex Pair();
 }

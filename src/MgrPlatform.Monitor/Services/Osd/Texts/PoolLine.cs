@@ -13,9 +13,6 @@ internal static class PoolLine
     private const int Erasure = 3;
     private static readonly string[] AutoscaleModes = ["off", "warn", "on"];
 
-    // By number.
-    private static readonly string[] CacheModes = ["none", "writeback", "forward", "readonly", "readforward", "readproxy", "proxy"];
-
     public static string AutoscaleMode(byte mode) => mode < AutoscaleModes.Length ? AutoscaleModes[mode] : "???";
 
     public static string Of(OsdMap map, long id)
@@ -44,7 +41,7 @@ internal static class PoolLine
         If(text, pool.TierOf >= 0, $" tier_of {pool.TierOf}");
         If(text, pool.ReadTier >= 0, $" read_tier {pool.ReadTier}");
         If(text, pool.WriteTier >= 0, $" write_tier {pool.WriteTier}");
-        If(text, pool.CacheMode != 0, $" cache_mode {CacheModes[Math.Min(pool.CacheMode, CacheModes.Length - 1)]}");
+        If(text, pool.CacheMode != 0, $" cache_mode {((CacheMode)pool.CacheMode).ToName()}");
         If(text, pool.TargetMaxBytes > 0, $" target_bytes {pool.TargetMaxBytes}");
         If(text, pool.TargetMaxObjects > 0, $" target_objects {pool.TargetMaxObjects}");
         text.Append(Tiers.TierSettings.Describe(pool));

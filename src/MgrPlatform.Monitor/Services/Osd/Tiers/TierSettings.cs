@@ -15,12 +15,9 @@ internal static class TierSettings
     // OSDs make a table of this length when they read the map.
     private const uint MostHitSets = 10_000;
 
-    // By their numbers.
-    private static readonly string[] Kinds = ["none", "explicit_hash", "explicit_object", "bloom"];
-
     private static readonly OrderedDictionary<string, (Func<PgPool, object?> Get, Func<PgPool, string, PgPool> Set)> Variables = new()
     {
-        ["hit_set_type"] = (static pool => Kinds[(int)pool.HitSet.Kind], static (pool, text) => pool with { HitSet = HitSet(text) }),
+        ["hit_set_type"] = (static pool => pool.HitSet.Kind.ToName(), static (pool, text) => pool with { HitSet = HitSet(text) }),
         ["hit_set_period"] = (static pool => (long)pool.HitSetPeriod, static (pool, text) => pool with { HitSetPeriod = Count(text) }),
         ["hit_set_count"] =
             (static pool => (long)pool.HitSetCount, static (pool, text) => pool with { HitSetCount = Count(text, MostHitSets) }),
@@ -78,14 +75,15 @@ internal static class TierSettings
         var bloom = Get(pool, "hit_set_fpp") is double share
             ? $"false_positive_probability: {NumberFormat.Number(share)}, target_size: {pool.HitSet.TargetSize}, seed: {pool.HitSet.Seed}"
             : "";
-        var hits = $" hit_set {Kinds[(int)pool.HitSet.Kind]}{{{bloom}}} {pool.HitSetPeriod}s x{pool.HitSetCount}"
+        var hits = $" hit_set {pool.HitSet.Kind.ToName()}{{{bloom}}} {pool.HitSetPeriod}s x{pool.HitSetCount}"
             + $" decay_rate {pool.HitSetGradeDecayRate} search_last_n {pool.HitSetSearchLast}";
         return (pool.HitSet.Kind == HitSetKind.None ? "" : hits)
             + (pool.MinReadRecency == 0 ? "" : $" min_read_recency_for_promote {pool.MinReadRecency}")
             + (pool.MinWriteRecency == 0 ? "" : $" min_write_recency_for_promote {pool.MinWriteRecency}");
     }
 
-    private static HitSetParameters HitSet(string kind) => Array.IndexOf(Kinds, kind) is >= 0 and var number
+    private static HitSetParameters HitSet(string kind) =>
+        Array.FindIndex(Enum.GetValues<HitSetKind>(), known => known.ToName() == kind) is >= 0 and var number
         ? new HitSetParameters((HitSetKind)number, kind == "bloom" ? UsualFalsePositives : 0, 0, 0)
         : throw new CommandException(Errno.Invalid, $"unrecognized hit_set type '{kind}'");
 

@@ -1,7 +1,7 @@
-namespace MgrPlatform.Monitor.Services.Osd.Tiers;
+namespace MgrPlatform.Wire.Maps.Osd;
 
 /// <summary>What a cache tier does with requests, by Ceph's numbers.</summary>
-internal enum CacheMode : byte
+public enum CacheMode : byte
 {
     None,
     WriteBack,

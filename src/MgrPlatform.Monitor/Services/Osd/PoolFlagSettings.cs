@@ -1,0 +1,102 @@
+using MgrPlatform.Commands;
+using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Monitor.Services.Osd.ErasureCode;
+using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Monitor.Services.Osd;
+
+/// <summary>The settings of <c>osd pool set</c> that are one bit of a pool's flags.</summary>
+internal static class PoolFlagSettings
+{
+    public const ulong NoDelete = 1 << 4;
+    public const ulong Bulk = 1 << 17;
+
+    private const ulong Optimizations = 1 << 19;
+
+    public static IReadOnlyDictionary<string, ulong> Bits { get; } = new Dictionary<string, ulong>
+    {
+        ["hashpspool"] = 1, ["allow_ec_overwrites"] = 1 << 2, ["nodelete"] = NoDelete, ["nopgchange"] = 1 << 5, ["nosizechange"] = 1 << 6,
+        ["write_fadvise_dontneed"] = 1 << 7, ["noscrub"] = 1 << 8, ["nodeep-scrub"] = 1 << 9, ["eio"] = 1 << 16, ["bulk"] = Bulk,
+        ["allow_ec_optimizations"] = Optimizations,
+    };
+
+    public static PgPool Set(OsdMapService service, long id, string name, bool isOn, bool isConfirmed)
+    {
+        var pool = service.Pending.FindPool(id)!;
+        switch (name)
+        {
+            case "allow_ec_overwrites":
+                Refuse.If(pool.Type != PoolType.Erasure, Errno.Invalid, "ec overwrites can only be enabled for an erasure coded pool");
+
+                // Whatever was overwritten since could not be read any more.
+                Refuse.If(!isOn, Errno.Invalid, "ec overwrites cannot be disabled once enabled");
+                RequireBlueStore(service, pool);
+                break;
+            case "allow_ec_optimizations" when isOn != ((pool.Flags & Optimizations) != 0):
+                Refuse.If(!isOn, Errno.Invalid, "allow_ec_optimizations cannot be disabled once enabled");
+                return WhyNotOptimized(service.Pending, pool) is { } why
+                    ? throw new CommandException(Errno.Invalid, $"allow_ec_optimizations needs {why}")
+                    : Optimize(service.Pending, id);
+            case "hashpspool" when !isConfirmed:
+                throw new CommandException(
+                    Errno.PermissionDenied,
+                    "are you SURE?  this will remap all placement groups in this pool, this triggers large data movement, "
+                    + "pass --yes-i-really-mean-it if you really do.");
+        }
+
+        return pool with { Flags = isOn ? pool.Flags | Bits[name] : pool.Flags & ~Bits[name] };
+    }
+
+    /// <summary>Gives a new pool the flags that <c>osd_pool_default_flag_…</c> ask for, as far as it can have them.</summary>
+    public static void SetDefaults(OsdMapService service, long id)
+    {
+        var map = service.Pending;
+        foreach (var name in ((string[])["nodelete", "nopgchange", "nosizechange", "bulk"]).Where(IsDefault))
+        {
+            map.NewPools[id] = Set(service, id, name, isOn: true, isConfirmed: false);
+        }
+
+        if (map.OsdRelease >= Release.Tentacle && IsDefault("ec_optimizations") && WhyNotOptimized(map, map.NewPools[id]) is null)
+        {
+            map.NewPools[id] = Optimize(map, id);
+        }
+
+        bool IsDefault(string name) => service.Context.Config.Flag($"osd_pool_default_flag_{name}");
+    }
+
+    // Overwritten shards have no checksum of their own: only BlueStore's would find damage.
+    private static void RequireBlueStore(OsdMapService service, PgPool pool) => Refuse.If(
+        !service.Context.Config.Flag("mon_debug_no_require_bluestore_for_ec_overwrites")
+        && PoolFullness.DevicesOf(service.Pending.Crush, pool)
+            .Any(osd => service.FindMetadata(osd)?.GetValueOrDefault("osd_objectstore") is not (null or "bluestore")),
+        Errno.Invalid,
+        "pool must only be stored on bluestore for scrubbing to work; see 'ceph osd count-metadata osd_objectstore'");
+
+    private static string? WhyNotOptimized(PendingOsdMap map, PgPool pool)
+    {
+        if (pool.Type != PoolType.Erasure || map.FindProfile(pool.ErasureCodeProfile) is not { } stored)
+        {
+            return "an erasure coded pool";
+        }
+
+        var (code, profile, _) = ErasureCodeProfile.Read(stored);
+        return profile["plugin"] is not ("isa" or "jerasure") || profile["technique"] != "reed_sol_van"
+            ? "a profile with technique=reed_sol_van, of plugin=isa or jerasure"
+            : pool.StripeWidth / code.DataChunks % 4096 != 0 ? "a stripe_unit that is a multiple of 4096" : null;
+    }
+
+    /// <summary>Only the first data shard and the parity shards see every write, so only they can lead the group.</summary>
+    private static PgPool Optimize(PendingOsdMap map, long id)
+    {
+        var pool = map.FindPool(id)!;
+        var dataShards = ErasureCodeProfile.Read(map.FindProfile(pool.ErasureCodeProfile)!).Code.DataChunks;
+        pool = pool with { Flags = pool.Flags | Optimizations, NonPrimaryShards = (UInt128.One << dataShards) - 2 };
+        foreach (var (pg, osds) in map.Preview().Client.PgTemp.Where(pair => pair.Key.Pool == id))
+        {
+            map.NewPgTemp[pg] = osds.Length == pool.Size ? pool.ToPgTemp(osds) : [];
+        }
+
+        return pool;
+    }
+}

@@ -1,0 +1,15 @@
+namespace MgrPlatform.Wire.Maps.Osd;
+
+/// <summary>Ceph's words for the settings of a cache tier.</summary>
+public static class TierNames
+{
+    public static string ToName(this CacheMode mode) => Enum.IsDefined(mode) ? mode.ToString().ToLowerInvariant() : "unknown";
+
+    public static string ToName(this HitSetKind kind) => kind switch
+    {
+        HitSetKind.ExplicitHash => "explicit_hash",
+        HitSetKind.ExplicitObject => "explicit_object",
+        HitSetKind.Bloom => "bloom",
+        _ => "none",
+    };
+}

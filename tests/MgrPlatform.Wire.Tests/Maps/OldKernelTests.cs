@@ -1,0 +1,38 @@
+using MgrPlatform.Wire.Encoding;
+using MgrPlatform.Wire.Maps.Mon;
+using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Messages;
+using MgrPlatform.Wire.Messages.Osd;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Wire.Tests.Maps;
+
+public sealed class OldKernelTests
+{
+    private const Features Kernel = (Features)0x27018fb87aa42a9a;
+
+    [Fact]
+    public void The_monmap_is_what_cephs_monitor_sends() => Assert.Equal(
+        Vectors.Bytes("kernel/monmap-first-form.bin"),
+        WireWriter.Encode(new WireReader(Vectors.Bytes("kernel/monmap.bin")).Read<MonMap>(), Kernel));
+
+    [Theory]
+    [MemberData(nameof(OsdMapTests.Maps), MemberType = typeof(OsdMapTests))]
+    public void Osds_have_their_v1_address_alone(string file)
+    {
+        var stored = (MOSDMap)CapturedMessage.Of(file).Decode();
+
+        var sent = new WireReader(MessageCodec.EncodeFront(stored, Kernel));
+
+        Assert.Equal(
+            Addresses(stored).Select(static all => all.Legacy.ToAddressAndNonce()),
+            Addresses(MOSDMap.Decode(ref sent, stored.Kind.Version)).Select(static one => one.Addresses.Single().ToAddressAndNonce()));
+    }
+
+    private static IEnumerable<EntityAddressVector> Addresses(MOSDMap message) =>
+    [
+        .. message.Maps.Values.SelectMany(static bytes => new WireReader(bytes).Read<OsdMap>().Client.ClientAddresses),
+        .. message.Incrementals.Values.SelectMany(
+            static bytes => new WireReader(bytes).Read<OsdMapIncremental>().Client.NewUpClient.Values),
+    ];
+}
