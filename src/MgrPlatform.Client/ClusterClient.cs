@@ -19,7 +19,7 @@ public sealed class ClusterClient : IAsyncDisposable
     private ClusterClient(MonitorClientOptions options, ITransport? transport, TimeProvider time, ILoggerFactory loggers)
     {
         _ownTransport = transport is null ? new SocketTransport() : null;
-        var us = new LocalEntity(EntityType.Client, EntityAddressVector.Empty, MessengerEndpoint.NewNonce());
+        var us = new LocalEntity(EntityType.Client, EntityAddressVector.Empty, MessengerEndpoint.NewNonce(), Supported: Features.Client);
         _endpoint = new MessengerEndpoint(
             us, MessengerOptions.Default, transport ?? _ownTransport!, time, loggers.CreateLogger<MessengerEndpoint>());
         Monitors = new MonitorClient(options, _endpoint, time, loggers.CreateLogger<MonitorClient>());

@@ -145,7 +145,7 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
         var clientOptions =
             await MonitorClientOptions.FromAsync(options.Configuration, cancellationToken) with { Subscriptions = ["mgrmap"] };
         var endpoint = new MessengerEndpoint(
-            new LocalEntity(EntityType.Manager, EntityAddressVector.Empty, MessengerEndpoint.NewNonce()),
+            new LocalEntity(EntityType.Manager, EntityAddressVector.Empty, MessengerEndpoint.NewNonce(), Supported: Features.Client),
             MessengerOptions.Default,
             options.Transport,
             options.Time,

@@ -121,6 +121,11 @@ class Probe(unittest.TestCase):
         self.assertEqual(self.runner.log_line("monitors say no")["level"], "error")
         self.assertEqual(self.ask("self.get_store('k')"), ("None", ""))
 
+    def test_the_hosts_limits_are_not_among_a_modules_options(self) -> None:
+        options = {"interval": {}, "memory_mib": {}, "command_deadline_s": {}}
+        self.cluster.documents["mgr_map"] = {"available_modules": [{"name": "telemetry", "module_options": options}]}
+        self.assertEqual(self.ask("list(self.get('mgr_map')['available_modules'][0]['module_options'])"), ("['interval']", ""))
+
     def test_a_health_check_of_unknown_severity_does_not_hide_the_others(self):
         self.ask("self.set_health_checks({'A': {'severity': 'error', 'summary': 'a'}, 'B': {'severity': 'bad', 'summary': 'b'}})")
         self.assertEqual({code: check["severity"] for code, check in self.cluster.health.items()}, {"A": "error", "B": "warning"})

@@ -24,7 +24,7 @@ internal sealed class StandIns
                     (root, types) = (step.First, []);
                     break;
                 case CrushOperation.ChooseFirst or CrushOperation.ChooseIndependent
-                    or CrushOperation.ChooseLeafFirst or CrushOperation.ChooseLeafIndependent:
+                    or CrushOperation.ChooseLeafFirst or CrushOperation.ChooseLeafIndependent or CrushOperation.ChooseMsr:
                     types.Add(step.Second);
                     break;
                 case CrushOperation.Emit when root is { } from && types.Count > 0:
@@ -33,7 +33,7 @@ internal sealed class StandIns
                     _roots.Add(found);
                     root = null;
                     break;
-                case > CrushOperation.SetChooseLeafStable:
+                case > CrushOperation.ChooseMsr:
                     _roots.Clear(); // A rule of a newer release: what it allows is not known here.
                     return;
                 default:

@@ -121,8 +121,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             {
                 return !_context.Backend.EnabledModules.Contains(Name)
                     ? CommandResult.Failure(Errno.NotSupported, NotEnabled(request.Prefix))
-                    : CommandResult.Failure(
-                        _state == ModuleState.Unsupported ? Errno.NotSupported : Errno.TryAgain, Unavailable(route.Reason));
+                    : CommandResult.Failure(AbsenceCode(), Unavailable(route.Reason));
             }
 
             if (!run.TryEnter())
@@ -234,6 +233,15 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         await _loop;
         await Runs.DisposeAsync();
     }
+
+    private int AbsenceCode() => _state switch
+    {
+        ModuleState.Unsupported => Errno.NotSupported,
+
+        // What tools that were written for ceph-mgr take for a failed module.
+        ModuleState.Backoff or ModuleState.Failed when Plugin is { IsCephPlugin: true } => Errno.InputOutput,
+        _ => Errno.TryAgain,
+    };
 
     private string Unavailable(string reason) => _state switch
     {

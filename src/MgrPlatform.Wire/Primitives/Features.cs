@@ -66,4 +66,7 @@ public enum Features : ulong
 
     /// <summary>What we advertise unless told otherwise: all three releases speak it, and write their maps almost alike for it.</summary>
     Default = Pacific,
+
+    /// <summary>What our tool and manager advertise: a cluster with an MSR rule admits no client without that feature.</summary>
+    Client = Default | CrushMsr,
 }

@@ -25,6 +25,7 @@ public static class ReleaseTraits
     public const Release FileSystemBirthTime = Release.Squid;
     public const Release NoPingTimes = Release.Squid;
     public const Release ForceDisabledModules = Release.Squid;
+    public const Release MsrRules = Release.Squid;
     public const Release StretchPools = Release.Squid;
     public const Release ApplicationGrace = Release.Squid;
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text;
 using MgrPlatform.Cli.Plugins;
 using MgrPlatform.Cli.Scaffold;
 
@@ -50,14 +51,31 @@ public sealed class ModuleDevVerbTests : IDisposable
     }
 
     [Fact]
-    public async Task Its_cluster_is_a_real_one_whose_osds_can_be_slowed_and_stopped()
+    public Task Its_cluster_is_a_real_one_whose_osds_can_be_slowed_and_stopped() => ConverseAsync(
+        ("osd map fsdata x", "acting (["), ("latency osd.2 slow", "is no latency"), ("latency mds.m 1", "is no OSD"),
+        ("latency osd.2 250", "a latency of 250 ms"), ("hold", "stand still"), ("stop osd.2", "is stopped"), ("osd stat", "2 up"));
+
+    [Fact]
+    public async Task Figures_and_documents_can_be_told()
+    {
+        var file = Path.Combine(_folder, "..", "df.json");
+        await File.WriteAllTextAsync(file, "{\"made\": \"up\",}\r\n", Encoding.Unicode, TestContext.Current.CancellationToken);
+
+        await ConverseAsync(
+            ("counter osd.1 osd.nothing 1", "has no counter"), ("counter osd.1 osd.op_w 987654321", "until it is stopped"),
+            ("tell osd.1 perf dump", "987654321"), ("document nothing", "there is no document"), ("document df", "total_bytes"),
+            ($"document df {file}.gone", "df.json.gone"), ($"document df {file}", "modules read"), ("document df", "\"made\": \"up\""));
+    }
+
+    [Fact]
+    public Task An_osd_is_named_for_an_upgrade_if_it_has_another_version() => ConverseAsync(
+        ("osd ok-to-upgrade osd.1 16.2.15", "\"all_osds_upgraded\":true"),
+        ("osd ok-to-upgrade osd.1 18.2.7", "\"osds_ok_to_upgrade\":[1]"));
+
+    private async Task ConverseAsync(params (string Line, string Answer)[] turns)
     {
         await UntilAsync("READY");
-        foreach (var (line, answer) in new[]
-        {
-            ("osd map fsdata x", "acting (["), ("latency osd.2 slow", "is no latency"), ("latency mds.m 1", "is no OSD"),
-            ("latency osd.2 250", "a latency of 250 ms"), ("hold", "stand still"), ("stop osd.2", "is stopped"), ("osd stat", "2 up"),
-        })
+        foreach (var (line, answer) in turns)
         {
             await _dev.StandardInput.WriteLineAsync(line.AsMemory(), TestContext.Current.CancellationToken);
             await UntilAsync(answer);

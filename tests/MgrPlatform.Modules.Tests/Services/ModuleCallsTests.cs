@@ -258,6 +258,27 @@ public sealed class ModuleCallsTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_module_names_up_to_eight_services_and_none_of_another()
+    {
+        var agent = await _host.RunAsync("one", "{}", static _ => { }, PluginCapabilities.Unrestricted);
+        var other = await _host.RunAsync("other", "{}", static _ => { }, PluginCapabilities.Unrestricted);
+        Task NameAsync(ModuleAgent teller, string name) =>
+            _host.CallAsync(teller, "set_uri", $$"""{"name":"{{name}}","uri":"http://{{teller.Name}}"}""", run: 1);
+
+        for (var number = 1; number <= 8; number++)
+        {
+            await NameAsync(agent, $"service{number}");
+        }
+
+        foreach (var (teller, name) in new[] { (agent, "service9"), (other, "service1"), (other, "one"), (other, "No name") })
+        {
+            await Assert.ThrowsAsync<ModuleCallException>(() => NameAsync(teller, name));
+        }
+
+        Assert.Equal(Enumerable.Repeat("http://one", 8), _host.Backend.Uris.Values);
+    }
+
+    [Fact]
     public async Task A_modules_clients_of_the_cluster_are_told_with_their_names()
     {
         var (agent, other) = (Unrestricted(), Unrestricted("other"));

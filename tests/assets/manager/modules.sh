@@ -60,9 +60,16 @@ soon says localhost ceph orch host ls
 ceph osd out 2
 soon says 'osd.2 marked out' ceph progress json
 
-step "an exception in serve is a crash report, and the module comes back"
+step "an exception in serve is a crash report and a line for who follows the log, and the module comes back"
+"$mgrp" ceph module logs selftest --follow > followed &
+soon test -s followed
 ceph mgr self-test background start throw_exception || true
+soon grep 'Synthetic exception' followed
 soon says 'mgr\.z' ceph crash ls
 says 'Synthetic exception.*"mgr_module": "selftest".*RuntimeError' ceph crash ls -f json-pretty
 soon says "selftest.*Synthetic exception" ceph health
 soon ceph mgr self-test run
+
+step "while it is away, which is longer after each failure, its commands are EIO"
+answer() { "$@" 2>&1 || true; }
+soon says 'EIO.*Synthetic exception' answer ceph mgr self-test background start throw_exception

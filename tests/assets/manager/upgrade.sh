@@ -54,3 +54,12 @@ for new in "${@:2}"; do
   check "require-osd-release $release"
   old=$new
 done
+
+[ "$release" = tentacle ] || exit 0
+step "an MSR rule, which locks older clients out: our tool gets in, and modules see its groups where they are"
+soon of "$new" ceph osd set-require-min-compat-client squid --yes-i-really-mean-it
+of "$new" ceph osd erasure-code-profile set wide k=2 m=1 crush-num-failure-domains=1 crush-osds-per-failure-domain=3
+of "$new" ceph osd pool create wide 8 erasure wide
+says choosemsr timeout 60 "$mgrp" ceph osd crush rule dump wide
+says "$version" timeout 60 "$mgrp" ceph tell osd.0 version
+soon says "'wide': \{'pgs': \{0: 8, 1: 8\}" "$mgrp" ceph balancer eval-verbose wide

@@ -26,6 +26,11 @@ internal static class CrushMapCheck
             return $"Failed to parse crushmap: {error.Message}";
         }
 
+        if (map.HasMsrRules)
+        {
+            return "these monitors cannot keep out the clients that do not know MSR rules: use 'choose indep' and 'chooseleaf indep'";
+        }
+
         var next = pending.Preview();
         return FindStranger(next, map) ?? FindRuleFault(next, map) ?? FindNeeds(next, map) ?? TryPools(next, map);
     }

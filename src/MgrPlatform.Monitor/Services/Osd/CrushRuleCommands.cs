@@ -20,7 +20,9 @@ internal sealed class CrushRuleCommands(OsdMapService service)
             .Read("osd crush rule list", call => words.List(call, static _ => true))
             .Read("osd crush rule ls-by-class", words.ListByClass)
             .Read("osd crush rule dump", words.Dump)
-            .Read("osd crush show-tunables", call => call.Json(json => words.Map.DumpTunablesAlone(json), prettyByDefault: true))
+            .Read(
+                "osd crush show-tunables",
+                call => call.Json(json => words.Map.DumpTunablesAlone(json, Release.Pacific), prettyByDefault: true))
             .Read("osd crush get-tunable", words.GetTunable)
             .Read("osd erasure-code-profile ls", words.ListProfiles)
             .Read("osd erasure-code-profile get", words.GetProfile)

@@ -27,7 +27,7 @@ public sealed partial record CrushMap
         json.WriteEndArray();
         DumpBuckets(json);
         DumpRules(json, release);
-        DumpTunables(json);
+        DumpTunables(json, release);
         json.WritePropertyName("choose_args");
         DumpChooseArgs(json);
         json.WriteEndObject();
@@ -106,10 +106,10 @@ public sealed partial record CrushMap
     }
 
     /// <summary>As <c>ceph osd crush show-tunables</c>.</summary>
-    public void DumpTunablesAlone(Utf8JsonWriter json)
+    public void DumpTunablesAlone(Utf8JsonWriter json, Release release)
     {
         json.WriteStartObject();
-        DumpTunableMembers(json);
+        DumpTunableMembers(json, release);
         json.WriteEndObject();
     }
 
@@ -198,6 +198,15 @@ public sealed partial record CrushMap
             case CrushOperation.SetChooseLeafTries:
                 DumpSetting(json, "set_chooseleaf_tries", step);
                 break;
+            case CrushOperation.ChooseMsr:
+                DumpChoose(json, "choosemsr", step);
+                break;
+            case CrushOperation.SetMsrDescents:
+                DumpSetting(json, "set_msr_descents", step);
+                break;
+            case CrushOperation.SetMsrCollisionTries:
+                DumpSetting(json, "set_msr_collision_tries", step);
+                break;
             default:
                 json.WriteNumber("opcode", (uint)step.Operation);
                 json.WriteNumber("arg1", step.First);
@@ -221,14 +230,14 @@ public sealed partial record CrushMap
         json.WriteNumber("num", step.First);
     }
 
-    private void DumpTunables(Utf8JsonWriter json)
+    private void DumpTunables(Utf8JsonWriter json, Release release)
     {
         json.WriteStartObject("tunables");
-        DumpTunableMembers(json);
+        DumpTunableMembers(json, release);
         json.WriteEndObject();
     }
 
-    private void DumpTunableMembers(Utf8JsonWriter json)
+    private void DumpTunableMembers(Utf8JsonWriter json, Release release)
     {
         var hasV2Rules = HasStep(static operation => operation is CrushOperation.ChooseIndependent or CrushOperation.ChooseLeafIndependent
             or CrushOperation.SetChooseTries or CrushOperation.SetChooseLeafTries);
@@ -245,6 +254,12 @@ public sealed partial record CrushMap
         WriteFlag(json, "has_v4_buckets", HasStraw2);
         WriteFlag(json, "require_feature_tunables5", needsJewel);
         WriteFlag(json, "has_v5_rules", hasV5Rules);
+        if (release >= ReleaseTraits.MsrRules)
+        {
+            json.WriteNumber("msr_descents", MsrSelection.DefaultTries);
+            json.WriteNumber("msr_collision_tries", MsrSelection.DefaultTries);
+            WriteFlag(json, "has_msr_rules", HasMsrRules);
+        }
     }
 
     /// <summary>As <c>osd crush weight-set dump</c>.</summary>

@@ -4,11 +4,18 @@ namespace MgrPlatform.Wire.Maps.Crush;
 
 public sealed partial record CrushMap
 {
+    public bool HasMsrRules => Rules.Any(static rule => rule is { IsMsr: true });
+
     internal bool HasStraw2 => Buckets.Any(static bucket => bucket?.Algorithm == CrushAlgorithm.Straw2);
 
     /// <summary>The oldest release whose clients place data as this map says.</summary>
     public Release MinimumClient()
     {
+        if (HasMsrRules)
+        {
+            return ReleaseTraits.MsrRules;
+        }
+
         if (HasIncompatibleChooseArgs)
         {
             return Release.Luminous;
@@ -43,7 +50,8 @@ public sealed partial record CrushMap
         Rules.Any(rule => rule is not null && rule.Steps.Any(step => wanted(step.Operation)));
 
     private string MinimumRelease(bool needsJewel) =>
-        needsJewel ? "jewel"
+        HasMsrRules ? "squid"
+        : needsJewel ? "jewel"
         : HasStraw2 ? "hammer"
         : Tunables.ChooseLeafVaryR != 0 ? "firefly"
         : Tunables.ChooseLeafDescendOnce != 0 || Tunables.NeedsBobtail ? "bobtail"

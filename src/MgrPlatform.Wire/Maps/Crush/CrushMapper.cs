@@ -34,7 +34,8 @@ public sealed class CrushMapper
     {
         for (var id = 0; id < _map.Rules.Count; id++)
         {
-            if (_map.Rules[id] is { } rule && rule.Ruleset == ruleset && rule.Type == type && rule.MinSize <= size && rule.MaxSize >= size)
+            if (_map.Rules[id] is { } rule && rule.Ruleset == ruleset && rule.PoolType == type
+                && rule.MinSize <= size && rule.MaxSize >= size)
             {
                 return id;
             }
@@ -55,6 +56,11 @@ public sealed class CrushMapper
 
         var choices = _choices.GetValueOrDefault(chooseArgs) ?? _choices.GetValueOrDefault(CrushMap.CompatChooseArgs);
         var selection = new CrushSelection(_map, input, weights, choices);
+        if (steps.IsMsr)
+        {
+            return new MsrSelection(_map, selection, count).Place(steps);
+        }
+
         var tunables = _map.Tunables;
         var tries = new CrushSelection.Tries(
             (int)tunables.ChooseTotalTries + 1,

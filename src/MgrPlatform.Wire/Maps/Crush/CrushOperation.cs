@@ -16,4 +16,7 @@ public enum CrushOperation : uint
     SetChooseLocalFallbackTries = 11,
     SetChooseLeafVaryR = 12,
     SetChooseLeafStable = 13,
+    SetMsrDescents = 14,
+    SetMsrCollisionTries = 15,
+    ChooseMsr = 16,
 }

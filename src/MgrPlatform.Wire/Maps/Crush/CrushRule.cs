@@ -4,10 +4,18 @@ namespace MgrPlatform.Wire.Maps.Crush;
 
 /// <summary>A rule by which data is placed.</summary>
 /// <param name="Ruleset">Dead since Luminous; equal to the rule's id.</param>
-/// <param name="Type">1 replicated, 3 erasure coded.</param>
+/// <param name="Type">1 replicated, 3 erasure coded; 4 and 5 the same with multi-step retry.</param>
 public sealed record CrushRule(byte Ruleset, byte Type, byte MinSize, byte MaxSize, IReadOnlyList<CrushStep> Steps) : IWireType<CrushRule>
 {
+    public const byte MsrFirst = 4;
+    public const byte MsrIndependent = 5;
+
     public static int MinimumSize => 8;
+
+    public bool IsMsr => Type is MsrFirst or MsrIndependent;
+
+    /// <summary>The type of the pools that it is for.</summary>
+    public int PoolType => Type switch { MsrFirst => 1, MsrIndependent => 3, _ => Type };
 
     public static CrushRule Decode(ref WireReader reader)
     {

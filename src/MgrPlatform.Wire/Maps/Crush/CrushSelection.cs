@@ -216,6 +216,22 @@ internal sealed class CrushSelection(
         return leaves[position] != None;
     }
 
+    /// <summary>Down to the first item of a type, or to a device; <see cref="None"/> if the way ends before.</summary>
+    public int Descend(CrushBucket top, int type, int attempt, int position)
+    {
+        for (var bucket = top; bucket is { Items.Count: > 0 };)
+        {
+            var item = CrushDraw.Pick(bucket, input, attempt, ChoiceOf(bucket), position);
+            bucket = BucketOf(item);
+            if (item >= 0 || bucket?.Type == type)
+            {
+                return item;
+            }
+        }
+
+        return None;
+    }
+
     private static void Settle(Span<int> items)
     {
         foreach (ref var item in items)
@@ -244,7 +260,7 @@ internal sealed class CrushSelection(
 
     private CrushChooseArg? ChoiceOf(CrushBucket bucket) => choices?.GetValueOrDefault((uint)(-1 - bucket.Id));
 
-    private bool IsOut(int device)
+    public bool IsOut(int device)
     {
         if (device >= weights.Count || weights[device] == 0)
         {

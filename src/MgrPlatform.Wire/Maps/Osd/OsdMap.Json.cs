@@ -44,14 +44,11 @@ public sealed partial record OsdMap
     /// <summary>The oldest release whose clients find objects by this map.</summary>
     public Release MinimumClient()
     {
-        if (Client.PgUpmapPrimaries.Count > 0)
-        {
-            return Release.Reef;
-        }
-
-        return Client.PgUpmap.Count > 0 || Client.PgUpmapItems.Count > 0
-            ? Release.Luminous
-            : (Client.Crush ?? new CrushMap()).MinimumClient();
+        var byCrush = (Client.Crush ?? new CrushMap()).MinimumClient();
+        var byUpmaps = Client.PgUpmapPrimaries.Count > 0 ? Release.Reef
+            : Client.PgUpmap.Count > 0 || Client.PgUpmapItems.Count > 0 ? Release.Luminous
+            : Release.Unknown;
+        return byCrush > byUpmaps ? byCrush : byUpmaps;
     }
 
     private void DumpHead(Utf8JsonWriter json, Release release)

@@ -43,6 +43,17 @@ public sealed class WholeCrushMapTests
     }
 
     [Fact]
+    public void Multi_step_retry_is_refused_in_a_map_and_by_a_profile()
+    {
+        var map = Current();
+        string[] profile = ["crush-osds-per-failure-domain=2"];
+        Run(new { prefix = "osd erasure-code-profile set", name = "wide", profile });
+
+        Refuse("these monitors cannot", map with { Rules = [.. map.Rules, new CrushRule(1, CrushRule.MsrIndependent, 1, 100, [])] });
+        Assert.Equal(-95, _client.Run(new { prefix = "osd crush rule create-erasure", name = "wide", profile = "wide" }).Code);
+    }
+
+    [Fact]
     public void A_map_that_somebody_has_changed_since_is_kept()
     {
         var version = Version;

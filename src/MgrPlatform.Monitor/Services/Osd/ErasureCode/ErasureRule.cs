@@ -11,6 +11,13 @@ internal static class ErasureRule
     /// <returns>The map with the rule, and the rule's id.</returns>
     public static (CrushMap Map, int Rule) Add(CrushMap map, string name, ErasureCodeProfile profile)
     {
+        if (profile.Parameters.GetValueOrDefault("crush-osds-per-failure-domain") is not (null or "" or "0" or "1"))
+        {
+            throw new CommandException(
+                Errno.NotSupported,
+                "crush-osds-per-failure-domain needs an MSR rule, which these monitors do not make: give the pool a rule of your own");
+        }
+
         var (root, domain, className) = profile.Place;
         RequireClass(map, className);
         var places = profile.Code.Placement;

@@ -1,0 +1,109 @@
+namespace MgrPlatform.Wire.Maps.Crush;
+
+/// <summary>
+/// One placement by a multi-step retry rule (19.2). Each step divides its positions among the items that it draws, and a position that
+/// stays empty is tried again from the root: so it can leave a host whose devices are all out.
+/// </summary>
+internal sealed class MsrSelection(CrushMap map, CrushSelection selection, int count)
+{
+    /// <summary>Of descents and of draws alike. A map has tunables for both, but an OSD map does not carry them.</summary>
+    public const int DefaultTries = 100;
+
+    private readonly OrderedDictionary<int, int> _deviceAt = [];
+
+    // An item serves one share of its parent's positions; shares are named by their first position.
+    private readonly Dictionary<(int Level, int Parent, int Item), int> _shareOf = [];
+    private int _draws = DefaultTries;
+
+    /// <returns>Nothing for a rule that is not settings, then blocks of <c>take</c>, <c>choosemsr</c>… and <c>emit</c>.</returns>
+    public int[] Place(CrushRule rule)
+    {
+        ReadOnlySpan<CrushStep> steps = [.. rule.Steps];
+        var descents = DefaultTries;
+        for (; steps is [{ Operation: CrushOperation.SetMsrDescents or CrushOperation.SetMsrCollisionTries } set, ..]; steps = steps[1..])
+        {
+            (descents, _draws) = set.Operation == CrushOperation.SetMsrDescents ? (set.First, _draws) : (descents, set.First);
+        }
+
+        for (var from = 0; !steps.IsEmpty;)
+        {
+            var emit = 1;
+            while (emit < steps.Length && steps[emit] is { Operation: CrushOperation.ChooseMsr, First: >= 0 })
+            {
+                emit++;
+            }
+
+            if (steps[0].Operation != CrushOperation.Take || map.BucketOf(steps[0].First) is not { } root
+                || emit == 1 || steps[emit..] is not [{ Operation: CrushOperation.Emit }, ..])
+            {
+                return [];
+            }
+
+            var levels = steps[1..emit];
+            var to = Math.Min(count, from + Width(levels));
+            for (var descent = 0; descent < descents && !IsFilled(from, to); descent++)
+            {
+                Divide(root, levels, from, to, descent);
+            }
+
+            from = to;
+            steps = steps[(emit + 1)..];
+        }
+
+        return rule.Type == CrushRule.MsrFirst
+            ? [.. _deviceAt.Values]
+            : [.. Enumerable.Range(0, count).Select(position => _deviceAt.GetValueOrDefault(position, CrushSelection.None))];
+    }
+
+    private void Divide(CrushBucket parent, ReadOnlySpan<CrushStep> levels, int from, int to, int descent)
+    {
+        var width = Width(levels[1..]);
+        List<(int, int, int)> fruitless = [];
+        for (var (index, share) = (0, from); share < to; index++, share += width)
+        {
+            var end = Math.Min(to, share + width);
+            for (var draw = 0; draw < _draws && !IsFilled(share, end); draw++)
+            {
+                var item = selection.Descend(parent, levels[0].Second, (((descent * count) + index) << 16) + draw, index);
+                var claim = (levels.Length, from, item);
+                if (_shareOf.GetValueOrDefault(claim, share) != share)
+                {
+                    continue;
+                }
+
+                if (levels is [{ Second: 0 }] && item >= 0 && !selection.IsOut(item))
+                {
+                    (_shareOf[claim], _deviceAt[share]) = (share, item);
+                }
+                else if (levels.Length > 1 && map.BucketOf(item) is { } bucket)
+                {
+                    var before = _deviceAt.Count;
+                    Divide(bucket, levels[1..], share, end, descent);
+                    if (_shareOf.TryAdd(claim, share) && _deviceAt.Count == before)
+                    {
+                        fruitless.Add(claim);
+                    }
+                }
+
+                break;
+            }
+        }
+
+        // Not sooner: the other shares must draw the same whether this one's devices are out or in.
+        fruitless.ForEach(claim => _shareOf.Remove(claim));
+    }
+
+    /// <summary>How many positions these steps fill.</summary>
+    private int Width(ReadOnlySpan<CrushStep> levels)
+    {
+        var width = 1L;
+        foreach (var level in levels)
+        {
+            width = Math.Min(count, width * (level.First == 0 ? count : level.First));
+        }
+
+        return (int)width;
+    }
+
+    private bool IsFilled(int from, int to) => Enumerable.Range(from, to - from).All(_deviceAt.ContainsKey);
+}
