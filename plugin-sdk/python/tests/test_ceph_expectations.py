@@ -123,7 +123,7 @@ class Probe(unittest.TestCase):
 
     def test_the_hosts_limits_are_not_among_a_modules_options(self) -> None:
         options = {"interval": {}, "memory_mib": {}, "command_deadline_s": {}}
-        self.cluster.documents["mgr_map"] = {"available_modules": [{"name": "telemetry", "module_options": options}]}
+        self.cluster.set_document("mgr_map", {"available_modules": [{"name": "telemetry", "module_options": options}]})
         self.assertEqual(self.ask("list(self.get('mgr_map')['available_modules'][0]['module_options'])"), ("['interval']", ""))
 
     def test_a_health_check_of_unknown_severity_does_not_hide_the_others(self):

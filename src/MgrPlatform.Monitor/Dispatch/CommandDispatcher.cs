@@ -5,6 +5,7 @@ using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services;
 using MgrPlatform.Monitor.Services.Mgr;
 using MgrPlatform.Monitor.Services.Monmap;
+using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Wire.Messages.Commands;
 using MgrPlatform.Wire.Messages.Mon;
@@ -231,8 +232,14 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
         json,
         isTell
             ? CommandCatalog.MonitorTell.Declarations
-            : monitor.Service<MgrService>().ManagerCommands.Select(CommandDeclaration.From).Concat(CommandCatalog.Monitor.Declarations),
+            : monitor.Service<MgrService>().ManagerCommands.Select(CommandDeclaration.From).Concat(Offered()),
         isFull: !isTell));
+
+    private IEnumerable<CommandDeclaration> Offered()
+    {
+        var required = monitor.Service<OsdMapService>().Map.Daemons.RequireOsdRelease;
+        return CommandCatalog.Monitor.Declarations.Select(command => LaterPoolSettings.Offer(command, required));
+    }
 
     private static CommandCall Call(MonitorSession session, IReadOnlyList<string> words, ReadOnlyMemory<byte> input) =>
         words.Count == 0

@@ -74,9 +74,9 @@ internal sealed class PoolSetCommands(OsdMapService service)
     private PgPool? Changed(long id, PgPool pool, string variable, string value, bool isConfirmed)
     {
         Refuse.If(
-            Since(variable) > Pending.OsdRelease,
+            LaterPoolSettings.Since(variable) > Pending.OsdRelease,
             Errno.Invalid,
-            $"{variable} needs newer OSDs: upgrade them, then 'ceph osd require-osd-release {Since(variable).ToName()}'");
+            $"{variable} needs newer OSDs: upgrade them, then 'ceph osd require-osd-release {LaterPoolSettings.Since(variable).ToName()}'");
         if (PoolFlagSettings.Bits.ContainsKey(variable))
         {
             return PoolFlagSettings.Set(service, id, variable, IsTrue(value), isConfirmed);
@@ -332,7 +332,8 @@ internal sealed class PoolSetCommands(OsdMapService service)
         {
             foreach (var shown in Shown)
             {
-                if (Since(shown) <= service.Map.Daemons.RequireOsdRelease && Applies(pool, shown) && ValueOf(pool, shown) is { } value)
+                if (LaterPoolSettings.Since(shown) <= service.Map.Daemons.RequireOsdRelease
+                    && Applies(pool, shown) && ValueOf(pool, shown) is { } value)
                 {
                     values.Add((shown, value));
                 }
@@ -356,14 +357,6 @@ internal sealed class PoolSetCommands(OsdMapService service)
     private static bool Applies(PgPool pool, string variable) => TierSettings.Names.Contains(variable)
         ? pool.TierOf >= 0
         : pool.Type == PoolType.Erasure || variable is not ("erasure_code_profile" or "allow_ec_overwrites" or "allow_ec_optimizations");
-
-    private static Release Since(string variable) => variable switch
-    {
-        "eio" => Release.Quincy,
-        "read_ratio" => Release.Squid,
-        "allow_ec_optimizations" => Release.Tentacle,
-        _ => default,
-    };
 
     private object? ValueOf(PgPool pool, string variable)
     {

@@ -24,6 +24,8 @@ public sealed class LaterPoolSettingsTests
 
     private OsdMapService Service => _cluster.Leader.Context.Service<OsdMapService>();
 
+    private string Offered() => _admin.Run(new { prefix = CommandDescriptions.Prefix }).Output;
+
     [Theory]
     [InlineData("plain", "eio", "true")]
     [InlineData("plain", "read_ratio", "70")]
@@ -32,8 +34,10 @@ public sealed class LaterPoolSettingsTests
     {
         Assert.Matches("require-osd-release", _admin.Type($"osd pool set {pool} {name} {value}", Errno.Invalid));
         Assert.DoesNotMatch(name, _admin.Type($"osd pool get {pool} all"));
+        Assert.DoesNotContain($"|{name}", Offered(), StringComparison.Ordinal);
         _admin.TypeAll(Upgrade, $"osd pool set {pool} {name} {value}");
 
+        Assert.Contains($"|{name}", Offered(), StringComparison.Ordinal);
         Assert.Matches($"{name}: {value}", _admin.Type($"osd pool get {pool} all"));
     }
 
