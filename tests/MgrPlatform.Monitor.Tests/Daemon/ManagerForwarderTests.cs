@@ -57,6 +57,26 @@ public sealed class ManagerForwarderTests
     }
 
     [Fact]
+    public void One_that_waits_too_long_is_a_slow_operation_until_it_is_answered()
+    {
+        Activate("x", 6800);
+        var admin = _cluster.Connect("a");
+        admin.TypeAll("config set mon mon_op_complaint_time 8");
+        string Health() => admin.Run("health", "detail", "detail").Output;
+
+        _cluster.Connect(Peon).Ask("pg stat");
+        _cluster.Pass(TimeSpan.FromSeconds(7));
+        Assert.DoesNotContain("SLOW_OPS", Health(), StringComparison.Ordinal);
+
+        _cluster.Pass(TimeSpan.FromSeconds(12));
+        Assert.Matches(@"SLOW_OPS: 1 slow ops, oldest one blocked for \d+ sec, mon.c has slow ops\n.*tell mon.c ops", Health());
+
+        Answer(Monitor.ToManager[^1], 0, "", "");
+        _cluster.Pass(TimeSpan.FromSeconds(12));
+        Assert.DoesNotContain("SLOW_OPS", Health(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void They_wait_for_a_manager_and_are_sent_again_to_the_next_one()
     {
         var client = _cluster.Connect(Peon);

@@ -22,14 +22,14 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
     private IReadOnlyDictionary<string, HealthCheck> _leaderChecks = new SortedDictionary<string, HealthCheck>();
     private SortedDictionary<string, string> _logged = new(StringComparer.Ordinal);
     private string? _loggedStatus;
-    private StoreSpace _space = StoreSpace.Unknown;
+    private MemberReport _own = new(StoreSpace.Unknown, default);
 
-    /// <summary>By name, what the members of our quorum have told us, the leader, of their stores.</summary>
-    private readonly SortedDictionary<string, StoreSpace> _spaces = new(StringComparer.Ordinal);
+    /// <summary>By name, what the members of our quorum have told us, the leader, of themselves.</summary>
+    private readonly SortedDictionary<string, MemberReport> _members = new(StringComparer.Ordinal);
 
     public IReadOnlyDictionary<string, HealthMute> Mutes { get; private set; } = new SortedDictionary<string, HealthMute>();
 
-    public override IReadOnlyList<MonitorCommand> Commands => [.. HealthCommands.Of(this), .. MemberSpace.Of(Monitor, _spaces)];
+    public override IReadOnlyList<MonitorCommand> Commands => [.. HealthCommands.Of(this), .. MemberReport.Of(Monitor, _members)];
 
     internal MonitorContext Context => Monitor;
 
@@ -42,7 +42,10 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
         foreach (var (code, check) in Monitor.PaxosServices.Where(service => service != this)
             .SelectMany(static service => service.HealthChecks))
         {
-            all[code] = check;
+            // SLOW_OPS comes from the monitors and from the manager: neither may hide the other.
+            all[code] = all.TryGetValue(code, out var other)
+                ? check with { Detail = [.. check.Detail, .. other.Detail], Count = check.Count + other.Count }
+                : check;
         }
 
         HealthSwitches.Apply(all, Monitor.Config);
@@ -61,16 +64,23 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
     /// </summary>
     internal void Measured(StoreSpace space)
     {
-        _space = space;
-        ReportSpace();
+        _own = new MemberReport(space, SlowOperations.Of(Monitor));
+        Report();
     }
 
-    public override void OnActive() => ReportSpace();
+    public override void OnActive() => Report();
 
-    public override void OnRestart() => _spaces.Clear();
+    public override void OnRestart() => _members.Clear();
 
     public override void Tick()
     {
+        // Their age alone can wait for the next measurement: each change of a check is a commit and a line in the log.
+        if (SlowOperations.Of(Monitor) is var slow && slow.Count != _own.Slow.Count)
+        {
+            _own = _own with { Slow = slow };
+            Report();
+        }
+
         if (!IsWriteable)
         {
             return;
@@ -148,20 +158,20 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
         : check.Summary != mute.Summary ? "summary changed"
         : null;
 
-    private void ReportSpace()
+    private void Report()
     {
         if (Monitor.IsLeader)
         {
-            _spaces[Monitor.Name] = _space;
+            _members[Monitor.Name] = _own;
         }
         else if (Monitor.LeaderName is { } leader)
         {
-            Monitor.SendToMonitor(leader, MemberSpace.Report(Monitor, _space));
+            Monitor.SendToMonitor(leader, _own.ToCommand(Monitor));
         }
     }
 
     private SortedDictionary<string, HealthCheck> OwnChecks() =>
-        MonitorChecks.Of(Monitor, _spaces, Monitor.Service<TimeCheck.TimeCheckService>(), _versions);
+        MonitorChecks.Of(Monitor, _members, Monitor.Service<TimeCheck.TimeCheckService>(), _versions);
 
     private void LogChanges()
     {

@@ -9,12 +9,17 @@ namespace MgrPlatform.Monitor.Services.Health;
 internal static class MonitorChecks
 {
     public static SortedDictionary<string, HealthCheck> Of(
-        MonitorContext monitor, IReadOnlyDictionary<string, StoreSpace> spaces, TimeCheckService clocks, VersionCheck versions)
+        MonitorContext monitor, IReadOnlyDictionary<string, MemberReport> members, TimeCheckService clocks, VersionCheck versions)
     {
         var checks = new SortedDictionary<string, HealthCheck>(StringComparer.Ordinal);
         AddMissing(monitor, checks);
-        AddSpace(monitor, spaces, checks);
+        AddSpace(monitor, members, checks);
         AddSkew(monitor, clocks, checks);
+        if (SlowOperations.Check(members) is { } slow)
+        {
+            checks["SLOW_OPS"] = slow;
+        }
+
         if (versions.Find() is { } old)
         {
             checks["DAEMON_OLD_VERSION"] = old;
@@ -49,7 +54,7 @@ internal static class MonitorChecks
     }
 
     private static void AddSpace(
-        MonitorContext monitor, IReadOnlyDictionary<string, StoreSpace> spaces, SortedDictionary<string, HealthCheck> checks)
+        MonitorContext monitor, IReadOnlyDictionary<string, MemberReport> members, SortedDictionary<string, HealthCheck> checks)
     {
         var options = monitor.Options;
         Add("MON_DISK_CRIT", HealthSeverity.Error, "very low on available space", Available, space =>
@@ -65,14 +70,14 @@ internal static class MonitorChecks
 
         void Add(string code, HealthSeverity severity, string what, Func<StoreSpace, string> detail, Func<StoreSpace, bool> isWrong)
         {
-            var found = spaces.Where(member => isWrong(member.Value)).ToList();
+            var found = members.Where(member => isWrong(member.Value.Space)).ToList();
             if (found.Count > 0)
             {
                 var (plural, verb) = found.Count == 1 ? ("", "is") : ("s", "are");
                 checks[code] = new HealthCheck(
                     severity,
                     $"mon{plural} {string.Join(',', found.Select(static member => member.Key))} {verb} {what}",
-                    [.. found.Select(member => $"mon.{member.Key} {detail(member.Value)}")],
+                    [.. found.Select(member => $"mon.{member.Key} {detail(member.Value.Space)}")],
                     found.Count);
             }
         }

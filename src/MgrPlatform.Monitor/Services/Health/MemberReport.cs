@@ -1,0 +1,41 @@
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Monitor.Store;
+using MgrPlatform.Wire.Messages.Commands;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Monitor.Services.Health;
+
+/// <summary>What a member tells the leader of its own health: a command among monitors, hidden from clients.</summary>
+internal sealed record MemberReport(StoreSpace Space, SlowOperations Slow)
+{
+    /// <summary>Members of 0.1.0 know it by this name, and neither send nor read more than the space.</summary>
+    private const string Prefix = "mon space";
+
+    public MMonCommand ToCommand(MonitorContext monitor) => new(0, monitor.Fsid, [
+        new JsonObject
+        {
+            ["prefix"] = Prefix, ["rank"] = monitor.Rank, ["store"] = Space.StoreBytes, ["disk"] = Space.DiskBytes,
+            ["available"] = Space.AvailableBytes, ["slow"] = Slow.Count, ["oldest"] = Slow.OldestSeconds,
+        }.ToJsonString(),
+    ]);
+
+    public static IReadOnlyList<MonitorCommand> Of(MonitorContext monitor, IDictionary<string, MemberReport> members) =>
+        new CommandHandlers().Write(Prefix, call => Take(monitor, members, call)).Commands;
+
+    private static CommandOutcome Take(MonitorContext monitor, IDictionary<string, MemberReport> members, CommandCall call)
+    {
+        var told = call.Arguments;
+        var rank = told.Integer("rank");
+        if (call.Session.Type != EntityType.Monitor || !monitor.Quorum.Contains((int)rank))
+        {
+            throw new CommandException(Errno.AccessDenied, "access denied");
+        }
+
+        members[monitor.MonMap.Ranks[(int)rank]] = new MemberReport(
+            new StoreSpace(told.Integer("store"), told.Integer("disk"), told.Integer("available")),
+            new SlowOperations(told.FindInteger("slow") ?? 0, told.FindInteger("oldest") ?? 0));
+        return CommandOutcome.Answer(CommandResult.Done);
+    }
+}
