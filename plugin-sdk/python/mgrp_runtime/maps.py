@@ -8,8 +8,10 @@ from __future__ import annotations
 
 import copy
 import errno
+import functools
 import logging
 
+from . import read_balance
 from .errors import HostError
 from .host import current
 
@@ -18,6 +20,7 @@ if TYPE_CHECKING:
     from typing import Any, Dict, Iterable, List, Optional, Tuple
 
 _FIXED = 65536.0  # weights of the crush map are 16.16 fixed point
+_BEFORE_PRIMARIES = ("pacific", "quincy")
 
 
 def _is_missing(error: HostError) -> bool:
@@ -47,6 +50,8 @@ class Draft:
         self.compat_weights: "Dict[int, float]" = {}
         self.upmap_items: "Dict[str, List[Tuple[int, int]]]" = {}
         """All exceptions of a placement group; none where it loses them."""
+        self.primaries: "Dict[str, int]" = {}
+        """By placement group. They move no data, so the host need not know them."""
 
     def joined(self, later: "Draft") -> "Draft":
         both = Draft()
@@ -54,6 +59,7 @@ class Draft:
             both.weights.update(draft.weights)
             both.compat_weights.update(draft.compat_weights)
             both.upmap_items.update(draft.upmap_items)
+            both.primaries.update(draft.primaries)
         return both
 
     def params(self) -> "Dict[str, Any]":
@@ -80,6 +86,8 @@ class BasePyOSDMapIncremental:
             "new_pg_temp": [], "primary_temp": [], "new_pg_upmap": [], "old_pg_upmap": [],
             "new_pg_upmap_items": [_upmap(group, pairs) for group, pairs in items if pairs],
             "old_pg_upmap_items": [group for group, pairs in items if not pairs],
+            **({} if current().release in _BEFORE_PRIMARIES else
+               {"new_pg_upmap_primaries": _primaries(self._draft.primaries), "old_pg_upmap_primaries": []}),
         }
 
     def _set_osd_reweights(self, weightmap: "Dict[int, float]") -> None:
@@ -103,7 +111,24 @@ class BasePyOSDMap:
         return self._document.get("crush_version", 0)
 
     def _dump(self) -> "Dict[str, Any]":
-        return self._document
+        if current().release in _BEFORE_PRIMARIES or "pools" not in self._document:
+            return self._document
+        return dict(self._document, pools=[
+            read_balance.ScoredPool(pool, functools.partial(self._read_balance, pool)) if read_balance.has_score(pool) else pool
+            for pool in self._document["pools"]])
+
+    def _read_balance(self, pool: "Any") -> "Dict[str, Any]":
+        crush = BasePyCRUSH(self._crush())
+        takes = _takes(rule for rule in self._crush().get("rules", ()) if rule["rule_id"] == pool["crush_rule"])
+        weights: "Dict[int, float]" = {}
+        for take in takes:
+            for osd, share in crush._get_take_weight_osd_map(take)["weights"].items():
+                weights[int(osd)] = weights.get(int(osd), 0.0) + share / len(takes)
+        kind = {} if current().release == "reef" else {"score_type": "Fair distribution"}
+        return {**kind, **read_balance.score(pool, self._placement(pool["pool"]), weights, self._affinities())}
+
+    def _affinities(self) -> "Dict[int, float]":
+        return {osd["osd"]: osd.get("primary_affinity", 1.0) for osd in self._document.get("osds", ())}
 
     def _new_incremental(self) -> "Any":
         return _face("OSDMapIncremental", BasePyOSDMapIncremental)(self._get_epoch() + 1)
@@ -119,6 +144,9 @@ class BasePyOSDMap:
         if inc._draft.upmap_items:
             kept = [upmap for upmap in document.get("pg_upmap_items", ()) if upmap["pgid"] not in inc._draft.upmap_items]
             document["pg_upmap_items"] = kept + inc._dump()["new_pg_upmap_items"]
+        if inc._draft.primaries:
+            before = {entry["pgid"]: entry["primary_osd"] for entry in document.get("pg_upmap_primaries", ())}
+            document["pg_upmap_primaries"] = _primaries({**before, **inc._draft.primaries})
         changed = type(self)(document, self._crush(), self._draft.joined(inc._draft))
         changed._base_epoch = self._base_epoch
         return changed
@@ -160,23 +188,48 @@ class BasePyOSDMap:
         return plan["moves"]
 
     def _balance_primaries(self, pool_id: int, inc: "Any") -> int:
-        return _proposes_nothing("balance_primaries", "modules outside ceph-mgr cannot balance primaries yet")
+        if not any(pool["pool"] == pool_id and read_balance.has_score(pool) for pool in self._document.get("pools", ())):
+            return 0
+        try:
+            groups = self._placement(pool_id)
+        except NotImplementedError as e:
+            return _proposes_nothing("balance_primaries", str(e))
+        moving = {seed for seed in range(len(groups)) if _group(pool_id, seed) in inc._draft.upmap_items}
+        plan = read_balance.plan(groups, self._affinities(), moving)
+        inc._draft.primaries.update({_group(pool_id, seed): osd for seed, osd in plan.items()})
+        return len(plan)
 
     def _map_pool_pgs_up(self, poolid: int) -> "Dict[str, List[int]]":
-        return {"%d.%x" % (poolid, seed): group["up"] for seed, group in enumerate(self._placement(poolid))}
+        return {_group(poolid, seed): group["up"] for seed, group in enumerate(self._placement(poolid))}
 
     def _pg_to_up_acting_osds(self, pool_id: int, ps: int) -> "Dict[str, Any]":
         return self._placement(pool_id, ps)[0]
 
     def _placement(self, pool: int, seed: "Optional[int]" = None) -> "List[Dict[str, Any]]":
         try:
-            return current().placement(pool, self._draft.params(), seed, self._base_epoch)
+            groups = current().placement(pool, self._draft.params(), seed, self._base_epoch)
+            return [_led_by(self._draft.primaries.get(_group(pool, number)), group) for number, group in enumerate(groups, seed or 0)]
         except HostError as e:
             if e.errno == errno.ENOENT:
                 return [] if seed is None else [{"up": [], "up_primary": -1, "acting": [], "acting_primary": -1}]
             if _is_missing(e):
                 raise NotImplementedError("where placement groups lie is not known here: %s" % e) from None
             raise
+
+
+def _group(pool: int, seed: int) -> str:
+    return "%d.%x" % (pool, seed)
+
+
+def _led_by(osd: "Optional[int]", group: "Dict[str, Any]") -> "Dict[str, Any]":
+    if osd not in group["up"] or group["up"] != group["acting"]:
+        return group
+    osds = [{osd: group["up"][0], group["up"][0]: osd}.get(other, other) for other in group["up"]]
+    return {"up": osds, "up_primary": osd, "acting": list(osds), "acting_primary": osd}
+
+
+def _primaries(primaries: "Dict[str, int]") -> "List[Dict[str, Any]]":
+    return [{"pgid": group, "primary_osd": osd} for group, osd in sorted(primaries.items())]
 
 
 def _upmap(group: str, pairs: "Iterable[Tuple[int, int]]") -> "Dict[str, Any]":

@@ -56,6 +56,19 @@ for new in "${@:2}"; do
 done
 
 [ "$release" = tentacle ] || exit 0
+step "the balancer scores primaries as the monitors do, and evens them out"
+soon of "$new" ceph osd set-require-min-compat-client reef
+of "$new" ceph osd pool create reads 32
+of "$new" ceph balancer off
+of "$new" ceph balancer mode read
+score() { of "$new" ceph osd pool ls detail | sed -n "s/.*'reads'.*read_balance_score //p"; }
+soon says '^[0-9]+ pgs: [0-9]+ active\+clean;' of "$new" ceph pg stat
+says '^1\.[0-9]?[1-9]' score
+soon says "read_balance_scores [^}]*'reads': $(score | sed 's/0$//')[,}]" of "$new" ceph balancer eval reads
+soon of "$new" ceph balancer optimize even reads
+of "$new" ceph balancer execute even
+says '^1.00$' score
+
 step "an MSR rule, which locks older clients out: our tool gets in, and modules see its groups where they are"
 soon of "$new" ceph osd set-require-min-compat-client squid --yes-i-really-mean-it
 of "$new" ceph osd erasure-code-profile set wide k=2 m=1 crush-num-failure-domains=1 crush-osds-per-failure-domain=3
