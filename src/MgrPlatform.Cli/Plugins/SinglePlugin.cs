@@ -29,8 +29,9 @@ internal static class SinglePlugin
         {
             await using var cluster = new LocalCluster(options with { Directory = folder.FullName }, say);
             await cluster.StartAsync(cancellationToken);
-            profile?.Keep();
-            await work(cluster);
+            var working = work(cluster);
+            profile?.Keep(); // While the module starts.
+            await working;
         }
         catch (Exception error) when (LocalCluster.Explain(error, folder.FullName) is { } explained)
         {

@@ -130,6 +130,6 @@ internal static partial class PluginScaffold
         name.Split('_', StringSplitOptions.RemoveEmptyEntries)
             .Select(static part => char.ToUpper(part[0], CultureInfo.InvariantCulture) + part[1..]));
 
-    [GeneratedRegex("^[a-z][a-z0-9_]{0,62}$", RegexOptions.NonBacktracking)]
+    [GeneratedRegex("^[a-z][a-z0-9_]{0,62}$")]
     private static partial Regex NamePattern();
 }

@@ -56,7 +56,7 @@ public static partial class ManifestReader
         }
     }
 
-    [GeneratedRegex("^[a-z][a-z0-9_]{0,62}$", RegexOptions.NonBacktracking)]
+    [GeneratedRegex("^[a-z][a-z0-9_]{0,62}$")]
     internal static partial Regex NamePattern();
 
     private sealed class Reader

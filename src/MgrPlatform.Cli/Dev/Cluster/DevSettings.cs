@@ -15,6 +15,9 @@ internal static class DevSettings
     /// </summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(5);
 
+    /// <summary>A start waits for seven epochs, one after the other.</summary>
+    private static readonly TimeSpan OsdProposeDelay = TimeSpan.FromMilliseconds(10);
+
     public static MonitorDaemonOptions Apply(MonitorDaemonOptions options)
     {
         foreach (var setting in Settings)
@@ -24,6 +27,6 @@ internal static class DevSettings
                 : throw new InvalidOperationException(error);
         }
 
-        return options.WithGrace(Grace);
+        return options.WithGrace(Grace) with { Monitor = options.Monitor with { OsdProposeDelay = OsdProposeDelay } };
     }
 }

@@ -251,8 +251,7 @@ public sealed class OsdMapService : PaxosService
         _pendingMetadataRemovals.Add(osd);
     }
 
-    /// <summary>The time between OSD epochs is for gathering: many OSDs boot and die together.</summary>
-    protected override TimeSpan ProposeDelay => TimeSpan.FromSeconds(0.05);
+    protected override TimeSpan ProposeDelay => Monitor.Options.OsdProposeDelay;
 
     protected override void UpdateFromStore()
     {

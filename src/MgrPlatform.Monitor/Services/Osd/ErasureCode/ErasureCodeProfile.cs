@@ -117,6 +117,7 @@ internal sealed partial record ErasureCodeProfile(ErasureCode Code, OrderedDicti
         return pairs;
     }
 
-    [GeneratedRegex("""([\w-]+)(?:=|"\s*:\s*"?)([^\s",}]*)""", RegexOptions.NonBacktracking)]
+    // A name is tried from its beginning only, which keeps the time linear.
+    [GeneratedRegex("""(?<![\w-])(?>([\w-]+))(?:=|"\s*:\s*"?)([^\s",}]*)""")]
     private static partial Regex Pair();
 }
