@@ -95,7 +95,8 @@ internal sealed class HostHealth(HostContext context, VersionWatch versions, Sha
                 && WasRestarted(module.Name, module.Status))
             .Select(module => (
                 module.Name,
-                $"Module '{module.Name}' was ended and restarted ({module.Status.Restarts} times in all): {module.Status.RestartReason}")));
+                $"Module '{module.Name}' has failed: {module.Status.RestartReason}; "
+                    + $"it was ended and restarted ({module.Status.Restarts} times in all)")));
         Add(checks, "MGR_MODULE_RELOAD", HealthSeverity.Warning, "have new code that does not load", states
             .Where(module => module.Status.ReloadProblem.Length > 0)
             .Select(module => (

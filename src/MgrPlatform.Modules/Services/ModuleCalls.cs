@@ -427,6 +427,11 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
             }
         }
 
-        agent.Fault(run, $"its serve failed: {message}");
+        // ceph-mgr's health begins with the exception's own words, and what watches Ceph's modules looks for them there.
+        agent.Fault(
+            run,
+            agent.Plugin is { IsCephPlugin: true } && message.Split(": ", 2) is [var type, { Length: > 0 } words]
+                ? $"{words} ({type} in its serve)"
+                : $"its serve failed: {message}");
     }
 }
