@@ -10,10 +10,20 @@ public sealed class OperatorSceneTests
     [Theory]
     [InlineData("modules")]
     [InlineData("queries")]
+    [InlineData("dashboard")]
     public async Task Cephs_own_modules_do_their_work(string scene)
     {
         ClusterFixture.Need(CephRelease.Pacific);
         await ShellScript.RunAsync($"tests/assets/manager/{scene}.sh", ShellScript.Mgrp);
+    }
+
+    [Theory]
+    [InlineData(CephRelease.Pacific)]
+    [InlineData(CephRelease.Tentacle)] // Debian's ceph-mgr 18.2.7 cannot load most of its modules.
+    public async Task What_Cephs_suite_expects_holds_under_both_managers(CephRelease release)
+    {
+        ClusterFixture.Need(release);
+        await ShellScript.RunAsync("tests/assets/manager/suite.sh", ShellScript.Mgrp, ".", CephInstallation.Of(release).Root);
     }
 
     [Theory]

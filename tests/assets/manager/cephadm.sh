@@ -1,32 +1,11 @@
 #!/bin/bash
 # cephadm.sh MGRP ROOT: cephadm of a chroot manages two hosts over SSH, and a standby's dashboard redirects. The hosts are network namespaces, in
 # which the container engine and systemd are scripts that have nothing to list. What is installed for this is gone afterwards.
-set -eu
-case ${STAGE:-} in
-  '') STAGE=install exec unshare --mount --pid --fork --kill-child --mount-proc "$0" "$@" ;;
-  install)
-    mount -t tmpfs none /mnt
-    dotnet=$(dirname "$(realpath "$(command -v dotnet)")")
-    mkdir /mnt/dotnet
-    mount --bind "$dotnet" /mnt/dotnet
-    export DOTNET_ROOT=/mnt/dotnet PATH=/mnt/dotnet:/usr/sbin:/usr/bin
-    for folder in var etc usr; do
-      mkdir /mnt/$folder /mnt/$folder.work
-      mount -t overlay -o "lowerdir=$2/$folder,upperdir=/mnt/$folder,workdir=/mnt/$folder.work" none /$folder
-    done
-    printf '#!/bin/sh\nexit 101\n' | install /dev/stdin /usr/sbin/policy-rc.d
-    mount -t tmpfs none /home
-    apt-get update -qq
-    DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends \
-      ceph-mgr-cephadm ceph-mgr-dashboard python3-asyncssh curl openssh-server iproute2 > /dev/null
-    STAGE=run unshare --net "$0" "$@"
-    exit ;;
-esac
-
+root=$2 packages='ceph-mgr-cephadm ceph-mgr-dashboard python3-asyncssh curl openssh-server'
+. "$(dirname "$0")/overlay.sh"
 . "$(dirname "$0")/common.sh"
 mount -t tmpfs none /run
 mkdir /run/sshd
-ip link set lo up
 stub() { printf '#!/bin/sh\n%s\n' "$2" | install /dev/stdin "/usr/local/sbin/$1"; }
 stub podman 'case "$*" in version*) echo 4.3.1 ;; inspect*) exit 1 ;; *"%u %g"*) echo 0 0 ;; *inventory*) echo "[]" ;; esac'
 stub systemctl 'case $1 in is-enabled) echo enabled ;; is-active) echo active ;; esac'

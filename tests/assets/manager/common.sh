@@ -23,10 +23,20 @@ cluster() {
     bash "$assets/ceph/real-cluster.sh" up "$work" "$1" "$2"
 }
 
-# manager NAME [MODULES [PYTHON]]; $first_plugins come before the modules
-manager() {
+manager_key() {
   mkdir -p "mgr.$1"
   [ -e "mgr.$1/keyring" ] || ceph auth get-or-create "mgr.$1" mon 'profile mgr' osd 'allow *' mds 'allow *' > "mgr.$1/keyring"
+}
+
+# as_ceph_mgr NAME: whatever has that name on the PATH.
+as_ceph_mgr() {
+  manager_key "$1"
+  ceph-mgr -i "$1" -k "$work/mgr.$1/keyring" 3>&-
+}
+
+# manager NAME [MODULES [PYTHON]]; $first_plugins come before the modules
+manager() {
+  manager_key "$1"
   "$mgrp" mgr run --id "$1" -c "$CEPH_CONF" -k "$work/mgr.$1/keyring" ${first_plugins:+--plugin-path "$first_plugins"} \
     --plugin-path "${2:-/usr/share/ceph/mgr}" --python "${3:-/usr/bin/python3}" >> "mgr.$1.out" 2>&1 &
   echo $! > "mgr.$1.pid"
