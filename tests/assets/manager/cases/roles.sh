@@ -42,8 +42,12 @@ check 'test_timeout test_standby_timeout test_timeout_nostandby'
 
 # Modules have a database in the cluster from 17.2 on.
 if [ -e /usr/lib/x86_64-linux-gnu/libcephsqlite.so ] && grep -q 'def open_db' /usr/share/ceph/mgr/mgr_module.py; then
-  database() { ceph device scrape-health-metrics && map '.active_clients[] | select(.name == "libcephsqlite").addrvec[0] | "\(.addr)/\(.nonce)"'; }
+  database() {
+    ceph device get-health-metrics disk > /dev/null &&
+      map '.active_clients[] | select(.name == "libcephsqlite").addrvec[0] | "\(.addr)/\(.nonce)"'
+  }
   steps() {
+    ceph device set-life-expectancy disk 2099-01-01
     soon says / database
     before=$(database)
     for address in $before; do ceph osd blocklist add "$address"; done
