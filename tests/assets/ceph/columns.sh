@@ -11,7 +11,8 @@ if [ -z "${SIDE:-}" ]; then
     $1 == "end" && $4 == "end" { whole = 1; next }
     { printf "%-5s %-5s %s%s\n", $1, $4, $2, $3 ? ": " $3 : ""
       n = split($2, _, " "); all += n; theirs += n * ($1 == "pass"); ours += n * ($4 == "pass")
-      wrong += $1 != "pass" || ($4 != "pass" && !$3) }
+      excused = $3 ~ /^Ceph/ ? 1 : $3 ? 4 : 0
+      wrong += ($1 != "pass" && excused != 1) || ($4 != "pass" && excused != 4) }
     END { printf "%-5d %-5d of %d\n", theirs, ours, all; exit wrong || !whole }'
   exit
 fi
@@ -27,12 +28,13 @@ refused() {
 shows() { says "$1" ceph "${@:2}"; }
 lacks() { local said; said=$(ceph "${@:2}") && ! [[ $said =~ $1 ]]; }
 
-# check FUNCTIONS [WHY OURS FAILS]: runs the function 'steps' that stands before it, and then the suite's 'tidy'.
+# check FUNCTIONS [WHY IT FAILS]: runs the function 'steps' that stands before it, and then the suite's 'tidy'.
+# A reason that begins with "Ceph" excuses that column, any other ours.
 check() {
   [[ $1 =~ $wanted ]] || return 0
   local result=pass
   steps > case.log 2>&1 3>&- &
-  wait $! || { result=FAIL; [ -n "${2:-}" ] || { echo "$SIDE, $1:"; tail -n 12 case.log; } >&2; }
+  wait $! || { result=FAIL; { echo "$SIDE, $1:"; tail -n 12 case.log; } >&2; }
   printf '%s\t%s\t%s\n' "$result" "$1" "${2:-}" >&3
   tidy
 }

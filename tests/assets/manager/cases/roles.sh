@@ -10,19 +10,27 @@ steps() {
 check 'test_file_sd_command prometheus.test_urls dashboard.test_urls'
 
 steps() {
-  old=$(in_charge) new=$(standby) metrics=$(uri prometheus) pages=$(uri dashboard)
+  old=$(in_charge) new=$(standby) pages=$(uri dashboard)
   ceph mgr fail "$old"
   soon says "^$old$" standby
   active "$new"
   says '^2$' jq 'map(.ceph_version | strings) | length' <(ceph mgr metadata)
-  soon says '200 OK.*Server: Ceph-Prometheus.*Content-Length: 0' web "${metrics}metrics"
-  says '200 OK' web "$metrics"
   soon says ':800' uri dashboard
   soon says "303 .*Location: $(uri dashboard)" web "$pages"
   ceph mgr fail "$new"
   active "$old"
 }
-check 'test_explicit_fail prometheus.test_standby dashboard.test_standby'
+check 'test_explicit_fail dashboard.test_standby'
+
+steps() {
+  port=9001
+  [ "$(standby)" = x ] || port=9002
+  soon says '200 OK.*Server: Ceph-Prometheus.*Content-Length: 0' web "http://127.0.0.1:$port/metrics"
+  says '200 OK' web "http://127.0.0.1:$port/"
+}
+why=
+! says tentacle ceph --version 2> /dev/null || why="Ceph 20.2.4 of Debian does not start a standby's prometheus"
+check prometheus.test_standby "$why"
 
 steps() {
   old=$(in_charge) new=$(standby)

@@ -25,13 +25,14 @@ steps() {
   ceph mgr module disable telegraf
   soon selftest remote
   for module in influx zabbix; do ceph mgr module disable "$module"; done
+  soon lacks influx health detail
 }
 check 'test_influx test_telegraf test_telemetry test_zabbix test_module_remote'
 
 steps() {
   for channel in cluster audit; do
     for level in info:INF security:SEC warning:WRN error:ERR; do
-      selftest cluster-log "$channel" "${level%:*}" "$level for $channel"
+      soon selftest cluster-log "$channel" "${level%:*}" "$level for $channel"
     done
     soon shows "INF. info:INF for $channel.*SEC. security.*WRN. warning.*ERR. error" log last 200 debug "$channel"
   done
