@@ -5,7 +5,7 @@
 old=${2:-$work/old/artifacts/bin/MgrPlatform.Cli/debug/mgrp}
 if [ -z "${2:-}" ]; then
   git -C "$assets/../.." archive --prefix old/ e35ee3b | tar -x
-  dotnet build old/src/MgrPlatform.Cli -p:RunAnalyzers=false --disable-build-servers > build.out
+  dotnet build -c Debug old/src/MgrPlatform.Cli -p:RunAnalyzers=false --disable-build-servers > build.out
 fi
 net=127.$((RANDOM % 250 + 1)).$((RANDOM % 250 + 1))
 printf '[global]\nmon_host = %s\nkeyring = %s\n' "v2:$net.1:3300,v2:$net.2:3300,v2:$net.3:3300" "$work/keyring" > ceph.conf
