@@ -77,6 +77,18 @@ public sealed class ManagerForwarderTests
     }
 
     [Fact]
+    public void A_complaint_time_that_is_no_time_ends_no_monitor()
+    {
+        var admin = _cluster.Connect("a");
+        var forced = new { prefix = "config set", who = "mon", name = "mon_op_complaint_time", value = "abc", force = true };
+        Assert.Equal(0, admin.Run(forced).Code);
+
+        _cluster.Pass(TimeSpan.FromSeconds(12));
+
+        Assert.All(_cluster.Monitors.Values, static monitor => Assert.True(monitor.IsRunning));
+    }
+
+    [Fact]
     public void They_wait_for_a_manager_and_are_sent_again_to_the_next_one()
     {
         var client = _cluster.Connect(Peon);
