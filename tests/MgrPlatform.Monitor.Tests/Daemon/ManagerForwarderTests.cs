@@ -76,12 +76,15 @@ public sealed class ManagerForwarderTests
         Assert.DoesNotContain("SLOW_OPS", Health(), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void A_complaint_time_that_is_no_time_ends_no_monitor()
+    [Theory]
+    [InlineData("mon_op_complaint_time", "abc")]
+    [InlineData("mon_op_complaint_time", "2m")]
+    [InlineData("mon_warn_older_version_delay", "abc")]
+    [InlineData("mon_warn_older_version_delay", "2m")]
+    public void No_text_that_is_forced_on_a_time_ends_a_monitor(string name, string value)
     {
         var admin = _cluster.Connect("a");
-        var forced = new { prefix = "config set", who = "mon", name = "mon_op_complaint_time", value = "abc", force = true };
-        Assert.Equal(0, admin.Run(forced).Code);
+        Assert.Equal(0, admin.Run(new { prefix = "config set", who = "mon", name, value, force = true }).Code);
 
         _cluster.Pass(TimeSpan.FromSeconds(12));
 

@@ -6,14 +6,9 @@ namespace MgrPlatform.Monitor.Services.Health;
 /// <summary>The commands that clients have waited for at one monitor for <c>mon_op_complaint_time</c> or longer.</summary>
 internal readonly record struct SlowOperations(long Count, long OldestSeconds)
 {
-    /// <summary>The option's default: <c>config set --force</c> stores any text.</summary>
-    private const double DefaultSeconds = 30;
-
     public static SlowOperations Of(MonitorContext monitor)
     {
-        var limit = double.TryParse(monitor.Config["mon_op_complaint_time"], CultureInfo.InvariantCulture, out var seconds)
-            ? seconds
-            : DefaultSeconds;
+        var limit = double.Parse(monitor.Config["mon_op_complaint_time"], CultureInfo.InvariantCulture);
         var now = monitor.Now.ToTimeSpan();
         var ages = monitor.Activity.Open.Select(operation => (now - operation.Begun.ToTimeSpan()).TotalSeconds)
             .TakeWhile(age => age >= limit)

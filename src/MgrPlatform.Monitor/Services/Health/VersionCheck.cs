@@ -16,9 +16,7 @@ internal sealed partial class VersionCheck(MonitorContext monitor)
 
     public HealthCheck? Find()
     {
-        var delay = double.TryParse(monitor.Config["mon_warn_older_version_delay"], CultureInfo.InvariantCulture, out var seconds)
-            ? seconds
-            : 0;
+        var delay = double.Parse(monitor.Config["mon_warn_older_version_delay"], CultureInfo.InvariantCulture);
         if ((monitor.Elapsed - _lookedAt).TotalSeconds >= Math.Min(delay, Interval.TotalSeconds))
         {
             (_lookedAt, _old) = (monitor.Elapsed, [.. monitor.PaxosServices.SelectMany(Behind)]);
