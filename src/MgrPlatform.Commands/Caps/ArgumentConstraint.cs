@@ -23,18 +23,24 @@ public sealed class ArgumentConstraint
     /// <summary>
     /// The whole argument must match. A pattern that cannot be run in linear time, or is none, matches nothing, as in Ceph.
     /// </summary>
+    /// <remarks>It is compiled when the first argument is held against it: that takes milliseconds, and most are never asked.</remarks>
     public static ArgumentConstraint Fits(string pattern)
     {
-        try
-        {
-            var regex = new Regex($@"\A(?:{pattern})\z", RegexOptions.NonBacktracking | RegexOptions.CultureInvariant);
-            return new ArgumentConstraint("regex " + pattern, regex.IsMatch);
-        }
-        catch (Exception error) when (error is ArgumentException or NotSupportedException)
-        {
-            return new ArgumentConstraint("regex " + pattern, static _ => false);
-        }
+        var regex = new Lazy<Regex?>(() => Compile(pattern));
+        return new ArgumentConstraint("regex " + pattern, text => regex.Value?.IsMatch(text) ?? false);
     }
 
     public bool Holds(string argument) => _matches(argument);
+
+    private static Regex? Compile(string pattern)
+    {
+        try
+        {
+            return new Regex($@"\A(?:{pattern})\z", RegexOptions.NonBacktracking | RegexOptions.CultureInvariant);
+        }
+        catch (Exception error) when (error is ArgumentException or NotSupportedException)
+        {
+            return null;
+        }
+    }
 }

@@ -7,9 +7,14 @@ namespace MgrPlatform.Monitor.Caps;
 /// <summary>Ceph's named sets of grants at the monitors.</summary>
 internal static class CapProfiles
 {
+    // A profile's grants are made for each message, and a pattern takes milliseconds to compile: all patterns stand here.
+    private static readonly ArgumentConstraint Capacity = ArgumentConstraint.Fits("osd_mclock_max_capacity_iops_(hdd|ssd)");
+    private static readonly ArgumentConstraint MirrorKey = ArgumentConstraint.Fits("rbd/mirror/[^/]+");
+    private static readonly ArgumentConstraint AddressWithNonce = ArgumentConstraint.Fits("[^/]+/[0-9]+");
+
     // RBD's caps for OSDs, as a bootstrap key may ask for them.
-    private const string RbdOsdCaps = @"([ ,]*profile(=|[ ]+)['""]?rbd[^ ,'""]*['""]?([ ]+pool(=|[ ]+)['""]?[^,'""]+['""]?)?)+";
-    private const string AddressWithNonce = "[^/]+/[0-9]+";
+    private static readonly ArgumentConstraint RbdOsdCaps =
+        ArgumentConstraint.Fits(@"([ ,]*profile(=|[ ]+)['""]?rbd[^ ,'""]*['""]?([ ]+pool(=|[ ]+)['""]?[^,'""]+['""]?)?)+");
 
     /// <summary>Empty for a name that is no profile.</summary>
     public static IEnumerable<CapGrant> Grants(string profile, EntityName name) => profile switch
@@ -18,10 +23,7 @@ internal static class CapProfiles
         "osd" =>
         [
             Of("osd", All), Of("mon", Read), Of("pg", Read | Write), Of("log", Write),
-            CapGrant.ForCommand(
-                "config set",
-                ("who", ArgumentConstraint.BeginsWith("osd.")),
-                ("name", ArgumentConstraint.Fits("osd_mclock_max_capacity_iops_(hdd|ssd)"))),
+            CapGrant.ForCommand("config set", ("who", ArgumentConstraint.BeginsWith("osd.")), ("name", Capacity)),
             .. Private(name),
         ],
         "mds" =>
@@ -44,8 +46,8 @@ internal static class CapProfiles
             "mds.", "allow profile mds", ("caps_osd", ArgumentConstraint.Is("allow rwx")), ("caps_mds", ArgumentConstraint.Is("allow")))],
         "bootstrap-mgr" => [.. Bootstrap("mgr.", "allow profile mgr")],
         "bootstrap-rgw" => [.. Bootstrap("client.rgw.", "allow rw", ("caps_osd", ArgumentConstraint.Is("allow rwx")))],
-        "bootstrap-rbd" => [.. Bootstrap("client.", "profile rbd", ("caps_osd", ArgumentConstraint.Fits(RbdOsdCaps)))],
-        "bootstrap-rbd-mirror" => [.. Bootstrap("client.", "profile rbd-mirror", ("caps_osd", ArgumentConstraint.Fits(RbdOsdCaps)))],
+        "bootstrap-rbd" => [.. Bootstrap("client.", "profile rbd", ("caps_osd", RbdOsdCaps))],
+        "bootstrap-rbd-mirror" => [.. Bootstrap("client.", "profile rbd-mirror", ("caps_osd", RbdOsdCaps))],
         "fs-client" => [Of("mon", Read), Of("mds", Read), Of("osd", Read), Of("pg", Read)],
         "cephfs-mirror" =>
         [
@@ -59,7 +61,7 @@ internal static class CapProfiles
         "rbd-mirror-peer" =>
         [
             .. Rbd(),
-            CapGrant.ForCommand("config-key get", ("key", ArgumentConstraint.Fits("rbd/mirror/[^/]+"))),
+            CapGrant.ForCommand("config-key get", ("key", MirrorKey)),
             CapGrant.ForCommand("config-key set", ("key", ArgumentConstraint.BeginsWith("rbd/mirror/peer/"))),
         ],
         _ when profile.StartsWith("rbd", StringComparison.Ordinal) => [.. Rbd()], // Also rbd-read-only: it breaks locks, too.
@@ -98,5 +100,5 @@ internal static class CapProfiles
 
     // To break the lock of a dead client: one address with its nonce, never a whole host.
     private static CapGrant Blocklisting(string command, string operation) => CapGrant.ForCommand(
-        "osd " + command, (operation, ArgumentConstraint.Is("add")), ("addr", ArgumentConstraint.Fits(AddressWithNonce)));
+        "osd " + command, (operation, ArgumentConstraint.Is("add")), ("addr", AddressWithNonce));
 }

@@ -68,6 +68,32 @@ public sealed class MonitorCapsTests
         Assert.Equal(isAllowed, MonitorCaps.Parse(caps).Allow(request));
     }
 
+    [Theory]
+    [InlineData("osd")]
+    [InlineData("rbd")]
+    [InlineData("rbd-mirror-peer")]
+    [InlineData("bootstrap-rbd")]
+    [InlineData("bootstrap-rbd-mirror")]
+    public void No_pattern_of_a_profile_is_compiled_again_for_a_request(string profile)
+    {
+        const int FarLessThanAPattern = 32 * 1024;
+        var caps = MonitorCaps.Parse($"profile {profile}");
+        var arguments = new Dictionary<string, string>
+        {
+            ["who"] = "osd.1", ["name"] = "x", ["key"] = "x", ["blocklistop"] = "add", ["addr"] = "x", ["entity"] = "client.x",
+            ["caps_mon"] = $"profile {profile.Replace("bootstrap-", "", StringComparison.Ordinal)}", ["caps_osd"] = "x",
+        };
+        foreach (var command in (string[])["config set", "config-key get", "osd blocklist", "auth get-or-create"])
+        {
+            var request = new CapRequest(Mgr, "none", command, CapPermissions.All, null) { Arguments = arguments };
+            Assert.False(caps.Allow(request));
+
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            caps.Allow(request);
+            Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, FarLessThanAPattern);
+        }
+    }
+
     [Fact]
     public void A_daemon_has_a_corner_of_the_key_value_store_to_itself()
     {
