@@ -190,6 +190,7 @@ public sealed partial class MonitorDaemon : IAsyncDisposable
         {
             Step(new MonitorInput.Started(_options.Hints));
             StepTimers();
+            Sync(); // What the start has written would wait for the first ping.
             TimeSpan? busySince = null;
             while (_exit is null && await WaitAsync())
             {
