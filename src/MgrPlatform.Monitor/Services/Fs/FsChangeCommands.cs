@@ -82,6 +82,7 @@ internal sealed class FsChangeCommands(FsMapService service)
         Mark(data, "data", name);
         TuneMetadata(metadata);
         Pending.Create(name, metadata, data, service.Options, (int?)call.Arguments.FindInteger("fscid"));
+        StandbyChoice.Apply(Pending); // As in Ceph: with a standby at hand a new file system is never without a server.
         return CommandOutcome.AfterCommit($"{BulkHint(data, dataName)}new fs with metadata pool {metadata} and data pool {data}");
     }
 

@@ -16,7 +16,6 @@ public sealed class FilesystemTests : MdsScenario
         Assert.Equal(MdsState.Standby, Map.Standbys[11].State);
 
         MakeFilesystem();
-        Leader.Pass(TimeSpan.FromSeconds(1));
         Assert.Equal(MdsState.Creating, Fs.Daemons[11].State);
         Assert.Equal(11ul, Fs.Up[0]);
 
