@@ -1,7 +1,7 @@
-using System.Text.Json;
 using System.Text.RegularExpressions;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Pg;
+using MgrPlatform.Wire.Maps;
 using MgrPlatform.Wire.Maps.Crush;
 
 namespace MgrPlatform.Manager.Commands;
@@ -25,20 +25,22 @@ internal static partial class UpgradeCheck
         var unknown = osds.FindAll(osd => versions.GetValueOrDefault($"{osd}") is null);
         var done = osds.FindAll(osd => versions.GetValueOrDefault($"{osd}") == wanted);
         var chosen = unknown.Count > 0 ? [] : Choose([.. osds.Except(done)], most == 0 ? long.MaxValue : most, context.Map);
-        var report = new
+        var report = call.Json(json =>
         {
-            ok_to_upgrade = chosen.Count > 0,
-            all_osds_upgraded = done.Count == osds.Count,
-            osds_in_crush_bucket = osds,
-            osds_ok_to_upgrade = chosen,
-            osds_upgraded = done,
-            bad_no_version = unknown,
-        };
-        var (errno, status) = report.ok_to_upgrade ? (0, "")
-            : report.all_osds_upgraded ? (0, $"all {osds.Count} osd(s) are running the new Ceph version({wanted})")
+            json.WriteStartObject();
+            json.WriteBoolean("ok_to_upgrade", chosen.Count > 0);
+            json.WriteBoolean("all_osds_upgraded", done.Count == osds.Count);
+            json.WriteNumbers("osds_in_crush_bucket", osds);
+            json.WriteNumbers("osds_ok_to_upgrade", chosen);
+            json.WriteNumbers("osds_upgraded", done);
+            json.WriteNumbers("bad_no_version", unknown);
+            json.WriteEndObject();
+        });
+        var (errno, status) = chosen.Count > 0 ? (0, "")
+            : done.Count == osds.Count ? (0, $"all {osds.Count} osd(s) are running the new Ceph version({wanted})")
             : unknown.Count > 0 ? (Errno.TryAgain, $"{unknown.Count} osds have unknown version; cannot draw any conclusions")
             : (Errno.Busy, $"unsafe to upgrade OSD(s) at this time: none of '{bucket}' may stop; 'ceph osd ok-to-stop' names the groups");
-        return OwnAnswer.Coded(-errno, (byte[])[.. call.Json(json => JsonSerializer.Serialize(json, report)).Span, (byte)'\n'], status);
+        return OwnAnswer.Coded(-errno, (byte[])[.. report.Span, (byte)'\n'], status);
     }
 
     /// <summary>Those with the fewest groups first: they are the least in each other's way.</summary>

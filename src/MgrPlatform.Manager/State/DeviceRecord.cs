@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using MgrPlatform.Wire.Primitives;
 using MgrPlatform.Wire.Text;
 
@@ -26,10 +27,11 @@ internal sealed record DeviceRecord(ImmutableSortedDictionary<string, string> Fi
     {
         try
         {
-            var fields = JsonSerializer.Deserialize<Dictionary<string, string>>(records.GetValueOrDefault(KeyPrefix + device, "{}"));
-            return new DeviceRecord((fields ?? []).ToImmutableSortedDictionary(StringComparer.Ordinal));
+            var fields = JsonElement.Parse(records.GetValueOrDefault(KeyPrefix + device, "{}")).EnumerateObject()
+                .Select(static field => KeyValuePair.Create(field.Name, field.Value.GetString() ?? ""));
+            return new DeviceRecord(ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal).SetItems(fields));
         }
-        catch (JsonException)
+        catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
             return new DeviceRecord(ImmutableSortedDictionary<string, string>.Empty);
         }
@@ -51,8 +53,8 @@ internal sealed record DeviceRecord(ImmutableSortedDictionary<string, string> Fi
 
     /// <summary>The command by which the monitors keep it.</summary>
     public string StoreCommand(string device) => Fields.IsEmpty
-        ? JsonSerializer.Serialize(new { prefix = "config-key rm", key = KeyPrefix + device })
-        : JsonSerializer.Serialize(new { prefix = "config-key set", key = KeyPrefix + device, val = JsonSerializer.Serialize(Fields) });
+        ? new JsonObject { ["prefix"] = "config-key rm", ["key"] = KeyPrefix + device }.ToJsonString()
+        : new JsonObject { ["prefix"] = "config-key set", ["key"] = KeyPrefix + device, ["val"] = Stored() }.ToJsonString();
 
     /// <summary><c>2w to 6w</c>, <c>&gt;6w</c>, <c>now</c>, or empty.</summary>
     public string Expectancy(UTime now)
@@ -80,6 +82,9 @@ internal sealed record DeviceRecord(ImmutableSortedDictionary<string, string> Fi
             json.WriteNumber("wear_level", (double)wear);
         }
     }
+
+    private string Stored() =>
+        new JsonObject(Fields.Select(static field => KeyValuePair.Create<string, JsonNode?>(field.Key, field.Value))).ToJsonString();
 
     private UTime Time(string field) => ParseTime(Fields.GetValueOrDefault(field) ?? "") ?? UTime.Zero;
 }

@@ -1,6 +1,6 @@
-using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Commands;
+using MgrPlatform.Wire.Maps;
 
 namespace MgrPlatform.Manager.Tell;
 
@@ -27,6 +27,12 @@ internal sealed record ManagerStatus(string Name, string State, uint MapEpoch, s
     }), "");
 
     /// <summary><c>mgr_status</c>: cephadm's bootstrap waits for an epoch with it.</summary>
-    public CommandResult AnswerAsCeph(CommandCall call) => new(0, call.JsonAnyway(json => JsonSerializer.Serialize(
-        json, new { mgrmap_epoch = MapEpoch, initialized = State == "active", pending_modules = Loading })), "");
+    public CommandResult AnswerAsCeph(CommandCall call) => new(0, call.JsonAnyway(json =>
+    {
+        json.WriteStartObject();
+        json.WriteNumber("mgrmap_epoch", MapEpoch);
+        json.WriteBoolean("initialized", State == "active");
+        json.WriteStrings("pending_modules", Loading);
+        json.WriteEndObject();
+    }), "");
 }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Manager.State;
@@ -65,15 +66,25 @@ internal sealed partial class OptionLearner(
             {
                 if (known.Find(name)?.Default != known.Normal(name, value)
                     && await askMonitors(
-                        JsonSerializer.Serialize(new { prefix = "config help", key = name, format = "json" }), cancellationToken)
-                        is { IsSuccess: true } answer)
+                        new JsonObject { ["prefix"] = "config help", ["key"] = name, ["format"] = "json" }.ToJsonString(),
+                        cancellationToken) is { IsSuccess: true } answer)
                 {
                     declared[name] = JsonElement.Parse(answer.Output.Span);
                 }
             }
 
-            var document = JsonSerializer.SerializeToUtf8Bytes(
-                new { options = defaults.Keys.Where(declared.ContainsKey).Order(StringComparer.Ordinal).Select(name => declared[name]) });
+            var document = JsonBytes.Write(json =>
+            {
+                json.WriteStartObject();
+                json.WriteStartArray("options");
+                foreach (var name in defaults.Keys.Where(declared.ContainsKey).Order(StringComparer.Ordinal))
+                {
+                    declared[name].WriteTo(json);
+                }
+
+                json.WriteEndArray();
+                json.WriteEndObject();
+            });
             options.SetCatalog(new OptionCatalog(document));
             await File.WriteAllBytesAsync(Path.Combine(folder, FileName), document, cancellationToken); // A torn one is learned anew.
         }

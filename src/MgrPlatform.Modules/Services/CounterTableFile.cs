@@ -24,16 +24,14 @@ internal sealed class CounterTableFile(IModuleBackend backend, string folder)
             var groups = backend.Daemons.Where(static daemon => daemon.Counters is IPackedCounters)
                 .Select(daemon => (daemon.Key, At: _values.WrittenCount, Schemas: ((IPackedCounters)daemon.Counters).CopyLatest(_values)))
                 .GroupBy(static daemon => (daemon.Key.Type, daemon.Schemas))
-                .Select(static group => new
-                {
-                    type = group.Key.Type,
-                    ids = group.Select(static daemon => daemon.Key.Id),
-                    starts = group.Select(static daemon => daemon.At),
-                    counters = group.Key.Schemas,
-                });
+                .Select(static group => new ServiceJson.Group(
+                    group.Key.Type,
+                    group.Select(static daemon => daemon.Key.Id),
+                    group.Select(static daemon => daemon.At),
+                    group.Key.Schemas));
             using (var file = File.Create(_path + ".new"))
             {
-                JsonSerializer.Serialize(file, groups, JsonSerializerOptions.Web);
+                JsonSerializer.Serialize(file, groups, ServiceJson.Default.CounterGroups);
                 file.WriteByte((byte)'\n');
                 file.Write(MemoryMarshal.AsBytes(_values.WrittenSpan));
             }

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
-using System.Text.Json;
+using System.Text;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
@@ -38,19 +38,21 @@ internal sealed class CrashReports(ClusterIdentity identity, TimeProvider time)
 
         // Python names the exception last, the others first.
         var isPython = lines[0].StartsWith("Traceback", StringComparison.Ordinal);
-        _waiting.Enqueue(JsonSerializer.SerializeToUtf8Bytes(new
+        var backtrace = isPython ? lines.Skip(1).TakeLast(MostLines) : lines.Take(MostLines);
+        var report = new JsonObject
         {
-            crash_id = $"{stamp}_{Guid.NewGuid()}",
-            timestamp = stamp,
-            process_name = "mgrp",
-            entity_name = $"mgr.{identity.ManagerId}",
-            ceph_version = identity.CephVersion.Split(' ').ElementAtOrDefault(2),
-            utsname_hostname = Environment.MachineName,
-            mgr_module = module,
-            mgr_module_caller = caller,
-            mgr_python_exception = lines[isPython ? ^1 : 0].Split(':')[0],
-            backtrace = isPython ? lines.Skip(1).TakeLast(MostLines) : lines.Take(MostLines),
-        }));
+            ["crash_id"] = $"{stamp}_{Guid.NewGuid()}",
+            ["timestamp"] = stamp,
+            ["process_name"] = "mgrp",
+            ["entity_name"] = $"mgr.{identity.ManagerId}",
+            ["ceph_version"] = identity.CephVersion.Split(' ').ElementAtOrDefault(2),
+            ["utsname_hostname"] = Environment.MachineName,
+            ["mgr_module"] = module,
+            ["mgr_module_caller"] = caller,
+            ["mgr_python_exception"] = lines[isPython ? ^1 : 0].Split(':')[0],
+            ["backtrace"] = new JsonArray([.. backtrace.Select(static line => (JsonNode)line)]),
+        };
+        _waiting.Enqueue(Encoding.UTF8.GetBytes(report.ToJsonString()));
     }
 
     /// <summary>Hands the next one over. Called by the host's loop.</summary>

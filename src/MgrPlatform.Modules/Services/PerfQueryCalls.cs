@@ -28,9 +28,10 @@ internal sealed class PerfQueryCalls(HostContext context, CapabilityGuard guard,
         return writer =>
         {
             writer.WritePropertyName("rows");
-            JsonSerializer.Serialize(writer, result.Rows.Select(static row => new { key = row.Key, counters = row.Value.Chunk(2) }));
+            var rows = result.Rows.Select(static row => new ServiceJson.Row(row.Key, row.Value.Chunk(2)));
+            JsonSerializer.Serialize(writer, rows, ServiceJson.Default.QueryRows);
             writer.WritePropertyName("delayed_ranks");
-            JsonSerializer.Serialize(writer, result.DelayedRanks);
+            JsonSerializer.Serialize(writer, result.DelayedRanks, ServiceJson.Default.Numbers);
             writer.WriteNumber("dropped", result.Dropped);
             writer.WriteNumber("reported", result.Reported);
         };
