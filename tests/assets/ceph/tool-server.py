@@ -5,6 +5,7 @@ of JSON asks for one, with id, words, conf, input (base64 or null) and account (
 with id, code, out and err (base64). Ends with its stdin.
 """
 import base64
+import copy
 import gc
 import json
 import os
@@ -12,6 +13,8 @@ import select
 import signal
 import sys
 import tempfile
+
+import ceph_argparse
 
 LIMIT = 120  # seconds; the call then ends with code 124
 PATH = '/usr/bin/ceph'
@@ -23,7 +26,18 @@ exec(TOOL, {'__name__': 'ceph', '__file__': PATH})  # under this name it only im
 gc.freeze()
 
 
+def copy_of(descriptor, _):
+    """The tool copies every signature to match it, which is half of its time. It assigns to these two objects only."""
+    copied = object.__new__(type(descriptor))
+    copied.__dict__.update(vars(descriptor), instance=copy.copy(descriptor.instance))
+    return copied
+
+
+ceph_argparse.argdesc.__deepcopy__ = copy_of
+
+
 def child(call, files):
+    gc.disable()
     for end, source in enumerate(files):
         os.dup2(source.fileno(), end)
     signal.set_wakeup_fd(-1)
