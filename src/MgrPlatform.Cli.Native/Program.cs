@@ -1,5 +1,6 @@
 using MgrPlatform.CephTool;
-using MgrPlatform.Cli.Native;
 
 var verb = ProgramName.AsVerb(args);
-return SmallTool.Answers(verb) && !ProgramName.AsksCephsVersion(verb) ? await SmallTool.RunAsync(verb) : WholeProgram.Become(args);
+return SmallTool.Answers(verb) && !ProgramName.AsksCephsVersion(verb)
+    ? await SmallTool.RunAsync(verb)
+    : SiblingProgram.Become(verb is ["module", "check", ..] ? SiblingProgram.Check : SiblingProgram.Whole, args);

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
 using MgrPlatform.Cli;
 
-return await CommandLine.RunAsync(ProgramName.AsVerb(args));
+// mgrp-check takes this assembly as a library, and its compiler would keep all that this entry point reaches.
+return RuntimeFeature.IsDynamicCodeSupported ? await CommandLine.RunAsync(ProgramName.AsVerb(args)) : throw new NotSupportedException();

@@ -49,9 +49,12 @@ internal static partial class Verbs
             throw new CommandLineException($"{reason}; see '{PathOf(parsed.CommandResult)} --help'");
         }
 
-        return await parsed.InvokeAsync(
-            new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null }, cancellationToken);
+        return await InvokeAsync(parsed, cancellationToken);
     }
+
+    /// <summary>Errors and signals are left to <see cref="ToolProcess"/>.</summary>
+    public static Task<int> InvokeAsync(ParseResult parsed, CancellationToken cancellationToken) => parsed.InvokeAsync(
+        new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null }, cancellationToken);
 
     /// <summary>The library writes what is possible line by line, and names .NET's types.</summary>
     private static string OneLine(string message)

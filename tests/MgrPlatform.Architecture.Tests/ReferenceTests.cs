@@ -25,6 +25,7 @@ public sealed class ReferenceTests
         ["MgrPlatform.DevCluster"] = ["MgrPlatform.Client", "MgrPlatform.Commands", "MgrPlatform.Messenger", "MgrPlatform.Wire"],
         ["MgrPlatform.CephTool"] = ["MgrPlatform.Client", "MgrPlatform.Commands", "MgrPlatform.Wire"],
         ["MgrPlatform.Cli.Native"] = ["MgrPlatform.CephTool"],
+        ["MgrPlatform.Check.Native"] = ["MgrPlatform.CephTool", "MgrPlatform.Cli"],
         ["MgrPlatform.Cli"] =
         [
             "MgrPlatform.CephTool", "MgrPlatform.Client", "MgrPlatform.Commands", "MgrPlatform.DevCluster", "MgrPlatform.Manager",

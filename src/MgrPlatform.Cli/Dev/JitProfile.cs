@@ -1,4 +1,5 @@
 using System.Runtime;
+using System.Runtime.CompilerServices;
 
 namespace MgrPlatform.Cli.Dev;
 
@@ -13,10 +14,10 @@ internal sealed class JitProfile : IDisposable
 
     private JitProfile(string own, string kept) => (_own, _kept) = (own, kept);
 
-    /// <returns>Null where the user has no cache to write to: the start takes longer.</returns>
+    /// <returns>Null in machine code, and where the user has no cache to write to: there the start takes longer.</returns>
     public static JitProfile? Start()
     {
-        if (UserCache.Folder is not { } cache)
+        if (!RuntimeFeature.IsDynamicCodeCompiled || UserCache.Folder is not { } cache)
         {
             return null;
         }

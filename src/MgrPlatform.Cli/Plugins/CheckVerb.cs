@@ -21,9 +21,28 @@ internal static class CheckVerb
     private static readonly TimeSpan FirstMoments = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestMoments = TimeSpan.FromSeconds(5);
 
-    public static Command Create()
+    public static Command Create() => Create(out _);
+
+    /// <summary>For <c>mgrp-check</c>, which cannot load a plugin into itself and knows no other verb.</summary>
+    /// <param name="args">All words of <c>mgrp</c>.</param>
+    /// <returns>Null when they are for the whole program: a plugin that runs in the host, a question for help, a mistake.</returns>
+    public static ParseResult? ParseUnhosted(string[] args)
     {
-        var path = new Argument<string>("path") { Description = "The plugin's folder" };
+        if (args is not ["module", "check", ..])
+        {
+            return null;
+        }
+
+        var parsed = Create(out var path).Parse(args[1..]);
+        return parsed.Errors is [] && parsed.GetRequiredValue(path) is var folder && Directory.Exists(folder)
+            && !PluginCatalog.Read(folder).IsInHost
+                ? parsed
+                : null;
+    }
+
+    private static Command Create(out Argument<string> folder)
+    {
+        var path = folder = new Argument<string>("path") { Description = "The plugin's folder" };
         var options = new RunOptions();
         var command = new Command("check", "Find what is wrong with a plugin: manifest, permissions, interpreter, code") { path };
         options.AddInterpreters(command);
@@ -41,6 +60,7 @@ internal static class CheckVerb
         if (problems.Count == 0)
         {
             await SinglePlugin.WithClusterAsync(
+                plugin,
                 options,
                 static (_, line) => Console.Error.WriteLine($"mgrp: {line}"),
                 async cluster => problems = await TryAsync(cluster, plugin, output, cancellationToken),

@@ -37,7 +37,7 @@ internal static class ModuleDevVerb
         using var stopping = cancellationToken.Register(() => terminal.Say("Stopping; Ctrl-C again does not wait for the modules."));
         try
         {
-            await SinglePlugin.WithClusterAsync(options, terminal.Say, ServeAsync, cancellationToken);
+            await SinglePlugin.WithClusterAsync(plugin, options, terminal.Say, ServeAsync, cancellationToken);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {

@@ -3,6 +3,7 @@ using MgrPlatform.Cli.Dev;
 using MgrPlatform.Cli.Dev.Cluster;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Runtimes;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Plugins;
@@ -21,9 +22,10 @@ internal static class SinglePlugin
     /// <summary>Starts a cluster in a folder that is gone afterwards, and works with it.</summary>
     /// <exception cref="CommandLineException">It does not start; the message says why.</exception>
     public static async Task WithClusterAsync(
-        DevOptions options, Action<LogLevel, string> say, Func<LocalCluster, Task> work, CancellationToken cancellationToken)
+        Plugin plugin, DevOptions options, Action<LogLevel, string> say, Func<LocalCluster, Task> work, CancellationToken cancellationToken)
     {
         using var profile = JitProfile.Start();
+        _ = InterpreterLookup.AskAheadAsync(plugin, options.Python, options.Node);
         var folder = Directory.CreateTempSubdirectory("mgrp-plugin-");
         try
         {

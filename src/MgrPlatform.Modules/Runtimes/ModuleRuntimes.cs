@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Runtimes.Child;
@@ -15,6 +16,10 @@ internal sealed class ModuleRuntimes(HostContext context, string runDirectory, S
 {
     private readonly PluginBuilds _builds = new(context.Options);
     private readonly PythonParents _parents = new(context, runDirectory);
+
+    /// <summary><c>mgrp-check</c> has neither a loader nor Jint, and hands on the plugins that it knows to need them.</summary>
+    public static RunnerStartException NoLoader() =>
+        new("its isolation became 'host' during the check; check it again", isPermanent: true);
 
     public IRuntime For(Plugin plugin) => plugin.Language switch
     {
@@ -39,9 +44,13 @@ internal sealed class ModuleRuntimes(HostContext context, string runDirectory, S
         var manifest = launch.Start.Run == ModuleAgent.DescribingRun ? null : launch.Start.Plugin.Manifest;
         var isForked = context.Options.ForksPython && launch.Start.Plugin is { Language: PluginLanguage.Python } plugin
             && plugin.Manifest?.Interpreter is null;
-        return manifest is { IsInHost: true } ? new HostedScript(launch, context.Options, reportLeak)
-            : (manifest is { IsShared: true } ? await group.TryJoinAsync(launch, cancellationToken) : null)
-                ?? (isForked ? await _parents.TryForkAsync(launch) : null)
-                ?? OwnProcess.Start(launch);
+        if (manifest is { IsInHost: true })
+        {
+            return RuntimeFeature.IsDynamicCodeSupported ? new HostedScript(launch, context.Options, reportLeak) : throw NoLoader();
+        }
+
+        return (manifest is { IsShared: true } ? await group.TryJoinAsync(launch, cancellationToken) : null)
+            ?? (isForked ? await _parents.TryForkAsync(launch) : null)
+            ?? OwnProcess.Start(launch);
     }
 }

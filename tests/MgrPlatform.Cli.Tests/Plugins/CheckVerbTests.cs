@@ -101,6 +101,69 @@ public sealed class CheckVerbTests
         Assert.Contains("'chmod go-w' it", run.Error, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task What_a_module_asks_of_the_host_while_it_starts_is_answered()
+    {
+        await File.WriteAllTextAsync(
+            Path.Combine(_folder, "plugin.json"),
+            """{"name": "hello", "language": "python", "capabilities": {"documents": ["*"], "commands": ["*"], "store": ["*"]}}""",
+            TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(
+            Path.Combine(_folder, "module.py"),
+            """
+            import time
+            from mgr_module import MgrModule
+            class Module(MgrModule):
+                def __init__(self, *args, **kwargs):
+                    super().__init__(*args, **kwargs)
+                    assert len(self.get("osd_map")["osds"]) == 3
+                    assert self.get("pg_summary")["all"].keys() == {"active+clean"}
+                    assert "root default" in self.check_mon_command({"prefix": "osd tree"}).stdout
+                    assert self.render_template("{{ a + 1 }}", {"a": 1}) == "2"
+                    self.set_store("key", "value")
+                    query = {"key_descriptor": [{"type": "pool_id", "regex": "^(.*)$"}], "performance_counter_descriptors": ["ops"]}
+                    assert self.get_osd_perf_counters(self.add_osd_perf_query(query)) is not None
+                    while not (osds := [group for group in self.get_counter_table()[0] if group["type"] == "osd"]):
+                        time.sleep(0.1)
+                    assert "osd.op_r" in [counter["path"] for counter in osds[0]["counters"]]
+            """,
+            TestContext.Current.CancellationToken);
+
+        var run = await CheckAsync();
+
+        Assert.True(run.ExitCode == 0, run.Everything);
+    }
+
+    [Fact]
+    public async Task A_plugin_that_runs_inside_the_host_is_checked_by_the_whole_program()
+    {
+        Directory.Delete(_folder, recursive: true);
+        PluginScaffold.Write(_folder, "javascript", SdkDirectory.Of("javascript"));
+        await File.WriteAllTextAsync(
+            Path.Combine(_folder, "plugin.json"),
+            """{"name": "hello", "language": "javascript", "isolation": "host", "capabilities": {"documents": ["osd_map"]}}""",
+            TestContext.Current.CancellationToken);
+
+        var run = await CheckAsync();
+
+        Assert.Null(CheckVerb.ParseUnhosted(["module", "check", _folder]));
+        Assert.True(run.ExitCode == 0, run.Everything);
+        Assert.Contains("(javascript (in host)) runs.", run.Output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("module check FOLDER", true)]
+    [InlineData("module check --python /usr/bin/python3 FOLDER", true)]
+    [InlineData("module check", false)]
+    [InlineData("module check --help", false)]
+    [InlineData("module check FOLDER --help", false)]
+    [InlineData("module check FOLDER FOLDER", false)]
+    [InlineData("module check FOLDER/nowhere", false)]
+    [InlineData("module dev FOLDER", false)]
+    public void Help_and_mistaken_words_are_left_to_the_whole_program(string words, bool isTaken) => Assert.Equal(
+        isTaken,
+        CheckVerb.ParseUnhosted([.. words.Split(' ').Select(word => word.Replace("FOLDER", _folder, StringComparison.Ordinal))]) != null);
+
     private Task<ToolRun> CheckAsync() =>
         ToolRun.RunMgrpAsync(_folder, "module", "check", _folder);
 }

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace MgrPlatform.Modules.Runtimes.DotNet;
 
 /// <summary>Runs trusted .NET modules inside the host (<c>"isolation": "host"</c>).</summary>
@@ -14,6 +16,8 @@ internal sealed class HostedRuntime(PluginBuilds builds, Action<string> reportLe
         }
 
         var assembly = await builds.PrepareAsync(start, cancellationToken);
-        return await Task.Run(() => HostedRunner.Load(start, assembly, reportLeak), cancellationToken);
+        return await Task.Run(
+            () => RuntimeFeature.IsDynamicCodeSupported ? HostedRunner.Load(start, assembly, reportLeak) : throw ModuleRuntimes.NoLoader(),
+            cancellationToken);
     }
 }

@@ -8,7 +8,7 @@ namespace MgrPlatform.Modules.Runtimes.JavaScript;
 internal sealed class NodePlanner(ModuleHostOptions options) : ILaunchPlanner
 {
     private static readonly Version Oldest = new(20, 0);
-    private static readonly ImmutableArray<string> Question = ["-p", "process.execPath + '\\n' + process.versions.node"];
+    public static readonly ImmutableArray<string> Question = ["-p", "process.execPath + '\\n' + process.versions.node"];
 
     private string Runner => Path.Combine(options.SdkDirectory, "javascript", "runner.mjs");
 

@@ -8,7 +8,7 @@ namespace MgrPlatform.Modules.Runtimes.Python;
 internal sealed class PythonPlanner(ModuleHostOptions options) : ILaunchPlanner
 {
     private static readonly Version Oldest = new(3, 9);
-    private static readonly ImmutableArray<string> Question =
+    public static readonly ImmutableArray<string> Question =
         ["-c", "import sys; print(sys.executable); print('.'.join(str(n) for n in sys.version_info[:3]))"];
 
     private string Runner => Path.Combine(options.SdkDirectory, "python", "mgrp_runner.py");

@@ -1,20 +1,21 @@
 using System.Runtime.InteropServices;
-using MgrPlatform.CephTool;
 
-namespace MgrPlatform.Cli.Native;
+namespace MgrPlatform.CephTool;
 
-/// <summary>All of <c>mgrp</c>, which lies beside this small program: every verb but the quick ones is its.</summary>
-internal static partial class WholeProgram
+/// <summary>The programs that lie beside a published <c>mgrp</c>, which hands them every verb but the quick ones.</summary>
+public static partial class SiblingProgram
 {
-    private const string Name = "mgrp-host";
+    public const string Whole = "mgrp-host";
+    public const string Check = "mgrp-check";
+
     private const int BrokenPipe = 13; // SIGPIPE
     private const nint Default = 0; // SIG_DFL
 
     /// <summary>Puts it in the place of this process: same id, same terminal, same open files, and its exit code is the answer.</summary>
     /// <returns>Only when it cannot be started.</returns>
-    public static int Become(string[] args)
+    public static int Become(string name, string[] args)
     {
-        var path = Path.Combine(AppContext.BaseDirectory, Name);
+        var path = Path.Combine(AppContext.BaseDirectory, name);
         var line = new string?[args.Length + 2];
         line[0] = ProgramName.IsCephs ? ProgramName.Current : path;
         args.CopyTo(line, 1);

@@ -1,0 +1,7 @@
+using MgrPlatform.CephTool;
+using MgrPlatform.Cli;
+using MgrPlatform.Cli.Plugins;
+
+return CheckVerb.ParseUnhosted(args) is { } parsed
+    ? await ToolProcess.RunAsync(token => Verbs.InvokeAsync(parsed, token))
+    : SiblingProgram.Become(SiblingProgram.Whole, args);

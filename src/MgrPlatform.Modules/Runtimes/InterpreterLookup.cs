@@ -1,0 +1,19 @@
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Runtimes.Child;
+using MgrPlatform.Modules.Runtimes.JavaScript;
+using MgrPlatform.Modules.Runtimes.Python;
+
+namespace MgrPlatform.Modules.Runtimes;
+
+/// <summary>A version manager's script takes up to half a second to find the interpreter: it can do so while a cluster starts.</summary>
+public static class InterpreterLookup
+{
+    /// <summary>Asks what the plugin's start will ask. Hosts of this process find the answer, and tell what is wrong with it.</summary>
+    public static Task AskAheadAsync(Plugin plugin, string python, string node) => Task.Run(() => plugin switch
+    {
+        { Language: PluginLanguage.Python } => Interpreter.Find(plugin.Manifest?.Interpreter ?? python, PythonPlanner.Question),
+        { Language: PluginLanguage.JavaScript, Manifest: { Engine: not ScriptEngine.Jint } manifest } =>
+            Interpreter.Find(manifest.Interpreter ?? node, NodePlanner.Question),
+        _ => null,
+    });
+}
