@@ -19,9 +19,10 @@ step "the packages"
 dpkg -i /packages/mgrp_*_"$(dpkg --print-architecture)".deb /packages/mgrp-as-ceph-mgr_*.deb
 [[ $(ceph-mgr --version) = "$theirs mgrp "* && $(ceph-mgr --no-config-file --version) = "$theirs mgrp "* ]]
 
-# devicehealth of Debian's 20.2.4 cannot open its database under ceph-mgr either.
+# devicehealth of Debian's 20.2.4 cannot open its database under ceph-mgr either. Crashes are judged by their details, which name the module.
 troubles() {
-  { ceph health detail; ceph module ls; } | sed -nE '/devicehealth.*disk I.O error/d; /MGR_| (failed|unsupported|backoff) /p'
+  { ceph health detail; ceph module ls; } | sed -nE '/devicehealth.*disk I.O error|module devicehealth crashed|RECENT_MGR_MODULE_CRASH/d
+    /MGR_| (failed|unsupported|backoff|crashed in) /p'
 }
 
 serves() {
