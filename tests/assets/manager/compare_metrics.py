@@ -30,7 +30,8 @@ def agrees(key: str) -> bool:
         return value == 1 - least
     if key.startswith(('ceph_mon_num_sessions', 'ceph_mgr_module_can_run')):
         return value > 0 or least == 0
-    return least <= value <= most or (kind == 'gauge' and least < most)
+    # A server's load is of its last seconds: it moves between two scrapes that happen to agree.
+    return least <= value <= most or (kind == 'gauge' and (least < most or key.startswith('ceph_mds_load_cent')))
 
 
 before, ours, after = map(read, sys.argv[1:])
