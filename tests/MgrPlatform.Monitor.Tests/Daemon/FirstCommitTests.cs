@@ -1,30 +1,18 @@
-using System.Security.Cryptography;
 using MgrPlatform.Messenger.Transport;
 using MgrPlatform.Monitor.Daemon;
-using MgrPlatform.Monitor.Mkfs;
-using MgrPlatform.Monitor.Store;
 using MgrPlatform.Monitor.Tests.Harness;
-using MgrPlatform.Wire.Cephx;
-using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Monitor.Tests.Daemon;
 
-public sealed class FirstCommitTests : IDisposable
+public sealed class FirstCommitTests
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("mgrp-mon-");
-
-    public void Dispose() => _folder.Delete(recursive: true);
-
     [Fact]
     public async Task A_lone_monitor_commits_its_first_map_without_a_timer_or_a_client()
     {
         var token = TestContext.Current.CancellationToken;
-        var now = UTime.From(DateTimeOffset.UnixEpoch);
-        var directory = new MonitorDirectory(Path.Combine(_folder.FullName, "a"));
-        var map = MonitorMkfs.Add(MonitorMkfs.NewMap(TestCluster.Fsid, KeyType.Aes, now), "a", TestCluster.Address(0), now);
-        MonitorMkfs.Run(directory, new MkfsRequest("a", map, MonitorMkfs.NewKeyring(KeyType.Aes, now, RandomNumberGenerator.Fill)));
-        var options = new MonitorDaemonOptions { Name = "a", Directory = directory, Monitor = new() { DataAvailableCritical = 0 } };
+        using var folder = new NewMonitorFolder();
+        var options = new MonitorDaemonOptions { Name = "a", Directory = folder.Directory, Monitor = new() { DataAvailableCritical = 0 } };
         using var log = new AwaitedLine("the monmap changed");
 
         await using var monitor = await MonitorDaemon.StartAsync(
