@@ -48,8 +48,8 @@ public sealed class DevProcessTests : IDisposable
             Assert.True(run.ExitCode == 0, run.Everything);
         }
 
+        var left = first.MemoryFolders(); // Before the kill: afterwards any manager that starts on this machine removes them.
         await first.SignalAsync("KILL");
-        var left = first.MemoryFolders();
         Assert.NotEmpty(left);
         Assert.Contains("left over", (await Mgrp.RunAsync(_folder, "ceph", "-s")).Error, StringComparison.Ordinal);
 
