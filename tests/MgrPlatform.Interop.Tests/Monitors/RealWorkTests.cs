@@ -9,8 +9,7 @@ namespace MgrPlatform.Interop.Tests.Monitors;
 
 /// <summary>
 /// Images, files and objects on three of our monitors with daemons of 16.2.15, while all happens that happens to a cluster in a year. The
-/// gate has a short form of it. In the full matrix it takes half an hour, the autoscaler merges groups by itself, and a thousand epochs
-/// pass before each new disk.
+/// gate has one round of it, the full matrix <see cref="HalfHourOfWorkTests"/>.
 /// </summary>
 [Trait("tier", "foreign")]
 public sealed class RealWorkTests(ITestOutputHelper output)
@@ -34,10 +33,10 @@ public sealed class RealWorkTests(ITestOutputHelper output)
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Theory]
-    [InlineData(0, 8, 4)]
-    [InlineData(1800, 32, 8, Traits = ["matrix", "full"])]
-    public async Task Every_checksum_is_right(int seconds, int groups, int merged)
+    [Fact]
+    public Task Every_checksum_is_right() => WorkAsync(output, seconds: 0, groups: 8, merged: 4);
+
+    internal static async Task WorkAsync(ITestOutputHelper output, int seconds, int groups, int merged)
     {
         var isLong = seconds > 0;
         ClusterFixture.Need(CephRelease.Pacific);

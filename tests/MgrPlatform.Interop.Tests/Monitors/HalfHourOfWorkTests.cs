@@ -1,0 +1,15 @@
+namespace MgrPlatform.Interop.Tests.Monitors;
+
+/// <summary>
+/// <see cref="RealWorkTests"/> for half an hour: the autoscaler merges groups by itself, and a thousand epochs pass before each new disk.
+/// It runs alone, because four OSDs that recover under load fill two processors.
+/// </summary>
+[Trait("tier", "foreign")]
+[Trait("matrix", "full")]
+[CollectionDefinition(nameof(HalfHourOfWorkTests), DisableParallelization = true)]
+[Collection(nameof(HalfHourOfWorkTests))]
+public sealed class HalfHourOfWorkTests(ITestOutputHelper output)
+{
+    [Fact]
+    public Task Every_checksum_is_right() => RealWorkTests.WorkAsync(output, seconds: 1800, groups: 32, merged: 8);
+}
