@@ -42,10 +42,11 @@ scrape() {
   cat page
 }
 
+# A daemon sends its health metrics once a tick, and either manager forgets them at the next report that comes without.
 whole() {
   get "$1/metrics" > page || return
   for sign in 'ceph_pg_undersized[^ ]* [1-9]' 'PG_DEGRADED[^ ]* 1' 'image="outer"' 'ceph_mds_request{' 'ceph_mon_num_sessions{' \
-    'mgr.'{x,y}'",hostname="[^"]' 'ceph_osd_op{ceph_daemon="osd.'{0,1} $modules; do
+    'mgr.'{x,y}'",hostname="[^"]' 'ceph_osd_op{ceph_daemon="osd.'{0,1} 'ceph_daemon_health_metrics{.*"'{mon.a,osd.0,osd.1} $modules; do
     grep -q "$sign" page || { echo "nothing like $sign" >&2; return 1; }
   done
 }
