@@ -15,7 +15,9 @@ public sealed class ModuleDevVerbTests : IDisposable
     {
         PluginScaffold.Write(_folder, "python", SdkDirectory.Of("python"));
         string[] arguments = [Path.Combine(AppContext.BaseDirectory, "mgrp.dll"), "module", "dev", _folder];
-        _dev = Process.Start(new ProcessStartInfo("dotnet", arguments) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
+        var start = new ProcessStartInfo("dotnet", arguments) { RedirectStandardInput = true, RedirectStandardOutput = true };
+        start.Environment["TMPDIR"] = Path.GetDirectoryName(_folder); // It is killed, and cannot remove its cluster.
+        _dev = Process.Start(start)!;
     }
 
     public void Dispose()
@@ -27,6 +29,7 @@ public sealed class ModuleDevVerbTests : IDisposable
         }
 
         _dev.Dispose();
+        Directory.Delete(Path.GetDirectoryName(_folder)!, recursive: true);
     }
 
     [Fact]
