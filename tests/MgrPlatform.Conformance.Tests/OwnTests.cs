@@ -3,7 +3,8 @@ using MgrPlatform.Conformance.Tests.Replay;
 
 namespace MgrPlatform.Conformance.Tests;
 
-/// <summary>The SDKs and the bundled plugins have tests in their own languages; here they are part of <c>dotnet test</c>.</summary>
+/// <summary>The SDKs and the bundled plugins have tests in their own languages; here they are part of the gate.</summary>
+[Trait("tier", "slow")]
 public sealed class OwnTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);

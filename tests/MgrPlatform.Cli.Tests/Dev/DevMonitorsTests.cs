@@ -10,6 +10,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace MgrPlatform.Cli.Tests.Dev;
 
 /// <summary>The whole program with three monitors: a quorum and two managers in one process, asked over messenger v2.</summary>
+[Trait("tier", "slow")]
 public sealed class DevMonitorsTests : IAsyncDisposable
 {
     private const string OfficialTool = "/usr/bin/ceph";

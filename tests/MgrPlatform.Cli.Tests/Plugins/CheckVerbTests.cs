@@ -4,6 +4,7 @@ using MgrPlatform.Cli.Scaffold;
 namespace MgrPlatform.Cli.Tests.Plugins;
 
 /// <summary>The whole program, on a plugin that <c>module new</c> wrote and somebody then broke.</summary>
+[Trait("tier", "slow")]
 public sealed class CheckVerbTests
 {
     private readonly string _folder = Path.Combine(Directory.CreateTempSubdirectory("mgrp-").FullName, "hello");

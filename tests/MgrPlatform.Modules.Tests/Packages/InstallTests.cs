@@ -6,6 +6,7 @@ using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Modules.Tests.Packages;
 
+[Trait("tier", "slow")]
 public sealed class InstallTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -5,6 +5,7 @@ using MgrPlatform.Monitor.Tests.Harness;
 namespace MgrPlatform.Monitor.Tests.Store;
 
 /// <summary>A store that lives long, with the real SQLite. A month of epochs is the benchmark "month of epochs".</summary>
+[Trait("tier", "slow")]
 public sealed class ManyEpochsTests
 {
     private const int Commits = 12_000;
