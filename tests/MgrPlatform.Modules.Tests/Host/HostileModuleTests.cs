@@ -142,9 +142,10 @@ public sealed class HostileModuleTests
     [MemberData(nameof(Languages))]
     public Task A_line_of_a_gigabyte(string language) => AttackAsync(language, "huge line", async (test, evil) =>
     {
+        var before = GC.GetTotalMemory(forceFullCollection: true); // With what earlier tests have left in the pool of arrays.
         Assert.False((await test.CallAsync($"evil {language} huge line")).IsSuccess);
         await NamedAsync(test, "MGR_MODULE_RESTARTED", evil, "above the limit");
-        Assert.True(GC.GetTotalMemory(forceFullCollection: true) < 100 << 20);
+        Assert.InRange(GC.GetTotalMemory(forceFullCollection: true) - before, long.MinValue, 48 << 20);
     });
 
     [Theory]
