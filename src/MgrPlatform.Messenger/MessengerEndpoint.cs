@@ -210,7 +210,8 @@ public sealed partial class MessengerEndpoint : IAsyncDisposable
                     connection.Tick();
                 }
 
-                foreach (var greedy in HeldTotal.Greedy(connections, _context.Options.HeldTotal))
+                foreach (var greedy in HeldTotal.Greedy(
+                    connections, static one => one.HeldBytes, static one => one.IsLossy, _context.Options.HeldTotal))
                 {
                     greedy.CutOff("all connections together hold too much, and this one is among those that hold the most");
                 }

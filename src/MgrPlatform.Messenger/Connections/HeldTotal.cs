@@ -10,23 +10,23 @@ internal static class HeldTotal
     /// Those to cut off: the lossy ones that hold the most, until the rest holds no more than half. Lossless peers are the cluster's own
     /// daemons.
     /// </summary>
-    public static IReadOnlyList<PeerConnection> Greedy(IReadOnlyList<PeerConnection> connections, long limit)
+    public static IReadOnlyList<T> Greedy<T>(IReadOnlyList<T> connections, Func<T, long> heldBy, Func<T, bool> isLossy, long limit)
     {
-        long total = 0;
-        foreach (var connection in connections)
+        if (connections.Sum(heldBy) <= limit)
         {
-            total += connection.HeldBytes;
+            return [];
         }
 
+        // Connections let go while we count. Sum and choice are of one reading, or others would pay for what is held no longer.
+        var held = connections.Select(connection => (Connection: connection, Bytes: heldBy(connection))).ToArray();
+        var total = held.Sum(static one => one.Bytes);
         if (total <= limit)
         {
             return [];
         }
 
-        List<PeerConnection> greedy = [];
-        foreach (var (connection, bytes) in connections.Where(static connection => connection.IsLossy)
-            .Select(static connection => (Connection: connection, Bytes: connection.HeldBytes))
-            .OrderByDescending(static held => held.Bytes))
+        List<T> greedy = [];
+        foreach (var (connection, bytes) in held.Where(one => isLossy(one.Connection)).OrderByDescending(static one => one.Bytes))
         {
             if (total <= limit / 2 || bytes == 0)
             {

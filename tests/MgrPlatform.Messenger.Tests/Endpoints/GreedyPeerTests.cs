@@ -50,7 +50,10 @@ public sealed class GreedyPeerTests
         var (_, modest) = await MeetAsync(ends);
         var (_, greedy) = await MeetAsync(ends);
         FillWith(modest, megabytes: 12);
-        FillWith(greedy, megabytes: 40);
+        for (var i = 0; i < 40; i++)
+        {
+            greedy.Send(TestCluster.Message(i) with { Data = new byte[Megabyte] }); // It may be cut off before the last.
+        }
 
         var (connection, closed) = await ends.ServerHandler.SkipToAsync<RecordingHandler.Closed>();
 
