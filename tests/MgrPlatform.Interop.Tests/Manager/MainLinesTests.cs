@@ -51,13 +51,7 @@ public sealed class MainLinesTests
         await using var ours = await ManagerProcess.StartAsync(
             cluster, "y", Token, "--plugin-path", ModulesOf(release, cluster), "--python", "/usr/bin/python3");
         await ours.UntilStandbyAsync(Token);
-
-        if (release != CephRelease.Pacific)
-        {
-            await UntilAsync(cluster, "osd pool ls", static text => text.Contains(".mgr", StringComparison.Ordinal));
-            await cluster.UntilCleanAsync(Token);
-        }
-
+        await cluster.UntilSettledAsync(Token);
         await UntilTablesAsync(cluster);
         var before = await UntilQuietAsync(cluster);
 

@@ -69,7 +69,7 @@ public sealed class OwnAnswerTests
 
         await using var ours = await ManagerProcess.StartAsync(cluster, "y", Token);
         await ours.UntilStandbyAsync(Token);
-        await cluster.UntilCleanAsync(Token);
+        await cluster.UntilSettledAsync(Token);
         await UntilAsync(cluster, "pg ls-by-pool data -f json", "all objects are reported", static list => list.GetProperty("pg_stats")
             .EnumerateArray().Sum(static group => group.GetProperty("stat_sum").GetProperty("num_objects").GetInt32()) == 5);
         await UntilAsync(cluster, "pg stat -f json", "their writing is forgotten", static stat => !stat.TryGetProperty("io_sec", out _));

@@ -34,7 +34,8 @@ public sealed class TakeoverTests
             Token);
         await using var ours = await ManagerProcess.StartAsync(cluster, "y", Token);
         await ours.UntilStandbyAsync(Token);
-        var before = await AskAllAsync(cluster);
+        await cluster.UntilSettledAsync(Token);
+        var before = await AskWhileCleanAsync(cluster);
 
         await cluster.KillAsync("mgr.x", Token);
         await cluster.AskAsync("mgr fail x", Token);
@@ -46,13 +47,14 @@ public sealed class TakeoverTests
             Token);
         await cluster.UntilCleanAsync(Token);
 
-        foreach (var (words, text) in await AskAllAsync(cluster))
+        var after = await AskWhileCleanAsync(cluster);
+        foreach (var (words, text) in after)
         {
             Assert.Equal(Shape(before[words]), Shape(text));
         }
 
         Assert.Contains("mgr: y(active", await cluster.AskAsync("-s", Token), StringComparison.Ordinal);
-        Assert.Equal(Groups(before["pg stat"]), Groups(await cluster.AskAsync("pg stat -f json", Token)));
+        Assert.Equal(Groups(before["pg stat"]), Groups(after["pg stat"]));
         await ModulesAnswerAsync(cluster, ours);
     }
 
@@ -185,6 +187,14 @@ public sealed class TakeoverTests
         return string.Create(CultureInfo.InvariantCulture, $"{run.ExitCode}:{run.Text}{run.Error}");
     }
 
+    /// <summary>A group may be scrubbed at any moment, and has another state for as long.</summary>
+    private static Task<Dictionary<string, string>> AskWhileCleanAsync(RealCluster cluster) => Eventually.SeeAsync(
+        () => AskAllAsync(cluster),
+        static answers => Summary(answers["pg stat"]).GetProperty("num_pg_by_state").EnumerateArray()
+            .All(static state => state.GetProperty("name").ValueEquals("active+clean")),
+        "all groups are clean",
+        Token);
+
     private static async Task<Dictionary<string, string>> AskAllAsync(RealCluster cluster)
     {
         Dictionary<string, string> answers = [];
@@ -212,9 +222,14 @@ public sealed class TakeoverTests
     /// <summary>How many groups there are in which state.</summary>
     private static string Groups(string status)
     {
-        var json = JsonDocument.Parse(status).RootElement;
-        var summary = json.TryGetProperty("pg_summary", out var inner) ? inner : json;
+        var summary = Summary(status);
         return summary.GetProperty("num_pgs").GetRawText() + summary.GetProperty("num_pg_by_state").GetRawText();
+    }
+
+    private static JsonElement Summary(string status)
+    {
+        var json = JsonElement.Parse(status);
+        return json.TryGetProperty("pg_summary", out var inner) ? inner : json;
     }
 
     /// <summary>The keys of a document without its numbers, which move.</summary>

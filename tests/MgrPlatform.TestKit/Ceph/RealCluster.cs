@@ -175,6 +175,26 @@ public sealed class RealCluster : IAsyncDisposable
         }
     }
 
+    /// <summary>
+    /// For what is compared with a later time: the manager has made its own pool, which it does when it gets to it, and itself sees all
+    /// groups of all pools clean. What the monitors tell of them is seconds older.
+    /// </summary>
+    public async Task UntilSettledAsync(CancellationToken cancellationToken)
+    {
+        var own = Plan.Release == CephRelease.Pacific ? "device_health_metrics" : ".mgr";
+        await Eventually.SeeAsync(
+            async () => (Pools: await AskAsync("osd pool ls detail -f json", cancellationToken),
+                Groups: await AskAsync("pg stat", cancellationToken)),
+            seen => JsonElement.Parse(seen.Pools).EnumerateArray().ToArray() is var pools
+                && pools.Any(pool => pool.GetProperty("pool_name").ValueEquals(own)
+                    && pool.GetProperty("application_metadata").GetPropertyCount() > 0)
+                && pools.Sum(static pool => pool.GetProperty("pg_num").GetInt32()) is var groups
+                && seen.Groups.StartsWith($"{groups} pgs: {groups} active+clean;", StringComparison.Ordinal),
+            $"the pool {own} is there, and all groups are clean",
+            cancellationToken);
+        await UntilCleanAsync(cancellationToken);
+    }
+
     public async ValueTask DisposeAsync()
     {
         if (Directory.Exists(Folder))

@@ -40,6 +40,7 @@ public sealed class DocumentTests
         await using var ours = await ManagerProcess.StartAsync(cluster, "y", Token);
         TakeoverTests.Copy(Path.Combine(AppContext.BaseDirectory, "modules", "docdump"), Path.Combine(ours.Plugins, "docdump"));
         await ours.UntilStandbyAsync(Token);
+        await cluster.UntilSettledAsync(Token);
         await cluster.AskAsync("mgr module enable docdump --force", Token);
         var theirs = await AskAllAsync(cluster);
 
