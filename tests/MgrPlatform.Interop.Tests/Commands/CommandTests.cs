@@ -10,7 +10,6 @@ namespace MgrPlatform.Interop.Tests.Commands;
 /// Every command of <c>tests/assets/commands/table.txt</c> with the official tool of each release, on our monitors and on as many of
 /// Ceph's: the same exit codes, texts, and keys of JSON.
 /// </summary>
-[Trait("tier", "foreign")]
 public abstract class CommandTests(int monitors, ClusterPair clusters)
 {
     // What daemons report as they go, and who is in the quorum: one cluster writes a journal or votes in the moment in which it is asked,

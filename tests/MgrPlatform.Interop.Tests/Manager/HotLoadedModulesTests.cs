@@ -12,7 +12,6 @@ namespace MgrPlatform.Interop.Tests.Manager;
 /// Modules in every language that are put before a manager while it serves: the official tool lists their commands, and every way that Ceph
 /// has to the manager reaches them.
 /// </summary>
-[Trait("tier", "foreign")]
 public sealed class HotLoadedModulesTests
 {
     private static readonly string[] Languages = ["py", "js", "net"];

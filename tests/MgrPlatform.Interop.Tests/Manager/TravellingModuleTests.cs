@@ -11,7 +11,6 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace MgrPlatform.Interop.Tests.Manager;
 
 /// <summary>A package, three managers, Ceph's monitor and the official tool; a client asks the module a hundred times a second.</summary>
-[Trait("tier", "foreign")]
 public sealed class TravellingModuleTests : IAsyncDisposable
 {
     private const int Ballast = 6 << 20;

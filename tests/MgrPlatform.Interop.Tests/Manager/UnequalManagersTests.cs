@@ -10,7 +10,6 @@ using MgrPlatform.TestKit.Ceph;
 namespace MgrPlatform.Interop.Tests.Manager;
 
 /// <summary>What the official tool tells an operator when managers lack a plugin or an address, or a plugin wants too much.</summary>
-[Trait("tier", "foreign")]
 public sealed class UnequalManagersTests
 {
     private const string Module = """

@@ -9,7 +9,6 @@ using MgrPlatform.TestKit.Processes;
 namespace MgrPlatform.Interop.Tests.Monitors;
 
 /// <summary>A monitor of ours that is sent to a ceph-mon, with its cluster's id and keys.</summary>
-[Trait("tier", "foreign")]
 public sealed class CephsMonitorsTests
 {
     private const int FirstPort = 29700;

@@ -7,7 +7,6 @@ namespace MgrPlatform.Interop.Tests.Monitors;
 /// <summary>
 /// OSDs of 16.2.15 abort on a pool whose size or stripes are other than their plugin reckons: each plugin must like ours.
 /// </summary>
-[Trait("tier", "foreign")]
 public sealed class ErasureCodesOnOurMonitorsTests
 {
     // Each line: a pool of its own, with an object that is no whole number of stripes.

@@ -5,7 +5,6 @@ using MgrPlatform.TestKit.Ceph;
 namespace MgrPlatform.Interop.Tests.Monitors;
 
 /// <summary>What only Ceph's own clients, metadata servers and OSDs can show: that they do what our maps and options tell them.</summary>
-[Trait("tier", "foreign")]
 public sealed class FilesystemsOnOurMonitorsTests
 {
     // Mounts by name as the volumes module, CSI and Manila do, and pins a directory to the second rank.

@@ -6,7 +6,6 @@ using MgrPlatform.TestKit.Ceph;
 namespace MgrPlatform.Interop.Tests.Monitors;
 
 /// <summary>Placement groups that real OSDs make, merge and keep clients from, on our monitors and our manager.</summary>
-[Trait("tier", "foreign")]
 public sealed class GroupsOnOurMonitorsTests
 {
     // Writes until it is told to stop, then reads everything again. It appends: ever new objects would outrun recovery.

@@ -4,7 +4,6 @@ namespace MgrPlatform.Interop.Tests.Monitors;
 /// <see cref="RealWorkTests"/> for half an hour: the autoscaler merges groups by itself, and a thousand epochs pass before each new disk.
 /// It runs alone, because four OSDs that recover under load fill two processors.
 /// </summary>
-[Trait("tier", "foreign")]
 [Trait("matrix", "full")]
 [CollectionDefinition(nameof(HalfHourOfWorkTests), DisableParallelization = true)]
 [Collection(nameof(HalfHourOfWorkTests))]

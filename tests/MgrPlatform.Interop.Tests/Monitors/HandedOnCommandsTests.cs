@@ -6,7 +6,6 @@ using MgrPlatform.TestKit.Ceph;
 namespace MgrPlatform.Interop.Tests.Monitors;
 
 /// <summary>Managers' commands that python3-rados sends to our monitors, as exporters and ceph-csi do.</summary>
-[Trait("tier", "foreign")]
 public sealed class HandedOnCommandsTests
 {
     // Each client keeps to the monitor that it finds first, so several of them meet peons, too.

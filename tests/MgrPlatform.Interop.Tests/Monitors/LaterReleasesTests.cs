@@ -5,7 +5,6 @@ using MgrPlatform.TestKit.Ceph;
 namespace MgrPlatform.Interop.Tests.Monitors;
 
 /// <summary>The tools of 18.2.7 and 20.2.4 with our monitors, the latter with keys of the type <c>aes256k</c>.</summary>
-[Trait("tier", "foreign")]
 public sealed class LaterReleasesTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

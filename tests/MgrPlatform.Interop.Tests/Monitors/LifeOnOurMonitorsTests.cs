@@ -5,7 +5,6 @@ using MgrPlatform.TestKit.Ceph;
 namespace MgrPlatform.Interop.Tests.Monitors;
 
 /// <summary>Ceph's own daemons and librados on three of our monitors, while members die and come back.</summary>
-[Trait("tier", "foreign")]
 public sealed class LifeOnOurMonitorsTests
 {
     private const string Writer = """

@@ -8,7 +8,6 @@ using MgrPlatform.TestKit.Ceph;
 namespace MgrPlatform.Interop.Tests.Monitors;
 
 /// <summary>Our managers on our monitors, called by the official tool and by librados.</summary>
-[Trait("tier", "foreign")]
 public sealed class ManagersOnOurMonitorsTests
 {
     private const string Caller = """

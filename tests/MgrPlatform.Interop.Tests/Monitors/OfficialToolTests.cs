@@ -6,7 +6,6 @@ using MgrPlatform.TestKit.Ceph;
 namespace MgrPlatform.Interop.Tests.Monitors;
 
 /// <summary>The official tool of 16.2.15 with our monitors: the same words, texts and exit codes as with Ceph's.</summary>
-[Trait("tier", "foreign")]
 public sealed partial class OfficialToolTests
 {
     [Theory]

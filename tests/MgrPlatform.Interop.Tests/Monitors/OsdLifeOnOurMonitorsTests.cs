@@ -8,7 +8,6 @@ using MgrPlatform.TestKit.Ceph;
 namespace MgrPlatform.Interop.Tests.Monitors;
 
 /// <summary>What only real OSDs prove: that they come back, believe each epoch, and stop a client that is locked out.</summary>
-[Trait("tier", "foreign")]
 public sealed class OsdLifeOnOurMonitorsTests
 {
     private const string Writer = """

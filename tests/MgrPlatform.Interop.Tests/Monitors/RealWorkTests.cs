@@ -11,7 +11,6 @@ namespace MgrPlatform.Interop.Tests.Monitors;
 /// Images, files and objects on three of our monitors with daemons of 16.2.15, while all happens that happens to a cluster in a year. The
 /// gate has one round of it, the full matrix <see cref="HalfHourOfWorkTests"/>.
 /// </summary>
-[Trait("tier", "foreign")]
 public sealed class RealWorkTests(ITestOutputHelper output)
 {
     private const int Osds = 4;

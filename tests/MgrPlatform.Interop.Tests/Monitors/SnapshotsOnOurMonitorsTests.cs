@@ -7,7 +7,6 @@ namespace MgrPlatform.Interop.Tests.Monitors;
 /// <summary>
 /// A real OSD of 16.2.15 on a monitor that no longer has the first epochs: it boots, keeps snapshots, and frees the removed ones.
 /// </summary>
-[Trait("tier", "foreign")]
 public sealed class SnapshotsOnOurMonitorsTests
 {
     private const string ManyEpochs = """

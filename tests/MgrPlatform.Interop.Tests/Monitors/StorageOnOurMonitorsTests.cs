@@ -6,7 +6,6 @@ using MgrPlatform.TestKit.Ceph;
 namespace MgrPlatform.Interop.Tests.Monitors;
 
 /// <summary>Ceph's own OSDs and metadata servers of 16.2.15 on three of our monitors: they keep data, die, come back.</summary>
-[Trait("tier", "foreign")]
 public sealed class StorageOnOurMonitorsTests
 {
     private static readonly string[] Settings = ["osd_crush_chooseleaf_type=0", "osd_pool_default_size=2", "mds_beacon_grace=8"];

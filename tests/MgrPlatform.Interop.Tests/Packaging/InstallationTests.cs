@@ -7,7 +7,6 @@ using MgrPlatform.TestKit.Processes;
 namespace MgrPlatform.Interop.Tests.Packaging;
 
 /// <summary>What an operator does in a shell: the scripts of <c>tests/assets/packaging</c>, each of which says what it proves.</summary>
-[Trait("tier", "foreign")]
 public sealed class InstallationTests
 {
     private static readonly Lazy<Task<string>> Packages = new(BuildAsync);
