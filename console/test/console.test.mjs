@@ -123,6 +123,16 @@ test('what users write stays text, in the page and in the line for the shell', a
   assert.equal(await page.locator('main img').count(), 0);
 });
 
+test('a change that is confirmed is sent, however soon the page is left', async () => {
+  await fillCommand('osd pool create', { pool: 'hasty', pg_num: '1' });
+  await page.getByRole('button', { name: 'Run osd pool create' }).evaluate((button) => {
+    button.click();
+    location.hash = 'pools';
+    dispatchEvent(new Event('hashchange')); // Before the browser's next frame.
+  });
+  await page.getByRole('button', { name: 'hasty' }).waitFor();
+});
+
 test('what destroys asks first and names the loss, and Enter is no yes', async () => {
   await dev.ceph('config', 'set', 'mon', 'mon_allow_pool_delete', 'true');
   await dev.ceph('osd', 'pool', 'create', 'doomed', '1');
