@@ -1,6 +1,7 @@
 using System.Net;
 using MgrPlatform.Commands.Caps;
 using MgrPlatform.Monitor.Caps;
+using MgrPlatform.Tests;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Tests.Caps;
@@ -88,9 +89,9 @@ public sealed class MonitorCapsTests
             var request = new CapRequest(Mgr, "none", command, CapPermissions.All, null) { Arguments = arguments };
             Assert.False(caps.Allow(request));
 
-            var before = GC.GetAllocatedBytesForCurrentThread();
+            var before = Allocations.OfThisThread();
             caps.Allow(request);
-            Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, FarLessThanAPattern);
+            Assert.InRange(Allocations.OfThisThread() - before, 0, FarLessThanAPattern);
         }
     }
 

@@ -1,3 +1,4 @@
+using MgrPlatform.Tests;
 using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Tests.Encoding;
@@ -9,10 +10,10 @@ public sealed class WireReaderTests
     {
         byte[] bytes = [0xff, 0xff, 0xff, 0x7f, 1, 2, 3];
 
-        var before = GC.GetAllocatedBytesForCurrentThread();
+        var before = Allocations.OfThisThread();
         var error = Assert.Throws<WireFormatException>(() => new WireReader(bytes).ReadBlob());
 
-        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 100_000);
+        Assert.InRange(Allocations.OfThisThread() - before, 0, 100_000);
         Assert.Equal(4, error.Position);
     }
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using MgrPlatform.Tests;
 using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Tests.Fuzzing;
@@ -74,7 +75,7 @@ internal static class WireFuzz
 
     private static TimeSpan Measure(string what, byte[] bytes, Action<byte[]> decode, int undamaged)
     {
-        var allocated = GC.GetAllocatedBytesForCurrentThread();
+        var allocated = Allocations.OfThisThread();
         var started = Stopwatch.GetTimestamp();
         try
         {
@@ -92,7 +93,7 @@ internal static class WireFuzz
         }
 
         var elapsed = Stopwatch.GetElapsedTime(started);
-        allocated = GC.GetAllocatedBytesForCurrentThread() - allocated;
+        allocated = Allocations.OfThisThread() - allocated;
         Assert.True(
             allocated <= AllocationSlack + ((long)(bytes.Length + undamaged) * AllocationFactor),
             $"{what}: allocated {allocated} bytes for {bytes.Length + undamaged}");
