@@ -112,6 +112,19 @@ public sealed class HostileClientTests(ITestOutputHelper output)
         Assert.StartsWith(status, answer.Status, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void The_number_of_an_osd_is_given_up_an_epoch_after_the_osd()
+    {
+        var (cluster, client) = Inhabited();
+
+        var purge = client.Ask(new { prefix = "osd purge-actual", id = 0, yes_i_really_mean_it = true });
+        var shrink = client.Ask(new { prefix = "osd setmaxosd", newmax = 0 });
+        cluster.Pass(TimeSpan.FromSeconds(5));
+
+        Assert.Equal((0, 0), (client.Answer(purge)!.Result, client.Answer(shrink)!.Result));
+        Assert.StartsWith("max_osd = 0 ", client.Run("osd getmaxosd").Output, StringComparison.Ordinal);
+    }
+
     private static List<TestClient> Connect(TestCluster cluster) =>
         [.. Names.Select((name, i) => cluster.Connect(((char)('a' + (i % 3))).ToString(), name))];
 

@@ -91,6 +91,11 @@ internal sealed class OsdChangeCommands(OsdMapService service)
                 throw new CommandException(
                     Errno.Busy, $"cannot shrink max_osd to {count} because osd.{osd} (and possibly others) still in use");
             }
+
+            if (Pending.Changes(osd))
+            {
+                return CommandOutcome.Retry; // No epoch can remove an OSD whose number it does not have.
+            }
         }
 
         Pending.NewMaxOsd = (int)count;
