@@ -110,26 +110,11 @@ public sealed class ClusterPair(int monitors) : IAsyncDisposable
             Token);
     }
 
-    // The manager makes a pool of its own when it finds OSDs enough; its place in the list must be the same. It looks at each new map, and
-    // misses the one that shows them when its module is loaded later than that: so it is given one more after a while. What it calls
-    // progress is taken away: an event of which it forgets to tell the end stands in one of two statuses.
+    // The place of the manager's own pool in the list must be the same. What it calls progress is taken away: an event of which it forgets
+    // to tell the end stands in one of two statuses.
     private static async Task MakeFilesystemAsync(Func<string, Task<string>> ask)
     {
-        var looks = 0;
-        await Eventually.SeeAsync(
-            async () =>
-            {
-                if (++looks % 50 == 0)
-                {
-                    await ask("osd set nodeep-scrub");
-                    await ask("osd unset nodeep-scrub");
-                }
-
-                return await ask("osd pool ls");
-            },
-            static pools => pools == "device_health_metrics\n",
-            "the manager has made its pool",
-            Token);
+        await DeviceHealthPool.UntilMadeAsync(CephRelease.Pacific, ask, Token);
         await ask("progress off");
         foreach (var pool in (string[])["fsmeta", "fsdata"])
         {

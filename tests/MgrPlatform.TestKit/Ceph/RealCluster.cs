@@ -181,7 +181,8 @@ public sealed class RealCluster : IAsyncDisposable
     /// </summary>
     public async Task UntilSettledAsync(CancellationToken cancellationToken)
     {
-        var own = Plan.Release == CephRelease.Pacific ? "device_health_metrics" : ".mgr";
+        await DeviceHealthPool.UntilMadeAsync(Plan.Release, words => AskAsync(words, cancellationToken), cancellationToken);
+        var own = DeviceHealthPool.Name(Plan.Release);
         await Eventually.SeeAsync(
             async () => (Pools: await AskAsync("osd pool ls detail -f json", cancellationToken),
                 Groups: await AskAsync("pg stat", cancellationToken)),
