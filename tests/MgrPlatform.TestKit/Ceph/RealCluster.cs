@@ -181,17 +181,20 @@ public sealed class RealCluster : IAsyncDisposable
     /// </summary>
     public async Task UntilSettledAsync(CancellationToken cancellationToken)
     {
-        await DeviceHealthPool.UntilMadeAsync(Plan.Release, words => AskAsync(words, cancellationToken), cancellationToken);
-        var own = DeviceHealthPool.Name(Plan.Release);
+        // Debian's ceph-mgr 18.2.7 cannot load its modules as they are installed, and so makes no pool.
+        if (Plan is not { Release: CephRelease.Reef, ModulePath: "" })
+        {
+            await DeviceHealthPool.UntilMadeAsync(Plan.Release, words => AskAsync(words, cancellationToken), cancellationToken);
+        }
+
         await Eventually.SeeAsync(
             async () => (Pools: await AskAsync("osd pool ls detail -f json", cancellationToken),
                 Groups: await AskAsync("pg stat", cancellationToken)),
             seen => JsonElement.Parse(seen.Pools).EnumerateArray().ToArray() is var pools
-                && pools.Any(pool => pool.GetProperty("pool_name").ValueEquals(own)
-                    && pool.GetProperty("application_metadata").GetPropertyCount() > 0)
+                && pools.All(static pool => pool.GetProperty("application_metadata").GetPropertyCount() > 0)
                 && pools.Sum(static pool => pool.GetProperty("pg_num").GetInt32()) is var groups
                 && seen.Groups.StartsWith($"{groups} pgs: {groups} active+clean;", StringComparison.Ordinal),
-            $"the pool {own} is there, and all groups are clean",
+            "each pool has its application, and all groups are clean",
             cancellationToken);
         await UntilCleanAsync(cancellationToken);
     }
