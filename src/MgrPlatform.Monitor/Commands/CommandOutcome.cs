@@ -9,7 +9,7 @@ public abstract record CommandOutcome
     {
     }
 
-    /// <summary>Answer now: nothing is to be changed.</summary>
+    /// <summary>Nothing is to be changed: the service gets no new version.</summary>
     public static CommandOutcome Answer(CommandResult result) => new Now(result);
 
     /// <summary>

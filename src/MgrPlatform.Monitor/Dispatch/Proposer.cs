@@ -15,12 +15,14 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache answers)
 
     private readonly SortedDictionary<long, Flight> _flights = [];
     private readonly Dictionary<PaxosService, List<Waiter>> _gathering = [];
+    private readonly List<Waiter> _withoutChange = [];
     private readonly HashSet<RequestIdentity> _awaited = [];
     private long _lastTicket;
     private long _gathered;
 
-    /// <summary>When the next proposal is due; null when nothing is pending.</summary>
-    public TimeSpan? Due => monitor.PaxosServices.Select(static service => service.ProposeAt).Min() is not { } due ? null
+    /// <summary>When the next proposal is due; null when nothing is pending. Answers alone gather while another is on its way.</summary>
+    public TimeSpan? Due => _withoutChange.Count > 0 && _flights.Count == 0 ? TimeSpan.Zero
+        : monitor.PaxosServices.Select(static service => service.ProposeAt).Min() is not { } due ? null
         : HasRoom ? due
         : TimeSpan.Zero;
 
@@ -45,6 +47,14 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache answers)
         }
     }
 
+    /// <summary>As <see cref="WaitFor"/>, for a request that changed nothing: only its answer is committed.</summary>
+    public void Record(RecordedAnswer answer, Action<bool> finished)
+    {
+        _gathered += answer.Size;
+        _withoutChange.Add(new Waiter(answer, finished));
+        _awaited.Add(answer.Request);
+    }
+
     /// <summary>Whether a copy of this request has been done here, and is not committed yet.</summary>
     public bool IsAwaited(RequestIdentity request) => _awaited.Contains(request);
 
@@ -62,7 +72,8 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache answers)
         // Those that are not due yet are taken along.
         var services = monitor.PaxosServices.Where(static service => service.ProposeAt is not null).ToList();
         var transaction = new MonitorTransaction();
-        var flight = new Flight(services, []);
+        var flight = new Flight(services, [.. _withoutChange]);
+        _withoutChange.Clear();
         _gathered = 0;
         foreach (var service in services)
         {
@@ -105,8 +116,10 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache answers)
             service.EndLeading();
         }
 
-        var waiters = monitor.PaxosServices.Where(_gathering.ContainsKey).SelectMany(service => _gathering[service]).ToList();
+        var waiters = monitor.PaxosServices.Where(_gathering.ContainsKey).SelectMany(service => _gathering[service])
+            .Concat(_withoutChange).ToList();
         _gathering.Clear();
+        _withoutChange.Clear();
         _gathered = 0;
         Finish(waiters, isCommitted: false);
     }

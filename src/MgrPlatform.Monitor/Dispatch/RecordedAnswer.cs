@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Monitor.Dispatch;
 
-/// <summary>A request that has changed something, and what its client is told, as often as it asks.</summary>
+/// <summary>A request to change something, and what its client is told, as often as it asks.</summary>
 internal sealed record RecordedAnswer(RequestIdentity Request, CommandResult Result) : IWireType<RecordedAnswer>
 {
     // No command that changes something says as much; one that did would be answered with its code, and without the rest.

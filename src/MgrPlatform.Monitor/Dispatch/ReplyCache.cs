@@ -23,12 +23,9 @@ internal sealed class ReplyCache(MonitorContext monitor)
 
     // After an idle hour there may be 50,000 to erase, and a commit is not to wait for that.
     private const int TrimAtMost = 1000;
-    private const int PassingLimit = 4096;
 
     private readonly Dictionary<RequestIdentity, CommandResult> _answers = [];
     private readonly Queue<Kept> _rows = [];
-    private readonly Dictionary<RequestIdentity, CommandResult> _passing = [];
-    private readonly Queue<RequestIdentity> _passingOrder = [];
     private ulong _first;
     private ulong _last;
     private ulong _lastProposed;
@@ -77,25 +74,7 @@ internal sealed class ReplyCache(MonitorContext monitor)
     }
 
     /// <summary>What was answered to it, if it was.</summary>
-    public CommandResult? Find(RequestIdentity request) =>
-        _answers.TryGetValue(request, out var answer) || _passing.TryGetValue(request, out answer) ? answer : null;
-
-    /// <summary>
-    /// It was answered and nothing was changed: known to this process only, which is enough for a copy that another monitor held back.
-    /// </summary>
-    public void Remember(RequestIdentity request, CommandResult result)
-    {
-        if (!_passing.TryAdd(request, result))
-        {
-            return;
-        }
-
-        _passingOrder.Enqueue(request);
-        if (_passingOrder.Count > PassingLimit)
-        {
-            _passing.Remove(_passingOrder.Dequeue());
-        }
-    }
+    public CommandResult? Find(RequestIdentity request) => _answers.GetValueOrDefault(request);
 
     /// <summary>We lead, and know all that was committed.</summary>
     public void BeginLeading() => _lastProposed = _last;

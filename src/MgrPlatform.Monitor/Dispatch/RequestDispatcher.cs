@@ -152,12 +152,7 @@ internal sealed class RequestDispatcher(
         switch (commands.Run(operation, message, write))
         {
             case CommandOutcome.Now now:
-                if (identity is { } answered)
-                {
-                    answers.Remember(answered, now.Result);
-                }
-
-                Reply(operation, message, now.Result);
+                FinishUnchanged(operation, Recorded(identity, now.Result), () => Reply(operation, message, now.Result));
                 break;
             case CommandOutcome.Later later:
                 write.Service.Propose();
@@ -229,7 +224,7 @@ internal sealed class RequestDispatcher(
                 Wait(operation);
             }
 
-            outcome.Finish?.Invoke();
+            FinishUnchanged(operation, Recorded(identity, outcome.Answer), () => outcome.Finish?.Invoke());
             return;
         }
 
@@ -286,7 +281,23 @@ internal sealed class RequestDispatcher(
     }
 
     private void WaitForCommit(MonitorOperation operation, PaxosService service, RecordedAnswer? answer, Action finish) =>
-        proposals.WaitFor(service, operation.Size, answer, isCommitted =>
+        proposals.WaitFor(service, operation.Size, answer, WhenCommitted(operation, finish));
+
+    /// <summary>The answer is committed all the same: a copy may wait at a monitor that leads when it would change something.</summary>
+    private void FinishUnchanged(MonitorOperation operation, RecordedAnswer? answer, Action finish)
+    {
+        if (answer is null)
+        {
+            finish();
+        }
+        else
+        {
+            proposals.Record(answer, WhenCommitted(operation, finish));
+        }
+    }
+
+    private Action<bool> WhenCommitted(MonitorOperation operation, Action finish) =>
+        isCommitted =>
         {
             if (isCommitted)
             {
@@ -296,7 +307,7 @@ internal sealed class RequestDispatcher(
             {
                 Wait(operation); // From the beginning, at whatever monitor leads then; it may be committed all the same.
             }
-        });
+        };
 
     private void Wait(MonitorOperation operation)
     {

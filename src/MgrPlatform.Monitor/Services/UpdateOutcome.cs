@@ -4,7 +4,7 @@ namespace MgrPlatform.Monitor.Services;
 
 /// <summary>What becomes of a message that may change something.</summary>
 /// <param name="Proposes">The pending state was changed.</param>
-/// <param name="Finish">Called when it is committed, or at once when nothing is proposed: the place to answer.</param>
+/// <param name="Finish">Called when it is committed, or at once without change and answer: the place to answer.</param>
 /// <param name="StartsAnew">
 /// When it is committed, or with nothing proposed when something else is, the message is taken again, as if it had just come.
 /// </param>
@@ -21,6 +21,9 @@ public readonly record struct UpdateOutcome(bool Proposes, Action? Finish, bool 
     /// Another service must change with this one and cannot now, for a version of it is on its way: do it all again afterwards.
     /// </summary>
     public static readonly UpdateOutcome NotNow = new(Proposes: false, Finish: null, StartsAnew: true);
+
+    /// <summary>Nothing is to be changed, and a copy that comes when something would be is told the same.</summary>
+    public static UpdateOutcome Unchanged(Action finish, CommandResult answer) => new(Proposes: false, finish, Answer: answer);
 
     public static UpdateOutcome AfterCommit(Action? finish = null, CommandResult? answer = null) =>
         new(Proposes: true, finish, Answer: answer);

@@ -99,6 +99,23 @@ public sealed class RedoneWritesTests
         Assert.Equal("second", Get(other));
     }
 
+    [Theory]
+    [InlineData("config-key rm", "key", "config-key set", "config-key get")]
+    [InlineData("auth rm", "entity", "auth add", "auth get")]
+    public void What_had_nothing_to_remove_removes_nothing_under_the_next_leader(string remove, string argument, string add, string get)
+    {
+        var cluster = Start();
+        var answer = cluster.Connect("c", globalId: GlobalId).Run(remove, argument, "client.k");
+        cluster.Kill("a");
+        cluster.Until(() => cluster.Monitors["b"].Context.IsWriteable);
+        var other = cluster.Connect("b");
+        Assert.Equal(0, other.Run(add, argument, "client.k").Code);
+
+        Assert.Equal(answer, cluster.Connect("b", globalId: GlobalId).Run(remove, argument, "client.k"));
+
+        Assert.Equal(0, other.Run(get, argument, "client.k").Code);
+    }
+
     [Fact]
     public void Another_command_under_a_number_that_was_used_before_is_done()
     {
@@ -124,6 +141,30 @@ public sealed class RedoneWritesTests
             cluster.Until(() => client.All<MPoolOpReply>().Count == 1);
             Assert.Equal(0, client.All<MPoolOpReply>()[0].Result);
         }
+    }
+
+    [Fact]
+    public void A_pool_that_was_there_is_not_made_under_the_next_leader()
+    {
+        var cluster = Start();
+        var create = new MPoolOp(0, TestCluster.Fsid, 0, 1, 0, "data", -1);
+        Assert.Equal(0, cluster.Connect("b").Run("osd pool create", "pool", "data").Code);
+        int Create()
+        {
+            var client = cluster.Connect("c", globalId: GlobalId);
+            client.Send(create);
+            cluster.Until(() => client.All<MPoolOpReply>().Count == 1);
+            return client.All<MPoolOpReply>()[0].Result;
+        }
+
+        var answer = Create();
+        cluster.Kill("a");
+        cluster.Until(() => cluster.Monitors["b"].Context.IsWriteable);
+        var other = cluster.Connect("b");
+        Assert.Equal(0, other.Run("osd pool rename", "srcpool", "data", "destpool", "old").Code);
+
+        Assert.Equal(answer, Create());
+        Assert.Equal("old\n", other.Run("osd pool ls").Output);
     }
 
     [Fact]

@@ -31,10 +31,17 @@ internal sealed class PoolOperations(OsdMapService service)
 
     public UpdateOutcome PreparePoolOperation(MonitorOperation operation, MPoolOp change)
     {
+        if (!May(operation.Session, change))
+        {
+            // Not recorded: who may not write is not to cause commits.
+            service.AnswerAgain(operation, CommandResult.Failure(Errno.PermissionDenied, ""));
+            return UpdateOutcome.Done;
+        }
+
         CommandOutcome outcome;
         try
         {
-            outcome = May(operation.Session, change) ? Apply(change) : throw new CommandException(Errno.PermissionDenied, "");
+            outcome = Apply(change);
         }
         catch (CommandException refusal)
         {
@@ -44,8 +51,7 @@ internal sealed class PoolOperations(OsdMapService service)
         switch (outcome)
         {
             case CommandOutcome.Now now:
-                service.AnswerAgain(operation, now.Result);
-                return UpdateOutcome.Done;
+                return UpdateOutcome.Unchanged(() => service.AnswerAgain(operation, now.Result), now.Result);
             case CommandOutcome.Later later:
                 return UpdateOutcome.AfterCommit(() => service.AnswerAgain(operation, later.Result), later.Result);
             default:
