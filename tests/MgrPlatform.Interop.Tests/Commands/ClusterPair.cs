@@ -115,6 +115,7 @@ public sealed class ClusterPair(int monitors) : IAsyncDisposable
     private static async Task MakeFilesystemAsync(Func<string, Task<string>> ask)
     {
         await DeviceHealthPool.UntilMadeAsync(CephRelease.Pacific, ask, Token);
+        Assert.Equal("device_health_metrics\n", await ask("osd pool ls"));
         await ask("progress off");
         foreach (var pool in (string[])["fsmeta", "fsdata"])
         {

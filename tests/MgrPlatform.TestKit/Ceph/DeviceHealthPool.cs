@@ -7,14 +7,13 @@ public static class DeviceHealthPool
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
-    public static string Name(CephRelease release) => release == CephRelease.Pacific ? "device_health_metrics" : ".mgr";
-
     /// <summary>
     /// The module looks at each new map, and misses the one that shows the OSDs when it is loaded later than that: so it is given one
     /// more after a while.
     /// </summary>
     public static Task UntilMadeAsync(CephRelease release, Func<string, Task<string>> ask, CancellationToken cancellationToken)
     {
+        var name = release == CephRelease.Pacific ? "device_health_metrics" : ".mgr";
         var sinceMap = Stopwatch.StartNew();
         return Eventually.SeeAsync(
             async () =>
@@ -28,7 +27,7 @@ public static class DeviceHealthPool
 
                 return await ask("osd pool ls");
             },
-            pools => pools.Split('\n').Contains(Name(release)),
+            pools => pools.Split('\n').Contains(name),
             "the manager has made its pool",
             cancellationToken);
     }
