@@ -133,37 +133,23 @@ public sealed class RedoneWritesTests
     public void Librados_is_told_again_that_its_pool_was_made()
     {
         var cluster = Start();
-        var create = new MPoolOp(0, TestCluster.Fsid, 0, 1, 0, "data", -1);
-        for (var i = 0; i < 2; i++)
-        {
-            var client = cluster.Connect(i == 0 ? "b" : "c", globalId: GlobalId);
-            client.Send(create);
-            cluster.Until(() => client.All<MPoolOpReply>().Count == 1);
-            Assert.Equal(0, client.All<MPoolOpReply>()[0].Result);
-        }
+
+        Assert.Equal(0, CreatePool(cluster, "b"));
+        Assert.Equal(0, CreatePool(cluster, "c"));
     }
 
     [Fact]
     public void A_pool_that_was_there_is_not_made_under_the_next_leader()
     {
         var cluster = Start();
-        var create = new MPoolOp(0, TestCluster.Fsid, 0, 1, 0, "data", -1);
         Assert.Equal(0, cluster.Connect("b").Run("osd pool create", "pool", "data").Code);
-        int Create()
-        {
-            var client = cluster.Connect("c", globalId: GlobalId);
-            client.Send(create);
-            cluster.Until(() => client.All<MPoolOpReply>().Count == 1);
-            return client.All<MPoolOpReply>()[0].Result;
-        }
-
-        var answer = Create();
+        var answer = CreatePool(cluster, "c");
         cluster.Kill("a");
         cluster.Until(() => cluster.Monitors["b"].Context.IsWriteable);
         var other = cluster.Connect("b");
         Assert.Equal(0, other.Run("osd pool rename", "srcpool", "data", "destpool", "old").Code);
 
-        Assert.Equal(answer, Create());
+        Assert.Equal(answer, CreatePool(cluster, "c"));
         Assert.Equal("old\n", other.Run("osd pool ls").Output);
     }
 
@@ -220,6 +206,15 @@ public sealed class RedoneWritesTests
         then?.Invoke();
         cluster.Kill("a");
         return transaction;
+    }
+
+    /// <summary>As librados asks, always under the same global id and number.</summary>
+    private static int CreatePool(TestCluster cluster, string monitor)
+    {
+        var client = cluster.Connect(monitor, globalId: GlobalId);
+        client.Send(new MPoolOp(0, TestCluster.Fsid, 0, 1, 0, "data", -1));
+        cluster.Until(() => client.All<MPoolOpReply>().Count == 1);
+        return client.All<MPoolOpReply>()[0].Result;
     }
 
     private static bool IsAccepted(TestMonitor monitor) =>
