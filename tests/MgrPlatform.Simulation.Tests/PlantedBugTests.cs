@@ -3,7 +3,7 @@ using MgrPlatform.Simulation.Bugs;
 namespace MgrPlatform.Simulation.Tests;
 
 /// <summary>The measure of the simulator's power: what it finds when there is something to find.</summary>
-[Trait("tier", "slow")]
+[Trait("matrix", "full")]
 public sealed class PlantedBugTests(ITestOutputHelper output)
 {
     private const int Seeds = 500;

@@ -78,6 +78,7 @@ public sealed class MembershipTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task Of_five_members_two_may_die_and_without_a_third_clients_wait_until_it_is_back()
     {
         await using var monitors = await MonitorProcesses.StartAsync(5);

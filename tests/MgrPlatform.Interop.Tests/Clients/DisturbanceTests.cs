@@ -34,6 +34,7 @@ public sealed class DisturbanceTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task With_three_monitors_the_death_of_ours_costs_no_command()
     {
         ClusterFixture.Need(CephRelease.Pacific);

@@ -3,6 +3,7 @@ using MgrPlatform.TestKit.Ceph;
 namespace MgrPlatform.Interop.Tests.Clusters;
 
 /// <summary>The clusters that all other tests here stand on.</summary>
+[Trait("matrix", "full")]
 public sealed class ClusterTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

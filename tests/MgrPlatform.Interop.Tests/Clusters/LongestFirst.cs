@@ -14,9 +14,8 @@ public sealed class LongestFirst : ITestCollectionOrderer
     [
         nameof(Manager.Trouble.TroubleTests), nameof(Commands.OneMonitorCommandTests), nameof(Manager.TakeoverTests),
         nameof(Manager.MainLinesTests), nameof(Clients.DisturbanceTests), nameof(Monitors.RealWorkTests),
-        PacificCollection.Name, nameof(Monitors.RealManagersTests),
-        nameof(Manager.OwnAnswerTests), nameof(Monitors.OfficialToolTests), nameof(Clients.MapTests),
-        nameof(Manager.Documents.DocumentTests),
+        PacificCollection.Name, nameof(Manager.OwnAnswerTests), nameof(Monitors.LifeOnOurMonitorsTests),
+        nameof(Monitors.SnapshotsOnOurMonitorsTests), nameof(Clients.MapTests), nameof(Manager.Documents.DocumentTests),
     ];
 
     public IReadOnlyCollection<TTestCollection> OrderTestCollections<TTestCollection>(IReadOnlyCollection<TTestCollection> testCollections)

@@ -112,6 +112,7 @@ public sealed class TakeoverTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task A_monitor_that_is_lost_and_comes_back_does_not_cost_the_active_role()
     {
         ClusterFixture.Need(CephRelease.Pacific);

@@ -9,7 +9,7 @@ namespace MgrPlatform.Interop.Tests.Monitors;
 public sealed partial class OfficialToolTests
 {
     [Theory]
-    [InlineData(1)]
+    [InlineData(1, Traits = ["matrix", "full"])]
     [InlineData(3)]
     public async Task The_tool_finds_what_it_finds_in_ceph(int monitors)
     {

@@ -7,6 +7,7 @@ using MgrPlatform.TestKit.Ceph;
 namespace MgrPlatform.Interop.Tests.Monitors;
 
 /// <summary>Two ceph-mgr of 16.2.15 on three of our monitors, with clients that never rest, through all that befalls a quorum.</summary>
+[Trait("matrix", "full")]
 public sealed class RealManagersTests
 {
     // Asks the manager's modules and the monitors in turn until a file appears; tells how often, and what went wrong.

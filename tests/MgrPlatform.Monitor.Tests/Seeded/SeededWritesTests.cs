@@ -34,6 +34,7 @@ public sealed class SeededWritesTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public void Monitors_that_forget_what_they_answered_are_found_out()
     {
         var (operations, faults) = (0, 0);
