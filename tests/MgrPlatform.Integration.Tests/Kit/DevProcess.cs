@@ -44,10 +44,18 @@ internal sealed class DevProcess : IAsyncDisposable
         var info = Mgrp.StartInfo(folder, ["dev", .. arguments]);
         info.RedirectStandardOutput = true;
         info.RedirectStandardError = true;
+        info.RedirectStandardInput = true; // Its prompt would read what the test runner is told.
         var dev = new DevProcess(ProcessorAccount.Start(info), awaited);
         var ended = dev._process.WaitForExitAsync(TestContext.Current.CancellationToken);
-        var first = await Task.WhenAny(dev._ready.Task, ended).WaitAsync(Eventually.Limit, TestContext.Current.CancellationToken);
-        Assert.True(first == dev._ready.Task, $"it ended before {awaited}:\n{dev.Printed}");
+        Task first = Task.WhenAny(dev._ready.Task, ended).WaitAsync(Eventually.Limit, TestContext.Current.CancellationToken);
+        await first.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!dev._ready.Task.IsCompleted)
+        {
+            var what = ended.IsCompleted ? "it ended" : "the time was over";
+            await dev.DisposeAsync();
+            Assert.Fail($"{what} before {awaited}:\n{dev.Printed}");
+        }
+
         return dev;
     }
 

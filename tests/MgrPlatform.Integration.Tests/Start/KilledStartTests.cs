@@ -50,9 +50,10 @@ public sealed class KilledStartTests : IDisposable
     public async Task Clusters_that_start_at_the_same_moment_are_healthy_and_say_each_its_port()
     {
         string[] folders = [.. new[] { "a", "b" }.Select(name => Directory.CreateDirectory(Path.Combine(_folder, name)).FullName)];
-        var clusters = await Task.WhenAll(folders.Select(static folder => DevProcess.StartAsync(folder)));
+        Task<DevProcess>[] starts = [.. folders.Select(static folder => DevProcess.StartAsync(folder))];
         try
         {
+            var clusters = await Task.WhenAll(starts);
             await Task.WhenAll(folders.Select(AssertWholeAsync));
             string[] addresses = [.. clusters.Select(static cluster => Assert.Single(
                 cluster.Printed.Split('\n'), static line => line.StartsWith("module rest: listens on ", StringComparison.Ordinal)))];
@@ -60,9 +61,9 @@ public sealed class KilledStartTests : IDisposable
         }
         finally
         {
-            foreach (var cluster in clusters)
+            foreach (var start in starts.Where(static start => start.IsCompletedSuccessfully))
             {
-                await cluster.DisposeAsync();
+                await (await start).DisposeAsync();
             }
         }
     }
