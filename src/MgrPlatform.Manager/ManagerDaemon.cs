@@ -47,6 +47,7 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
     private readonly Meter _meter;
     private readonly ITimer _timer;
     private readonly CancellationTokenSource _stopping = new();
+    private readonly Lock _postingCommands = new();
     private readonly Channel<RoleInput> _inputs =
         Channel.CreateBounded<RoleInput>(new BoundedChannelOptions(InputLimit) { SingleReader = true });
     private readonly Task _loop;
@@ -279,8 +280,14 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
 
     private void Post(RoleInput input) => _inputs.Writer.TryWrite(input);
 
-    private void PostCommands(ActiveTerm term) =>
-        Post(new RoleInput.CommandsChanged(ModuleWire.Commands(term.Commands, _monitors.Maps.MonMap!.MinMonRelease)));
+    private void PostCommands(ActiveTerm term)
+    {
+        // Several threads come here, and an older table must not overtake a newer one.
+        lock (_postingCommands)
+        {
+            Post(new RoleInput.CommandsChanged(ModuleWire.Commands(term.Commands, _monitors.Maps.MonMap!.MinMonRelease)));
+        }
+    }
 
     private async Task RunAsync()
     {

@@ -19,6 +19,7 @@ internal sealed class HostHealth(HostContext context, VersionWatch versions, Sha
     private const int MostLeaks = 100;
 
     private readonly Lock _lock = new();
+    private readonly Lock _reporting = new();
     private readonly Queue<string> _leaks = new();
     private readonly Dictionary<string, (long Dropped, TimeSpan At)> _losses = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (int Restarts, TimeSpan At)> _restarts = new(StringComparer.Ordinal);
@@ -62,8 +63,12 @@ internal sealed class HostHealth(HostContext context, VersionWatch versions, Sha
     /// <summary>Tells the cluster what modules there are, with their options and commands.</summary>
     public void Report(IEnumerable<ModuleAgent> agents)
     {
-        Volatile.Write(ref _changed, false);
-        context.Backend.ReportModules([.. agents.Select(Describe)]);
+        // The loop reports, and whoever waited for the modules. The last report stands, so it must be the last to have looked.
+        lock (_reporting)
+        {
+            Volatile.Write(ref _changed, false);
+            context.Backend.ReportModules([.. agents.Select(Describe)]);
+        }
     }
 
     private static ModuleReport Describe(ModuleAgent agent)

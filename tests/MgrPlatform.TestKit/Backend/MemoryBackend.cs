@@ -188,8 +188,12 @@ public sealed class MemoryBackend : IModuleBackend
         Touch();
     }
 
+    /// <summary>Called when a report of the modules is on its way, before it counts.</summary>
+    public Action? Reporting { get; set; }
+
     public void ReportModules(ImmutableArray<ModuleReport> modules)
     {
+        Reporting?.Invoke();
         if (Trouble is { } trouble)
         {
             throw trouble;
