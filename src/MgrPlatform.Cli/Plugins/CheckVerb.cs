@@ -111,9 +111,10 @@ internal static class CheckVerb
             status = cluster.Managers.Modules.Single(module => module.Name == plugin.Name);
         }
 
-        if (status.State != ModuleState.Running)
+        // One that has failed may have been started again since.
+        if (status.State != ModuleState.Running || status.RestartReason.Length > 0)
         {
-            return [status.Reason];
+            return [status.Reason.Length > 0 ? status.Reason : status.RestartReason];
         }
 
         var commands = cluster.Managers.Active!.Commands.Entries.Where(entry => entry.Owner == plugin.Name);
