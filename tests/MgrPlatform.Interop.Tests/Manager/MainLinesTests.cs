@@ -40,11 +40,11 @@ public sealed class MainLinesTests
     {
         ClusterFixture.Need(release);
         // Without those that ours cannot have: one mounts the file system there, and ceph-mgr's death takes its clients out of the tables.
-        using var theirs = release == CephRelease.Reef ? new TheirModules(release, without: NotOurs) : null;
+        using var theirs = new TheirModules(release, without: NotOurs);
         await using var cluster = await RealCluster.StartAsync(
             new ClusterPlan(release)
             {
-                Monitors = monitors, Osds = 3, Mode = mode, ModulePath = theirs?.Inside ?? "",
+                Monitors = monitors, Osds = 3, Mode = mode, ModulePath = theirs.Inside,
                 Options = "osd_pool_default_pg_autoscale_mode = off", // else groups are split in the middle of a comparison
             },
             Token);
