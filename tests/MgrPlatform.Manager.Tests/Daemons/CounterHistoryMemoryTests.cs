@@ -1,5 +1,6 @@
 using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Manager.Tests.Daemons;
 
@@ -7,18 +8,23 @@ namespace MgrPlatform.Manager.Tests.Daemons;
 public sealed class CounterHistoryMemoryTests
 {
     [Fact]
-    public void A_daemon_of_129_counters_takes_a_few_kilobytes()
+    public async Task A_daemon_of_129_counters_takes_a_few_kilobytes()
     {
         const int Daemons = 1000;
         var layout = new CounterLayout(
             [.. Enumerable.Range(0, 129).Select(i => new CounterSchema($"c{i:D3}", "", "", i % 4 == 0 ? 5 : 10, 5, 1))]);
         var random = new Random(1);
         var values = new ulong[layout.ValueCount];
-        var before = GC.GetTotalMemory(forceFullCollection: true);
-        var histories = new CounterHistory[Daemons];
-        for (var daemon = 0; daemon < Daemons; daemon++)
+        List<CounterHistory> histories = [];
+
+        var grown = await Heap.GrowthAsync(() => histories.AddRange(Enumerable.Range(0, Daemons).Select(_ => Filled())));
+        GC.KeepAlive(histories);
+
+        Assert.InRange(grown / Daemons, 1, 12_000);
+
+        CounterHistory Filled()
         {
-            histories[daemon] = new CounterHistory();
+            var history = new CounterHistory();
             for (var reading = 0; reading < 25; reading++)
             {
                 for (var i = 0; i < values.Length; i += 3)
@@ -26,13 +32,10 @@ public sealed class CounterHistoryMemoryTests
                     values[i] += (ulong)random.Next(0, 100_000);
                 }
 
-                histories[daemon].Add(reading, layout, values);
+                history.Add(reading, layout, values);
             }
+
+            return history;
         }
-
-        var perDaemon = (GC.GetTotalMemory(forceFullCollection: true) - before) / Daemons;
-        GC.KeepAlive(histories);
-
-        Assert.InRange(perDaemon, 1, 12_000);
     }
 }

@@ -1,6 +1,7 @@
 using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Messenger.Tests.Endpoints;
 using MgrPlatform.Messenger.Transport;
+using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Messenger.Tests.Faults;
 
@@ -20,21 +21,19 @@ public sealed class ReconnectMemoryTests
         await using var ends = await TestEndpoints.StartAsync(
             network, options, clientTransport: proxy, prepare: ends => ends.ServerPolicy = PeerPolicy.Lossless);
         var connection = ends.Connect(PeerPolicy.Lossless);
-        long before = 0;
+        var number = 0;
 
-        // What is sent breaks each connection once; the next one repeats it and breaks at the one after.
-        for (var number = 1; proxy.Connections < AnHourOfReconnects; number++)
+        var grown = await Heap.GrowthAsync(async () =>
         {
-            Assert.True(connection.Send(TestCluster.Message(number) with { Data = new byte[1000] }));
-            Assert.Equal((ulong)number, (await ends.ServerHandler.SkipToAsync<IncomingMessage>()).What.Header.TransactionId);
-            ends.ClientHandler.Forget();
-            if (before == 0 && proxy.Connections > AnHourOfReconnects / 5)
+            // What is sent breaks each connection once; the next one repeats it and breaks at the one after.
+            for (var last = proxy.Connections + AnHourOfReconnects; proxy.Connections < last;)
             {
-                before = GC.GetTotalMemory(forceFullCollection: true);
+                Assert.True(connection.Send(TestCluster.Message(++number) with { Data = new byte[1000] }));
+                Assert.Equal((ulong)number, (await ends.ServerHandler.SkipToAsync<IncomingMessage>()).What.Header.TransactionId);
+                ends.ClientHandler.Forget();
             }
-        }
+        });
 
-        var grown = GC.GetTotalMemory(forceFullCollection: true) - before;
         Assert.True(grown < 1024 * 1024, $"{grown} bytes after {proxy.Connections} connections");
         Assert.Single(ends.Server.Connections);
     }
@@ -43,22 +42,19 @@ public sealed class ReconnectMemoryTests
     public async Task An_hour_of_lossy_connections_leaves_nothing_behind()
     {
         await using var ends = await TestEndpoints.StartAsync(new SocketTransport());
-        long before = 0;
-        for (var i = 0; i < AnHourOfReconnects; i++)
+
+        var grown = await Heap.GrowthAsync(async () =>
         {
-            if (i == AnHourOfReconnects / 5)
+            for (var i = 0; i < AnHourOfReconnects; i++)
             {
-                before = GC.GetTotalMemory(forceFullCollection: true);
+                var connection = ends.Connect();
+                await ends.ClientHandler.NextAsync<RecordingHandler.Ready>();
+                connection.Close("done");
+                await ends.ClientHandler.NextAsync<RecordingHandler.Closed>();
+                await ends.ServerHandler.SkipToAsync<RecordingHandler.Closed>();
             }
+        });
 
-            var connection = ends.Connect();
-            await ends.ClientHandler.NextAsync<RecordingHandler.Ready>();
-            connection.Close("done");
-            await ends.ClientHandler.NextAsync<RecordingHandler.Closed>();
-            await ends.ServerHandler.SkipToAsync<RecordingHandler.Closed>();
-        }
-
-        var grown = GC.GetTotalMemory(forceFullCollection: true) - before;
         Assert.True(grown < 1024 * 1024, $"{grown} bytes");
         Assert.Empty(ends.Server.Connections);
         Assert.Empty(ends.Client.Connections);
