@@ -190,7 +190,7 @@ public sealed class DevMonitorsTests : IAsyncDisposable
         string[] monitors = isKept ? [] : ["--mons", "3"];
         var info = MgrpProgram.StartInfo(Mgrp, ["dev", .. monitors]);
         info.WorkingDirectory = _folder;
-        info.RedirectStandardInput = info.RedirectStandardOutput = true;
+        info.RedirectStandardOutput = true;
         _dev = Process.Start(info)!;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(Token);
         limit.CancelAfter(Limit);

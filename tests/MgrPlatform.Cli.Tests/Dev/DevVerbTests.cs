@@ -91,7 +91,6 @@ public sealed class DevVerbTests : IAsyncDisposable
         var info = MgrpProgram.StartInfo(Mgrp, "dev");
         info.WorkingDirectory = _folder;
         info.RedirectStandardOutput = true;
-        info.RedirectStandardInput = true; // Its prompt would read what the test runner is told.
         _dev = Process.Start(info)!;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
         limit.CancelAfter(Limit);

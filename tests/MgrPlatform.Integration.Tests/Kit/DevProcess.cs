@@ -44,7 +44,6 @@ internal sealed class DevProcess : IAsyncDisposable
         var info = Mgrp.StartInfo(folder, ["dev", .. arguments]);
         info.RedirectStandardOutput = true;
         info.RedirectStandardError = true;
-        info.RedirectStandardInput = true; // Its prompt would read what the test runner is told.
         var dev = new DevProcess(ProcessorAccount.Start(info), awaited);
         var ended = dev._process.WaitForExitAsync(TestContext.Current.CancellationToken);
         Task first = Task.WhenAny(dev._ready.Task, ended).WaitAsync(Eventually.Limit, TestContext.Current.CancellationToken);

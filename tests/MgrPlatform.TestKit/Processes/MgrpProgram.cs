@@ -11,6 +11,7 @@ public static class MgrpProgram
     public static ProcessStartInfo StartInfo(string built, params IEnumerable<string> arguments)
     {
         var info = Published is null ? new ProcessStartInfo("dotnet", [built, .. arguments]) : new ProcessStartInfo(Published, arguments);
+        info.RedirectStandardInput = true; // A prompt would read what the test runner is told.
 
         // It lives for seconds: to compile it a second time, for speed, would take longer than that speed gains.
         info.Environment["DOTNET_TC_CallCountingDelayMs"] = "2000";

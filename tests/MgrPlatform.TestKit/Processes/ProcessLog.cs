@@ -19,7 +19,6 @@ public sealed class ProcessLog(int linesKept)
     public Process Start(ProcessStartInfo info, string name)
     {
         info.RedirectStandardOutput = info.RedirectStandardError = true;
-        info.RedirectStandardInput = true; // A prompt would read what the test runner is told.
         var process = new Process { StartInfo = info };
         process.OutputDataReceived += (_, line) => Remember(name, line.Data);
         process.ErrorDataReceived += (_, line) => Remember(name, line.Data);
