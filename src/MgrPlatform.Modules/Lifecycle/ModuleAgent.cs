@@ -34,7 +34,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     private Route _route = new(null, "it has not been started yet");
     private ModuleRun? _held;
     private volatile bool _isStandby; // As the machine says after its last input.
-    private ModuleState _state;
+    private volatile Standing _standing = new(ModuleState.Discovered, "");
     private int _restarts;
     private DateTimeOffset _since;
     private (ModuleState, string, string, int, int?) _shown;
@@ -65,7 +65,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     /// <summary>Of what is loaded; else of what is on disk.</summary>
     public string Version => (Loaded?.Plugin ?? Plugin)?.Version ?? "";
 
-    public ModuleState State => _state;
+    public ModuleState State => _standing.State;
 
     /// <summary>The run that answers commands, or null.</summary>
     public ModuleRun? Current => Volatile.Read(ref _route).Run;
@@ -79,7 +79,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     public bool ServesStandby => _machine.ServesStandby;
 
     public bool IsSettled =>
-        _state is not (ModuleState.Discovered or ModuleState.Starting or ModuleState.Draining or ModuleState.Warm) && !_isStandby;
+        State is not (ModuleState.Discovered or ModuleState.Starting or ModuleState.Draining or ModuleState.Warm) && !_isStandby;
 
     public bool HasReloadProblem => _machine.ReloadProblem.Length > 0;
 
@@ -185,6 +185,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     public ModuleStatus Status()
     {
         var restarts = Volatile.Read(ref _restarts); // First: nobody sees a restart beside the state from before it.
+        var (state, reason) = _standing;
         var plugin = Plugin;
         var run = Loaded;
         var (error, time) = Account.LastError;
@@ -194,8 +195,8 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             Version,
             plugin?.Kind ?? "",
             plugin?.IsCephPlugin ?? false,
-            _state,
-            _machine.Reason,
+            state,
+            reason,
             _machine.ReloadProblem,
             _since,
             run?.Runner.ProcessId,
@@ -234,7 +235,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         await Runs.DisposeAsync();
     }
 
-    private int AbsenceCode() => _state switch
+    private int AbsenceCode() => State switch
     {
         ModuleState.Unsupported => Errno.NotSupported,
 
@@ -243,7 +244,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         _ => Errno.TryAgain,
     };
 
-    private string Unavailable(string reason) => _state switch
+    private string Unavailable(string reason) => State switch
     {
         ModuleState.Starting or ModuleState.Discovered => $"module '{Name}' is starting; try again in a moment{Because(reason)}",
         ModuleState.Warm => $"module '{Name}' waits for this manager to become active",
@@ -297,13 +298,14 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
 
     private void PublishState()
     {
-        if (_state != _machine.State)
+        var former = State;
+        _standing = new Standing(_machine.State, _machine.Reason);
+        if (State != former)
         {
-            _state = _machine.State;
             _since = _context.Time.GetUtcNow();
-            Logs.StateChanged(_logger, Name, _state, _machine.Reason);
-            Log.Write(LogLevel.Information, "host", $"{_state}{(_machine.Reason.Length > 0 ? $": {_machine.Reason}" : "")}");
-            if (_state is ModuleState.Failed or ModuleState.Backoff)
+            Logs.StateChanged(_logger, Name, State, _machine.Reason);
+            Log.Write(LogLevel.Information, "host", $"{State}{(_machine.Reason.Length > 0 ? $": {_machine.Reason}" : "")}");
+            if (State is ModuleState.Failed or ModuleState.Backoff)
             {
                 // Without what was said of its state then: it outlasts that.
                 Account.SetLastError(
@@ -315,7 +317,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         }
 
         Volatile.Write(ref _restarts, _machine.Restarts);
-        var shown = (_state, _machine.Reason, _machine.ReloadProblem, _machine.LastRun, _machine.CurrentRun);
+        var shown = (State, _machine.Reason, _machine.ReloadProblem, _machine.LastRun, _machine.CurrentRun);
         if (shown != _shown)
         {
             _shown = shown;
@@ -394,6 +396,9 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             Interlocked.CompareExchange(ref _plugin, PluginCatalog.Read(plugin.Folder), plugin); // Unless it has moved meanwhile.
         }
     }
+
+    /// <summary>Published as one: the machine is ahead while its effects are carried out, and has the reason of the next state.</summary>
+    private sealed record Standing(ModuleState State, string Reason);
 
     private sealed record Route(ModuleRun? Run, string Reason);
 

@@ -5,6 +5,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Modules;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.TestKit.Backend;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MgrPlatform.TestKit.Hosting;
@@ -35,9 +36,9 @@ public sealed class TestModuleHost : IAsyncDisposable
     /// <param name="adjust">Changes the options; the defaults restart quickly and look at the disk often.</param>
     /// <param name="prepare">Fills the plugin folder and the backend before the host starts.</param>
     public static async Task<TestModuleHost> StartAsync(
-        Action<string, MemoryBackend> prepare, Func<ModuleHostOptions, ModuleHostOptions>? adjust = null)
+        Action<string, MemoryBackend> prepare, Func<ModuleHostOptions, ModuleHostOptions>? adjust = null, ILoggerFactory? loggers = null)
     {
-        var test = Create(prepare, adjust);
+        var test = Create(prepare, adjust, loggers);
         await test.Host.StartAsync(CancellationToken.None);
         return test;
     }
@@ -45,12 +46,13 @@ public sealed class TestModuleHost : IAsyncDisposable
     /// <summary>The same on a manager that stands by.</summary>
     public static async Task<TestModuleHost> StandByAsync(Action<string, MemoryBackend> prepare)
     {
-        var test = Create(prepare, null);
+        var test = Create(prepare, null, null);
         await test.Host.StandByAsync(CancellationToken.None);
         return test;
     }
 
-    private static TestModuleHost Create(Action<string, MemoryBackend> prepare, Func<ModuleHostOptions, ModuleHostOptions>? adjust)
+    private static TestModuleHost Create(
+        Action<string, MemoryBackend> prepare, Func<ModuleHostOptions, ModuleHostOptions>? adjust, ILoggerFactory? loggers)
     {
         var folder = Directory.CreateTempSubdirectory("mgrp-test-").FullName;
         var backend = new MemoryBackend();
@@ -67,7 +69,8 @@ public sealed class TestModuleHost : IAsyncDisposable
         };
         Directory.CreateDirectory(options.PluginPaths[0], UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         prepare(options.PluginPaths[0], backend);
-        var host = new ModuleHost(adjust is null ? options : adjust(options), backend, TimeProvider.System, NullLoggerFactory.Instance);
+        var host = new ModuleHost(
+            adjust is null ? options : adjust(options), backend, TimeProvider.System, loggers ?? NullLoggerFactory.Instance);
         return new TestModuleHost(folder, backend, host);
     }
 
