@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.PluginSdk.Hosting;
 
 /// <summary>Collects log lines and sends them some milliseconds later, together. Bounded: what does not fit is counted.</summary>
-internal sealed class LogBatch(IHostChannel channel) : IAsyncDisposable
+internal sealed class LogBatch(IHostChannel channel, TimeProvider time) : IAsyncDisposable
 {
     private const int MaxLines = 1000;
     private const int MaxLineLength = 32 * 1024;
@@ -82,7 +82,9 @@ internal sealed class LogBatch(IHostChannel channel) : IAsyncDisposable
 
     private async Task FlushLaterAsync()
     {
-        await Task.Delay(Delay, _closing.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        // Never on the caller's thread, however late that is: it would keep this task, flushed already, as the flush to come.
+        await Task.Delay(Delay, time, _closing.Token)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
         Flush();
     }
 

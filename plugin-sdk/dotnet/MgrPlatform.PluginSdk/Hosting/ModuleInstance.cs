@@ -33,7 +33,7 @@ public sealed class ModuleInstance : IAsyncDisposable
         _type = type;
         _channel = channel;
         _time = time;
-        _log = new LogBatch(channel);
+        _log = new LogBatch(channel, TimeProvider.System);
     }
 
     /// <summary>Finds the one public class of an assembly that derives from <see cref="MgrModule"/>; constructs nothing yet.</summary>
