@@ -13,7 +13,6 @@ public sealed class LogBatchTests
     [Fact]
     public async Task The_log_goes_on_after_a_thread_was_held_up_for_longer_than_a_batch_waits()
     {
-        var token = TestContext.Current.CancellationToken;
         var host = new Host();
         await using var log = new LogBatch(host, new OverdueTime());
 
@@ -21,16 +20,65 @@ public sealed class LogBatchTests
         {
             log.Add(LogLevel.Information, "hello", message);
 
-            var batch = await host.Batches.Reader.ReadAsync(token).AsTask().WaitAsync(Limit, token);
-            Assert.Equal(message, (string?)Assert.Single(batch["lines"]!.AsArray())!["message"]);
+            Assert.Equal(message, await host.NextLineAsync());
         }
+    }
+
+    [Fact]
+    public async Task No_batch_begins_while_the_one_before_is_being_sent()
+    {
+        var (host, time) = (new Host(), new OverdueTime());
+        await using var log = new LogBatch(host, time);
+        var begun = 0;
+        host.Sending = _ =>
+        {
+            host.Sending = null;
+            log.Add(LogLevel.Information, "hello", "second");
+            begun = time.Delays;
+        };
+
+        log.Add(LogLevel.Information, "hello", "first");
+
+        Assert.Equal("first", await host.NextLineAsync());
+        Assert.Equal("second", await host.NextLineAsync());
+        Assert.Equal(1, begun);
+    }
+
+    [Fact]
+    public async Task A_burst_of_long_lines_is_sent_in_messages_that_the_host_reads()
+    {
+        const int LargestMessage = 16 * 1024 * 1024;
+        List<JsonObject> sent = [];
+        var host = new Host { Sending = sent.Add };
+        var line = new string('x', 32 * 1024);
+
+        await using (var log = new LogBatch(host, new StoppedTime()))
+        {
+            for (var i = 0; i < 1003; i++)
+            {
+                log.Add(LogLevel.Information, "hello", line);
+            }
+        }
+
+        Assert.All(sent, static batch => Assert.InRange(batch.ToJsonString().Length, 0, LargestMessage));
+        Assert.Equal(1000, sent.Sum(static batch => batch["lines"]!.AsArray().Count));
+        Assert.Equal(3, sent.Sum(static batch => (long)batch["dropped"]!));
+    }
+
+    private sealed class StoppedTime : TimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>Every delay is over before it can be awaited.</summary>
     private sealed class OverdueTime : TimeProvider
     {
+        public int Delays { get; private set; }
+
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
         {
+            Delays++;
             callback(state);
             return base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         }
@@ -38,11 +86,25 @@ public sealed class LogBatchTests
 
     private sealed class Host : IHostChannel
     {
-        public Channel<JsonObject> Batches { get; } = Channel.CreateBounded<JsonObject>(2);
+        private readonly Channel<JsonObject> _batches = Channel.CreateBounded<JsonObject>(2);
+
+        public Action<JsonObject>? Sending { get; set; }
+
+        /// <summary>The only line of the next batch.</summary>
+        public async Task<string?> NextLineAsync()
+        {
+            var token = TestContext.Current.CancellationToken;
+            var batch = await _batches.Reader.ReadAsync(token).AsTask().WaitAsync(Limit, token);
+            return (string?)Assert.Single(batch["lines"]!.AsArray())!["message"];
+        }
 
         public ValueTask<JsonElement> CallAsync(string method, JsonObject parameters, CancellationToken cancellationToken) =>
             throw new NotSupportedException();
 
-        public void Notify(string method, JsonObject parameters) => Batches.Writer.TryWrite(parameters);
+        public void Notify(string method, JsonObject parameters)
+        {
+            Sending?.Invoke(parameters);
+            _batches.Writer.TryWrite(parameters);
+        }
     }
 }

@@ -8,11 +8,14 @@ internal sealed class LogBatch(IHostChannel channel, TimeProvider time) : IAsync
 {
     private const int MaxLines = 1000;
     private const int MaxLineLength = 32 * 1024;
+
+    // However they are escaped, far less than the largest message that the host reads.
+    private const int BatchCharacters = 256 * 1024;
     private static readonly TimeSpan Delay = TimeSpan.FromMilliseconds(10);
 
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _closing = new();
-    private JsonArray _lines = [];
+    private Queue<JsonObject> _lines = [];
     private long _dropped;
     private Task? _flushing;
     private bool _closed;
@@ -42,7 +45,7 @@ internal sealed class LogBatch(IHostChannel channel, TimeProvider time) : IAsync
                 return;
             }
 
-            _lines.Add(line);
+            _lines.Enqueue(line);
             _flushing ??= FlushLaterAsync();
         }
     }
@@ -85,23 +88,41 @@ internal sealed class LogBatch(IHostChannel channel, TimeProvider time) : IAsync
         // Never on the caller's thread, however late that is: it would keep this task, flushed already, as the flush to come.
         await Task.Delay(Delay, time, _closing.Token)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
-        Flush();
+        try
+        {
+            Flush();
+        }
+        finally
+        {
+            // Only now may the next batch begin, or it could overtake this one.
+            lock (_gate)
+            {
+                _flushing = _lines.Count > 0 && !_closed ? FlushLaterAsync() : null;
+            }
+        }
     }
 
     private void Flush()
     {
-        JsonArray lines;
+        Queue<JsonObject> lines;
         long dropped;
         lock (_gate)
         {
             (lines, _lines) = (_lines, []);
             (dropped, _dropped) = (_dropped, 0);
-            _flushing = null;
         }
 
-        if (lines.Count > 0 || dropped > 0)
+        while (lines.Count > 0)
         {
-            channel.Notify("log", new JsonObject { ["lines"] = lines, ["dropped"] = dropped });
+            JsonArray batch = [];
+            for (var characters = 0; characters < BatchCharacters && lines.TryDequeue(out var line);)
+            {
+                characters += ((string)line["message"]!).Length;
+                batch.Add(line);
+            }
+
+            // What was dropped came after all that was kept.
+            channel.Notify("log", new JsonObject { ["lines"] = batch, ["dropped"] = lines.Count == 0 ? dropped : 0 });
         }
     }
 }

@@ -33,6 +33,7 @@ public sealed class ModuleInstance : IAsyncDisposable
         _type = type;
         _channel = channel;
         _time = time;
+        // Not the module's clock: one that a test has stopped would hold the log back.
         _log = new LogBatch(channel, TimeProvider.System);
     }
 
