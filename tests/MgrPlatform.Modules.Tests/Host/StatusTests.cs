@@ -1,13 +1,14 @@
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
-using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Tests.Host;
 
 /// <summary>A module's status, read in the middle of a change.</summary>
 public sealed class StatusTests
 {
+    private const int CommandRefused = 4010;
+
     [Fact]
     public async Task A_state_is_never_told_with_the_reason_of_the_next_one()
     {
@@ -23,7 +24,7 @@ public sealed class StatusTests
                         self.set_store("failed", "once")
                         os._exit(7)
             """;
-        using var log = new Refusals();
+        using var log = new CallbackLogger();
         await using var test = await TestModuleHost.StartAsync(
             static (plugins, _) =>
             {
@@ -33,7 +34,13 @@ public sealed class StatusTests
             },
             loggers: log);
         var seen = new TaskCompletionSource<ModuleStatus>(TaskCreationOptions.RunContinuationsAsynchronously);
-        log.Logged = () => seen.TrySetResult(test.Module("hello"));
+        log.Logged = (logged, _) =>
+        {
+            if (logged.Id == CommandRefused)
+            {
+                seen.TrySetResult(test.Module("hello"));
+            }
+        };
 
         test.Backend.Enable("hello");
 
@@ -41,32 +48,5 @@ public sealed class StatusTests
         Assert.Equal(ModuleState.Starting, status.State);
         Assert.NotEmpty(status.Reason);
         Assert.Equal(status.RestartReason, status.Reason);
-    }
-
-    private sealed class Refusals : ILoggerFactory, ILogger
-    {
-        private const int CommandRefused = 4010;
-
-        public Action? Logged { get; set; }
-
-        public void Log<TState>(
-            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
-        {
-            if (eventId.Id == CommandRefused)
-            {
-                Logged?.Invoke();
-            }
-        }
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public ILogger CreateLogger(string categoryName) => this;
-
-        public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
-
-        public void Dispose() => Logged = null;
     }
 }
