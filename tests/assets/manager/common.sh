@@ -42,7 +42,8 @@ manager() {
   echo $! > "mgr.$1.pid"
 }
 
-gone() { [ ! -e "/proc/$1/exe" ]; }
+# Also when its number has been given to a process of another test.
+gone() { ! grep -qsF "$CEPH_CONF" "/proc/$1/environ"; }
 
 # stop DAEMON [SIGNAL]
 stop() {
