@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
@@ -13,9 +13,15 @@ public sealed record ClusterFile(string Socket, int ProcessId, string Version, s
 {
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
 
+    /// <summary>Tells the process from a later one with its number. Null in the file of an older <c>mgrp</c>.</summary>
+    private long? Started { get; init; }
+
     public void Write(ClusterDirectory directory)
     {
-        var json = new JsonObject { ["socket"] = Socket, ["pid"] = ProcessId, ["version"] = Version, ["conf"] = Conf };
+        var json = new JsonObject
+        {
+            ["socket"] = Socket, ["pid"] = ProcessId, ["started"] = StartOf(ProcessId), ["version"] = Version, ["conf"] = Conf,
+        };
         var temporary = directory.ClusterFile + ".new";
         File.WriteAllText(temporary, json.ToJsonString(Indented) + "\n");
         File.Move(temporary, directory.ClusterFile, overwrite: true); // A reader sees the old one or the new one, whole.
@@ -38,7 +44,10 @@ public sealed record ClusterFile(string Socket, int ProcessId, string Version, s
                 root.GetProperty("socket").GetString() ?? "",
                 root.GetProperty("pid").GetInt32(),
                 root.GetProperty("version").GetString() ?? "",
-                root.TryGetProperty("conf", out var conf) ? conf.GetString() : null);
+                root.TryGetProperty("conf", out var conf) ? conf.GetString() : null)
+            {
+                Started = root.TryGetProperty("started", out var started) && started.TryGetInt64(out var ticks) ? ticks : null,
+            };
         }
         catch (Exception error)
             when (error is IOException or UnauthorizedAccessException or JsonException or KeyNotFoundException or InvalidOperationException)
@@ -48,20 +57,24 @@ public sealed record ClusterFile(string Socket, int ProcessId, string Version, s
     }
 
     /// <summary>Whether the process that wrote it still runs; one that was killed leaves its file behind.</summary>
-    public bool IsRunning()
+    public bool IsRunning() => StartOf(ProcessId) is { } started && started == (Started ?? started);
+
+    public static void Delete(ClusterDirectory directory) => File.Delete(directory.ClusterFile);
+
+    /// <summary>In clock ticks since the boot, which no change of the time of day moves; null when there is no such process.</summary>
+    private static long? StartOf(int processId)
     {
         try
         {
-            using var process = Process.GetProcessById(ProcessId);
-            return true;
+            // Field 22. The name in parentheses, field 2, may hold anything.
+            var stat = File.ReadAllText($"/proc/{processId}/stat");
+            return long.Parse(stat[(stat.LastIndexOf(')') + 2)..].Split(' ')[19], CultureInfo.InvariantCulture);
         }
-        catch (ArgumentException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            return false;
+            return null;
         }
     }
-
-    public static void Delete(ClusterDirectory directory) => File.Delete(directory.ClusterFile);
 
     private sealed class Publication(ClusterDirectory directory) : IDisposable
     {
