@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Threading.Channels;
 using MgrPlatform.PluginSdk.Hosting;
+using MgrPlatform.PluginSdk.Testing;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.PluginSdk.Tests;
@@ -52,7 +53,7 @@ public sealed class LogBatchTests
         var host = new Host { Sending = sent.Add };
         var line = new string('x', 32 * 1024);
 
-        await using (var log = new LogBatch(host, new StoppedTime()))
+        await using (var log = new LogBatch(host, new ManualTimeProvider()))
         {
             for (var i = 0; i < 1003; i++)
             {
@@ -63,12 +64,6 @@ public sealed class LogBatchTests
         Assert.All(sent, static batch => Assert.InRange(batch.ToJsonString().Length, 0, LargestMessage));
         Assert.Equal(1000, sent.Sum(static batch => batch["lines"]!.AsArray().Count));
         Assert.Equal(3, sent.Sum(static batch => (long)batch["dropped"]!));
-    }
-
-    private sealed class StoppedTime : TimeProvider
-    {
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>Every delay is over before it can be awaited.</summary>
