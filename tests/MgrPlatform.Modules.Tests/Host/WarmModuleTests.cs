@@ -1,4 +1,5 @@
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Modules.Tests.Host;
@@ -73,13 +74,15 @@ public sealed class WarmModuleTests
 
         await test.Host.StartAsync(Token);
         await test.Host.WhenSettledAsync(Token);
-        await test.Backend.UntilAsync(
-            static backend => backend.Store.ContainsKey("mgr/eager/served"), "it serves", TimeSpan.FromSeconds(60));
 
-        var answer = (await test.CallAsync("eager")).OutputText;
+        // The module's word, not the backend's: the key is stored before the module hears that it is.
+        var answer = await Eventually.SeeAsync(
+            async () => (await test.CallAsync("eager")).OutputText,
+            static said => said.EndsWith("|yes", StringComparison.Ordinal),
+            "it serves",
+            Token);
         Assert.StartsWith("7|", answer, StringComparison.Ordinal);
         Assert.Contains("stands by", answer, StringComparison.Ordinal);
-        Assert.EndsWith("|yes", answer, StringComparison.Ordinal);
         Assert.Equal(["mgr/eager/served"], Written());
 
         IEnumerable<string> Written() => test.Backend.Store.Keys.Except(["mgr/.packages/managers/x"]); // The host's own report.
