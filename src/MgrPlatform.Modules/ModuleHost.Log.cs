@@ -8,7 +8,7 @@ public sealed partial class ModuleHost
     {
         [LoggerMessage(
             EventId = 4033,
-            Level = LogLevel.Warning,
+            Level = LogLevel.Information, // Mostly of another manager, and nobody has anything to do about it.
             Message = "{Folder} is of a manager that was killed: ended {Count} of its children")]
         internal static partial void LeftoversRemoved(ILogger logger, string folder, int count);
     }

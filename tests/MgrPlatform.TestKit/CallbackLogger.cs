@@ -7,11 +7,18 @@ public sealed class CallbackLogger : ILoggerFactory, ILogger
 {
     public Action<EventId, string>? Logged { get; set; }
 
-    public void Log<TState>(
-        LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-        Logged?.Invoke(eventId, formatter(state, exception));
+    public LogLevel Lowest { get; init; } = LogLevel.Trace;
 
-    public bool IsEnabled(LogLevel logLevel) => true;
+    public void Log<TState>(
+        LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+    {
+        if (IsEnabled(logLevel))
+        {
+            Logged?.Invoke(eventId, formatter(state, exception));
+        }
+    }
+
+    public bool IsEnabled(LogLevel logLevel) => logLevel >= Lowest;
 
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;

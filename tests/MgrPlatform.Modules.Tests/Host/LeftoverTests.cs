@@ -1,4 +1,8 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
+using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Tests.Host;
 
@@ -17,13 +21,16 @@ public sealed class LeftoverTests
         var left = Enumerable.Range(0, Folders).Select(i => Path.Combine("/dev/shm", $"mgrp-{Owner}-{mark}.{i}")).ToArray();
         foreach (var folder in left)
         {
+            var hidden = Hidden(folder);
             for (var run = 0; run < 5; run++)
             {
                 await File.WriteAllTextAsync(
-                    Path.Combine(Directory.CreateDirectory(Path.Combine(folder, $"module.{run}")).FullName, "socket"),
+                    Path.Combine(Directory.CreateDirectory(Path.Combine(hidden, $"module.{run}")).FullName, "socket"),
                     "",
                     TestContext.Current.CancellationToken);
             }
+
+            Directory.Move(hidden, folder);
         }
 
         using var together = new Barrier(Hosts);
@@ -48,9 +55,11 @@ public sealed class LeftoverTests
     public async Task What_belongs_to_a_manager_in_another_container_is_left_alone()
     {
         // Its process has a number of its own world; /dev/shm is shared, as among Ceph's containers.
-        var folder = Directory.CreateDirectory(Path.Combine("/dev/shm", $"mgrp-{Owner}-{Path.GetRandomFileName()}")).FullName;
-        await using (new FileStream(Path.Combine(folder, "lock"), FileMode.Create, FileAccess.ReadWrite, FileShare.None))
+        var folder = Path.Combine("/dev/shm", $"mgrp-{Owner}-{Path.GetRandomFileName()}");
+        var hidden = Hidden(folder);
+        await using (new FileStream(Path.Combine(hidden, "lock"), FileMode.Create, FileAccess.ReadWrite, FileShare.None))
         {
+            Directory.Move(hidden, folder);
             await using var host = await TestModuleHost.StartAsync(static (_, _) => { });
             Assert.True(Directory.Exists(folder));
         }
@@ -58,4 +67,30 @@ public sealed class LeftoverTests
         await using var next = await TestModuleHost.StartAsync(static (_, _) => { });
         Assert.False(Directory.Exists(folder));
     }
+
+    [Fact]
+    public async Task A_child_that_another_manager_left_behind_is_ended_without_a_warning()
+    {
+        var folder = Path.Combine("/dev/shm", $"mgrp-{Owner}-{Path.GetRandomFileName()}");
+        using var child = Process.Start(new ProcessStartInfo("cat")
+        {
+            RedirectStandardInput = true, RedirectStandardOutput = true, Environment = { ["MGRP_RUN"] = $"{folder}:{Owner}:module.1;" },
+        })!;
+        await using var input = child.StandardInput; // Its end ends the child, should nobody else.
+        await input.WriteLineAsync("runs");
+        Assert.Equal("runs", await child.StandardOutput.ReadLineAsync(TestContext.Current.CancellationToken)); // Now /proc has its mark.
+        Directory.CreateDirectory(folder);
+        ConcurrentQueue<string> warnings = new();
+        using var log = new CallbackLogger { Lowest = LogLevel.Warning, Logged = (_, line) => warnings.Enqueue(line) };
+
+        await using var host = await TestModuleHost.StartAsync(static (_, _) => { }, loggers: log);
+
+        await child.WaitForExitAsync(TestContext.Current.CancellationToken)
+            .WaitAsync(Eventually.Limit, TestContext.Current.CancellationToken);
+        Assert.Empty(warnings);
+    }
+
+    /// <summary>Where a folder is filled: under its own name, any manager that starts on this machine may take it away.</summary>
+    private static string Hidden(string folder) =>
+        Directory.CreateDirectory(Path.Combine("/dev/shm", "." + Path.GetFileName(folder))).FullName;
 }
