@@ -6,6 +6,7 @@ with id, code, out and err (base64). Ends with its stdin.
 """
 import base64
 import copy
+import functools
 import gc
 import json
 import os
@@ -33,7 +34,25 @@ def copy_of(descriptor, _):
     return copied
 
 
+@functools.cache
+def string_with(make=ceph_argparse.CephString.__init__, **limits):
+    """The tool tries a pattern on every printable character for each text argument of each command; there are few patterns."""
+    string = object.__new__(ceph_argparse.CephString)
+    make(string, **limits)
+    return vars(string)
+
+
+def count_matches(words, signature, partial=False, count=ceph_argparse.matchnum):
+    """A command that begins with another word matches in none, which the tool finds out on a copy."""
+    first = signature[0] if words and signature else None
+    if first and first.req and type(first.instance) is ceph_argparse.CephPrefix and not first.instance.prefix.startswith(words[0]):
+        return 0
+    return count(words, signature, partial)
+
+
 ceph_argparse.argdesc.__deepcopy__ = copy_of
+ceph_argparse.CephString.__init__ = lambda string, **limits: vars(string).update(string_with(**limits))
+ceph_argparse.matchnum = count_matches
 
 
 def child(call, files):
