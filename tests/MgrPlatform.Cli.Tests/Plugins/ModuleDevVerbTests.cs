@@ -14,8 +14,8 @@ public sealed class ModuleDevVerbTests : IDisposable
     public ModuleDevVerbTests()
     {
         PluginScaffold.Write(_folder, "python", SdkDirectory.Of("python"));
-        string[] arguments = [Path.Combine(AppContext.BaseDirectory, "mgrp.dll"), "module", "dev", _folder];
-        var start = new ProcessStartInfo("dotnet", arguments) { RedirectStandardInput = true, RedirectStandardOutput = true };
+        var start = MgrpProgram.StartInfo(Path.Combine(AppContext.BaseDirectory, "mgrp.dll"), "module", "dev", _folder);
+        start.RedirectStandardOutput = true;
         start.Environment["TMPDIR"] = Path.GetDirectoryName(_folder); // It is killed, and cannot remove its cluster.
         _dev = Process.Start(start)!;
     }

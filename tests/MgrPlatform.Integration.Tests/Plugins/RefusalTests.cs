@@ -78,23 +78,29 @@ public sealed class RefusalTests
         await cluster.AskAsync("fs status");
     }
 
-    [Theory]
-    [InlineData("fs statu", "these begin so: fs status")]
-    [InlineData("fs stautus", "did you mean 'fs status'?")]
-    [InlineData("osd statsu", "did you mean 'osd status'?")]
-    [InlineData("webhok ls", "did you mean 'webhook ls'?")]
-    [InlineData("no such words at all", "'help' lists all")]
-    public async Task Unknown_words_answer_EINVAL_with_the_nearest_match(string words, string told)
+    [Fact]
+    public async Task Unknown_words_answer_EINVAL_with_the_nearest_match()
     {
+        (string Words, string Told)[] mistakes =
+        [
+            ("fs statu", "these begin so: fs status"),
+            ("fs stautus", "did you mean 'fs status'?"),
+            ("osd statsu", "did you mean 'osd status'?"),
+            ("webhok ls", "did you mean 'webhook ls'?"),
+            ("no such words at all", "'help' lists all"),
+        ];
         await using var cluster = await TestCluster.StartAsync();
 
-        var result = await cluster.SayAsync(words);
-        Assert.Equal(-Errno.Invalid, result.Code);
-        Assert.Contains(told, result.Status, StringComparison.Ordinal);
+        foreach (var (words, told) in mistakes)
+        {
+            var result = await cluster.SayAsync(words);
+            Assert.Contains(told, result.Status, StringComparison.Ordinal);
+            Assert.Equal(-Errno.Invalid, result.Code);
 
-        var mgrp = await cluster.MgrpCephAsync(["--admin-daemon", cluster.Dev.Directory.AdminSocket("mgr.x"), .. words.Split(' ')]);
-        Assert.Equal((Errno.Invalid, ""), (mgrp.ExitCode, mgrp.Output));
-        Assert.Contains(told, Assert.Single(mgrp.Error.TrimEnd('\n').Split('\n')), StringComparison.Ordinal);
+            var mgrp = await cluster.MgrpCephAsync(["--admin-daemon", cluster.Dev.Directory.AdminSocket("mgr.x"), .. words.Split(' ')]);
+            Assert.Contains(told, Assert.Single(mgrp.Error.TrimEnd('\n').Split('\n')), StringComparison.Ordinal);
+            Assert.Equal((Errno.Invalid, ""), (mgrp.ExitCode, mgrp.Output));
+        }
     }
 
     [Fact]
