@@ -62,6 +62,7 @@ public sealed class CrowdTests(Siege siege, ITestOutputHelper output) : IClassFi
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task Clients_that_ask_without_end_and_read_nothing_are_cut_off()
     {
         var reading = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -38,6 +38,7 @@ public sealed class MembershipTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task A_member_that_fell_far_behind_copies_the_store_though_it_is_killed_meanwhile_and_one_without_a_store_too()
     {
         await using var monitors = await MonitorProcesses.StartAsync(3);

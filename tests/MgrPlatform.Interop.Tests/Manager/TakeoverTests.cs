@@ -7,8 +7,10 @@ using MgrPlatform.TestKit.Ceph;
 namespace MgrPlatform.Interop.Tests.Manager;
 
 /// <summary>
-/// Our manager in ceph-mgr's place: made active by the real monitors, believed by the real daemons, reached by the real tool.
+/// Our manager in ceph-mgr's place: made active by the real monitors, believed by the real daemons, reached by the real tool. The
+/// gate has <see cref="MainLinesTests"/> for it.
 /// </summary>
+[Trait("matrix", "full")]
 public sealed class TakeoverTests
 {
     private static readonly string[] Compared = ["pg stat", "df", "osd df", "osd perf", "osd pool stats"];
@@ -16,11 +18,11 @@ public sealed class TakeoverTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData(CephRelease.Pacific, 1, "", Traits = ["matrix", "full"])]
+    [InlineData(CephRelease.Pacific, 1, "")]
     [InlineData(CephRelease.Pacific, 3, "secure")]
-    [InlineData(CephRelease.Pacific, 1, "crc", Traits = ["matrix", "full"])]
-    [InlineData(CephRelease.Reef, 1, "", Traits = ["matrix", "full"])]
-    [InlineData(CephRelease.Tentacle, 1, "", Traits = ["matrix", "full"])]
+    [InlineData(CephRelease.Pacific, 1, "crc")]
+    [InlineData(CephRelease.Reef, 1, "")]
+    [InlineData(CephRelease.Tentacle, 1, "")]
     public async Task Our_manager_stands_by_takes_over_from_a_killed_ceph_mgr_and_shows_what_it_showed(
         CephRelease release, int monitors, string mode)
     {
@@ -112,7 +114,6 @@ public sealed class TakeoverTests
     }
 
     [Fact]
-    [Trait("matrix", "full")]
     public async Task A_monitor_that_is_lost_and_comes_back_does_not_cost_the_active_role()
     {
         ClusterFixture.Need(CephRelease.Pacific);

@@ -59,6 +59,7 @@ public sealed class LifeOnOurMonitorsTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task A_writer_sees_no_error_and_loses_nothing_while_leaders_are_killed()
     {
         ClusterFixture.Need(CephRelease.Pacific);

@@ -7,16 +7,20 @@ namespace MgrPlatform.Modules.Tests.Host;
 /// <summary>The same small module in each language, in a real host with real children.</summary>
 public sealed class GreeterTests
 {
-    public static TheoryData<string, string> Greeters => new()
-    {
-        { "greeter_py", "greet py" },
-        { "greeter_js", "greet js" },
-        { "greeter_net", "greet net" },
-        { "greeter_inhost", "greet inhost" },
-    };
+    // Each start and each change of a .NET greeter is a build. The gate has those of FirstPluginTests for the changes.
+    public static IEnumerable<TheoryDataRow<string, string>> Changed =>
+    [
+        new("greeter_py", "greet py"),
+        new("greeter_js", "greet js"),
+        new TheoryDataRow<string, string>("greeter_net", "greet net").WithTrait("matrix", "full"),
+        new TheoryDataRow<string, string>("greeter_inhost", "greet inhost").WithTrait("matrix", "full"),
+    ];
 
     [Theory]
-    [MemberData(nameof(Greeters))]
+    [InlineData("greeter_py", "greet py")]
+    [InlineData("greeter_js", "greet js")]
+    [InlineData("greeter_net", "greet net")]
+    [InlineData("greeter_inhost", "greet inhost")]
     public async Task A_module_answers_reads_the_cluster_and_is_notified(string module, string prefix)
     {
         await using var test = await StartAsync(module);
@@ -30,7 +34,7 @@ public sealed class GreeterTests
     }
 
     [Theory]
-    [MemberData(nameof(Greeters))]
+    [MemberData(nameof(Changed))]
     public async Task A_saved_change_answers_soon(string module, string prefix)
     {
         await using var test = await StartAsync(module);
@@ -41,7 +45,7 @@ public sealed class GreeterTests
     }
 
     [Theory]
-    [MemberData(nameof(Greeters))]
+    [MemberData(nameof(Changed))]
     public async Task A_broken_change_leaves_the_old_code_answering_and_names_file_and_line(string module, string prefix)
     {
         await using var test = await StartAsync(module);

@@ -8,8 +8,8 @@ using MgrPlatform.TestKit.Hosting;
 namespace MgrPlatform.Modules.Tests.Host;
 
 /// <summary>
-/// Eighty reloads while clients call, a thousand with <c>MGRP_TESTS=full</c>: no call fails, every answer is of one version, and
-/// nothing stays behind.
+/// Reloads while clients call, in a child and in the host, with <c>MGRP_TESTS=full</c> in each language: no call fails, every answer is of
+/// one version, and nothing stays behind.
 /// </summary>
 [Trait("tier", "slow")]
 public sealed class ReloadUnderLoadTests
@@ -21,9 +21,11 @@ public sealed class ReloadUnderLoadTests
     public Task Python() => ReloadAsync("greeter_py", "greet py", (test, version) => Edit(test, "greeter_py", "module.py", version));
 
     [Fact]
+    [Trait("matrix", "full")]
     public Task JavaScript() => ReloadAsync("greeter_js", "greet js", (test, version) => Edit(test, "greeter_js", "index.js", version));
 
     [Fact]
+    [Trait("matrix", "full")]
     public Task DotNet_in_a_child() => ReloadBuiltAsync("greeter_net", "greet net");
 
     [Fact]
