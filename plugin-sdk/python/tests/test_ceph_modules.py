@@ -211,7 +211,7 @@ class Module(MgrModule):
         except RuntimeError as e:
             return 0, rados.__file__, str(e)
 '''})
-        bare = ["-S"] if sys.executable == PYTHON else []  # without site-packages nothing of Ceph's is there
+        bare = ["-S"]  # without site-packages nothing of Ceph's is there, whichever Python this is
         with RunnerProcess(folder, python=sys.executable, flags=bare) as runner:
             self.assertEqual([c["cmd"] for c in runner.initialize()["commands"]],
                              ["probe name=names,n=N,type=CephString name=count,req=false,type=CephInt"])
