@@ -60,6 +60,10 @@ internal sealed class TestCluster : IAsyncDisposable
         }
     }
 
+    /// <summary>Without the bundled modules, whose processes are most of what a start costs.</summary>
+    public static Task<TestCluster> StartBareAsync(Action<string>? prepare = null) =>
+        StartAsync(static options => options with { HasBundledModules = false }, prepare);
+
     /// <summary>Sends words as <c>mgrp ceph</c> does, without a process.</summary>
     public async Task<CommandResult> SayAsync(string words, string input = "")
     {

@@ -33,7 +33,7 @@ public sealed class ExporterTests
     [Fact]
     public async Task The_table_of_counters_the_use_of_osds_and_the_meter_tell_the_managers_figures()
     {
-        await using var cluster = await TestCluster.StartAsync(static options => options with { HasBundledModules = false });
+        await using var cluster = await TestCluster.StartBareAsync();
         cluster.WriteFile("exporter", "module.py", Code);
         await cluster.UntilTextAsync("mgr module ls", "\"exporter\"");
         await cluster.EnableAsync("exporter");

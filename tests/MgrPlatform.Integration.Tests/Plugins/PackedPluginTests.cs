@@ -11,7 +11,7 @@ public sealed class PackedPluginTests
     [Fact]
     public async Task A_module_arrives_with_its_dependency_and_without_what_is_the_authors_alone()
     {
-        await using var cluster = await TestCluster.StartAsync(static options => options with { HasBundledModules = false });
+        await using var cluster = await TestCluster.StartBareAsync();
         var folder = cluster.Folder;
         await MgrpAsync("module new hello --lang javascript");
         Write("index.mjs", """

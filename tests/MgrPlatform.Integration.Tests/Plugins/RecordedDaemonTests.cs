@@ -40,7 +40,7 @@ public sealed class RecordedDaemonTests
         Assert.Equal(0.25, (after.Seconds - before.Seconds) / (after.Count - before.Count), precision: 6);
     }
 
-    private static Task<TestCluster> StartAsync() => TestCluster.StartAsync(static options => options with { HasBundledModules = false });
+    private static Task<TestCluster> StartAsync() => TestCluster.StartBareAsync();
 
     private static async Task<string> CountersAsync(TestCluster cluster) => (await cluster.Dev.Admin.Client.Daemons.TellOsdAsync(
         2, """{"prefix":"perf dump"}""", default, Eventually.Limit, TestContext.Current.CancellationToken)).OutputText;

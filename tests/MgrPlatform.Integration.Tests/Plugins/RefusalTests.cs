@@ -106,7 +106,7 @@ public sealed class RefusalTests
     [Fact]
     public async Task The_second_plugin_that_claims_a_prefix_is_refused_it_and_says_why()
     {
-        await using var cluster = await TestCluster.StartAsync(prepare: plugins =>
+        await using var cluster = await TestCluster.StartBareAsync(plugins =>
         {
             TestModules.Copy("greeter_py", plugins);
             TestModuleHost.WriteFile(plugins, "claimant", "module.py", Claimant);
@@ -128,7 +128,7 @@ public sealed class RefusalTests
     [InlineData("""{"name": "broken", """, "plugin.json is not JSON: line 1")]
     public async Task A_broken_manifest_names_the_field(string manifest, string told)
     {
-        await using var cluster = await TestCluster.StartAsync(prepare: plugins =>
+        await using var cluster = await TestCluster.StartBareAsync(plugins =>
         {
             TestModules.Copy("greeter_py", plugins);
             Directory.Move(Path.Combine(plugins, "greeter_py"), Path.Combine(plugins, "broken"));
@@ -143,7 +143,7 @@ public sealed class RefusalTests
     [InlineData("greeter_py/module.py")]
     public async Task A_plugin_that_somebody_else_can_write_is_refused_and_says_so(string open)
     {
-        await using var cluster = await TestCluster.StartAsync(prepare: plugins =>
+        await using var cluster = await TestCluster.StartBareAsync(plugins =>
         {
             TestModules.Copy("greeter_py", plugins);
             var path = Path.Combine(plugins, open);

@@ -28,7 +28,7 @@ gc.freeze()
 
 
 def copy_of(descriptor, _):
-    """The tool copies every signature to match it, which is half of its time. It assigns to these two objects only."""
+    """The tool copies every signature deeply to match it, which is slow. It assigns to these two objects only."""
     copied = object.__new__(type(descriptor))
     copied.__dict__.update(vars(descriptor), instance=copy.copy(descriptor.instance))
     return copied
