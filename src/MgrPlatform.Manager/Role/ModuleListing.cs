@@ -3,49 +3,50 @@ using MgrPlatform.Wire.Maps.Mgr;
 namespace MgrPlatform.Manager.Role;
 
 /// <summary>
-/// Which modules a beacon lists. Ceph's monitors take a list only when a name or "can run" in it differs from what they know, so options
-/// that become known later never reach them: then one of the modules that gained some is left out of a beacon, and listed again once the
-/// map lacks it. Each such change of the list brings all of it, so one is enough.
+/// How a beacon lists the modules. Ceph's monitors take a list only when a name or "can run" differs from theirs at some place, so options
+/// that become known later would never reach them: then one beacon has the list in another order. None is left out for that, because the
+/// monitors refuse the options of a module that the map lacks.
 /// </summary>
 internal sealed class ModuleListing
 {
     // A monitor that does not keep options at all must not be asked for ever.
     private const int Attempts = 3;
 
-    private IReadOnlyList<MgrModule> _wanted = [];
+    private IReadOnlyList<MgrModule> _sent = [];
+    private bool _isReordered;
     private int _attempts;
 
-    /// <summary>The last beacon left out a module.</summary>
-    public bool IsShortened { get; private set; }
+    public IReadOnlyList<MgrModule> Wanted { get; private set; } = [];
 
     public void Want(IReadOnlyList<MgrModule> modules)
     {
-        _wanted = modules;
+        Wanted = modules;
         _attempts = 0;
     }
 
     /// <summary>What the next beacon says.</summary>
-    /// <param name="known">What the newest map has of us.</param>
+    /// <param name="known">What the newest map has of us. The last beacon may not be in it yet, or be lost.</param>
     public IReadOnlyList<MgrModule> Next(IReadOnlyList<MgrModule> known)
     {
-        var stale = FindStale(known);
-        IsShortened = stale is not null && _attempts < Attempts;
-        if (!IsShortened)
+        // After a reordered list the usual one is a change, too.
+        _isReordered = !_isReordered && _attempts < Attempts && (IsStale(_sent) || IsStale(known));
+        _sent = Wanted;
+        if (!_isReordered)
         {
-            return _wanted;
+            return Wanted;
         }
 
         _attempts++;
-        return [.. _wanted.Where(module => module.Name != stale)];
+        return Wanted is [var only] ? [only, only] : [.. Wanted.Reverse()];
     }
 
-    /// <summary>The map has what the last beacon said: the whole list may follow.</summary>
-    public bool CanFollow(IReadOnlyList<MgrModule> known) => IsShortened && FindStale(known) is null;
+    /// <summary>The map has the options: the usual order may follow.</summary>
+    public bool CanFollow(IReadOnlyList<MgrModule> known) => _isReordered && !IsStale(known);
 
-    private string? FindStale(IReadOnlyList<MgrModule> known)
+    private bool IsStale(IReadOnlyList<MgrModule> listed)
     {
-        var byName = known.DistinctBy(static module => module.Name).ToDictionary(static module => module.Name, StringComparer.Ordinal);
-        return _wanted.FirstOrDefault(module => module.Options.Count > 0 && byName.TryGetValue(module.Name, out var old)
-            && old.CanRun == module.CanRun && !old.Options.Keys.ToHashSet().SetEquals(module.Options.Keys))?.Name;
+        var byName = listed.DistinctBy(static module => module.Name).ToDictionary(static module => module.Name, StringComparer.Ordinal);
+        return Wanted.Any(module => module.Options.Count > 0 && byName.TryGetValue(module.Name, out var old)
+            && old.CanRun == module.CanRun && !old.Options.Keys.ToHashSet().SetEquals(module.Options.Keys));
     }
 }

@@ -233,8 +233,8 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
         _lastBeacon = now;
         _hasNews &= !IsInCharge; // A standby's beacon has none.
 
-        // Our own monitors take new options as they come. A module that is left out for a moment cannot be enabled in it.
-        var modules = _modules.Next(_takeTables ? [] : Known);
+        // Our own monitors take new options as they come.
+        var modules = _takeTables ? _modules.Wanted : _modules.Next(Known);
         effects.Add(new RoleEffect.Send(new MMgrBeacon
         {
             ServerAddresses = Role == ManagerRole.Active ? _addresses : EntityAddressVector.Empty,

@@ -334,10 +334,15 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
                 break;
             case ModuleEffect.Hold held:
                 Volatile.Write(ref _held, Runs.TryFind(held.Run, out var warm) ? warm : null);
+                if (warm is not null)
+                {
+                    Remember(warm.Plugin, warm.Declarations); // A standby's run ends before the active one begins.
+                }
+
                 break;
             case ModuleEffect.Switch to when Runs.TryFind(to.Run, out var run):
-                Volatile.Write(ref _held, null);
                 Remember(run.Plugin, run.Declarations);
+                Volatile.Write(ref _held, null);
                 _context.SwitchCommands(this, run.Declarations);
                 Volatile.Write(ref _route, new Route(run, ""));
                 break;

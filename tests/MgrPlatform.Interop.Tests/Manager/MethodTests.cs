@@ -38,10 +38,26 @@ public sealed class MethodTests
         await cluster.UntilSaysAsync("tell mgr.y config get osd_op_queue", release == CephRelease.Pacific ? "wpq" : "mclock", Token);
         var ours = await OfActiveAsync(cluster);
 
+        await AssertOptionIsInEveryAvailableMapAsync(cluster);
         Assert.Equal(("[]", "[]"), (theirs["uncalled"], theirStandby["uncalled"]));
         var differences = Differences(theirs, ours).Concat(Differences(theirStandby, ourStandby)).ToList();
         Assert.True(differences.Count == 0, string.Join('\n', differences));
         Assert.Equal("([['pro', 'be']], 0, 1.0, 100.0)", ours["get_osd_perf_counters"]);
+    }
+
+    /// <summary>The monitors refuse <c>config set</c> while a map lacks the option, however briefly.</summary>
+    private static async Task AssertOptionIsInEveryAvailableMapAsync(RealCluster cluster)
+    {
+        var map = JsonElement.Parse(await cluster.AskAsync("mgr dump -f json", Token));
+        Assert.Equal("y", map.GetProperty("active_name").GetString());
+        while (map.GetProperty("active_name").GetString() == "y")
+        {
+            var epoch = map.GetProperty("epoch").GetInt32();
+            var hasOption = map.GetProperty("available_modules").EnumerateArray().Any(static module =>
+                module.GetProperty("name").GetString() == "methods" && module.GetProperty("module_options").TryGetProperty("text", out _));
+            Assert.True(hasOption || !map.GetProperty("available").GetBoolean(), $"map {epoch} is available without mgr/methods/text");
+            map = JsonElement.Parse(await cluster.AskAsync($"mgr dump {epoch - 1} -f json", Token));
+        }
     }
 
     private static IEnumerable<string> Differences(Dictionary<string, string> theirs, Dictionary<string, string> ours) =>

@@ -19,7 +19,8 @@ public sealed class ModuleListingTests
         Tell(monitors);
         _scene.Wait(2);
 
-        Assert.Equal(["status"], Listed().Select(static module => module.Name));
+        Assert.Equal(["status", "hello"], Listed().Select(static module => module.Name));
+        Assert.Equal(["place"], Listed()[1].Options.Keys);
         Tell(Listed());
         Assert.Equal(["hello", "status"], Listed().Select(static module => module.Name));
         Assert.Equal(["place"], Listed()[0].Options.Keys);
@@ -29,8 +30,27 @@ public sealed class ModuleListingTests
         Assert.Equal(whole, Listed());
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_beacon_that_makes_us_available_brings_the_options_of_the_modules_that_have_started(bool isInMap)
+    {
+        _scene.Do(new RoleInput.ModulesChanged([Module("hello"), Module("status")]));
+        _scene.Do(new RoleInput.Identified(RoleScene.Gid));
+        var before = Listed();
+        _scene.Map(RoleScene.Gid, activeModules: isInMap ? before : []);
+        _scene.Do(new RoleInput.Started(RoleScene.Addresses));
+
+        _scene.Do(new RoleInput.ModulesChanged([Module("hello", "place"), Module("status")]));
+        _scene.Do(new RoleInput.Settled());
+
+        Assert.Same(_scene.LastBeacon, Assert.Single(_scene.Beacons, static beacon => beacon.Available));
+        Assert.NotEqual(before.Select(static module => module.Name), Listed().Select(static module => module.Name));
+        Assert.Equal(["place"], Listed().Single(static module => module.Name == "hello").Options.Keys);
+    }
+
     [Fact]
-    public void No_module_is_left_out_for_monitors_that_take_options_as_they_come()
+    public void The_list_stays_as_it_is_for_monitors_that_take_options_as_they_come()
     {
         _scene.Do(new RoleInput.MonitorsKnown(TakeTables: true));
         _scene.Do(new RoleInput.Identified(RoleScene.Gid));
@@ -50,8 +70,8 @@ public sealed class ModuleListingTests
         _scene.Map(active: 17, standbyModules: [Module("hello")]);
 
         _scene.Wait(2);
-        Assert.Empty(Listed());
-        _scene.Map(active: 17, standbyModules: []);
+        Assert.Equal([["place"], ["place"]], Listed().Select(static module => module.Options.Keys));
+        _scene.Map(active: 17, standbyModules: Listed());
 
         Assert.Equal("hello", Assert.Single(Listed()).Name);
     }
@@ -78,7 +98,7 @@ public sealed class ModuleListingTests
 
         _scene.Wait(60);
 
-        Assert.Equal(3, _scene.Beacons.Skip(before).Count(static beacon => beacon.Modules.Count == 0));
+        Assert.Equal(3, _scene.Beacons.Skip(before).Count(static beacon => beacon.Modules.Count == 2));
         Assert.Single(Listed());
     }
 

@@ -1,5 +1,7 @@
+using System.Collections.Concurrent;
 using System.Text.Json;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Services;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
@@ -40,6 +42,36 @@ public sealed class StandbyAndQueryTests
         Assert.Equal(("osd", (2, "(.*)"), 2), (queries.Asked!.Service, queries.Asked.Keys.Single(), queries.Asked.Counters.Single()));
         test.Backend.Disable(module);
         await Eventually.SeeAsync(() => test.Logs(module), _ => queries.Asked is null, "the query is removed", Token);
+    }
+
+    [Fact]
+    public async Task A_module_keeps_its_options_between_the_standbys_run_and_the_active_one()
+    {
+        await using var test = await TestModuleHost.StandByAsync(static (plugins, backend) =>
+        {
+            var manifest = File.ReadAllText(RepositoryFolder.File("tests/assets/modules/deputy_py/plugin.json"));
+            TestModuleHost.WriteFile(plugins, "deputy_py", "plugin.json", manifest);
+            TestModuleHost.WriteFile(plugins, "deputy_py", "module.py", """
+                from mgr_module import MgrModule, MgrStandbyModule
+
+                class Module(MgrModule):
+                    MODULE_OPTIONS = [{'name': 'port', 'type': 'int'}]
+
+                class StandbyModule(MgrStandbyModule):
+                    def serve(self):
+                        pass
+                """);
+            backend.Enable("deputy_py");
+        });
+        await Eventually.SeeAsync(() => test.Module("deputy_py").State, static state => state == ModuleState.Warm, "it is held", Token);
+        ConcurrentQueue<ModuleStatus> seen = new();
+        test.Host.ModuleChanged += seen.Enqueue;
+
+        await test.Host.StartAsync(Token);
+
+        await Eventually.SeeAsync(seen.ToArray, static all => all.Any(static one => one.State == ModuleState.Running), "it runs", Token);
+        Assert.Contains(seen, static status => status.State == ModuleState.Starting);
+        Assert.All(seen, static status => Assert.Contains(status.Options, static option => option.Name == "port"));
     }
 
     [Theory]
