@@ -48,9 +48,42 @@ internal sealed class MemoryConnection : ConnectionContext
     public override ValueTask DisposeAsync()
     {
         Transport.Output.Complete();
-        Transport.Input.Complete();
+        if (_closed.IsCancellationRequested)
+        {
+            Transport.Input.Complete();
+        }
+        else
+        {
+            _ = DiscardAsync();
+        }
+
         _closed.Cancel();
         return base.DisposeAsync();
+    }
+
+    /// <summary>
+    /// Until the peer has closed its side too, as a socket does. A peer whose write fails ends its link at once, and what it has not read
+    /// yet of our last words is lost.
+    /// </summary>
+    private async Task DiscardAsync()
+    {
+        var input = Transport.Input;
+        try
+        {
+            ReadResult read;
+            do
+            {
+                read = await input.ReadAsync();
+                input.AdvanceTo(read.Buffer.End);
+            }
+            while (!read.IsCompleted);
+        }
+        catch (InvalidOperationException)
+        {
+            // Its user has ended the reading, or left in the middle of a read.
+        }
+
+        await input.CompleteAsync();
     }
 
     private sealed record Ends(PipeReader Input, PipeWriter Output) : IDuplexPipe;

@@ -3,6 +3,7 @@ using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Messenger.Transport;
 using MgrPlatform.Wire.Cephx;
 using MgrPlatform.Wire.Handshake;
+using MgrPlatform.Wire.Messages.Mon;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Messenger.Tests.Endpoints;
@@ -163,6 +164,44 @@ public sealed class EndpointTests
         await ends.ServerHandler.NextAsync<IncomingMessage>();
         await ends.ServerHandler.NextAsync<RecordingHandler.Closed>();
         Assert.Empty(ends.Client.Connections);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_peer_that_writes_after_we_have_closed_still_gets_our_last_message(bool isTcp)
+    {
+        var isBusy = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var isClosed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var ends = await TestEndpoints.StartAsync(
+            isTcp ? new SocketTransport() : null,
+            MessengerOptions.Default with { CloseLimit = TimeSpan.FromMinutes(1) },
+            prepare: ends => ends.ServerHandler = new RecordingHandler { OnMessage = AnswerLateAsync });
+        var connection = ends.Connect();
+        connection.Send(TestCluster.Message(1));
+        await isBusy.Task.WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
+
+        connection.Send(TestCluster.Message(2));
+        connection.Close("that was all");
+        if (!isTcp)
+        {
+            await ends.ClientHandler.SkipToAsync<RecordingHandler.Closed>(); // A socket's owner is told when the peer has closed too.
+        }
+
+        isClosed.SetResult();
+
+        await ends.ServerHandler.NextAsync<RecordingHandler.Ready>();
+        Assert.Equal(1ul, (await ends.ServerHandler.NextAsync<IncomingMessage>()).Header.TransactionId);
+        Assert.Equal(2ul, (await ends.ServerHandler.NextAsync<IncomingMessage>()).Header.TransactionId);
+        await ends.ServerHandler.NextAsync<RecordingHandler.Closed>();
+
+        async ValueTask AnswerLateAsync(PeerConnection peer, IncomingMessage message)
+        {
+            isBusy.TrySetResult();
+            await isClosed.Task;
+            peer.Queue(new MMonGetMap());
+            peer.Flush();
+        }
     }
 
     private static ValueTask Echo(PeerConnection connection, IncomingMessage message)
