@@ -133,6 +133,24 @@ test('a change that is confirmed is sent, however soon the page is left', async 
   await page.getByRole('button', { name: 'hasty' }).waitFor();
 });
 
+test('a list is left while it scrolls', async () => {
+  await go(page, 'commands');
+  const list = page.getByRole('region', { name: 'Commands' });
+  await list.getByRole('link').first().waitFor();
+  const scrolled = await list.evaluate(async (box) => {
+    box.scrollTop = 500;
+    const { scrollTop } = box;
+    location.hash = 'pools';
+    dispatchEvent(new Event('hashchange'));
+    // A browser tells of scrolling with its next frame, also to an element that has left the page by then.
+    await new Promise((resolve) => requestAnimationFrame(resolve));
+    return scrollTop;
+  });
+  await page.getByRole('heading', { name: 'Pools' }).waitFor();
+  assert.equal(scrolled, 500);
+  assert.deepEqual(page.troubles, []);
+});
+
 test('what destroys asks first and names the loss, and Enter is no yes', async () => {
   await dev.ceph('config', 'set', 'mon', 'mon_allow_pool_delete', 'true');
   await dev.ceph('osd', 'pool', 'create', 'doomed', '1');

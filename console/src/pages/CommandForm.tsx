@@ -60,9 +60,9 @@ export function CommandForm({ command }: { command: Command }) {
   const obstacle = command.shell_only ? "It reaches the cluster's own keys: run it in a shell."
     : isReadOnly && !onlyReads ? 'Your key may only read.' : '';
   const line = lineOf(command, values);
-  const read = () => setValues(valuesOf(form.current!, command));
+  const read = (fields: HTMLFormElement) => setValues(valuesOf(fields, command));
   useLayoutEffect(() => {
-    read();
+    read(form.current!);
     form.current!.querySelector<HTMLElement>('input, select, .main')?.focus();
   }, []);
 
@@ -83,7 +83,7 @@ export function CommandForm({ command }: { command: Command }) {
   }
   return (
     <div class="stack">
-      <form ref={form} class="card" onInput={read} onSubmit={submit}>
+      <form ref={form} class="card" onInput={(event) => read(event.currentTarget)} onSubmit={submit}>
         <h2>{command.prefix} <span class={`badge ${onlyReads ? 'good' : 'warn'}`}>{onlyReads ? 'reads' : 'changes'}</span></h2>
         <p class="faint">{command.help}</p>
         <div class="fields">{command.arguments.filter(({ name }) => name !== 'format').map((one) => <Field argument={one} />)}</div>

@@ -22,19 +22,20 @@ export function LongList<T>({ label, items, rowHeight, row, heads, follows, clas
   const [top, setTop] = useState(0);
   const first = Math.max(0, Math.min(top, items.length - 1) - MARGIN);
   const shown = items.slice(first, first + Math.ceil(innerHeight / rowHeight) + 2 * MARGIN);
-  function onScroll() {
-    const { scrollTop, scrollHeight, clientHeight } = box.current!;
+  // Takes the element from its caller: a scroll event comes with the next frame, when the list may be gone and its ref empty.
+  function track({ scrollTop, scrollHeight, clientHeight }: HTMLElement) {
     isAtEnd.current = scrollHeight - scrollTop - clientHeight < rowHeight;
     setTop(Math.floor(scrollTop / rowHeight));
   }
   useLayoutEffect(() => {
     if (follows && isAtEnd.current) {
       box.current!.scrollTop = box.current!.scrollHeight;
-      onScroll();
+      track(box.current!);
     }
   }, [items]);
   return (
-    <div ref={box} class={`long ${name}`} onScroll={onScroll} tabIndex={0} role={heads ? 'table' : 'region'} aria-label={label}>
+    <div ref={box} class={`long ${name}`} onScroll={(event) => track(event.currentTarget)} tabIndex={0}
+      role={heads ? 'table' : 'region'} aria-label={label}>
       {heads && <div class="row heads" role="row">{heads.map((head) => <span role="columnheader">{head}</span>)}</div>}
       <div class="rows" style={{ height: items.length * rowHeight, paddingTop: first * rowHeight, '--row': `${rowHeight}px` }}>
         {shown.map((item, index) => row(item, first + index))}
