@@ -34,19 +34,19 @@ internal static class EventRoutes
         context.Response.Headers.CacheControl = "no-store";
         try
         {
-            await WriteAsync(context, ": listening\n\n", ending.Token);
+            await WriteAsync(context, ": listening\n\n");
             while (!ending.IsCancellationRequested)
             {
                 if (!await listener.WaitAsync(SignOfLife, time, ending.Token))
                 {
-                    await WriteAsync(context, ": still here\n\n", ending.Token);
+                    await WriteAsync(context, ": still here\n\n");
                 }
 
                 while (listener.TryTake(out var text))
                 {
                     if (prefixes.Count == 1 || prefixes.Any(prefix => text.Contains(prefix, StringComparison.Ordinal)))
                     {
-                        await WriteAsync(context, text, ending.Token);
+                        await WriteAsync(context, text);
                     }
                 }
             }
@@ -57,9 +57,13 @@ internal static class EventRoutes
         }
     }
 
-    private static async Task WriteAsync(HttpContext context, string text, CancellationToken cancellationToken)
+    /// <summary>
+    /// The module's stop does not cancel a write: Kestrel would reset the connection, and the client lose what it has not read yet. One
+    /// that reads nothing is cut off when the server's time to stop is over.
+    /// </summary>
+    private static async Task WriteAsync(HttpContext context, string text)
     {
-        await context.Response.Body.WriteAsync(Encoding.UTF8.GetBytes(text), cancellationToken);
-        await context.Response.Body.FlushAsync(cancellationToken);
+        await context.Response.Body.WriteAsync(Encoding.UTF8.GetBytes(text), context.RequestAborted);
+        await context.Response.Body.FlushAsync(context.RequestAborted);
     }
 }

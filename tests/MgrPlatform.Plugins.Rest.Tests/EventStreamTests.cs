@@ -1,0 +1,39 @@
+using MgrPlatform.Plugins.Rest.Events;
+using MgrPlatform.Plugins.Rest.Keys;
+using MgrPlatform.Plugins.Rest.Server;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace MgrPlatform.Plugins.Rest.Tests;
+
+public sealed class EventStreamTests
+{
+    [Fact]
+    public async Task A_stream_that_is_written_to_while_the_module_stops_ends_whole()
+    {
+        var cancellationToken = TestContext.Current.CancellationToken;
+        var time = TimeProvider.System;
+        using var stopping = new CancellationTokenSource();
+        var events = EventRoutes.Of(new EventHub(), time, stopping.Token).Single();
+        var stoppedInItsFirstWrite = events with
+        {
+            Handler = context =>
+            {
+                context.Response.OnStarting(stopping.CancelAsync);
+                return events.Handler(context);
+            },
+        };
+        await using var server = await RestServer.StartAsync(
+            new ServerSettings("127.0.0.1", 0, FindsPort: false, Ssl: false, "", ""),
+            certificate: null,
+            [stoppedInItsFirstWrite],
+            new Gatekeeper(keys: null!, new FailureLimiter(time), isEnabled: static () => false),
+            NullLogger.Instance,
+            new ConsoleFiles(""),
+            cancellationToken);
+        using var client = new HttpClient();
+
+        var stream = await client.GetStringAsync(new Uri($"http://127.0.0.1:{server.Port}/api/v2/events"), cancellationToken);
+
+        Assert.Equal(": listening\n\n", stream);
+    }
+}
