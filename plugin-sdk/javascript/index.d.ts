@@ -96,7 +96,7 @@ export interface Command<S extends string = string, M = Mgr> {
   /** One sentence of help. */
   desc?: string;
   /** What the caller needs: `r`, `w`, `rw` (the default), or one of these with `x`. */
-  perm?: 'r' | 'w' | 'rw' | 'x' | 'rx' | 'wx' | 'rwx';
+  perm?: 'r' | 'w' | 'rw' | 'x' | 'rx' | 'wx' | 'rwx' | '*';
   /** The official tool repeats the command by itself when asked to with `--period`. */
   poll?: boolean;
   handler(args: CommandArguments<S>, mgr: M, call: CommandCall): CommandReturn | Promise<CommandReturn>;

@@ -37,7 +37,7 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
             "module options" => StoredSettings.List(context.Backend, host.FindAgent(module)!, request),
             "module reload" => await ReloadAsync(module, cancellationToken),
             "module attach" => await AttachAsync(host.FindAgent(module)!, cancellationToken),
-            CommandDescriptions.Prefix => CommandDescriptions.Answer(host.Commands), // To modules: what they can send.
+            CommandDescriptions.Prefix => DescribeForModules(),
             _ => CommandResult.Failure(Errno.Invalid, $"the host does not know '{request.Prefix}'"),
         };
     }
@@ -52,6 +52,22 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
             [.. columns.Select(static column => column.ToUpperInvariant())],
             .. rows.Select(static row => Array.ConvertAll(row, static cell => cell.Length > 0 ? PackageContents.Printable(cell) : "-")),
         ]));
+
+    /// <summary>
+    /// Every command that a module can send to the manager. Beyond Ceph's fields, <c>manifest</c> is true for the commands of a module
+    /// that has a manifest. Ceph's own modules have none, and declare as <c>r</c> some commands that make changes or print secrets.
+    /// </summary>
+    private CommandResult DescribeForModules()
+    {
+        var table = CommandCatalog.Manager.Table.Or(host.Commands);
+        var described = CommandDescriptions.ToJson(table);
+        foreach (var (entry, description) in table.Entries.Zip(described))
+        {
+            description.Value!["manifest"] = host.FindAgent(entry.Module)?.Plugin is { IsCephPlugin: false };
+        }
+
+        return CommandResult.Success(described.ToJsonString());
+    }
 
     private static bool WantsJson(CommandRequest request) =>
         request.Format.StartsWith("json", StringComparison.Ordinal) || request.Format == "yaml";

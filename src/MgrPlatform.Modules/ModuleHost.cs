@@ -51,7 +51,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
         _context = new HostContext(options, backend, time, loggers, documents)
         {
             FindModule = name => _agents.GetValueOrDefault(name),
-            ExecuteAsync = ExecuteAsync,
+            ExecuteAsync = ExecuteForModuleAsync,
             Notify = Notify,
             OnModuleChanged = OnModuleChanged,
             RuntimeFor = plugin => _runtimes!.For(plugin),
@@ -176,6 +176,12 @@ public sealed partial class ModuleHost : IAsyncDisposable
         _registry.Apply();
         return _registry.LoadOf(module).WaitAsync(cancellationToken);
     }
+
+    /// <summary>The manager's own commands (<c>pg stat</c>, <c>service dump</c>) are run by the backend.</summary>
+    private Task<CommandResult> ExecuteForModuleAsync(CommandRequest request, CancellationToken cancellationToken) =>
+        CommandCatalog.Manager.Table.Find(request.Prefix) is null
+            ? ExecuteAsync(request, cancellationToken)
+            : _context.Backend.SendCommandAsync(new CommandTarget("mgr", ""), request.Command, request.Input, cancellationToken);
 
     private async Task WhenEndedAsync()
     {

@@ -12,7 +12,7 @@ public sealed class ModuleCommandAttribute(string prefix) : Attribute
     /// <summary>The command's words: <c>fs status</c>.</summary>
     public string Prefix { get; } = prefix;
 
-    /// <summary>What the caller needs: <c>r</c>, <c>w</c> or <c>rw</c>.</summary>
+    /// <summary>What the caller needs: <c>r</c>, <c>w</c>, <c>rw</c>, or <c>*</c> for <c>allow *</c>.</summary>
     public string Permission { get; init; } = "rw";
 
     /// <summary>The command's help, one sentence.</summary>

@@ -30,8 +30,8 @@ function declareCommands(commands, handlerOf) {
       throw new TypeError(`command "${prefix}" is declared twice`);
     }
     const perm = command.perm ?? 'rw';
-    if (!/^r?w?x?$/.test(perm) || perm === '') {
-      throw new TypeError(`command "${prefix}": perm is "${perm}"; it is one of "r", "w", "rw", or one of these with "x"`);
+    if (!/^(r?w?x?|[*])$/.test(perm) || perm === '') {
+      throw new TypeError(`command "${prefix}": perm is "${perm}"; it is one of "r", "w", "rw", one of these with "x", or "*"`);
     }
     byPrefix.set(prefix, {
       handler: handlerOf(command, `command "${prefix}"`),

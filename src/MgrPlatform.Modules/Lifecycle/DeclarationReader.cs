@@ -61,12 +61,22 @@ internal static class DeclarationReader
         var where = $"commands[{index}].";
         var signature = Text(command, "cmd", where);
         var permission = Text(command, "perm", where, "rw");
-        if (permission.Length is 0 or > 3 || permission.AsSpan().ContainsAnyExcept("rwx"))
+        var traits = CommandTraits.None;
+        if (permission == CommandPermission.Everything)
         {
-            throw new FormatException($"'{where}perm' of '{signature}' is '{permission}'; use r, w, rw or rwx");
+            // Ceph's monitors know only the letters r, w and x, so the manager itself checks for 'allow *'.
+            (permission, traits) = ("rwx", CommandTraits.Admin);
         }
 
-        return new CommandDeclaration(signature, Text(command, "desc", where, ""), permission, Flag(command, "poll", where, false));
+        if (permission.Length is 0 or > 3 || permission.AsSpan().ContainsAnyExcept("rwx"))
+        {
+            throw new FormatException($"'{where}perm' of '{signature}' is '{permission}'; use r, w, rw, rwx or *");
+        }
+
+        return new CommandDeclaration(signature, Text(command, "desc", where, ""), permission, Flag(command, "poll", where, false))
+        {
+            Traits = traits,
+        };
     }
 
     private static OptionDeclaration ReadOption(JsonElement option, int index, ImmutableArray<string>.Builder warnings)

@@ -72,6 +72,7 @@ internal sealed partial class HostContext(
     public CommandCaller CallerFor(string module, PluginCapabilities capabilities) => new(
         $"mgr.{Backend.Identity.ManagerId}.{module}",
         asked => asked.Permission != CommandPermission.Everything
+            || asked.Module == module
             || (asked.Prefix == "module rollback" && capabilities.Commands.Contains(asked.Prefix)));
 
     public IEnumerable<IRunner> Candidates(string module) => _candidates.GetValueOrDefault(module, []);

@@ -43,7 +43,7 @@ public sealed class ModuleDeclarationsTests
     [InlineData("""{"commands": [1]}""", "'commands[0]' is not an object")]
     [InlineData("""{"commands": [{"desc": "x"}]}""", "'commands[0].cmd' is missing")]
     [InlineData("""{"commands": [{"cmd": 5}]}""", "'commands[0].cmd' is not text")]
-    [InlineData("""{"commands": [{"cmd": "x", "perm": "read"}]}""", "'commands[0].perm' of 'x' is 'read'; use r, w, rw or rwx")]
+    [InlineData("""{"commands": [{"cmd": "x", "perm": "read"}]}""", "'commands[0].perm' of 'x' is 'read'; use r, w, rw, rwx or *")]
     [InlineData("""{"commands": [{"cmd": "x", "poll": 1}]}""", "'commands[0].poll' is neither true nor false")]
     [InlineData("""{"options": [{"name": "a/b"}]}""", "'options[0].name' is 'a/b'; use letters, digits and underscores")]
     [InlineData("""{"options": [{"name": "a", "default": []}]}""", "'options[0] ('a').default' is neither text nor a number")]
