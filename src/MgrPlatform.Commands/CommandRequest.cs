@@ -5,6 +5,9 @@ namespace MgrPlatform.Commands;
 /// <summary>A command map as Ceph's clients send it (<c>{"prefix": "fs status", "fs": "cephfs"}</c>) with its input.</summary>
 public sealed record CommandRequest(JsonObject Command, ReadOnlyMemory<byte> Input, CommandCaller Caller)
 {
+    /// <summary>Whether the client has closed its connection. A slow command checks this before it changes anything.</summary>
+    public Func<bool> HasClientGone { get; init; } = static () => false;
+
     public string Prefix => Command["prefix"] is JsonValue value && value.TryGetValue<string>(out var text) ? text : "";
 
     public string Format => Command["format"] is JsonValue value && value.TryGetValue<string>(out var text) ? text : "";

@@ -128,7 +128,7 @@ internal sealed partial class AdminSocketConnection(
 
     private async Task<CommandResult> AnswerAsync(AdminSocketRequest request, CancellationToken stopping)
     {
-        var command = new CommandRequest(request.Command, request.Input, CommandCaller.Local);
+        var command = new CommandRequest(request.Command, request.Input, CommandCaller.Local) { HasClientGone = HasClientGone };
         if (words.TryAnswer(command) is { } answer)
         {
             return answer;
@@ -148,6 +148,20 @@ internal sealed partial class AdminSocketConnection(
         {
             Log.HandlerFailed(logger, command.Prefix, error);
             return CommandResult.Failure(Errno.InputOutput, $"'{command.Prefix}' failed inside the manager; its log has the details");
+        }
+    }
+
+    // Reading cannot tell: a client that has only shut down its sending side still waits for the reply. An empty write can.
+    private bool HasClientGone()
+    {
+        try
+        {
+            socket.Send(ReadOnlySpan<byte>.Empty);
+            return false;
+        }
+        catch (Exception error) when (error is SocketException or ObjectDisposedException)
+        {
+            return true;
         }
     }
 

@@ -113,6 +113,11 @@ public sealed partial class DaemonServer(
 
     public ValueTask OnClosedAsync(PeerConnection connection, CloseReason reason)
     {
+        if (connection.Tag is ServerPeer closed)
+        {
+            closed.IsClosed = true;
+        }
+
         if (connection.Tag is ServerPeer { Session.Key: not null } peer)
         {
             daemons.Lost(peer.Session);
@@ -353,7 +358,7 @@ public sealed partial class DaemonServer(
             peer.Identity.Name.ToString(),
             asked => peer.Caps.Allows(new CommandClaim(
                 ServiceOf(asked), asked.Module, asked.Prefix, asked.Arguments, asked.Permission, address)));
-        var request = new CommandRequest(command, input, caller);
+        var request = new CommandRequest(command, input, caller) { HasClientGone = () => peer.IsClosed };
         prefix = request.Prefix;
         return request;
     }

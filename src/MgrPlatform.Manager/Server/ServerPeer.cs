@@ -15,4 +15,6 @@ internal sealed class ServerPeer(AuthenticatedPeer identity, DaemonPeer daemon, 
 
     /// <summary>Commands of this peer that are under way.</summary>
     public int Commands;
+
+    public volatile bool IsClosed;
 }
