@@ -3,8 +3,8 @@
 #
 #   packaging/build.sh OUT [PART...]     parts: amd64 arm64 tool sdks; without any, all that this machine can make
 #
-# It needs the .NET SDK, dpkg-deb, strip, a C compiler with zlib's headers, npm, and a python3 with setuptools 61 and wheel. For the other
-# processor it needs that one's cross compiler (gcc-aarch64-linux-gnu).
+# It needs the .NET SDK, dpkg-deb, strip, a C compiler with zlib's headers, npm, and a python3 with setuptools 61 and wheel. For another
+# architecture it needs a cross compiler (gcc-aarch64-linux-gnu).
 set -euo pipefail
 [ $# -gt 0 ] || { sed -n '2,7s/^# \?//p' "$0"; exit 2; }
 umask 022
@@ -82,6 +82,7 @@ END
   cp "$work/Script-$1/mgrp-js" "$2/sdk/jint"
   net build packaging/Runtime.proj -t:LayOut -p:Machine="${rid[$1]}" -p:Folder="$2/runtime"
   cp -r "$work/index" LICENSE packaging/NOTICE "$2"
+  packaging/copy_docs.py "$2/doc"
   [ -e "$2/plugins/rest/console/console.js" ] || stop "the console is missing"
   rm -f "$2"/*.xml "$2"/sdk/shared/*.{xml,Runner}
   find "$2" -name __pycache__ -prune -exec rm -r {} +
@@ -138,7 +139,8 @@ machine() {
   manual | gzip -9n > "$share/man/man1/mgrp.1.gz"
   gzip -9n < packaging/man/mgrp-mgr.8 > "$share/man/man8/mgrp-mgr.8.gz"
   ln -s mgrp-mgr.8.gz "$share/man/man8/mgrp-mon.8.gz"
-  cp -r docs/operators docs/module-authors "$share/doc/mgrp"
+  mv "$root"/usr/lib/mgrp/doc/* "$share/doc/mgrp"
+  rmdir "$root/usr/lib/mgrp/doc"
   deb mgrp "$1" "$root"
 
   mkdir -p "$root-divert/usr/bin"
