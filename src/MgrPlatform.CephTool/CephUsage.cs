@@ -5,41 +5,44 @@ internal static class CephUsage
 {
     public const string Text = """
         Description:
-          Send a command to a running cluster, with the official tool's words. The cluster is the one that an option names, else the dev cluster
-          of this folder or the nearest above (.mgrp), else what CEPH_CONF names, else /etc/ceph/ceph.conf.
+          Send a command to a running cluster, as Ceph's ceph CLI does. Without an option that selects a
+          cluster, mgrp uses the dev cluster (.mgrp) in this directory or a parent, then the file named by
+          CEPH_CONF, then /etc/ceph/ceph.conf.
+
+          Output goes to stdout and status messages go to stderr. The exit code is the command's errno.
 
         Usage:
-          mgrp ceph [options] WORDS...
+          mgrp ceph [options] COMMAND...
 
         Options:
-          -c, --conf <file>      The cluster's ceph.conf
-          --cluster <name>       Its name, when that is not ceph: /etc/ceph/NAME.conf
-          -n, --name <name>      Who we are [default: client.admin]; --id admin means client.admin
-          -k, --keyring <file>   Where our key is
-          -m, --mon-host <addr>  Where its monitors are
-          --connect-timeout <s>  How long to look for a monitor, in seconds [default: client_mount_timeout, 300]
-          --NAME=VALUE           Any other option of ceph.conf, before the command
-          --dir <dir>            The dev cluster in this directory
-          --admin-socket <path>  Ask this socket instead
-          -f, --format <format>  json, json-pretty, yaml, plain, scriban=TEXT|@FILE or template=TEXT|@FILE (Handlebars)
-          -i, --in-file <file>   Send this file with the command; - for stdin
-          -o, --out-file <file>  Write the answer there; - for stdout
-          -s, --status           The same as the words: status
-          -w, --watch            Show the status, then the cluster log as it grows
-          --watch-debug          The same from level debug on; also --watch-info, -sec, -warn, -error
-          -W, --watch-channel <c>  The same of channel audit, cephadm … or * for all [default: cluster]
-          -p, --period <secs>    How often a polling command (iostat) is repeated; 0 for once [default: 1]
-          --verbose              Show what is sent
-          -v, --version          Show the version
-          -h, --help [WORDS]     Show this, or the help of the commands that begin with WORDS
+          -c, --conf <file>        Path of ceph.conf
+          --cluster <name>         Cluster name, for /etc/ceph/NAME.conf [default: ceph]
+          -n, --name <name>        Client name [default: client.admin]; --id admin means client.admin
+          -k, --keyring <file>     Keyring with the client's key
+          -m, --mon-host <addr>    Monitor addresses
+          --connect-timeout <s>    Seconds to wait for a monitor [default: client_mount_timeout, 300]
+          --NAME=VALUE             Any other ceph.conf option; must come before the command
+          --dir <dir>              Use the dev cluster in this directory
+          --admin-socket <path>    Send the command to this admin socket
+          -f, --format <format>    json, json-pretty, yaml, xml, xml-pretty, plain, scriban=TEXT|@FILE
+                                   or template=TEXT|@FILE (Handlebars)
+          -i, --in-file <file>     Send this file as the command's input; - for stdin
+          -o, --out-file <file>    Write the output to this file; - for stdout
+          -s, --status             Same as the status command
+          -w, --watch              Show the status, then follow the cluster log
+          --watch-debug            Follow the log from this level; also --watch-info, -sec, -warn, -error
+          -W, --watch-channel <c>  Log channel: cluster, audit, cephadm or * for all [default: cluster]
+          -p, --period <secs>      Interval of a polling command such as iostat; 0 for once [default: 1]
+          --verbose                Print the command that is sent
+          -v, --version            Show the version
+          -h, --help [PREFIX]      Show this help, or the help of the commands that start with PREFIX
 
-        Words that mgrp answers itself:
-          tell NAME WORDS...     Ask one daemon (osd.3, mon.a, mds.m, mgr, a placement group), or all of a kind (osd.*)
-          ping mon.NAME          Whether a monitor lives, in quorum or not
-          daemon NAME WORDS...   Ask a daemon of this machine through its socket; NAME may be the socket's path
+          Any other option after the start of the command is passed to the command.
 
-          Options that are not listed here belong to the command, when they stand after its first word.
-          The answer goes to stdout, what the cluster remarks to stderr; the exit code is the command's errno value.
+        Commands for a single daemon:
+          tell NAME COMMAND...     Send a command to osd.3, mon.a, mds.m, mgr, a PG, or all of a type (osd.*)
+          ping mon.NAME            Check that a monitor is running, whether or not it is in quorum
+          daemon NAME COMMAND...   Send a command to a local daemon's admin socket; NAME can be its path
 
         Examples:
           mgrp ceph -s

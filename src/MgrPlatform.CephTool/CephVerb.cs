@@ -45,9 +45,10 @@ public static class CephVerb
         }
         else if (arguments.Words.IsEmpty && arguments.Watch is null)
         {
-            throw new CommandLineException("ceph: no command given; 'mgrp ceph fs status' sends one, 'mgrp ceph --help' lists all");
+            throw new CommandLineException("ceph: no command given; try 'mgrp ceph status', or see 'mgrp ceph --help'");
         }
 
+        arguments = arguments.WithFormatFor(isTerminal: !Console.IsOutputRedirected);
         _ = AnswerFormat.Parse(arguments.Format, arguments.Templates); // What is wrong here is said before anybody is asked.
         return ClusterChoice.Find(arguments) is { } connection
             ? await ClusterVerb.RunAsync(arguments with { Connection = connection }, cancellationToken)
@@ -60,14 +61,14 @@ public static class CephVerb
     {
         if (arguments.Watch is not null)
         {
-            throw new CommandLineException("ceph: only a real cluster has a log to watch; name one with -c");
+            throw new CommandLineException("ceph: the cluster log is not available on an admin socket; use -c with a ceph.conf");
         }
 
         var format = AnswerFormat.Parse(arguments.Format, arguments.Templates);
         var commands = await connection.DescribeAsync(cancellationToken);
         if (arguments.Help)
         {
-            await Console.Out.WriteAsync(CommandHelp.Render(commands, arguments.Words, TerminalSize.Columns));
+            await Console.Out.WriteAsync(TerminalStream.Clean(CommandHelp.Render(commands, arguments.Words, TerminalSize.Columns)));
             return ExitCode.Success;
         }
 

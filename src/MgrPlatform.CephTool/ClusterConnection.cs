@@ -36,12 +36,12 @@ internal sealed class ClusterConnection
         var start = shown == ClusterDirectory.DefaultName ? "start one with 'mgrp dev'" : $"start one with 'mgrp dev --dir {shown}'";
         if (!directory.IsReadable())
         {
-            throw new CommandLineException($"the cluster in {shown} is another user's, and only its owner may use it", ExitCode.Failure);
+            throw new CommandLineException($"the cluster in {shown} belongs to another user; run mgrp as that user", ExitCode.Failure);
         }
 
         return File.Exists(path)
-            ? new ClusterConnection(path, $"no cluster runs in {shown} any more ({file} is left over); {start}")
-            : throw new CommandLineException($"no cluster runs in {shown} (no {file}); {start}", ExitCode.Failure);
+            ? new ClusterConnection(path, $"the cluster in {shown} is no longer running ({file} is stale); {start}")
+            : throw new CommandLineException($"no cluster is running in {shown} ({file} not found); {start}", ExitCode.Failure);
     }
 
     /// <exception cref="CommandLineException">No cluster answers.</exception>

@@ -18,8 +18,8 @@ internal static class DaemonVerb
         {
             throw new CommandLineException(
                 arguments.Words[0] == "daemonperf"
-                    ? "ceph: daemonperf is not done by mgrp; 'mgrp ceph daemon NAME perf dump' has the same counters"
-                    : "ceph: daemon requires at least 3 arguments: daemon {NAME|SOCKET} WORDS...",
+                    ? "ceph: daemonperf is not supported; 'mgrp ceph daemon NAME perf dump' shows the same counters"
+                    : "ceph: daemon requires at least 3 arguments: daemon {NAME|SOCKET} COMMAND...",
                 Errno.Invalid);
         }
 
@@ -35,7 +35,7 @@ internal static class DaemonVerb
         if (!EntityName.TryParse(name, out var daemon))
         {
             throw new CommandLineException(
-                $"ceph: '{name}' is neither a daemon's name such as osd.0 nor the path of its socket", Errno.Invalid);
+                $"ceph: '{name}' is neither a daemon name such as osd.0 nor the path of an admin socket", Errno.Invalid);
         }
 
         try

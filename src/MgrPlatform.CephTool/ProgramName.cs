@@ -7,8 +7,7 @@ public static class ProgramName
     public const string Manager = "ceph-mgr";
     public const string Monitor = "ceph-mon";
 
-    // .NET gives the assembly's path in the place of argv[0].
-    public static string Current { get; } = Path.GetFileName(File.ReadAllText("/proc/self/cmdline").Split('\0', 2)[0]);
+    public static string Current { get; } = Read();
 
     public static bool IsCephs => Current is Tool or Manager or Monitor;
 
@@ -16,4 +15,20 @@ public static class ProgramName
     public static string[] AsVerb(string[] args) => IsCephs ? [Current, .. args] : args;
 
     public static bool AsksCephsVersion(string[] verb) => Current == Tool && verb is [_, "--version" or "-v"];
+
+    // .NET gives the assembly's path in the place of argv[0].
+    private static string Read()
+    {
+        try
+        {
+            return Path.GetFileName(File.ReadAllText("/proc/self/cmdline").Split('\0', 2)[0]);
+        }
+        catch (IOException)
+        {
+            // Without its name the program cannot tell which command line it has. This runs before any error handler is set up.
+            Console.Error.WriteLine("mgrp: cannot read /proc/self/cmdline; mount /proc and try again");
+            Environment.Exit(ExitCode.Failure);
+            throw;
+        }
+    }
 }

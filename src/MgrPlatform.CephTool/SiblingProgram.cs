@@ -24,7 +24,7 @@ public static partial class SiblingProgram
         _ = Signal(BrokenPipe, Default);
         _ = Execute(path, line);
         var reason = Marshal.GetLastPInvokeErrorMessage();
-        Console.Error.WriteLine($"mgrp: {path} cannot be started: {reason}; install mgrp again");
+        Console.Error.WriteLine($"mgrp: cannot start {path}: {reason}; reinstall mgrp");
         return ExitCode.Failure;
     }
 

@@ -1,3 +1,5 @@
+using MgrPlatform.CephTool.Answers;
+
 namespace MgrPlatform.CephTool;
 
 /// <summary>Runs a verb to its end or to Ctrl-C; turns every mistake of an operator into one line on stderr and an exit code.</summary>
@@ -5,6 +7,8 @@ public static class ToolProcess
 {
     public static async Task<int> RunAsync(Func<CancellationToken, Task<int>> verb, bool isDaemon = false)
     {
+        // Error messages quote modules and remote servers, and stderr is a terminal or a log.
+        Console.SetError(TerminalStream.OpenStandardError());
         using var interrupt = new Interrupt(isDaemon);
         try
         {

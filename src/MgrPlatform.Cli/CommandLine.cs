@@ -29,6 +29,8 @@ internal static class CommandLine
         // These two read words that are not ours to judge, and must be quick: the verbs' parser stays unloaded.
         ["ceph", .. var words] => CephVerb.RunAsync(words, TemplateAnswer.Render, token),
         [CephCompletion.Hidden, .. var words] => CompletionVerb.CompleteAsync(words, Console.Out, token),
+        ["help", "ceph", ..] => RunAsync(["ceph", "--help", .. args[2..]], token),
+        ["help", .. var subcommand] => Verbs.RunAsync([.. subcommand, "--help"], token),
         _ => Verbs.RunAsync(args, token),
     };
 }

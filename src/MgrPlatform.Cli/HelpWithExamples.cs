@@ -16,7 +16,7 @@ internal sealed class HelpWithExamples(HelpAction help) : SynchronousCommandLine
         ["dev"] = ["mgrp dev", "mgrp dev --mons 3 --osds 12 --plugin-path ~/my-plugins", "mgrp ceph -s        (in another terminal)"],
         ["module new"] = ["mgrp module new hello --lang python", "mgrp module new tape_robot --lang dotnet --dir ~/my-plugins"],
         ["module check"] = ["mgrp module check ~/my-plugins/hello"],
-        ["module dev"] = ["mgrp module dev ~/my-plugins/hello", "hello Ada        (typed there: sent as a command)"],
+        ["module dev"] = ["mgrp module dev ~/my-plugins/hello", "hello Ada        (type this at its prompt)"],
         ["module pack"] = ["mgrp module pack hello", "ceph module install -i hello-0.1.0.mgrp"],
         ["module sign"] =
         [
@@ -33,17 +33,21 @@ internal sealed class HelpWithExamples(HelpAction help) : SynchronousCommandLine
     /// <summary>Who asks for help need not know yet what the verb cannot do without.</summary>
     public override bool ClearsParseErrors => true;
 
-    public override int Invoke(ParseResult parseResult)
+    public static string[] ExamplesOf(Command command)
     {
-        var result = help.Invoke(parseResult);
-        var command = parseResult.CommandResult.Command;
         var name = command.Parents.FirstOrDefault() switch
         {
             null => "mgrp",
             RootCommand => command.Name,
             var parent => $"{parent.Name} {command.Name}",
         };
-        if (Examples.TryGetValue(name, out var examples))
+        return Examples.GetValueOrDefault(name, []);
+    }
+
+    public override int Invoke(ParseResult parseResult)
+    {
+        var result = help.Invoke(parseResult);
+        if (ExamplesOf(parseResult.CommandResult.Command) is { Length: > 0 } examples)
         {
             var output = parseResult.InvocationConfiguration.Output;
             output.WriteLine("Examples:");

@@ -19,7 +19,7 @@ internal static class TemplateAnswer
         }
         catch (HandlebarsException error)
         {
-            throw new CommandLineException($"ceph: the template does not work: {FirstLine(error.Message)}");
+            throw new CommandLineException($"ceph: template error: {FirstLine(error.Message)}");
         }
     }
 

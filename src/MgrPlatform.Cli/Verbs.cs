@@ -16,11 +16,11 @@ internal static partial class Verbs
 {
     public static RootCommand CreateRoot()
     {
-        var root = new RootCommand("A manager platform for Ceph clusters: modules in .NET, Python and JavaScript, replaced while they run.")
+        var root = new RootCommand("A Ceph manager that runs .NET, Python and JavaScript modules and reloads them live.")
         {
             DevVerb.Create(),
-            new Command("ceph", "Send a command, with the official tool's words: mgrp ceph fs status"),
-            new Command("module", "Write plugins, and pack them for clusters")
+            new Command("ceph", "Send a command to a cluster, as Ceph's ceph CLI does"),
+            new Command("module", "Create, check, run and package modules")
             {
                 NewVerb.Create(),
                 CheckVerb.Create(),
@@ -33,7 +33,9 @@ internal static partial class Verbs
             MonVerb.Create(),
             MgrVerb.Create(),
             CompletionVerb.Create(),
+            new Command("help", "Show the help of a subcommand: mgrp help module new"),
         };
+        root.HelpName = "mgrp"; // The executable of a published installation is mgrp-host, which users never type.
         root.Options.OfType<VersionOption>().Single().Action = new VersionAction();
         var help = root.Options.OfType<HelpOption>().Single();
         help.Action = new HelpWithExamples((HelpAction)help.Action!);
@@ -42,10 +44,10 @@ internal static partial class Verbs
 
     public static async Task<int> RunAsync(string[] args, CancellationToken cancellationToken)
     {
-        var parsed = CreateRoot().Parse(args);
+        var parsed = CreateRoot().Parse(args is [] ? ["--help"] : args);
         if (parsed.Errors is [var error, ..])
         {
-            var reason = parsed.UnmatchedTokens is [var unknown, ..] ? $"'{unknown}' makes no sense here" : OneLine(error.Message);
+            var reason = parsed.UnmatchedTokens is [var unknown, ..] ? $"unexpected argument '{unknown}'" : OneLine(error.Message);
             throw new CommandLineException($"{reason}; see '{PathOf(parsed.CommandResult)} --help'");
         }
 

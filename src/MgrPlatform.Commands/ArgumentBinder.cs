@@ -73,7 +73,7 @@ public static class ArgumentBinder
     {
         if (words.Count == 0)
         {
-            return "no command given; 'help' lists all";
+            return "no command given; 'help' lists all commands";
         }
 
         var typed = string.Join(' ', words);
@@ -83,12 +83,12 @@ public static class ArgumentBinder
         {
             var listed = string.Join(", ", beginning.Take(MaximumListed).Select(static entry => entry.Prefix));
             var more = beginning.Length > MaximumListed ? $" and {beginning.Length - MaximumListed} more" : "";
-            return $"'{typed}' is not a whole command; these begin so: {listed}{more}";
+            return $"'{typed}' is an incomplete command; matching commands: {listed}{more}";
         }
 
         return table.Nearest(words) is { } nearest
             ? $"no such command: '{typed}'; did you mean '{nearest.Prefix}'?"
-            : $"no such command: '{typed}'; 'help' lists all";
+            : $"no such command: '{typed}'; 'help' lists all commands";
     }
 
     /// <summary>The commands that fit best, those with the fewest required parts first.</summary>

@@ -140,7 +140,7 @@ internal static class ArgumentReader
 
             if (!ArgumentRange.TryParse(range, type == ArgumentType.Int, out var parsed))
             {
-                return $"the field 'range' in {where} is '{range}'; write the least and the greatest as 0|10, or the least alone as 0";
+                return $"the field 'range' in {where} is '{range}'; write minimum and maximum as 0|10, or only the minimum as 0";
             }
 
             argument = argument with { Range = parsed };

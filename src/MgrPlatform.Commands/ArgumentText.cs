@@ -43,7 +43,7 @@ internal static class ArgumentText
 
     internal static string CheckRange(ArgumentDeclaration argument, double value) =>
         argument.Range is { } range && !range.Contains(value)
-            ? $"{value.ToString("R", CultureInfo.InvariantCulture)} is out of range; allowed is {range.Describe()}"
+            ? $"{value.ToString("R", CultureInfo.InvariantCulture)} is out of range; the allowed range is {range.Describe()}"
             : "";
 
     private static JsonNode? ReadInt(ArgumentDeclaration argument, string word, out string error)
@@ -94,7 +94,7 @@ internal static class ArgumentText
 
     private static string CheckString(ArgumentDeclaration argument, string word) =>
         argument.GoodCharacters?.FirstBad(word) is { } bad
-            ? $"'{word}' has the character '{bad}'; allowed are {argument.GoodCharacters.Pattern}"
+            ? $"'{word}' has the character '{bad}'; the allowed characters are {argument.GoodCharacters.Pattern}"
             : "";
 
     private static string CheckChoice(ArgumentDeclaration argument, string word, bool partial) =>
@@ -133,7 +133,7 @@ internal static class ArgumentText
             && int.TryParse(word.AsSpan(0, dot), NumberStyles.None, CultureInfo.InvariantCulture, out _)
             && int.TryParse(word.AsSpan(dot + 1), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out _)
             ? ""
-            : $"'{word}' is not a placement group; write POOL.PG, the pool's number and the group's in hexadecimal, as 2.1f";
+            : $"'{word}' is not a PG ID; write the pool ID, a dot and the PG number in hexadecimal, as in 2.1f";
     }
 
     private static string CheckFragment(string word)

@@ -26,7 +26,7 @@ public static class CommandAdmission
         {
             // A monitor passes a command on under its own name, which may do everything.
             return CommandResult.Failure(
-                Errno.AccessDenied, $"send '{entry.Prefix}' to the manager, as the ceph tool does, and not through a monitor");
+                Errno.AccessDenied, $"send '{entry.Prefix}' directly to the manager, as the ceph CLI does, not through a monitor");
         }
 
         var needs = isAdmin ? CommandPermission.Everything : entry.Declaration.Permission;

@@ -130,5 +130,5 @@ public sealed class CommandArguments
     private static CommandException Missing(string name) => new(Errno.Invalid, $"missing required parameter {name}");
 
     private static CommandException Wrong(string name, string what) =>
-        new(Errno.Invalid, $"bad or missing field '{name}': {what} is wanted");
+        new(Errno.Invalid, $"bad or missing field '{name}': expected {what}");
 }

@@ -201,7 +201,7 @@ public static class CommandDescriptions
             }
             else if (part.ValueKind != JsonValueKind.Object)
             {
-                error = $"'{part.GetRawText()}' stands where an argument was expected";
+                error = $"'{part.GetRawText()}' is not an argument declaration";
                 return false;
             }
             else if (!ArgumentReader.TryReadJson(part, out var argument, out error))

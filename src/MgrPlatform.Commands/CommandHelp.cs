@@ -87,8 +87,8 @@ public static class CommandHelp
             ArgumentType.Poolname => "name of a pool",
             ArgumentType.Filepath => "path of a file",
             ArgumentType.Socketpath => "path of a socket",
-            ArgumentType.IPAddr => "IP address, perhaps with port: 10.0.0.1:6800",
-            ArgumentType.EntityAddr => "IP address, perhaps with port and nonce: 10.0.0.1:6800/123",
+            ArgumentType.IPAddr => "IP address with optional port: 10.0.0.1:6800",
+            ArgumentType.EntityAddr => "IP address with optional port and nonce: 10.0.0.1:6800/123",
             _ => "directory fragment: 0xVALUE/BITS",
         };
         text += argument.IsRepeated ? "; one or more" : argument.Count > 1 ? $"; {argument.Count} of them" : "";

@@ -36,7 +36,7 @@ public static class CommandMapCheck
         null,
         PrefixOf(command) is { } prefix
             ? ArgumentBinder.Unknown(table, prefix.Split(' ', StringSplitOptions.RemoveEmptyEntries))
-            : "the command has no 'prefix'; send its words as text, {\"prefix\": \"fs status\"}");
+            : "the command has no 'prefix'; send it as a string, as in {\"prefix\": \"fs status\"}");
 
     public static CommandBinding Bind(CommandEntry entry, JsonObject command)
     {

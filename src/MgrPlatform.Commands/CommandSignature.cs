@@ -68,7 +68,7 @@ public sealed class CommandSignature
             }
             else if (arguments.Count > 0)
             {
-                error = $"the word '{part}' comes after an argument; write the command's words first, or use type=CephChoices";
+                error = $"the word '{part}' comes after an argument; write the command prefix first, or use type=CephChoices";
                 return false;
             }
             else
@@ -87,7 +87,7 @@ public sealed class CommandSignature
         var name = string.Join(' ', words);
         var names = new HashSet<string>(StringComparer.Ordinal);
         var twice = arguments.FirstOrDefault(argument => !names.Add(argument.Name.Replace('-', '_')));
-        error = words.IsEmpty ? "the declaration has no words; start it with the command's name"
+        error = words.IsEmpty ? "the declaration has no prefix; start it with the command's name"
             : arguments.Length > MaximumArguments ? $"'{name}' has {arguments.Length} arguments; at most {MaximumArguments} are allowed"
             : twice is not null ? $"'{name}' declares the argument '{twice.Name}' twice"
             : "";

@@ -50,7 +50,7 @@ public sealed class CommandTable
             else if (!prefixes.Add(signature!.Prefix))
             {
                 refusals.Add(new CommandRefusal(
-                    owner, signature.Prefix, $"'{signature.Prefix}' is declared twice by {Describe(owner)}; the first one counts"));
+                    owner, signature.Prefix, $"'{signature.Prefix}' is declared twice by {Describe(owner)}; only the first is used"));
             }
             else
             {
@@ -125,7 +125,7 @@ public sealed class CommandTable
     {
         HostOwner => "the manager itself",
         ClusterOwner => "the cluster's monitors",
-        MissingOwner => "a module that is not here",
+        MissingOwner => "a module that is missing on this manager",
         _ => $"module {owner}",
     };
 }

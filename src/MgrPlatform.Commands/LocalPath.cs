@@ -10,7 +10,7 @@ internal static class LocalPath
         var folder = Path.GetDirectoryName(full);
         return File.Exists(full) || Directory.Exists(full) || (folder is not null && Directory.Exists(folder))
             ? ""
-            : $"'{path}' cannot be created: there is no folder {folder}";
+            : $"'{path}' cannot be created: directory {folder} does not exist";
     }
 
     /// <summary>Whether it is a socket, and alive, shows when it is opened.</summary>

@@ -30,7 +30,7 @@ public static class ScribanTemplate
             catch (Exception error)
             {
                 var reason = error is ScriptAbortException ? $"it takes more than {patience.TotalSeconds} s" : error.Message.Split('\n')[0];
-                done.SetException(new CommandException(Errno.Invalid, $"the template does not work: {reason}"));
+                done.SetException(new CommandException(Errno.Invalid, $"template error: {reason}"));
             }
         }
     }

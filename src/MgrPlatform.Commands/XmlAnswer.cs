@@ -65,7 +65,7 @@ public static class XmlAnswer
         }
         catch (JsonException)
         {
-            throw new CommandException(Errno.Invalid, "this answer is not one document, and has no form in XML; ask for JSON");
+            throw new CommandException(Errno.Invalid, "this command's output cannot be converted to XML; use JSON");
         }
     }
 

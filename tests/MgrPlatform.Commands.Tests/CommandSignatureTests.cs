@@ -39,8 +39,8 @@ public sealed class CommandSignatureTests
     }
 
     [Theory]
-    [InlineData("", "no words")]
-    [InlineData("name=a,type=CephString", "no words")]
+    [InlineData("", "no prefix")]
+    [InlineData("name=a,type=CephString", "no prefix")]
     [InlineData("x name=a", "'type' is missing in 'name=a'")]
     [InlineData("x type=CephString", "'name' is missing in 'type=CephString'")]
     [InlineData("x name=a,type=CephStrin", "is 'CephStrin'; the types are CephString, CephInt")]

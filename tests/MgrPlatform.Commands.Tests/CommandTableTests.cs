@@ -53,7 +53,7 @@ public sealed class CommandTableTests
         var change = CommandTable.Empty.With("m", [FsStatus with { Signature = "fs status name=fs" }, OsdStatus, OsdStatus]);
 
         Assert.Single(change.Table.Entries);
-        Assert.Equal(["the field 'type' is missing in 'name=fs'", "'osd status' is declared twice by module m; the first one counts"],
+        Assert.Equal(["the field 'type' is missing in 'name=fs'", "'osd status' is declared twice by module m; only the first is used"],
             change.Refusals.Select(refusal => refusal.Reason));
     }
 

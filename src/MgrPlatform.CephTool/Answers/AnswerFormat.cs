@@ -37,7 +37,7 @@ public sealed record AnswerFormat(string? Requested, AnswerRendering Rendering, 
             "plain" or "json" or "json-pretty" or "xml" or "xml-pretty" => new AnswerFormat(text, AnswerRendering.AsIs),
             "yaml" => new AnswerFormat("json", AnswerRendering.Yaml),
             _ => throw new CommandLineException(
-                $"ceph: no format '{text}'; use json, json-pretty, yaml, plain, scriban='{{{{ key }}}}' or template='{{{{key}}}}'"),
+                $"ceph: unknown format '{text}'; use json, json-pretty, yaml, plain, scriban='{{{{ key }}}}' or template='{{{{key}}}}'"),
         };
     }
 
@@ -60,7 +60,7 @@ public sealed record AnswerFormat(string? Requested, AnswerRendering Rendering, 
         }
         catch (JsonException)
         {
-            note = "mgrp: this command does not answer in JSON; its answer is printed as it came";
+            note = "mgrp: this command did not return JSON; printing its output unchanged";
             return output;
         }
     }
@@ -90,7 +90,7 @@ public sealed record AnswerFormat(string? Requested, AnswerRendering Rendering, 
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            throw new CommandLineException($"ceph: the template cannot be read: {error.Message}");
+            throw new CommandLineException($"ceph: cannot read the template: {error.Message}");
         }
     }
 }

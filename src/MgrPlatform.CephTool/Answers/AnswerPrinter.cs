@@ -34,12 +34,12 @@ internal sealed class AnswerPrinter(AnswerFormat format, string? file)
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
             {
-                throw new CommandLineException($"ceph: the output file cannot be written: {error.Message}", ExitCode.Failure);
+                throw new CommandLineException($"ceph: cannot write the output file: {error.Message}", ExitCode.Failure);
             }
         }
         else if (!output.IsEmpty)
         {
-            await using var stdout = Console.OpenStandardOutput();
+            await using var stdout = TerminalStream.OpenStandardOutput();
             await stdout.WriteAsync(output, cancellationToken);
             if (output.Span[^1] != '\n' && !Console.IsOutputRedirected)
             {

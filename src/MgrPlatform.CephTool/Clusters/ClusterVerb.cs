@@ -22,7 +22,7 @@ internal sealed class ClusterVerb(ICluster cluster, CephArguments arguments, Str
 
         // Not disposed of: the process ends now, and a goodbye to every daemon would take longer than the command.
         var cluster = await ConnectedCluster.ConnectAsync(arguments.Connection, arguments.Help ? HelpPatience : null, cancellationToken);
-        await using var stdout = Console.OpenStandardOutput();
+        await using var stdout = TerminalStream.OpenStandardOutput();
         return await new ClusterVerb(cluster, arguments, stdout, Console.Error).RunAsync(cancellationToken);
     }
 

@@ -42,6 +42,10 @@ public sealed record CephArguments
     /// <summary>How often a polling command is repeated; zero means once.</summary>
     public TimeSpan Period { get; private init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>A person at a terminal gets a summary from <c>module info</c>. Its default output is JSON, which scripts rely on.</summary>
+    public CephArguments WithFormatFor(bool isTerminal) =>
+        isTerminal && Format is null && OutputFile is null && Words is ["module", "info", ..] ? this with { Format = "plain" } : this;
+
     /// <exception cref="CommandLineException">An option that neither we nor the official tool know, or one without its value.</exception>
     public static CephArguments Parse(IReadOnlyList<string> args)
     {
@@ -149,7 +153,7 @@ public sealed record CephArguments
         if (beforeCommand && arg.Length > 1 && arg[0] == '-' && !char.IsAsciiDigit(arg[1]))
         {
             throw new CommandLineException(
-                $"ceph: unknown option {arg}; options of a command stand after its words, mgrp's own are in 'mgrp ceph --help'");
+                $"ceph: unknown option {arg}; put a command's options after the command, or see 'mgrp ceph --help'");
         }
     }
 

@@ -23,7 +23,7 @@ internal static class CommandInput
             {
                 if (Math.Max(source.CanSeek ? source.Length : 0, input.Length + count) > MostBytes)
                 {
-                    throw new CommandLineException($"ceph: no daemon takes an input of more than {MostBytes >> 20} MiB", ExitCode.Failure);
+                    throw new CommandLineException($"ceph: the input is larger than the limit of {MostBytes >> 20} MiB", ExitCode.Failure);
                 }
 
                 input.Write(buffer, 0, count);
@@ -33,7 +33,7 @@ internal static class CommandInput
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            throw new CommandLineException($"ceph: the input file cannot be read: {error.Message}", ExitCode.Failure);
+            throw new CommandLineException($"ceph: cannot read the input file: {error.Message}", ExitCode.Failure);
         }
     }
 }

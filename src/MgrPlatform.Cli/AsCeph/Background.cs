@@ -42,6 +42,6 @@ internal static class Background
 
         return first == ready
             ? ExitCode.Success
-            : throw new CommandLineException($"process {daemon.Id} is not ready yet, and goes on; see its log", ExitCode.Failure);
+            : throw new CommandLineException($"process {daemon.Id} is still running but is not ready yet; see its log", ExitCode.Failure);
     }
 }

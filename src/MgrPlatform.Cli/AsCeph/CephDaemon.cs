@@ -12,13 +12,13 @@ namespace MgrPlatform.Cli.AsCeph;
 internal abstract class CephDaemon(EntityType type)
 {
     private const string Options = """
-          -i, --id ID;  -n, --name TYPE.ID     who it is
-          -c, --conf FILE;  --cluster NAME     its configuration; CEPH_CONF and CEPH_ARGS count too
+          -i, --id ID;  -n, --name TYPE.ID     the daemon's name
+          -c, --conf FILE;  --cluster NAME     the configuration file; CEPH_CONF and CEPH_ARGS are also read
           -f                                   stay in the foreground
-          -d                                   the same, and log to stderr
-          --setuser USER;  --setgroup GROUP    become them, when started as root
-          --OPTION VALUE                       any option of Ceph
-          --default-OPTION VALUE               the same, unless ceph.conf or the monitors set it
+          -d                                   stay in the foreground and log to stderr
+          --setuser USER;  --setgroup GROUP    switch to this user and group when started as root
+          --OPTION VALUE                       set any Ceph option
+          --default-OPTION VALUE               set a default that ceph.conf and the monitors can override
           --show-config;  --show-config-value OPTION;  --version
         """;
 
@@ -61,7 +61,7 @@ internal abstract class CephDaemon(EntityType type)
         "name" => configuration.Name.ToString(),
         "cluster" => configuration.Cluster,
         _ => OptionCatalog.Bundled.Normal(name, configuration.Find(name) ?? configuration.Expand(
-            OptionCatalog.Bundled.Find(name)?.Default ?? throw new CommandLineException($"there is no option '{name}'", ExitCode.Failure))),
+            OptionCatalog.Bundled.Find(name)?.Default ?? throw new CommandLineException($"unknown option '{name}'", ExitCode.Failure))),
     };
 
     private async Task<int> RunAsync(DaemonArguments arguments, string[] words, CancellationToken cancellationToken)
@@ -80,7 +80,7 @@ internal abstract class CephDaemon(EntityType type)
 
         if (!arguments.Has("id") && !arguments.Has("name"))
         {
-            throw new CommandLineException($"{Program} needs its name: -i ID", ExitCode.Failure);
+            throw new CommandLineException($"{Program} requires a daemon ID: -i ID", ExitCode.Failure);
         }
 
         var errand = FindErrand(arguments, configuration);
@@ -107,7 +107,7 @@ internal abstract class CephDaemon(EntityType type)
         }
         catch (Exception error)
         {
-            log.Write(LogLevel.Warning, $"{configuration.Name} ends: {error.Message}"); // In the background nobody reads stderr.
+            log.Write(LogLevel.Warning, $"{configuration.Name} exits: {error.Message}"); // In the background nobody reads stderr.
             throw;
         }
     }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using MgrPlatform.Cli.Daemons;
+using MgrPlatform.Commands;
 using MgrPlatform.Manager.State;
 using Microsoft.Extensions.Logging;
 
@@ -53,12 +54,13 @@ internal sealed class CephLog(string program, TimeProvider time, TextWriter stde
                 Open();
             }
 
-            Write(LogLevel.Information, $"received {cause}: the log is opened anew");
+            Write(LogLevel.Information, $"received {cause}: reopened the log file");
         }
     }
 
     public void Write(LogLevel level, string text)
     {
+        text = ControlCharacters.ReplaceForLog(text);
         var (number, priority) = level switch
         {
             >= LogLevel.Error => (-1, 3),
@@ -112,7 +114,7 @@ internal sealed class CephLog(string program, TimeProvider time, TextWriter stde
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            Write(LogLevel.Error, $"log_file cannot be opened, so the log goes to stderr: {error.Message}");
+            Write(LogLevel.Error, $"cannot open log_file, logging to stderr instead: {error.Message}");
         }
     }
 

@@ -11,8 +11,8 @@ internal sealed class CephManager() : CephDaemon(EntityType.Manager)
     private const string SystemPython = "/usr/bin/python3"; // It has what Ceph's modules import, whichever is first in PATH.
 
     protected override string Usage => """
-          --mgrp-plugin-path A,B               folders of plugins, before mgr_module_path
-          --mgrp-python P;  --mgrp-node P      the modules' interpreters
+          --mgrp-plugin-path A,B               plugin directories, searched before mgr_module_path
+          --mgrp-python P;  --mgrp-node P      the Python and Node.js interpreters that run modules
         """;
 
     protected override Task<int> PrintVersionAsync(DaemonArguments arguments, CancellationToken cancellationToken) =>

@@ -16,9 +16,9 @@ namespace MgrPlatform.Cli.AsCeph;
 internal sealed class CephMonitor() : CephDaemon(EntityType.Monitor)
 {
     protected override string Usage => """
-          --mkfs --monmap FILE --keyring FILE  make the store in mon_data, and end
-          --extract-monmap FILE                write the monmap of a stopped monitor
-          --inject-monmap FILE                 give it the members of another
+          --mkfs --monmap FILE --keyring FILE  create the store in mon_data and exit
+          --extract-monmap FILE                write a stopped monitor's monmap to FILE
+          --inject-monmap FILE                 replace a stopped monitor's members with those in FILE
         """;
 
     protected override Task<int> PrintVersionAsync(DaemonArguments arguments, CancellationToken cancellationToken) =>
@@ -34,7 +34,7 @@ internal sealed class CephMonitor() : CephDaemon(EntityType.Monitor)
     {
         if (configuration.Find("auth_cluster_required") == "none")
         {
-            throw new CommandLineException("this monitor always asks for keys; remove auth_cluster_required = none", ExitCode.Failure);
+            throw new CommandLineException("this monitor requires cephx; remove auth_cluster_required = none", ExitCode.Failure);
         }
 
         await using var files = new ClusterLogFiles(configuration.Expand, log);
@@ -74,7 +74,7 @@ internal sealed class CephMonitor() : CephDaemon(EntityType.Monitor)
         if (keyring is null || configuration.Find("monmap") is not { Length: > 0 } monmap)
         {
             throw new CommandLineException(
-                "--mkfs needs --monmap FILE, of monmaptool or 'ceph mon getmap', and --keyring FILE with the key of mon.",
+                "--mkfs requires --monmap FILE (from monmaptool or 'ceph mon getmap') and --keyring FILE with the 'mon.' key",
                 ExitCode.Failure);
         }
 
@@ -85,7 +85,7 @@ internal sealed class CephMonitor() : CephDaemon(EntityType.Monitor)
     /// <summary>It counts only for a monitor that is in no map yet.</summary>
     private static EntityAddressVector Address(string text) => text.Length == 0 ? EntityAddressVector.Empty
         : !EntityAddressParser.TryParse(text, EntityAddressType.Msgr2, out EntityAddressVector? given)
-            ? throw new CommandLineException($"'{text}' is no address; write IP or IP:PORT", ExitCode.Failure)
+            ? throw new CommandLineException($"'{text}' is not an address; use IP or IP:PORT", ExitCode.Failure)
         : given.Msgr2 is { EndPoint: { Port: 0 } host } address
             ? new EntityAddressVector([address with { EndPoint = new IPEndPoint(host.Address, MonitorHosts.DefaultPort) }])
         : given;

@@ -39,7 +39,7 @@ internal sealed class DaemonArguments
         {
             var parts = words[i].Split('=', 2);
             var name = Letters.GetValueOrDefault(parts[0])
-                ?? (parts[0] is ['-', '-', _, ..] ? OptionName.Normalize(parts[0][2..]) : throw Mistake($"'{parts[0]}' is no option"));
+                ?? (parts[0] is ['-', '-', _, ..] ? OptionName.Normalize(parts[0][2..]) : throw Mistake($"'{parts[0]}' is not an option"));
             var takesNext = parts.Length == 1 && !Switches.Contains(name) && i + 1 < words.Count
                 && words[i + 1] is not ['-', < '0' or > '9', ..];
             Take(name, takesNext ? words[++i] : parts.ElementAtOrDefault(1));
@@ -63,7 +63,7 @@ internal sealed class DaemonArguments
         var name = new EntityName(type, this["id"] ?? "admin");
         if (this["name"] is { } text && (!EntityName.TryParse(text, out name) || name.Type != type))
         {
-            throw Mistake($"'{text}' is no name such as {type.ToName()}.a");
+            throw Mistake($"'{text}' is not a daemon name such as {type.ToName()}.a");
         }
 
         // As in Ceph: NAME.conf is the configuration of the cluster NAME.

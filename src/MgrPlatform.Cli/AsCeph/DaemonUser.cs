@@ -36,14 +36,14 @@ internal static unsafe partial class DaemonUser
         // Root's other groups must go; the account's may be what lets it read ceph.conf.
         if ((name is null ? SetGroups(0, null) : JoinGroups(name, groupId)) != 0 || SetGroup(groupId) != 0 || SetUser(userId) != 0)
         {
-            throw new CommandLineException($"cannot become {user}:{group}: {Marshal.GetLastPInvokeErrorMessage()}", ExitCode.Failure);
+            throw new CommandLineException($"cannot switch to {user}:{group}: {Marshal.GetLastPInvokeErrorMessage()}", ExitCode.Failure);
         }
 
         _ = Control(SetDumpable, 1); // Else /proc/self stays root's.
     }
 
     private static CommandLineException Unknown(string kind, string name) =>
-        new($"there is no {kind} '{name}' on this host; make it, or change --set{kind}", ExitCode.Failure);
+        new($"there is no {kind} '{name}' on this host; create it, or change --set{kind}", ExitCode.Failure);
 
     [LibraryImport("libc", EntryPoint = "getpwnam", StringMarshalling = StringMarshalling.Utf8)]
     private static partial UserEntry* FindUser(string name);

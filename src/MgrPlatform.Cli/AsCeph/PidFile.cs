@@ -22,7 +22,7 @@ internal sealed class PidFile(FileStream file) : IDisposable
         catch (IOException)
         {
             file.Dispose();
-            throw new CommandLineException($"the daemon runs already; {path} has its process id", ExitCode.Failure);
+            throw new CommandLineException($"the daemon is already running; its PID is in {path}", ExitCode.Failure);
         }
 
         file.SetLength(0);

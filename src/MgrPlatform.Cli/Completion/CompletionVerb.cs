@@ -10,7 +10,7 @@ internal static class CompletionVerb
     {
         var shell = new Argument<string>("shell") { Description = "bash, zsh or fish" };
         shell.AcceptOnlyFromAmong("bash", "zsh", "fish");
-        var command = new Command("completion", "Print a completion script for a shell; it completes the cluster's own commands too")
+        var command = new Command("completion", "Print a shell completion script, which also completes cluster commands")
         {
             shell
         };

@@ -21,7 +21,7 @@ internal sealed class DaemonLogProvider(LogFile? file, TimeProvider time, TextWr
     private void Write(LogLevel level, string category, string message, Exception? error)
     {
         var now = time.GetLocalNow().ToString("yyyy-MM-dd'T'HH:mm:ss.fffzz00", CultureInfo.InvariantCulture);
-        var line = $"{now} {level.ToString().ToLowerInvariant()} {category}: {message}{(error is null ? "" : Environment.NewLine + error)}";
+        var line = $"{now} {level.ToString().ToLowerInvariant()} {category}: {LineLogger.Entry(message, error)}";
         if (file is not null)
         {
             file.Write(line);
@@ -34,7 +34,7 @@ internal sealed class DaemonLogProvider(LogFile? file, TimeProvider time, TextWr
             {
                 if (_missing > 0)
                 {
-                    _stderr.WriteLine($"({_missing} lines are missing here: they could not be written)");
+                    _stderr.WriteLine($"({_missing} lines were dropped because they could not be written)");
                     _missing = 0;
                 }
 

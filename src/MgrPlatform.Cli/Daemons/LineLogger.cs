@@ -1,3 +1,4 @@
+using MgrPlatform.Commands;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Daemons;
@@ -6,6 +7,10 @@ namespace MgrPlatform.Cli.Daemons;
 internal sealed class LineLogger(string category, Action<LogLevel, string, string, Exception?> write) : ILogger
 {
     private readonly string _category = category[(category.LastIndexOf('.') + 1)..];
+
+    /// <summary>The message and its exception, safe to write to a log file.</summary>
+    public static string Entry(string message, Exception? error) =>
+        ControlCharacters.ReplaceForLog(error is null ? message : $"{message}\n{error}");
 
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;

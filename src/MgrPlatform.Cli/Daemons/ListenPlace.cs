@@ -41,13 +41,13 @@ internal static class ListenPlace
         return first <= last
             ? new ListenRange(address, first, last)
             : throw new CommandLineException(
-                $"there is no port from ms_bind_port_min = {first} to ms_bind_port_max = {last}; set both", ExitCode.Failure);
+                $"the range from ms_bind_port_min = {first} to ms_bind_port_max = {last} is empty; set both", ExitCode.Failure);
     }
 
     private static IPEndPoint Parse(string text) =>
         EntityAddressParser.TryParse(text, EntityAddressType.Msgr2, out EntityAddress? address) && address.EndPoint is { } endPoint
             ? endPoint
-            : throw new CommandLineException($"'{text}' is not an address to listen at");
+            : throw new CommandLineException($"'{text}' is not a valid listen address; use IP or IP:PORT");
 
     /// <summary>The address that faces the monitors if it is in one of the networks; else the first one that is.</summary>
     private static IPAddress In(string text, IPEndPoint monitor, IReadOnlyList<IPAddress> own)
@@ -57,7 +57,7 @@ internal static class ListenPlace
         if (found.Length == 0)
         {
             throw new CommandLineException(
-                $"this machine has no address in public_network = {text}; correct that, or say with --address where to listen",
+                $"this host has no address in public_network = {text}; correct the option or pass --address",
                 ExitCode.Failure);
         }
 
@@ -84,11 +84,11 @@ internal static class ListenPlace
             }
         }
 
-        throw new CommandLineException($"public_network = {all} is no list of networks such as 10.0.0.0/24", ExitCode.Failure);
+        throw new CommandLineException($"public_network = {all} is not a list of networks like 10.0.0.0/24", ExitCode.Failure);
     }
 
     private static int Port(Func<string, string?> find, string option, int otherwise) =>
         find(option) is not { Length: > 0 } text ? otherwise
         : ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var port) && port > 0 ? port
-        : throw new CommandLineException($"{option} = {text} is no port", ExitCode.Failure);
+        : throw new CommandLineException($"{option} = {text} is not a port number", ExitCode.Failure);
 }

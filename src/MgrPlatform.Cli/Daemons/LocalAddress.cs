@@ -18,7 +18,7 @@ internal static class LocalAddress
         catch (SocketException)
         {
             throw new CommandLineException(
-                $"there is no way to the monitor at {peer}; check mon_host, or say with --address where to listen", ExitCode.Failure);
+                $"no route to the monitor at {peer}; check mon_host or pass --address", ExitCode.Failure);
         }
     }
 }

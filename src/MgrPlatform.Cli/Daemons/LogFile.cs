@@ -78,7 +78,7 @@ internal sealed class LogFile : IAsyncDisposable
             if (Interlocked.Exchange(ref _dropped, 0) is > 0 and var dropped)
             {
                 batch.AppendLine(
-                    CultureInfo.InvariantCulture, $"({dropped} lines were written faster than the disk took them, and dropped)");
+                    CultureInfo.InvariantCulture, $"({dropped} lines were dropped because the disk was too slow)");
             }
 
             await AppendAsync(batch.ToString(), count);
@@ -104,7 +104,7 @@ internal sealed class LogFile : IAsyncDisposable
             if (_missing > 0)
             {
                 // On a line of its own: the last one may have got half way.
-                text = string.Create(CultureInfo.InvariantCulture, $"\n({_missing} lines are missing here: {_trouble})\n{text}");
+                text = string.Create(CultureInfo.InvariantCulture, $"\n({_missing} lines were dropped: {_trouble})\n{text}");
             }
 
             await _file.WriteAsync(Encoding.UTF8.GetBytes(text));
@@ -132,7 +132,7 @@ internal sealed class LogFile : IAsyncDisposable
     {
         try
         {
-            _complaints.WriteLine($"mgrp: the log {_path} takes no lines: {trouble}; they are counted, and it goes on when it does again");
+            _complaints.WriteLine($"mgrp: cannot write to {_path}: {trouble}; dropping log lines until it is writable");
         }
         catch (IOException)
         {

@@ -94,7 +94,7 @@ internal static class ManagerService
         catch (TimeoutException)
         {
             await Console.Error.WriteLineAsync(
-                $"mgrp: the modules have not ended within {StopPatience.TotalSeconds:0} s; their processes end with this one");
+                $"mgrp: the modules did not stop within {StopPatience.TotalSeconds:0} s; their processes exit with the manager");
         }
     }
 }

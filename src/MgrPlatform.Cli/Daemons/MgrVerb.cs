@@ -13,39 +13,39 @@ internal static class MgrVerb
     public static Command Create()
     {
         var id =
-            new Option<string>("--id", "-i") { Description = "Its name without the type: y for mgr.y", HelpName = "name", Required = true };
+            new Option<string>("--id", "-i") { Description = "Manager ID, for example y for mgr.y", HelpName = "name", Required = true };
         var conf = new Option<string?>("--conf", "-c")
         {
-            Description = "The cluster's ceph.conf; by default where Ceph looks for it",
+            Description = "Path of ceph.conf [default: Ceph's search path]",
             HelpName = "file",
         };
         var keyring = new Option<string?>("--keyring", "-k")
         {
-            Description = "Where its key is; by default as the configuration says",
+            Description = "Keyring with the manager's key [default: the keyring option]",
             HelpName = "file",
         };
         var pluginPaths = new Option<string[]>("--plugin-path")
         {
-            Description = "A folder of plugins, or one plugin's folder; may be repeated. The bundled ones come last",
+            Description = "A plugin, or a directory of plugins, searched before the bundled ones; can be repeated",
             HelpName = "path",
             DefaultValueFactory = static _ => [],
         };
         var state = new Option<string?>("--state")
         {
-            Description = "What must outlive a restart; by default mgr_data of the configuration",
+            Description = "Directory for state that is kept across restarts [default: the mgr_data option]",
             HelpName = "dir",
         };
         var address = new Option<string?>("--address")
         {
             Description =
-                "Where daemons and clients come to, IP or IP:PORT; by default public_addr, the address in public_network, or the one that "
-                + "faces the monitors, with a port between ms_bind_port_min and ms_bind_port_max",
+                "Listen address, IP or IP:PORT [default: public_addr, else the address in public_network, else the one that "
+                + "routes to the monitors; the port is between ms_bind_port_min and ms_bind_port_max]",
             HelpName = "address",
         };
-        var log = new Option<string?>("--log-file") { Description = "Where it logs; by default to stderr", HelpName = "file" };
+        var log = new Option<string?>("--log-file") { Description = "Log file [default: stderr]", HelpName = "file" };
         var options = new Dev.RunOptions();
         var run = new Command(
-            "run", "Run a manager: it stands by until the monitors make it active") { id, conf, keyring, pluginPaths, state, address, log };
+            "run", "Run a manager, as a standby until the monitors make it active") { id, conf, keyring, pluginPaths, state, address, log };
         options.AddTo(run);
         run.SetAction(async (parsed, cancellationToken) =>
         {
@@ -74,7 +74,7 @@ internal static class MgrVerb
                 throw new CommandLineException(error.Message, ExitCode.Failure);
             }
         });
-        return new Command("mgr", "The manager daemon") { run };
+        return new Command("mgr", "Run a manager daemon") { run };
     }
 
     private static CephConfiguration Configuration(string id, string? conf, string? keyring) => CephConfiguration.Load(

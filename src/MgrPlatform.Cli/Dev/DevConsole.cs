@@ -9,9 +9,12 @@ namespace MgrPlatform.Cli.Dev;
 internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
 {
     public const string Help =
-        "Type 'stop osd.2' and 'start osd.2' here (or mgr.y, mon.a …), or any command of the cluster; Ctrl-C stops it.\n"
-        + "'latency osd.2 250' makes an OSD slow, in ms; 'hold' lets counters and traffic stand still, 'play' go on.\n"
-        + "'document df' shows what modules read, 'document df FILE' replaces it; 'counter osd.0 osd.op_w 500' sets a counter.";
+        "Type any cluster command here, or one of these. Ctrl-C stops the cluster.\n"
+        + "  stop osd.2, start osd.2       stop or start a daemon (also mgr.y, mon.a ...)\n"
+        + "  latency osd.2 250             make an OSD report a latency, in ms\n"
+        + "  counter osd.0 osd.op_w 500    set a perf counter\n"
+        + "  hold, play                    pause or resume the simulated counters and traffic\n"
+        + "  document df [FILE]            show a document that modules read, or replace it";
 
     /// <summary>A module that is being tried: its commands go before the words of the prompt.</summary>
     public string? Module { get; init; }
@@ -72,7 +75,7 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
                 break;
             case ["hold" or "play"]:
                 var isHeld = cluster.Storage.Playback.IsHeld = words[0] == "hold";
-                terminal.Say(LogLevel.Information, $"counters and traffic {(isHeld ? "stand still" : "go on")}");
+                terminal.Say(LogLevel.Information, $"counters and traffic {(isHeld ? "paused" : "resumed")}");
                 break;
             case ["help"]:
                 terminal.Say(Help);
@@ -86,7 +89,7 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
     private static uint Milliseconds(string figure) =>
         uint.TryParse(figure, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number <= 3_600_000
             ? number
-            : throw new CommandLineException($"'{figure}' is no latency; give whole milliseconds up to an hour: latency osd.2 250");
+            : throw new CommandLineException($"'{figure}' is not a latency; use whole milliseconds up to an hour: latency osd.2 250");
 
     // Other modules may have the same words as the prompt too, but for those that stop and start daemons.
     private bool IsOfModule(string word) => cluster.Managers.Active?.Commands.Entries.Any(entry => entry.Signature.Words[0] == word
@@ -97,6 +100,6 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
         IDaemonGroup[] groups = [cluster.Monitors, cluster.Managers, cluster.Storage];
         var all = string.Join(", ", groups.Where(static group => group.Names.Count > 0).Select(static group => group.Summary));
         return groups.FirstOrDefault(group => group.Names.Contains(name))
-            ?? throw new CommandLineException($"there is no {name} here; there are {all}");
+            ?? throw new CommandLineException($"unknown daemon {name}; this cluster has {all}");
     }
 }

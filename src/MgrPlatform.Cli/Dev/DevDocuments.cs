@@ -13,7 +13,7 @@ internal static class DevDocuments
 
     public static string Show(LocalCluster cluster, string name) => BackendOf(cluster).FindDocument(name) is { } document
         ? Encoding.UTF8.GetString(JsonBytes.Write(JsonElement.Parse(document.Json.Span).WriteTo, isPretty: true).Span)
-        : throw new CommandLineException($"there is no document '{name}'; some are osd_map, osd_stats, df, fs_map, pg_summary, health");
+        : throw new CommandLineException($"unknown document '{name}'; try osd_map, osd_stats, df, fs_map, pg_summary or health");
 
     public static string Pin(LocalCluster cluster, string name, string file)
     {
@@ -21,7 +21,7 @@ internal static class DevDocuments
         {
             if (new FileInfo(file).Length is 0 or > LongestFile)
             {
-                throw new CommandLineException($"{file} is empty, or longer than 64 MiB");
+                throw new CommandLineException($"{file} is empty or larger than 64 MiB");
             }
 
             var json = JsonElement.Parse(
@@ -36,5 +36,5 @@ internal static class DevDocuments
     }
 
     private static ManagerBackend BackendOf(LocalCluster cluster) =>
-        cluster.Managers.Active?.Backend ?? throw new CommandLineException("no manager of this process is active");
+        cluster.Managers.Active?.Backend ?? throw new CommandLineException("no manager in this process is active");
 }

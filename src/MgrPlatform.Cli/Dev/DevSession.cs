@@ -29,11 +29,11 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
         {
             await using var cluster = new LocalCluster(options, terminal.Say);
             var isKept = cluster.Prepare();
-            using var stopping = cancellationToken.Register(() => terminal.Say("Stopping; Ctrl-C again does not wait for the modules."));
+            using var stopping = cancellationToken.Register(() => terminal.Say("Stopping. Press Ctrl-C again to exit without waiting."));
             terminal.Say(
-                $"{(isKept ? "Going on with the cluster in" : "Making a cluster in")} {files.Shown(Environment.CurrentDirectory)}");
+                $"{(isKept ? "Resuming the cluster in" : "Creating a cluster in")} {files.Shown(Environment.CurrentDirectory)}");
             await cluster.StartMonitorsAsync(cancellationToken);
-            terminal.Say($"{cluster.Monitors.Summary}: in the quorum after {Seconds}{(isKept ? ", with the stores that were kept" : "")}");
+            terminal.Say($"{cluster.Monitors.Summary}: in quorum after {Seconds}{(isKept ? ", with the existing stores" : "")}");
             await cluster.StartStorageAsync(cancellationToken);
             await StartManagersAsync(cluster, cancellationToken);
             await SayStorageAsync(cluster, cancellationToken);
@@ -46,7 +46,7 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            terminal.Say(isUp ? "Stopped; the same command goes on with what is kept." : "Stopped before it had started.");
+            terminal.Say(isUp ? "Stopped. Run the same command to resume this cluster." : "Stopped during startup.");
         }
         catch (Exception error) when (LocalCluster.Explain(error, options.Directory) is { } explained)
         {
@@ -64,7 +64,7 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
         {
             var isClean = await cluster.WhenCleanAsync(cancellationToken);
             terminal.Say(isClean
-                ? $"{storage.Summary}: up after {Seconds}, all groups active+clean"
+                ? $"{storage.Summary}: up after {Seconds}, all PGs active+clean"
                 : $"{storage.Summary}: not all up and clean after {Seconds}; see 'mgrp ceph health detail'");
         }
     }
@@ -78,7 +78,7 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
         terminal.Say($"{active}: active after {Seconds}{(managers.Names.Contains(active) ? "" : ", in another process")}");
         foreach (var standby in managers.Names.Where(name => name != active))
         {
-            terminal.Say($"{standby}: stands by");
+            terminal.Say($"{standby}: standby");
         }
     }
 
@@ -92,7 +92,7 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
 
         if (await cluster.Admin.FindServiceAsync("rest", RestPatience, cancellationToken) is not { } address)
         {
-            terminal.Say("module rest: does not listen yet; see 'mgrp ceph health detail'");
+            terminal.Say("module rest: not listening yet; see 'mgrp ceph health detail'");
             return;
         }
 
@@ -100,8 +100,8 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
         var made = await cluster.Admin.AskManagerAsync(
             """{"prefix":"auth_key_create","key_name":"console"}""", RestPatience, cancellationToken);
         var key = cluster.Directory.KeepConsoleKey(made.IsSuccess ? $"console:{made.OutputText.Trim()}" : null);
-        terminal.Say($"module rest: listens on {address}");
-        terminal.Say($"console: {address}console/ (a browser warns of its certificate, which is its own)");
+        terminal.Say($"module rest: listening on {address}");
+        terminal.Say($"console: {address}console/ (the certificate is self-signed, so the browser shows a warning)");
         terminal.Say($"  log in with {key ?? "NAME:KEY, after 'mgrp ceph auth_key_create NAME'"}");
     }
 
@@ -110,7 +110,7 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
         var shown = files.Shown(Environment.CurrentDirectory);
         var where = shown == ClusterDirectory.DefaultName ? "" : $"--dir {shown} ";
         terminal.Say("");
-        terminal.Say($"Configuration, client.admin's key, stores and a log of each daemon are in {shown}. In another terminal:");
+        terminal.Say($"The configuration, the admin key, the stores and the logs are in {shown}. In another terminal:");
         terminal.Say($"  mgrp ceph {where}-s");
         if (storage.Names.Count > 0)
         {
@@ -119,12 +119,12 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
         }
 
         terminal.Say($"  mgrp ceph {where}module ls");
-        terminal.Say($"  mgrp ceph {where}mgr fail             (a standby takes over)");
-        terminal.Say($"  ceph -c {Path.Combine(shown, Path.GetFileName(directory.Conf))} -s        (the official tool, if you have it)");
+        terminal.Say($"  mgrp ceph {where}mgr fail             (fail over to a standby)");
+        terminal.Say($"  ceph -c {Path.Combine(shown, Path.GetFileName(directory.Conf))} -s        (Ceph's CLI, if installed)");
         foreach (var module in modules.Where(module => module.State == ModuleState.Disabled
             && options.PluginPaths.Any(path => module.Folder.StartsWith(path, StringComparison.Ordinal))))
         {
-            terminal.Say($"  mgrp ceph {where}mgr module enable {module.Name}        (found, and not enabled yet)");
+            terminal.Say($"  mgrp ceph {where}mgr module enable {module.Name}        (found, but not enabled yet)");
         }
 
         terminal.Say(DevConsole.Help);

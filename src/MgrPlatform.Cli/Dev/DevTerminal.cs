@@ -1,3 +1,4 @@
+using MgrPlatform.Commands;
 using Microsoft.Extensions.Logging;
 using Spectre.Console;
 
@@ -49,6 +50,7 @@ internal sealed class DevTerminal
 
     private void Write(string line, Style style)
     {
+        line = ControlCharacters.ReplaceKeepingLines(line);
         lock (_gate)
         {
             if (IsInteractive)

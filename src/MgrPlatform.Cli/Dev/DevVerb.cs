@@ -14,29 +14,29 @@ internal static class DevVerb
     {
         var directory = new Option<string>("--dir")
         {
-            Description = "Where its configuration, keys, logs and state are",
+            Description = "Directory for the cluster's configuration, keys, logs and state",
             HelpName = "dir",
             DefaultValueFactory = static _ => ClusterDirectory.DefaultName,
         };
         var monitors = new Option<int?>("--mons")
         {
-            Description = "So many monitors that form a quorum, 1 to 7 [default: as many as there are, or 1]", HelpName = "n",
+            Description = "Number of monitors, 1 to 7 [default: the existing number, or 1]", HelpName = "n",
         };
         var managers = new Option<int>("--mgrs")
         {
-            Description = "So many managers, one of them active, 1 to 5", HelpName = "n", DefaultValueFactory = static _ => 2,
+            Description = "Number of managers, 1 to 5", HelpName = "n", DefaultValueFactory = static _ => 2,
         };
         var osds = new Option<int?>("--osds")
         {
-            Description = "So many OSDs that report what was recorded, 0 to 100 [default: as many as there are, or 3]", HelpName = "n",
+            Description = "Number of simulated OSDs, 0 to 100 [default: the existing number, or 3]", HelpName = "n",
         };
         var pluginPaths = new Option<string[]>("--plugin-path")
         {
-            Description = "A folder of plugins, or one plugin's folder; may be repeated",
+            Description = "A plugin, or a directory of plugins; can be repeated",
             HelpName = "path", DefaultValueFactory = static _ => [],
         };
         var options = new RunOptions();
-        var command = new Command("dev", "Run a cluster here, in the foreground, with the bundled modules and yours")
+        var command = new Command("dev", "Run a local dev cluster in the foreground, with simulated OSDs")
         {
             directory, monitors, managers, osds, pluginPaths,
         };
@@ -71,7 +71,7 @@ internal static class DevVerb
     {
         if (value < least || value > most)
         {
-            throw new CommandLineException($"{option} takes {least} to {most}, not {value}");
+            throw new CommandLineException($"{option} must be {least} to {most}, not {value}");
         }
     }
 
@@ -79,6 +79,6 @@ internal static class DevVerb
     [
         .. paths.Select(path => Directory.Exists(path)
             ? Path.GetFullPath(path)
-            : throw new CommandLineException($"there is no folder {path}; --plugin-path takes a folder of plugins, or a plugin's own")),
+            : throw new CommandLineException($"directory {path} does not exist; --plugin-path takes a plugin or a directory of them")),
     ];
 }

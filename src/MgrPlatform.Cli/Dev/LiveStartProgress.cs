@@ -1,3 +1,4 @@
+using MgrPlatform.Commands;
 using Spectre.Console;
 
 namespace MgrPlatform.Cli.Dev;
@@ -68,12 +69,12 @@ internal sealed class LiveStartProgress(IAnsiConsole console, DevTerminal termin
                 ModuleMood.Bad => ("!!", "red"),
                 _ => ("..", "yellow"),
             };
+            var reason = Markup.Escape(ControlCharacters.ReplaceKeepingLines(module.Reason));
             table.AddRow(
                 new Markup($"[{colour}]{sign}[/]"),
                 new Markup(Markup.Escape(module.Name)),
                 new Markup($"[grey]{Markup.Escape(module.Kind)}[/]"),
-                new Markup(
-                    $"[{colour}]{Markup.Escape(module.State)}[/]{(module.Reason.Length == 0 ? "" : ": " + Markup.Escape(module.Reason))}"));
+                new Markup($"[{colour}]{Markup.Escape(module.State)}[/]{(reason.Length == 0 ? "" : ": " + reason)}"));
         }
 
         return new Rows(_modules.Count == 0 ? new Markup("[yellow]..[/] modules") : table, new Text(" "));

@@ -8,7 +8,7 @@ namespace MgrPlatform.Cli.Dev;
 internal sealed record ModuleLine(string Name, string Kind, string State, string Reason, ModuleMood Mood)
 {
     public static ModuleLine Of(ModuleStatus status) => status.ReloadProblem.Length > 0
-        ? new ModuleLine(status.Name, status.Kind, "not reloaded", $"{status.ReloadProblem}; the old code answers on", ModuleMood.Bad)
+        ? new ModuleLine(status.Name, status.Kind, "not reloaded", $"{status.ReloadProblem}; the old code is still running", ModuleMood.Bad)
         : new ModuleLine(
             status.Name, status.Kind, Word(status.State),
             MoodOf(status.State) is ModuleMood.Good or ModuleMood.Busy ? "" : status.Reason,

@@ -19,12 +19,12 @@ internal sealed class RunOptions
 
     private readonly Option<LogLevel> _logLevel = new("--log-level")
     {
-        Description = "How much goes to the log file", HelpName = "level", DefaultValueFactory = static _ => LogLevel.Information,
+        Description = "Minimum level in the log files", HelpName = "level", DefaultValueFactory = static _ => LogLevel.Information,
     };
 
     private readonly Option<bool> _hold = new("--hold")
     {
-        Description = "Counters and traffic of the recorded daemons stand still, the same at every start",
+        Description = "Pause the simulated counters and traffic, so that they are the same at every start",
     };
 
     public void AddTo(Command command)

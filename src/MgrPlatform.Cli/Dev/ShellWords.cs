@@ -21,7 +21,7 @@ internal static class ShellWords
             {
                 if (i + 1 == line.Length)
                 {
-                    throw new CommandLineException("the line ends with a backslash; write two for one, or leave it out");
+                    throw new CommandLineException("the line ends with a backslash; remove it, or write two for a literal backslash");
                 }
 
                 var isKept = quote == '"' && !EscapedInDoubleQuotes.Contains(line[i + 1], StringComparison.Ordinal);
@@ -50,7 +50,7 @@ internal static class ShellWords
         {
             throw new CommandLineException(
                 $"the quote {quote} before '{Shorten(line[(opened + 1)..])}' is not closed; "
-                    + $"close it, or write \\{quote} for the letter itself");
+                    + $"close it, or write \\{quote} for a literal quote");
         }
 
         Finish();

@@ -15,30 +15,30 @@ internal static class MkfsVerb
 {
     public static Command Create()
     {
-        var id = new Option<string>("--id") { Description = "The monitor's name", Required = true };
-        var data = new Option<string>("--data") { Description = "The monitor's folder; made if it is not there", Required = true };
-        var fsid = new Option<Guid?>("--fsid") { Description = "The cluster's id; a new one by default" };
+        var id = new Option<string>("--id") { Description = "Monitor ID, for example a for mon.a", Required = true };
+        var data = new Option<string>("--data") { Description = "Data directory; created if it does not exist", Required = true };
+        var fsid = new Option<Guid?>("--fsid") { Description = "Cluster fsid [default: a new one]" };
         var mons = new Option<string[]>("--mon")
         {
-            Description = "A monitor that the cluster begins with, NAME=ADDRESS; once for each",
+            Description = "An initial monitor, as NAME=IP:PORT; repeat for each monitor",
             AllowMultipleArgumentsPerToken = true,
         };
         var monmap = new Option<string?>("--monmap")
         {
-            Description = "In the place of --mon: a map that monmaptool or 'ceph mon getmap' wrote", HelpName = "file",
+            Description = "A monmap from monmaptool or 'ceph mon getmap', instead of --mon", HelpName = "file",
         };
         var keyring = new Option<string>("--keyring")
         {
-            Description = "Keyring with the keys of mon. and client.admin, the same for all monitors; made if it is not there",
+            Description = "Keyring with the mon. and client.admin keys, the same for all monitors; created if it does not exist",
             Required = true,
         };
         var cipher = new Option<string>("--cipher")
         {
-            Description = "Of new keys and of the services' keys; aes for a cluster with daemons or tools of Pacific or Reef",
+            Description = "Cipher for new keys and service keys; use aes if any daemon or client runs Pacific or Reef",
             DefaultValueFactory = static _ => "aes256k",
         };
         cipher.AcceptOnlyFromAmong("aes", "aes256k");
-        var command = new Command("mkfs", "Make the store of a new monitor") { id, data, fsid, mons, monmap, keyring, cipher };
+        var command = new Command("mkfs", "Create the store of a new monitor") { id, data, fsid, mons, monmap, keyring, cipher };
         command.SetAction(parsed => Run(
             parsed.GetRequiredValue(id),
             parsed.GetRequiredValue(data),
@@ -57,7 +57,7 @@ internal static class MkfsVerb
         var now = UTime.From(DateTimeOffset.UtcNow);
         if (mons.Length > 0 == monmap is not null)
         {
-            throw new CommandLineException("name the monitors with either --mon NAME=IP:PORT or --monmap FILE");
+            throw new CommandLineException("specify the monitors with either --mon NAME=IP:PORT or --monmap FILE");
         }
 
         try
@@ -86,7 +86,7 @@ internal static class MkfsVerb
             throw new CommandLineException(error.Message, ExitCode.Failure);
         }
 
-        output.WriteLine($"mon.{id} of cluster {fsid} is in {data}");
+        output.WriteLine($"created mon.{id} of cluster {fsid} in {data}");
         return ExitCode.Success;
     }
 
@@ -98,17 +98,17 @@ internal static class MkfsVerb
             || !EntityAddressParser.TryParse(place, EntityAddressType.Msgr2, out EntityAddressVector? addresses)
             || addresses.Msgr2?.EndPoint is null or { Port: 0 })
         {
-            throw new CommandLineException($"'{mon}' is no monitor; write --mon NAME=IP:PORT");
+            throw new CommandLineException($"'{mon}' is not a valid monitor; use --mon NAME=IP:PORT");
         }
 
         if (addresses.Msgr2.EndPoint.Address.Equals(IPAddress.Any) || addresses.Msgr2.EndPoint.Address.Equals(IPAddress.IPv6Any))
         {
-            throw new CommandLineException($"nobody can reach a monitor at '{mon}'; write the address of its host");
+            throw new CommandLineException($"'{mon}' is not a reachable address; use the IP address of the monitor's host");
         }
 
         var name = mon[..equals];
         return map.Monitors.ContainsKey(name)
-            ? throw new CommandLineException($"the monitor '{name}' is named twice")
+            ? throw new CommandLineException($"the monitor '{name}' is listed twice")
             : MonitorMkfs.Add(map, name, addresses, now);
     }
 }

@@ -12,20 +12,20 @@ internal static class MonMapVerb
 {
     public static Command Create()
     {
-        var data = new Option<string>("--data") { Description = "The folder of a monitor that does not run", Required = true };
+        var data = new Option<string>("--data") { Description = "Data directory of a stopped monitor", Required = true };
         var keep = new Option<string[]>("--keep")
         {
-            Description = "The monitors that are left; all others go out of the map, and what they alone knew is lost",
+            Description = "The surviving monitors; all others are removed from the monmap, and changes that only they had are lost",
             AllowMultipleArgumentsPerToken = true,
             HelpName = "name",
         };
         var from = new Option<string?>("--from", "--inject-monmap")
         {
-            Description = "Take members and addresses from this file, written by --keep, by 'ceph mon getmap' or by monmaptool",
+            Description = "Read members and addresses from a monmap file written by --keep, 'ceph mon getmap' or monmaptool",
             HelpName = "file",
         };
-        var to = new Option<string?>("--extract-monmap") { Description = "Write the map to a file, for monmaptool", HelpName = "file" };
-        var command = new Command("map", "Show the monitors that a stopped one knows, or go on without those that are lost")
+        var to = new Option<string?>("--extract-monmap") { Description = "Write the monmap to a file for monmaptool", HelpName = "file" };
+        var command = new Command("map", "Print or edit the monmap of a stopped monitor")
         {
             data, keep, from, to,
         };
@@ -39,7 +39,7 @@ internal static class MonMapVerb
     {
         if (keep.Length > 0 && from is not null)
         {
-            throw new CommandLineException("write --keep or --from, not both");
+            throw new CommandLineException("use either --keep or --from, not both");
         }
 
         try
@@ -61,13 +61,13 @@ internal static class MonMapVerb
                 if (keep.Length > 0 && lost.Count > 0)
                 {
                     var names = string.Join(", ", lost.Select(static name => $"mon.{name}"));
-                    output.WriteLine($"Out of the map: {names}. What they agreed on after change {monitor.LastChange} is lost.");
+                    output.WriteLine($"Removed from the monmap: {names}. What they committed after change {monitor.LastChange} is lost.");
                     output.WriteLine(
-                        "Never start them again with their old stores: delete those, and add new monitors with 'mon add' and mkfs.");
+                        "Never start them with their old stores again. Delete the stores, and add new monitors with 'mon add' and mkfs.");
                 }
 
-                output.WriteLine($"To take it back, before the monitor is started: mgrp mon map --data {data} --from {old}");
-                output.WriteLine($"To go on: mgrp mon run --data {data} --id NAME");
+                output.WriteLine($"To undo this before the monitor starts: mgrp mon map --data {data} --from {old}");
+                output.WriteLine($"To start the monitor: mgrp mon run --data {data} --id NAME");
             }
         }
         catch (Exception error) when (error is MonitorStoreException or IOException or UnauthorizedAccessException)
@@ -89,6 +89,6 @@ internal static class MonMapVerb
 
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"newest change known here: {monitor.LastChange}, store last written {monitor.Written.UtcDateTime:yyyy-MM-ddTHH:mm:ssZ}"));
+            $"last committed change: {monitor.LastChange}, store last written {monitor.Written.UtcDateTime:yyyy-MM-ddTHH:mm:ssZ}"));
     }
 }

@@ -23,22 +23,22 @@ internal static class MonRunVerb
 
     public static Command Create()
     {
-        var id = new Option<string>("--id") { Description = "The monitor's name", Required = true };
-        var data = new Option<string>("--data") { Description = "The monitor's folder, made with mkfs", Required = true };
+        var id = new Option<string>("--id") { Description = "Monitor ID, for example a for mon.a", Required = true };
+        var data = new Option<string>("--data") { Description = "Data directory, created by 'mgrp mon mkfs'", Required = true };
         var hosts = new Option<string[]>("--mon-host")
         {
-            Description = "Addresses of monitors to ask besides those of the map",
+            Description = "Addresses of monitors to probe in addition to those in the monmap",
             AllowMultipleArgumentsPerToken = true,
         };
         var address =
-            new Option<string?>("--public-addr") { Description = "Where to listen, for a monitor that is to join and is in no map yet" };
+            new Option<string?>("--public-addr") { Description = "Listen address of a joining monitor that is not in the monmap yet" };
         var secure = new Option<bool>("--secure-only") { Description = "Refuse connections that are not encrypted" };
         var settings = new Option<string[]>("--option", "-o")
         {
-            Description = "An option under Ceph's name, in seconds or per cent: mon_lease=1, auth_service_ticket_ttl=60",
+            Description = "A Ceph option as NAME=VALUE, in seconds or percent, for example mon_lease=1; can be repeated",
         };
-        var noLegacy = new Option<bool>("--no-v1") { Description = "Do not listen at the map's address of messenger v1" };
-        var verbose = new Option<bool>("--verbose") { Description = "Tell more" };
+        var noLegacy = new Option<bool>("--no-v1") { Description = "Do not listen on the monmap's messenger v1 address" };
+        var verbose = new Option<bool>("--verbose") { Description = "Log debug messages" };
         var command = new Command("run", "Run a monitor in the foreground")
         {
             id, data, hosts, address, secure, noLegacy, settings, verbose,
@@ -123,10 +123,10 @@ internal static class MonRunVerb
         {
             return ExitCode.Success; // It was asked to stop, and it has.
         }
-        catch (AddressInUseException)
+        catch (AddressInUseException error)
         {
             throw new CommandLineException(
-                $"somebody listens already where mon.{options.Name} is to listen; is it running?", ExitCode.Failure);
+                $"mon.{options.Name} cannot listen: {error.Message}; check whether it is already running", ExitCode.Failure);
         }
         catch (Exception error) when (error is MonitorStoreException or System.Net.Sockets.SocketException or IOException)
         {
@@ -138,5 +138,5 @@ internal static class MonRunVerb
         MonitorAddresses.Usual(text) is { } both ? both
         : EntityAddressParser.TryParse(text, EntityAddressType.Msgr2, out EntityAddressVector? addresses) && addresses.Msgr2 is not null
             ? addresses
-            : throw new CommandLineException($"'{text}' is no address; write IP:PORT");
+            : throw new CommandLineException($"'{text}' is not an address; use IP:PORT");
 }

@@ -5,7 +5,7 @@ namespace MgrPlatform.Cli.Monitors;
 /// <summary><c>mgrp mon</c>: monitors for a real installation.</summary>
 internal static class MonVerb
 {
-    public static Command Create() => new("mon", "Run the monitors of a cluster")
+    public static Command Create() => new("mon", "Create, run and recover a monitor")
     {
         MkfsVerb.Create(),
         MonRunVerb.Create(),

@@ -14,9 +14,9 @@ internal static class ModuleDevVerb
 {
     public static Command Create()
     {
-        var path = new Argument<string>("path") { Description = "The plugin's folder" };
+        var path = new Argument<string>("path") { Description = "The plugin's directory" };
         var options = new RunOptions();
-        var command = new Command("dev", "Run a plugin on a cluster of its own; a change that is saved takes over at once")
+        var command = new Command("dev", "Run a plugin on its own dev cluster, and reload it whenever a file is saved")
         {
             path
         };
@@ -34,7 +34,7 @@ internal static class ModuleDevVerb
     private static async Task<int> RunAsync(Plugin plugin, DevOptions options, CancellationToken cancellationToken)
     {
         var terminal = new DevTerminal(TimeProvider.System);
-        using var stopping = cancellationToken.Register(() => terminal.Say("Stopping; Ctrl-C again does not wait for the modules."));
+        using var stopping = cancellationToken.Register(() => terminal.Say("Stopping. Press Ctrl-C again to exit without waiting."));
         try
         {
             await SinglePlugin.WithClusterAsync(plugin, options, terminal.Say, ServeAsync, cancellationToken);
@@ -78,9 +78,9 @@ internal static class ModuleDevVerb
         var commands = cluster.Managers.Active?.Commands.Entries.Where(entry => entry.Owner == plugin.Name).ToList() ?? [];
         terminal.Say("");
         terminal.Say(commands.Count == 0
-            ? $"Save a change in {plugin.Folder} and it takes over. "
-                + $"Its commands, from another terminal: mgrp ceph --dir {cluster.Directory.FullPath} ..."
-            : $"Save a change in {plugin.Folder} and it takes over. Type a command and press Enter, or send it from another terminal:");
+            ? $"Save a change in {plugin.Folder} to reload the module. "
+                + $"Run its commands from another terminal: mgrp ceph --dir {cluster.Directory.FullPath} ..."
+            : $"Save a change in {plugin.Folder} to reload the module. Type a command here, or run it from another terminal:");
         foreach (var command in commands)
         {
             terminal.Say($"  {command.Signature.Usage,-30}  mgrp ceph --dir {cluster.Directory.FullPath} {command.Prefix}");

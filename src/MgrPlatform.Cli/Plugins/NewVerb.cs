@@ -8,7 +8,7 @@ internal static class NewVerb
 {
     public static Command Create()
     {
-        var name = new Argument<string>("name") { Description = "The module's name and its folder's: small letters, digits and _" };
+        var name = new Argument<string>("name") { Description = "Module and directory name: lowercase letters, digits and _" };
         var language = new Option<string>("--lang", "-l")
         {
             Description = "dotnet, python or javascript", Required = true, HelpName = "language"
@@ -16,9 +16,9 @@ internal static class NewVerb
         language.AcceptOnlyFromAmong([.. PluginScaffold.Languages]);
         var directory = new Option<string>("--dir")
         {
-            Description = "Where to create the folder", HelpName = "dir", DefaultValueFactory = static _ => "."
+            Description = "Parent directory of the new plugin", HelpName = "dir", DefaultValueFactory = static _ => "."
         };
-        var command = new Command("new", "Write a new plugin: manifest, code, a test and a README") { name, language, directory };
+        var command = new Command("new", "Create a plugin with a manifest, code, a test and a README") { name, language, directory };
         command.SetAction(parsed =>
             Run(
                 parsed.GetRequiredValue(name), parsed.GetRequiredValue(language), parsed.GetRequiredValue(directory),
@@ -30,16 +30,16 @@ internal static class NewVerb
     {
         if (name.Contains(Path.DirectorySeparatorChar, StringComparison.Ordinal))
         {
-            throw new CommandLineException($"'{name}' is a path; name the module, and its place with --dir");
+            throw new CommandLineException($"'{name}' is a path; give only the module's name, and use --dir for its location");
         }
 
         var shown = directory == "." ? name : Path.Combine(directory, name);
         var files = PluginScaffold.Write(Path.GetFullPath(shown), language, SdkDirectory.Of(language));
         output.WriteLine($"Created {shown} ({string.Join(", ", files)}).");
         output.WriteLine();
-        output.WriteLine($"  mgrp module dev {shown}      run it; every change you save takes over at once");
-        output.WriteLine($"  mgrp module check {shown}    find mistakes before a cluster does");
-        output.WriteLine($"  less {shown}/README.md       what is in it, and how to test it");
+        output.WriteLine($"  mgrp module dev {shown}      run it, and reload it whenever you save a change");
+        output.WriteLine($"  mgrp module check {shown}    check the manifest and the code");
+        output.WriteLine($"  less {shown}/README.md       read about its files and tests");
         return ExitCode.Success;
     }
 }

@@ -8,8 +8,8 @@ internal static class SdkVerb
 {
     public static Command Create()
     {
-        var path = new Argument<string>("path") { Description = "The plugin's folder" };
-        var command = new Command("sdk", "Copy this version's SDK into a plugin's .sdk, for editors and tests") { path };
+        var path = new Argument<string>("path") { Description = "The plugin's directory" };
+        var command = new Command("sdk", "Copy this version's SDK into a plugin's .sdk directory, for editors and tests") { path };
         command.SetAction(parsed =>
         {
             var plugin = SinglePlugin.Read(parsed.GetRequiredValue(path));

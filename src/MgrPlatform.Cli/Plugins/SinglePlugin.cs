@@ -17,7 +17,7 @@ internal static class SinglePlugin
     /// <exception cref="CommandLineException">The path is no folder.</exception>
     public static Plugin Read(string path) => Directory.Exists(path)
         ? PluginCatalog.Read(path)
-        : throw new CommandLineException($"there is no folder {path}; name the folder that has the plugin's {PluginManifest.FileName}");
+        : throw new CommandLineException($"directory {path} does not exist; give the directory with the {PluginManifest.FileName}");
 
     /// <summary>Starts a cluster in a folder that is gone afterwards, and works with it.</summary>
     /// <exception cref="CommandLineException">It does not start; the message says why.</exception>

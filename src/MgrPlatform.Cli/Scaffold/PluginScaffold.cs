@@ -27,12 +27,12 @@ internal static partial class PluginScaffold
         if (!NamePattern().IsMatch(name))
         {
             throw new CommandLineException(
-                $"'{name}' is no name for a module: use small letters, digits and _, begin with a letter, at most 63 (tape_robot)");
+                $"'{name}' is not a valid module name; use up to 63 lowercase letters, digits and _, starting with a letter");
         }
 
         if (Path.Exists(folder))
         {
-            throw new CommandLineException($"{folder} exists already; choose another name, or another place with --dir");
+            throw new CommandLineException($"{folder} already exists; choose another name, or another location with --dir");
         }
 
         try
@@ -41,7 +41,7 @@ internal static partial class PluginScaffold
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new CommandLineException($"{folder} cannot be written: {error.Message}", ExitCode.Failure);
+            throw new CommandLineException($"cannot write to {folder}: {error.Message}", ExitCode.Failure);
         }
     }
 

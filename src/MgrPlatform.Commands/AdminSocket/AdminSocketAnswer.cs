@@ -50,7 +50,7 @@ internal static partial class AdminSocketAnswer
         }
         catch (Exception error) when (error is JsonException or ArgumentOutOfRangeException)
         {
-            throw new FormatException("the result is not one", error);
+            throw new FormatException("the result is malformed", error);
         }
     }
 

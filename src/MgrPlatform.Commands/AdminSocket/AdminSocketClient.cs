@@ -35,15 +35,15 @@ public sealed class AdminSocketClient(string path, AdminSocketClientOptions? opt
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new IOException($"the daemon at {path} has not answered '{map["prefix"]}' within {_options.AnswerTime.TotalSeconds:0} s");
+            throw new IOException($"the daemon at {path} did not reply to '{map["prefix"]}' within {_options.AnswerTime.TotalSeconds:0} s");
         }
         catch (Exception error) when (error is SocketException or EndOfStreamException or IOException { InnerException: SocketException })
         {
-            throw new IOException($"the daemon at {path} closed the connection before it had answered '{map["prefix"]}'", error);
+            throw new IOException($"the daemon at {path} closed the connection before replying to '{map["prefix"]}'", error);
         }
         catch (FormatException error)
         {
-            throw new IOException($"the daemon at {path} answered '{map["prefix"]}' with something else than a result", error);
+            throw new IOException($"the daemon at {path} sent a malformed reply to '{map["prefix"]}'", error);
         }
     }
 
@@ -60,7 +60,7 @@ public sealed class AdminSocketClient(string path, AdminSocketClientOptions? opt
         }
         catch (JsonException error)
         {
-            throw new IOException($"the daemon at {path} does not describe its commands: {result.Status}{result.OutputText}", error);
+            throw new IOException($"the daemon at {path} did not list its commands: {result.Status}{result.OutputText}", error);
         }
     }
 
@@ -83,15 +83,15 @@ public sealed class AdminSocketClient(string path, AdminSocketClientOptions? opt
         {
             socket.Dispose();
             throw new IOException(
-                $"the daemon at {path} has accepted no connection within {_options.ConnectTime.TotalSeconds:0} s; it may hang");
+                $"the daemon at {path} did not accept the connection within {_options.ConnectTime.TotalSeconds:0} s; it may be hung");
         }
         catch (SocketException error)
         {
             socket.Dispose();
             throw new IOException(error.SocketErrorCode switch
             {
-                SocketError.AccessDenied => $"the admin socket {path} belongs to another user; become that user",
-                SocketError.ConnectionRefused => $"nobody listens at {path}; start the daemon",
+                SocketError.AccessDenied => $"the admin socket {path} belongs to another user; run the command as that user",
+                SocketError.ConnectionRefused => $"no daemon is listening on {path}; start the daemon",
                 _ => $"there is no admin socket at {path}; start the daemon, or check the path",
             }, error);
         }
@@ -138,7 +138,7 @@ public sealed class AdminSocketClient(string path, AdminSocketClientOptions? opt
         var length = BinaryPrimitives.ReadUInt32BigEndian(header);
         if (length > _options.MaximumAnswerBytes)
         {
-            throw new IOException($"the daemon at {path} answers with {length} bytes; at most {_options.MaximumAnswerBytes} are taken");
+            throw new IOException($"the daemon at {path} sent a reply of {length} bytes; the limit is {_options.MaximumAnswerBytes}");
         }
 
         var body = new byte[length];

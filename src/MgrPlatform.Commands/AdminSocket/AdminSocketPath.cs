@@ -18,7 +18,7 @@ internal static class AdminSocketPath
         if (bytes > MaximumBytes)
         {
             throw new IOException(
-                $"the admin socket's path {full} is {bytes} bytes long and Linux allows {MaximumBytes}; choose a shorter folder");
+                $"the admin socket's path {full} is {bytes} bytes long and Linux allows {MaximumBytes}; choose a shorter path");
         }
 
         RefuseIfTaken(full);
@@ -72,7 +72,7 @@ internal static class AdminSocketPath
             throw new IOException($"{path} cannot be used as admin socket: {error.Message}", error);
         }
 
-        throw new IOException($"another daemon answers at {path}; stop it first, or choose another path");
+        throw new IOException($"another daemon is listening on {path}; stop it first, or choose another path");
     }
 
     // A socket cannot be opened as a file (ENXIO), whatever its permissions.

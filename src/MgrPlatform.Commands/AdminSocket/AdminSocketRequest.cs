@@ -39,7 +39,7 @@ internal sealed record AdminSocketRequest(JsonObject Command, ReadOnlyMemory<byt
         var input = ReadOnlyMemory<byte>.Empty;
         if (command.Remove(InputMember, out var base64) && !TryReadInput(base64, out input))
         {
-            return Refuse($"the member '{InputMember}' is not text in base64");
+            return Refuse($"the field '{InputMember}' is not a base64 string");
         }
 
         var wantsResult = command.Remove(ResultMember, out var flag) && flag?.GetValueKind() == JsonValueKind.True;

@@ -107,7 +107,7 @@ public sealed partial class AdminSocketServer : IAsyncDisposable
                 if (isFull)
                 {
                     Log.TooMany(_logger, _options.Path, _options.MaximumConnections);
-                    await connection.RefuseAsync($"{_options.MaximumConnections} commands are being answered; try again");
+                    await connection.RefuseAsync($"{_options.MaximumConnections} commands are already running; try again");
                 }
                 else
                 {

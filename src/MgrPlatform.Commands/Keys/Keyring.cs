@@ -53,7 +53,7 @@ public sealed class Keyring
                 name = EntityName.TryParse(section, out var parsed)
                     ? parsed
                     : throw item.Error(
-                        $"{(ConfScanner.IsShowable(section) ? $"[{section}]" : "the heading")} is no entity such as client.admin");
+                        $"{(ConfScanner.IsShowable(section) ? $"[{section}]" : "the heading")} is not an entity name such as client.admin");
                 if (!entries.ContainsKey(parsed))
                 {
                     entries[parsed] = new KeyringEntry(parsed, null, []);

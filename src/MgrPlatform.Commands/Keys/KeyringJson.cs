@@ -32,7 +32,7 @@ internal static class KeyringJson
         {
             // The cause is left out on purpose: some of them quote the text.
             throw new ConfFormatException(
-                1, 1, "", "this is JSON, but no list of keys; save the output of `ceph auth get NAME` there, with or without -f json");
+                1, 1, "", "this JSON is not a list of keys; save the output of `ceph auth get NAME` there, with or without -f json");
         }
     }
 

@@ -27,10 +27,10 @@ public sealed class DaemonArgumentsTests
         Assert.Equal(value, Load(line).Find(option));
 
     [Theory]
-    [InlineData("-f x", "'x' is no option")]
+    [InlineData("-f x", "'x' is not an option")]
     [InlineData("-i", "--id needs a value")]
     [InlineData("--keyring -f", "--keyring needs a value")]
-    [InlineData("-n osd.1", "no name such as mgr.a")]
+    [InlineData("-n osd.1", "not a daemon name such as mgr.a")]
     [InlineData("--ms-bind-port-min many", "--ms_bind_port_min:")]
     public void A_mistake_is_named(string line, string told) =>
         Assert.Contains(told, Assert.Throws<CommandLineException>(() => Load(line)).Message, StringComparison.Ordinal);

@@ -27,6 +27,25 @@ public sealed class CephRoundTripTests : IAsyncDisposable
         Assert.Equal(new ToolRun(1, "", "mgrp: ceph: No space left on device\n"), run);
     }
 
+    [Fact]
+    public async Task A_pipe_gets_the_output_unchanged_and_stderr_gets_no_control_characters()
+    {
+        var run = await _cluster.RunAsync("module", "info", "x");
+
+        Assert.Equal(new ToolRun(0, "format= \e]0;title\a\n", "remark ?[2J\n"), run);
+    }
+
+    [Fact]
+    public async Task A_terminal_gets_the_summary_of_a_module_without_control_characters()
+    {
+        var mgrp = Path.Combine(AppContext.BaseDirectory, "mgrp.dll");
+
+        var run = await ToolRun.RunAsync(
+            _cluster.Folder, "bash", "-c", $"script -qc 'dotnet {mgrp} ceph module info x' /dev/null < /dev/null");
+
+        Assert.Contains("format=plain ?]0;title?", run.Output, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(22, "EINVAL")]
     [InlineData(11, "EAGAIN")]
@@ -75,7 +94,7 @@ public sealed class CephRoundTripTests : IAsyncDisposable
         var run = await _cluster.RunAsync("fs", "status", "-f", "yaml");
 
         Assert.Equal("fs status\n", run.Output);
-        Assert.Contains("does not answer in JSON", run.Error, StringComparison.Ordinal);
+        Assert.Contains("did not return JSON", run.Error, StringComparison.Ordinal);
     }
 
     [Fact]

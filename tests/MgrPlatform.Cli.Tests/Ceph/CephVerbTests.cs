@@ -10,7 +10,7 @@ public sealed class CephVerbTests
     {
         var run = await RunAsync("ceph", "fs", "status");
 
-        Assert.Equal("mgrp: no cluster runs in .mgrp (no .mgrp/mgr.x.asok); start one with 'mgrp dev'\n", run.Error);
+        Assert.Equal("mgrp: no cluster is running in .mgrp (.mgrp/mgr.x.asok not found); start one with 'mgrp dev'\n", run.Error);
         Assert.Equal((1, ""), (run.ExitCode, run.Output));
     }
 
@@ -22,7 +22,8 @@ public sealed class CephVerbTests
 
         var run = await RunAsync("ceph", "-s");
 
-        Assert.Equal("mgrp: no cluster runs in .mgrp any more (.mgrp/mgr.x.asok is left over); start one with 'mgrp dev'\n", run.Error);
+        Assert.Equal(
+            "mgrp: the cluster in .mgrp is no longer running (.mgrp/mgr.x.asok is stale); start one with 'mgrp dev'\n", run.Error);
     }
 
     [Fact]
@@ -33,18 +34,18 @@ public sealed class CephVerbTests
 
         var run = await ToolRun.RunMgrpAsync(below, "ceph", "-s");
 
-        Assert.Contains($"no cluster runs in {_folder}/.mgrp ", run.Error, StringComparison.Ordinal);
+        Assert.Contains($"no cluster is running in {_folder}/.mgrp ", run.Error, StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData("mgrp: 'fly' makes no sense here; see 'mgrp --help'\n", "fly")]
+    [InlineData("mgrp: unexpected argument 'fly'; see 'mgrp --help'\n", "fly")]
     [InlineData("mgrp: Option '--lang' is required; see 'mgrp module new --help'\n", "module", "new", "x")]
     [InlineData(
         "mgrp: Argument 'js' not recognized. Must be one of: 'dotnet', 'python', 'javascript'; see 'mgrp module new --help'\n",
         "module", "new", "x", "--lang", "js")]
-    [InlineData("mgrp: ceph: no command given; 'mgrp ceph fs status' sends one, 'mgrp ceph --help' lists all\n", "ceph")]
+    [InlineData("mgrp: ceph: no command given; try 'mgrp ceph status', or see 'mgrp ceph --help'\n", "ceph")]
     [InlineData(
-        "mgrp: ceph: no format 'toml'; use json, json-pretty, yaml, plain, scriban='{{ key }}' or template='{{key}}'\n",
+        "mgrp: ceph: unknown format 'toml'; use json, json-pretty, yaml, plain, scriban='{{ key }}' or template='{{key}}'\n",
         "ceph", "-s", "-f", "toml")]
     public async Task A_mistake_is_one_line_that_says_what_to_do(string line, params string[] arguments)
     {
@@ -79,6 +80,28 @@ public sealed class CephVerbTests
     {
         Assert.Contains("mgrp module new hello --lang python", (await RunAsync("--help")).Output, StringComparison.Ordinal);
         Assert.Contains("mgrp ceph fs status", (await RunAsync("ceph", "--help")).Output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("mgrp [command]")]
+    [InlineData("mgrp [command]", "help")]
+    [InlineData("mgrp module new <name>", "help", "module", "new")]
+    public async Task Help_needs_no_option_and_names_the_program_mgrp(string usage, params string[] arguments)
+    {
+        var run = await RunAsync(arguments);
+
+        Assert.Equal((0, ""), (run.ExitCode, run.Error));
+        Assert.Contains($"Usage:\n  {usage}", run.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_usage_line_does_not_depend_on_the_name_of_the_executable()
+    {
+        using var output = new StringWriter();
+
+        Verbs.CreateRoot().Parse(["dev", "--help"]).Invoke(new() { Output = output });
+
+        Assert.Contains("Usage:\n  mgrp dev [options]", output.ToString(), StringComparison.Ordinal);
     }
 
     [Theory]

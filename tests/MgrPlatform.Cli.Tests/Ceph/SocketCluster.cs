@@ -15,6 +15,7 @@ internal sealed class SocketCluster : IAsyncDisposable
         new("fs status name=fs,type=CephString,req=false", "Show file systems", "r"),
         new("osd pool create name=pool,type=CephPoolname name=pg_num,type=CephInt,range=1,req=false", "Create a pool", "rw"),
         new("config-key set name=key,type=CephString name=val,type=CephString,req=false", "Set a key", "rw"),
+        new("module info name=module,type=CephString", "Describe a module", "r"),
         new("fail name=code,type=CephInt", "Fail", "r"),
         new("iostat name=width,type=CephInt,req=false name=print_header,type=CephBool,req=false", "Show rates", "r", Poll: true),
     ]).Table;
@@ -52,6 +53,7 @@ internal sealed class SocketCluster : IAsyncDisposable
                 """{"health": {"status": "HEALTH_OK"}, "pools": [{"name": "a"}, {"name": "b"}]}"""),
             "status" => CommandResult.Success("all is well\n", "a remark"),
             "config-key set" => CommandResult.Success($"{Encoding.UTF8.GetString(request.Input.Span)} stored"),
+            "module info" => CommandResult.Success($"format={request.Format} \e]0;title\a\n", "remark \e[2J"),
             "fail" => CommandResult.Failure((int)request.Command["code"]!, "it failed as told"),
             _ => CommandResult.Success($"{request.Prefix}\n"),
         };

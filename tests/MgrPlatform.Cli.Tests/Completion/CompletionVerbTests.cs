@@ -7,7 +7,7 @@ namespace MgrPlatform.Cli.Tests.Completion;
 public sealed class CompletionVerbTests
 {
     [Theory]
-    [InlineData("", "ceph completion dev mgr module mon")]
+    [InlineData("", "ceph completion dev help mgr module mon")]
     [InlineData("mod", "module")]
     [InlineData("module ", "check dev index new pack sdk sign")]
     [InlineData("module new x --lang ", "dotnet javascript python")]

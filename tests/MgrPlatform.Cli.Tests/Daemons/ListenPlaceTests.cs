@@ -28,10 +28,10 @@ public sealed class ListenPlaceTests
 
     [Theory]
     [InlineData("public_network=203.0.113.0/24", "no address in public_network = 203.0.113.0/24")]
-    [InlineData("public_network=eth0", "no list of networks")]
-    [InlineData("public_network=10.0.0.0/33", "no list of networks")]
-    [InlineData("ms_bind_port_min=7000 ms_bind_port_max=6900", "no port from ms_bind_port_min = 7000")]
-    [InlineData("ms_bind_port_min=many", "ms_bind_port_min = many is no port")]
+    [InlineData("public_network=eth0", "not a list of networks")]
+    [InlineData("public_network=10.0.0.0/33", "not a list of networks")]
+    [InlineData("ms_bind_port_min=7000 ms_bind_port_max=6900", "the range from ms_bind_port_min = 7000")]
+    [InlineData("ms_bind_port_min=many", "ms_bind_port_min = many is not a port number")]
     public void What_cannot_be_followed_is_said(string options, string words) => Assert.Contains(
         words,
         Assert.Throws<CommandLineException>(() => ListenPlace.Choose(null, Finder(options), Monitor, () => Own)).Message,

@@ -63,14 +63,14 @@ public sealed class DevMonitorsTests : IAsyncDisposable
 
         var second = await RunAsync("dev", "--mons", "3");
         Assert.Equal(ExitCode.Failure, second.ExitCode);
-        Assert.Contains("a cluster runs in", second.Error, StringComparison.Ordinal);
+        Assert.Contains("a cluster is already running in", second.Error, StringComparison.Ordinal);
 
         await InterruptAsync();
         Assert.False(File.Exists(Path.Combine(_folder, ".mgrp", "cluster.json")));
         var other = await RunAsync("dev", "--mons", "1");
-        Assert.Contains("was made with --mons 3", other.Error, StringComparison.Ordinal);
+        Assert.Contains("was created with --mons 3", other.Error, StringComparison.Ordinal);
 
-        Assert.Contains(await StartAsync(isKept: true), static line => line.Contains("stores that were kept", StringComparison.Ordinal));
+        Assert.Contains(await StartAsync(isKept: true), static line => line.Contains("existing stores", StringComparison.Ordinal));
         await using (var client = await ConnectAsync())
         {
             Assert.Equal("over a restart", await AskAsync(client, """{"prefix":"config-key get","key":"kept"}"""));

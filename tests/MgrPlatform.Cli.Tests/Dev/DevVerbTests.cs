@@ -28,8 +28,8 @@ public sealed class DevVerbTests : IAsyncDisposable
         var printed = await StartAsync();
 
         Assert.Contains(printed, line => line.Contains("module fsstatus: running", StringComparison.Ordinal));
-        Assert.Contains(printed, line => line.StartsWith("mon.a: in the quorum", StringComparison.Ordinal));
-        Assert.Contains("mgr.y: stands by", printed);
+        Assert.Contains(printed, line => line.StartsWith("mon.a: in quorum", StringComparison.Ordinal));
+        Assert.Contains("mgr.y: standby", printed);
         Assert.Contains("  mgrp ceph fs status", printed);
         Assert.Contains(
             "\"socket\"",
@@ -57,12 +57,12 @@ public sealed class DevVerbTests : IAsyncDisposable
 
         var active = await RunAsync("ceph", "mgr", "dump", "-f", "template={{active_name}} {{active_gid}}");
         var twin = await RunAsync("mgr", "run", "--id", "x", "-c", ".mgrp/ceph.conf");
-        Assert.Contains("another daemon answers at", twin.Error, StringComparison.Ordinal);
+        Assert.Contains("another daemon is listening on", twin.Error, StringComparison.Ordinal);
         Assert.Equal(active.Output, (await RunAsync("ceph", "mgr", "dump", "-f", "template={{active_name}} {{active_gid}}")).Output);
 
         var second = await RunAsync("dev");
         Assert.Equal(1, second.ExitCode);
-        Assert.Contains("a cluster runs in", second.Error, StringComparison.Ordinal);
+        Assert.Contains("a cluster is already running in", second.Error, StringComparison.Ordinal);
 
         Assert.Equal(0, (await ToolRun.RunAsync(_folder, "kill", "-INT", $"{_dev!.Id}")).ExitCode);
         await _dev.WaitForExitAsync(TestContext.Current.CancellationToken).WaitAsync(Limit, TestContext.Current.CancellationToken);
@@ -72,12 +72,12 @@ public sealed class DevVerbTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData("--mons", "0", "--mons takes 1 to 7")]
-    [InlineData("--mgrs", "6", "--mgrs takes 1 to 5")]
-    [InlineData("--osds", "101", "--osds takes 0 to 100")]
+    [InlineData("--mons", "0", "--mons must be 1 to 7")]
+    [InlineData("--mgrs", "6", "--mgrs must be 1 to 5")]
+    [InlineData("--osds", "101", "--osds must be 0 to 100")]
     [InlineData("--osds", "many", "mgrp: Cannot parse argument 'many' for option '--osds'; see 'mgrp dev --help'")]
-    [InlineData("--dir", "/proc/here", "name a folder of your own with --dir")]
-    [InlineData("--plugin-path", "/no/such/folder", "--plugin-path takes a folder")]
+    [InlineData("--dir", "/proc/here", "choose a writable --dir")]
+    [InlineData("--plugin-path", "/no/such/folder", "--plugin-path takes a plugin")]
     public async Task An_option_that_makes_no_sense_is_one_line(string option, string value, string told)
     {
         var run = await RunAsync("dev", option, value);

@@ -29,7 +29,7 @@ public sealed class LogFileTests : IDisposable
             log.Write("two");
         }
 
-        Assert.Matches(@"\A\n\(1 lines are missing here: No space left on device.*\)\ntwo\n\z", await File.ReadAllTextAsync(real, Token));
+        Assert.Matches(@"\A\n\(1 lines were dropped: No space left on device.*\)\ntwo\n\z", await File.ReadAllTextAsync(real, Token));
         Assert.Single(complaints.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries));
     }
 
@@ -45,7 +45,7 @@ public sealed class LogFileTests : IDisposable
         full.HasRoom = true;
         logger.LogInformation("three");
 
-        Assert.Matches(@"\A\(2 lines are missing here: .*\)\n.* Manager: three\n\z", full.ToString());
+        Assert.Matches(@"\A\(2 lines were dropped .*\)\n.* Manager: three\n\z", full.ToString());
     }
 
     private sealed class Complaints : StringWriter

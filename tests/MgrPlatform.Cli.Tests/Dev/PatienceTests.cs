@@ -32,7 +32,7 @@ public sealed class PatienceTests
         _time.Advance(Patience.Limit);
 
         var over = await Assert.ThrowsAsync<CommandLineException>(() => waiting);
-        Assert.Contains("still waits for mon.b to join the quorum", over.Message, StringComparison.Ordinal);
+        Assert.Contains("waiting for mon.b to join the quorum", over.Message, StringComparison.Ordinal);
         Assert.Equal(ExitCode.Failure, over.ExitCode);
     }
 }

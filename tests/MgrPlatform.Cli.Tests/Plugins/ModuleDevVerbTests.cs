@@ -55,8 +55,8 @@ public sealed class ModuleDevVerbTests : IDisposable
 
     [Fact]
     public Task Its_cluster_is_a_real_one_whose_osds_can_be_slowed_and_stopped() => ConverseAsync(
-        ("osd map fsdata x", "acting (["), ("latency osd.2 slow", "is no latency"), ("latency mds.m 1", "is no OSD"),
-        ("latency osd.2 250", "a latency of 250 ms"), ("hold", "stand still"), ("stop osd.2", "is stopped"), ("osd stat", "2 up"));
+        ("osd map fsdata x", "acting (["), ("latency osd.2 slow", "is not a latency"), ("latency mds.m 1", "is not a running OSD"),
+        ("latency osd.2 250", "a latency of 250 ms"), ("hold", "paused"), ("stop osd.2", "is stopped"), ("osd stat", "2 up"));
 
     [Fact]
     public async Task Figures_and_documents_can_be_told()
@@ -66,7 +66,7 @@ public sealed class ModuleDevVerbTests : IDisposable
 
         await ConverseAsync(
             ("counter osd.1 osd.nothing 1", "has no counter"), ("counter osd.1 osd.op_w 987654321", "until it is stopped"),
-            ("tell osd.1 perf dump", "987654321"), ("document nothing", "there is no document"), ("document df", "total_bytes"),
+            ("tell osd.1 perf dump", "987654321"), ("document nothing", "unknown document"), ("document df", "total_bytes"),
             ($"document df {file}.gone", "df.json.gone"), ($"document df {file}", "modules read"), ("document df", "\"made\": \"up\""));
     }
 

@@ -16,7 +16,7 @@ public sealed class PluginScaffoldTests
     {
         var error = Assert.Throws<CommandLineException>(() => PluginScaffold.Write(Path.Combine(_folder, name), "python", "/sdk"));
 
-        Assert.Contains("small letters, digits and _", error.Message, StringComparison.Ordinal);
+        Assert.Contains("lowercase letters, digits and _", error.Message, StringComparison.Ordinal);
         Assert.Empty(Directory.EnumerateFileSystemEntries(_folder));
     }
 
@@ -28,7 +28,7 @@ public sealed class PluginScaffoldTests
 
         var error = Assert.Throws<CommandLineException>(() => PluginScaffold.Write(folder, "python", "/sdk"));
 
-        Assert.Contains("exists already", error.Message, StringComparison.Ordinal);
+        Assert.Contains("already exists", error.Message, StringComparison.Ordinal);
         Assert.Empty(Directory.EnumerateFileSystemEntries(folder));
     }
 

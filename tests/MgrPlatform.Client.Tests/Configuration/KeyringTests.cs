@@ -34,7 +34,7 @@ public sealed class KeyringTests : IDisposable
 
     [Theory]
     [InlineData("key = AQ==\n", "line 1")]
-    [InlineData("[admin]\nkey = x\n", "line 1: [admin] is no entity")]
+    [InlineData("[admin]\nkey = x\n", "line 1: [admin] is not an entity name")]
     [InlineData("[client.admin]\nkey = AQBmalformed==\n", "line 2: the key is malformed")]
     public void A_mistake_is_told_with_its_line_and_without_the_key(string text, string words)
     {

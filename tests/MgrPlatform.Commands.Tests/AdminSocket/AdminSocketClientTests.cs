@@ -59,10 +59,10 @@ public sealed class AdminSocketClientTests : IDisposable
     }
 
     [Theory]
-    [InlineData(new byte[] { }, "closed the connection before it had answered 'x'")]
-    [InlineData(new byte[] { 0, 0, 0, 9, 1 }, "closed the connection before it had answered 'x'")]
-    [InlineData(new byte[] { 255, 0, 0, 0 }, "answers with 4278190080 bytes; at most 268435456 are taken")]
-    [InlineData(new byte[] { 0, 0, 0, 0, 0, 0, 0, 2, 123, 125 }, "with something else than a result")]
+    [InlineData(new byte[] { }, "closed the connection before replying to 'x'")]
+    [InlineData(new byte[] { 0, 0, 0, 9, 1 }, "closed the connection before replying to 'x'")]
+    [InlineData(new byte[] { 255, 0, 0, 0 }, "sent a reply of 4278190080 bytes; the limit is 268435456")]
+    [InlineData(new byte[] { 0, 0, 0, 0, 0, 0, 0, 2, 123, 125 }, "sent a malformed reply")]
     public async Task A_broken_answer_is_said_to_be_one(byte[] answer, string part)
     {
         using var daemon = new OneAnswer(_folder.Socket, answer);
@@ -93,7 +93,7 @@ public sealed class AdminSocketClientTests : IDisposable
         var error = await Assert.ThrowsAsync<IOException>(
             () => client.SendAsync(new JsonObject { ["prefix"] = "x" }, default, TestContext.Current.CancellationToken));
 
-        Assert.Contains("has not answered 'x' within 0 s", error.Message, StringComparison.Ordinal);
+        Assert.Contains("did not reply to 'x' within 0 s", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

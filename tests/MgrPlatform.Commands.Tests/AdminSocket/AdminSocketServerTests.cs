@@ -98,7 +98,7 @@ public sealed class AdminSocketServerTests : IDisposable
 
         var error = Assert.Throws<IOException>(() => Start(Unknown));
 
-        Assert.Contains("another daemon answers at", error.Message, StringComparison.Ordinal);
+        Assert.Contains("another daemon is listening on", error.Message, StringComparison.Ordinal);
         Assert.Equal("[1]2", await RawClient.AskAsync(_folder.Socket, "{\"prefix\":\"0\"}\0"));
     }
 

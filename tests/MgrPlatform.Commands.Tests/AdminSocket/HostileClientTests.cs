@@ -93,7 +93,7 @@ public sealed class HostileClientTests : IDisposable
         List<RawClient> idle = [.. Enumerable.Range(0, 3).Select(_ => RawClient.Connect(_folder.Socket))];
         await AwaitConnectionsAsync(server, 3);
 
-        Assert.Contains("ERROR: (11) Resource temporarily unavailable\n3 commands are being answered; try again",
+        Assert.Contains("ERROR: (11) Resource temporarily unavailable\n3 commands are already running; try again",
             await RawClient.AskAsync(_folder.Socket, "{\"prefix\":\"0\"}\0"), StringComparison.Ordinal);
 
         idle.ForEach(client => client.Dispose());
@@ -116,8 +116,8 @@ public sealed class HostileClientTests : IDisposable
 
     [Theory]
     [InlineData("{\"prefix\":\"x\",\"prefix\":\"y\"}\0", "invalid json")]
-    [InlineData("{\"prefix\":\"x\",\"input_base64\":5}\0", "the member 'input_base64' is not text in base64")]
-    [InlineData("{\"prefix\":\"x\",\"input_base64\":\"!\"}\0", "the member 'input_base64' is not text in base64")]
+    [InlineData("{\"prefix\":\"x\",\"input_base64\":5}\0", "the field 'input_base64' is not a base64 string")]
+    [InlineData("{\"prefix\":\"x\",\"input_base64\":\"!\"}\0", "the field 'input_base64' is not a base64 string")]
     [InlineData("{\"prefix\":\"x\",\"format\":5}\0", "invalid json, missing format and/or prefix")]
     public async Task Wrong_members_are_refused(string request, string reason)
     {

@@ -37,7 +37,7 @@ public sealed class LostMonitorsTests
         Assert.Equal(0, await monitors.ExitAsync("a"));
         var kept = await Mgrp.RunAsync(folder, "mon", "map", "--data", "a", "--keep", "a");
         Assert.True(kept.ExitCode == 0, kept.Everything);
-        Assert.Contains("Out of the map: mon.b, mon.c.", kept.Everything, StringComparison.Ordinal);
+        Assert.Contains("Removed from the monmap: mon.b, mon.c.", kept.Everything, StringComparison.Ordinal);
         monitors.Start("a");
         await monitors.UntilQuorumAsync("a");
         await using (var client = await monitors.ConnectAsync("a"))

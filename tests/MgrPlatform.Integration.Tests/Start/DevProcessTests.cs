@@ -24,7 +24,7 @@ public sealed class DevProcessTests : IDisposable
 
         var second = await Mgrp.RunAsync(_folder, "dev");
         Assert.Equal((1, ""), (second.ExitCode, second.Output));
-        Assert.Contains("a cluster runs in", Assert.Single(second.Error.TrimEnd('\n').Split('\n')), StringComparison.Ordinal);
+        Assert.Contains("a cluster is already running in", Assert.Single(second.Error.TrimEnd('\n').Split('\n')), StringComparison.Ordinal);
 
         Assert.Equal(0, await dev.SignalAsync("INT"));
         await AssertNothingLeftAsync(dev, children);

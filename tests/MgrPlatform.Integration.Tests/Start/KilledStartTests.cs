@@ -9,7 +9,7 @@ public sealed class KilledStartTests : IDisposable
     /// <summary>What a start prints, in this order but for the last two.</summary>
     private static readonly string[] Steps =
     [
-        "cluster in ", "in the quorum", "module fsstatus: running", ": active after", "stands by", "all groups active+clean", "listens on",
+        "cluster in ", "in quorum", "module fsstatus: running", ": active after", ": standby", "all PGs active+clean", "listening on",
     ];
 
     private readonly string _folder = Directory.CreateTempSubdirectory("mgrp-test-").FullName;
@@ -56,7 +56,7 @@ public sealed class KilledStartTests : IDisposable
             var clusters = await Task.WhenAll(starts);
             await Task.WhenAll(folders.Select(AssertWholeAsync));
             string[] addresses = [.. clusters.Select(static cluster => Assert.Single(
-                cluster.Printed.Split('\n'), static line => line.StartsWith("module rest: listens on ", StringComparison.Ordinal)))];
+                cluster.Printed.Split('\n'), static line => line.StartsWith("module rest: listening on ", StringComparison.Ordinal)))];
             Assert.NotEqual(addresses[0], addresses[1]);
         }
         finally

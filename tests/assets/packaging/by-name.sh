@@ -43,7 +43,7 @@ says "a store of Ceph's own monitor" fails ./ceph-mon -i a --mon-data cephs
 ./ceph-mon -i a --public-addr "$ip"
 says "$fsid" ceph fsid
 says leader ./ceph daemon "$PWD/ceph-mon.a.asok" mon_status
-says 'runs already' fails ./ceph-mon -f -i a
+says 'already running' fails ./ceph-mon -f -i a
 
 step "a manager"
 mkdir mgr modules

@@ -14,7 +14,7 @@ internal sealed class CleanGroups(DevAdmin admin, Patience patience)
     /// <returns>Whether they are clean.</returns>
     public Task<bool> WaitAsync(TimeSpan stillness, CancellationToken cancellationToken)
     {
-        var states = "no news";
+        var states = "no PG statistics yet";
         return patience.AwaitAsync(
             async token =>
             {
@@ -36,7 +36,7 @@ internal sealed class CleanGroups(DevAdmin admin, Patience patience)
                     await timer.WaitForNextTickAsync(token);
                 }
             },
-            () => $"all placement groups to be active+clean: {states}",
+            () => $"all PGs to be active+clean: {states}",
             cancellationToken);
     }
 
@@ -59,7 +59,7 @@ internal sealed class CleanGroups(DevAdmin admin, Patience patience)
 
         using var told = await admin.ReadAsync("status", cancellationToken);
         var isKnown = IsClean(told.RootElement.GetProperty("pgmap").GetProperty("pgs_by_state"), "state_name");
-        return (isKnown, "the monitors have not heard it yet");
+        return (isKnown, "the monitors have no PG statistics yet");
     }
 
     private static bool IsClean(JsonElement states, string name) =>

@@ -24,12 +24,12 @@ internal static class ClusterLock
         catch (IOException error) when (error.HResult == Held)
         {
             throw new IOException(
-                $"a cluster runs in {directory} already; use it with 'mgrp ceph', or start another one with --dir", error);
+                $"a cluster is already running in {directory}; use it with 'mgrp ceph', or start another one with --dir", error);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             throw new IOException(
-                $"no cluster can be kept in {directory} ({error.Message.TrimEnd('.')}); name a folder of your own with --dir", error);
+                $"cannot create a cluster in {directory} ({error.Message.TrimEnd('.')}); choose a writable --dir", error);
         }
     }
 }

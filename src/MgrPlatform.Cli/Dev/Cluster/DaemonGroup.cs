@@ -36,7 +36,7 @@ internal abstract class DaemonGroup<TDaemon>(Action<string> warn) : IDaemonGroup
         {
             if (_running.TryGetValue(name, out var known) && !EndOf(known).IsCompleted)
             {
-                return $"{name} runs already";
+                return $"{name} is already running";
             }
 
             if (_running.TryRemove(name, out var ended))
@@ -45,7 +45,7 @@ internal abstract class DaemonGroup<TDaemon>(Action<string> warn) : IDaemonGroup
             }
 
             await OpenAsync(name, cancellationToken);
-            return $"{name} starts";
+            return $"{name} is starting";
         }
         finally
         {
@@ -60,7 +60,7 @@ internal abstract class DaemonGroup<TDaemon>(Action<string> warn) : IDaemonGroup
         {
             if (!_running.TryRemove(name, out var daemon))
             {
-                return $"{name} does not run";
+                return $"{name} is not running";
             }
 
             await daemon.DisposeAsync();
@@ -81,7 +81,7 @@ internal abstract class DaemonGroup<TDaemon>(Action<string> warn) : IDaemonGroup
         }
         catch (TimeoutException)
         {
-            warn($"{Summary}: not all have ended within {StopPatience.TotalSeconds:0} s; what is left ends with this process");
+            warn($"{Summary}: not all stopped within {StopPatience.TotalSeconds:0} s; the rest exit with this process");
         }
     }
 
@@ -112,7 +112,7 @@ internal abstract class DaemonGroup<TDaemon>(Action<string> warn) : IDaemonGroup
 
         if (!_isStopping && _running.TryGetValue(name, out var known) && known == daemon)
         {
-            warn($"{name} has ended: {reason}; 'start {name}' starts it again");
+            warn($"{name} exited: {reason}; type 'start {name}' to restart it");
         }
     }
 }

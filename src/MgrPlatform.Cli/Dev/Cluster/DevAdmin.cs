@@ -33,7 +33,7 @@ internal sealed class DevAdmin : IAsyncDisposable
         var client = await patience.AwaitAsync(
             token => ClusterClient.ConnectAsync(
                 directory.Load(new EntityName(EntityType.Client, "admin")), Patience.Limit, NullLoggerFactory.Instance, token),
-            static () => "the monitors to admit client.admin",
+            static () => "the monitors to authenticate client.admin",
             cancellationToken);
         await client.Manager.StartAsync(); // From now on we know which manager is active.
         return new DevAdmin(directory, client, patience, whenAnswered);
@@ -43,7 +43,7 @@ internal sealed class DevAdmin : IAsyncDisposable
     /// <exception cref="CommandLineException">The monitors refuse something, or do not answer in time.</exception>
     public Task StepAsync(Func<CancellationToken, Task> step, CancellationToken cancellationToken) => _patience.AwaitAsync(
         step,
-        () => _unanswered.Values.FirstOrDefault() is { } command ? $"the monitors to answer '{PrefixOf(command)}'" : "the monitors",
+        () => _unanswered.Values.FirstOrDefault() is { } command ? $"the monitors to reply to '{PrefixOf(command)}'" : "the monitors",
         cancellationToken);
 
     /// <summary>A command that must succeed.</summary>
@@ -53,7 +53,7 @@ internal sealed class DevAdmin : IAsyncDisposable
         var answer = await TryAsync(command, cancellationToken);
         return answer.IsSuccess
             ? answer.OutputText
-            : throw new CommandLineException($"the cluster cannot be furnished: {command}: {answer.Status}", ExitCode.Failure);
+            : throw new CommandLineException($"cluster setup failed: {command}: {answer.Status}", ExitCode.Failure);
     }
 
     public async Task<JsonDocument> ReadAsync(string prefix, CancellationToken cancellationToken) =>

@@ -60,8 +60,8 @@ internal sealed class DevDirectory(string path)
         {
             throw new CommandLineException(
                 count == 0
-                    ? $"mon_host in {Conf} says of no monitor where it listens; put it back, or take another --dir"
-                    : $"the cluster in {path} was made with --mons {count}; leave that option out, or take another --dir",
+                    ? $"mon_host in {Conf} lists no monitor address; restore it, or use another --dir"
+                    : $"the cluster in {path} was created with --mons {count}; omit --mons, or use another --dir",
                 ExitCode.Failure);
         }
 
@@ -80,7 +80,7 @@ internal sealed class DevDirectory(string path)
         }
 
         var map = MonitorMkfs.NewMap(
-            configuration.Fsid ?? throw new CommandLineException($"{Conf} has no fsid; take another --dir", ExitCode.Failure),
+            configuration.Fsid ?? throw new CommandLineException($"{Conf} has no fsid; use another --dir", ExitCode.Failure),
             KeyType.Aes, now);
         string[] names = [.. Enumerable.Range(0, count).Select(static i => ((char)('a' + i)).ToString())];
         foreach (var (name, text) in names.Zip(addresses))
@@ -177,7 +177,7 @@ internal sealed class DevDirectory(string path)
         }
 
         throw new CommandLineException(
-            $"there are no {count} free ports in a row between {FirstPort} and {FirstPort + PortCount}", ExitCode.Failure);
+            $"cannot find {count} consecutive free ports between {FirstPort} and {FirstPort + PortCount}", ExitCode.Failure);
     }
 
     private static bool IsFree(int port)
@@ -200,7 +200,7 @@ internal sealed class DevDirectory(string path)
         if (File.Exists(Monitor("a").Store))
         {
             throw new CommandLineException(
-                $"{path} holds monitors, but not their ceph.conf and keyring; put these back, or take another --dir", ExitCode.Failure);
+                $"{path} has monitor stores but no ceph.conf or keyring; restore them, or use another --dir", ExitCode.Failure);
         }
     }
 

@@ -55,7 +55,7 @@ internal sealed class DevManagers(
                     await OpenAsync(name, token);
                     await admin.WhenManagersAsync(map => GidsOf(name, map).Except(before).Any(), token);
                 },
-                () => $"the monitors to admit {name}",
+                () => $"the monitors to authenticate {name}",
                 cancellationToken);
         }
 
@@ -147,8 +147,8 @@ internal sealed class DevManagers(
         }
 
         return admin.MgrMap is not { ActiveName.Length: > 0 } map ? "the monitors to choose a manager"
-            : IsOurs(map) ? $"the monitors to give up mgr.{map.ActiveName} as it ran before"
-            : $"mgr.{map.ActiveName}, which is active and does not run here, to answer or to be given up by the monitors";
+            : IsOurs(map) ? $"the monitors to drop the previous instance of mgr.{map.ActiveName}"
+            : $"mgr.{map.ActiveName}, which is active in another process, to respond or to time out";
     }
 
     private ManagerOptions OptionsOf(string name) => new()

@@ -75,7 +75,7 @@ internal sealed class DevStorage(DevDirectory directory, DevAdmin admin, DevLogs
     {
         await patience.AwaitAsync(
             token => Task.WhenAll([.. Names.Take(_count).Select(name => TryOpenAsync(name, token)), OpenServersAsync(token)]),
-            () => $"the monitors to admit {string.Join(", ", Names.Where(name => !Running.ContainsKey(name)))}",
+            () => $"the monitors to authenticate {string.Join(", ", Names.Where(name => !Running.ContainsKey(name)))}",
             cancellationToken);
         foreach (var name in Running.Keys.Intersect(_staysDown))
         {
@@ -104,12 +104,12 @@ internal sealed class DevStorage(DevDirectory directory, DevAdmin admin, DevLogs
 
     public string SetCounter(string name, string path, string figure) =>
         !long.TryParse(figure, NumberStyles.None, CultureInfo.InvariantCulture, out var value)
-            ? throw new CommandLineException($"'{figure}' is no whole number of 0 or more")
+            ? throw new CommandLineException($"'{figure}' is not a non-negative integer")
         : Osd(name).TrySetCounter(path, value) ? $"{name} reports {path} = {value} until it is stopped"
         : throw new CommandLineException($"{name} has no counter {path}; 'tell {name} perf dump' shows them");
 
     private RecordedOsd Osd(string name) =>
-        Running.GetValueOrDefault(name) as RecordedOsd ?? throw new CommandLineException($"{name} is no OSD that runs here");
+        Running.GetValueOrDefault(name) as RecordedOsd ?? throw new CommandLineException($"{name} is not a running OSD of this cluster");
 
     protected override Task<string> EndOf(IRecordedDaemon daemon) => daemon.Completion;
 
@@ -155,7 +155,7 @@ internal sealed class DevStorage(DevDirectory directory, DevAdmin admin, DevLogs
         }
         catch (ClientException refused)
         {
-            Warn($"{name} does not start: {refused.Message}");
+            Warn($"{name} failed to start: {refused.Message}");
         }
     }
 }

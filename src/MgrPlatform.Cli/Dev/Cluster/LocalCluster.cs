@@ -52,7 +52,7 @@ internal sealed class LocalCluster(DevOptions options, Action<LogLevel, string> 
     public static CommandLineException? Explain(Exception error, string directory) => error switch
     {
         AddressInUseException => new CommandLineException(
-            $"{error.Message}, where a monitor of {directory} has to listen; end what listens there, or take another --dir",
+            $"a monitor of {directory} cannot listen: {error.Message}; stop the other process, or use another --dir",
             ExitCode.Failure),
         ClientException or MonitorStoreException or SocketException or IOException or UnauthorizedAccessException =>
             new CommandLineException(error.Message, ExitCode.Failure),

@@ -41,8 +41,8 @@ internal sealed class Patience(Action<string> say, TimeProvider time)
         catch (OperationCanceledException) when (limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
             throw new CommandLineException(
-                $"after {Limit.TotalMinutes:0} minutes it still waits for {what()}; "
-                    + "the daemons' logs say why, and the same command goes on from here",
+                $"timed out after {Limit.TotalMinutes:0} minutes waiting for {what()}; "
+                    + "see the daemons' logs, then run the same command to continue",
                 ExitCode.Failure);
         }
     }
