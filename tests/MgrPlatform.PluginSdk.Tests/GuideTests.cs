@@ -8,9 +8,10 @@ public sealed class GuideTests
     [Fact]
     public async Task It_counts_the_OSDs()
     {
-        await using var host = await TestHost.StartAsync<OsdCount>(setup => setup.Documents["osd_map"] = """{"osds": [{}, {}]}""");
+        await using var host = await TestHost.StartAsync<OsdCount>(
+            setup => setup.Documents["osd_map"] = """{"osds": [{}, {}]}""");
 
-        Assert.Equal("2", (await host.CommandAsync("osd count")).Output);
+        Assert.Equal("2\n", (await host.CommandAsync("osd count")).Output);
     }
 
     private sealed class OsdCount : MgrModule
@@ -19,8 +20,9 @@ public sealed class GuideTests
         public async Task<string> CountAsync(CancellationToken cancellationToken)
         {
             var map = await Host.GetAsync("osd_map", cancellationToken)
-                ?? throw new CommandException(ErrorCode.NotFound, "there is no OSD map yet; try again in a moment");
-            return $"{map.Root.GetProperty("osds").GetArrayLength()}";
+                ?? throw new CommandException(ErrorCode.NotFound, "there is no OSD map yet");
+            var count = map.Root.GetProperty("osds").GetArrayLength();
+            return $"{count}\n";
         }
     }
 }

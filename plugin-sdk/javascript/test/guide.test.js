@@ -25,3 +25,12 @@ test('The class of the guide counts', async (t) => {
   await host.command({ prefix: 'count up', by: 2 });
   assert.equal((await host.command({ prefix: 'count up', by: 3 })).stdout, '5\n');
 });
+
+test('The background work of the guide runs until the module stops', async (t) => {
+  const host = await createTestHost(pluginFolder(t, { 'index.mjs': blocks.find((block) => block.includes('async serve')) }));
+  await host.notify('osd_map');
+  await host.start();
+  await new Promise(setImmediate); // The runner calls serve after it has responded to start.
+  await host.stop();
+  assert.deepEqual(host.logs.map((line) => line.message), ['the OSD map has changed 1 times']);
+});

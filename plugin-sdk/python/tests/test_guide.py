@@ -44,10 +44,9 @@ class Guide(unittest.TestCase):
         return cluster.load(Plugins(self).write(name, code))
 
     def test_the_first_module_passes_the_test_that_the_guide_gives_it(self):
-        plugins = os.path.dirname(Plugins(self).write("plugins/counting", block('"osd count"')))
-        test = block("CountingTest").replace("plugins/counting", os.path.join(plugins, "counting"))
-        space = {"__name__": "guide"}
-        exec(compile(test, "python.md", "exec"), space)
+        folder = Plugins(self).write("counting", block('"osd count"'))
+        space = {"__name__": "guide", "__file__": os.path.join(folder, "test_counting.py")}
+        exec(compile(block("CountingTest"), "python.md", "exec"), space)
         result = unittest.TestResult()
         unittest.defaultTestLoader.loadTestsFromTestCase(space["CountingTest"]).run(result)
         self.assertEqual(1, result.testsRun)
@@ -62,7 +61,7 @@ class Guide(unittest.TestCase):
         garden = self.load("garden", HEADER + "\n".join([
             member("def __init__"), member('"garden water"'), member('"garden ls"'), member("MODULE_OPTIONS"), member("def serve"),
             "    closed, beds = False, ['1', '4']",
-            "    def look(self):\n" + reading + "        return osd_map, mine",
+            "    def check(self):\n" + reading + "        return osd_map, mine",
             "    def act(self):\n" + acting + "        return rate",
         ]), cluster)
 
@@ -75,7 +74,7 @@ class Guide(unittest.TestCase):
         self.assertEqual(3, garden.module.act())
         self.assertEqual(["GARDEN_DRY"], list(cluster.health))
         self.assertEqual('{"litres": 10}', cluster.store["bed/1"])
-        shared, mine = garden.module.look()
+        shared, mine = garden.module.check()
         self.assertEqual(shared, mine)
         self.assertIsNot(shared, mine)
         garden.notify("osd_map")
