@@ -32,13 +32,20 @@ public sealed class FrameMemoryTests
         }
     }
 
-    [Fact]
-    public void What_was_not_borrowed_is_not_taken_back()
+    [Theory]
+    [InlineData(512, false)]
+    [InlineData(1024, true)]
+    [InlineData(5000, false)]
+    [InlineData(64 * 1024, true)]
+    [InlineData(128 * 1024, false)]
+    public void Only_memory_of_a_size_that_is_borrowed_goes_back_to_the_pool(int length, bool isPooled)
     {
-        FrameMemory.Return(default);
-        FrameMemory.Return(new byte[10]);
-        FrameMemory.Return(new byte[5000]);
-        FrameMemory.Return(new byte[1 << 20]);
+        var memory = new byte[length];
+
+        FrameMemory.Return(memory);
+
+        // The pool hands a thread the array that this thread returned last.
+        Assert.Equal(isPooled, ReferenceEquals(memory, ArrayPool<byte>.Shared.Rent(length)));
     }
 
     private static List<ReadOnlyMemory<byte>> Read(bool secure, bool returnEach, params int[] lengths)

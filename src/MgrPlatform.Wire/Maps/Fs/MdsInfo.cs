@@ -7,6 +7,7 @@ namespace MgrPlatform.Wire.Maps.Fs;
 /// <summary>One metadata server.</summary>
 public sealed record MdsInfo : IWireType<MdsInfo>
 {
+    private const byte EarlyPacificVersion = 9; // Without the compat set.
     private const byte Version = 10;
     private const byte OldestReader = 4;
 
@@ -51,7 +52,7 @@ public sealed record MdsInfo : IWireType<MdsInfo>
 
     public static MdsInfo Decode(ref WireReader reader)
     {
-        var scope = reader.BeginStruct(Version, Version);
+        var scope = reader.BeginStruct(EarlyPacificVersion, Version);
         var info = new MdsInfo
         {
             Gid = reader.ReadUInt64(),
@@ -69,7 +70,7 @@ public sealed record MdsInfo : IWireType<MdsInfo>
             JoinFilesystem = reader.ReadInt32(),
             StandbyReplay = reader.ReadBool(),
             Flags = reader.ReadUInt64(),
-            Compat = reader.Read<CompatSet>(),
+            Compat = scope.Version >= Version ? reader.Read<CompatSet>() : CompatSet.Empty,
         };
         reader.EndStruct(scope);
         return info;

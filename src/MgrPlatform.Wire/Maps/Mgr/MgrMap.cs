@@ -8,6 +8,8 @@ namespace MgrPlatform.Wire.Maps.Mgr;
 /// <summary>Which manager is active and where, who stands by, and what modules there are.</summary>
 public sealed record MgrMap : IWireType<MgrMap>
 {
+    /// <summary>Written before 16.2.14 and 17.2.7: the clients have no names.</summary>
+    public const byte EarlyPacificVersion = 11;
     public const byte PacificVersion = 12;
     public const byte ReefVersion = 13;
     public const byte TentacleVersion = 14;
@@ -58,7 +60,7 @@ public sealed record MgrMap : IWireType<MgrMap>
 
     public static MgrMap Decode(ref WireReader reader)
     {
-        var scope = reader.BeginStruct(PacificVersion, TentacleVersion);
+        var scope = reader.BeginStruct(EarlyPacificVersion, TentacleVersion);
         var map = new MgrMap
         {
             StructVersion = Math.Min(scope.Version, TentacleVersion),
@@ -76,12 +78,12 @@ public sealed record MgrMap : IWireType<MgrMap>
             ActiveFeatures = (Features)reader.ReadUInt64(),
             LastFailureOsdEpoch = reader.ReadUInt32(),
             ClientAddresses = reader.ReadList<EntityAddressVector>(),
-            ClientNames = reader.ReadList(Codecs.String),
+            ClientNames = scope.Version >= PacificVersion ? reader.ReadList(Codecs.String) : [],
             Flags = scope.Version >= ReefVersion ? reader.ReadUInt64() : 0,
             ForceDisabledModules = scope.Version >= TentacleVersion ? reader.ReadList(Codecs.String) : [],
         };
         reader.EndStruct(scope);
-        return map;
+        return map with { ClientNames = NameEachClient(map.ClientAddresses, map.ClientNames) };
     }
 
     public void Encode(WireWriter writer)
@@ -101,7 +103,11 @@ public sealed record MgrMap : IWireType<MgrMap>
         writer.WriteUInt64((ulong)ActiveFeatures);
         writer.WriteUInt32(LastFailureOsdEpoch);
         writer.WriteList(ClientAddresses);
-        writer.WriteList(ClientNames, Codecs.String);
+        if (StructVersion >= PacificVersion)
+        {
+            writer.WriteList(NameEachClient(ClientAddresses, ClientNames), Codecs.String);
+        }
+
         if (StructVersion >= ReefVersion)
         {
             writer.WriteUInt64(Flags);
@@ -162,6 +168,10 @@ public sealed record MgrMap : IWireType<MgrMap>
     /// <summary>Some modules with their options, as <c>ceph mgr module ls</c> shows the disabled ones.</summary>
     public static void DumpModules(Utf8JsonWriter json, string name, IReadOnlyList<MgrModule> modules) =>
         MgrModule.Dump(json, name, modules);
+
+    /// <summary>Ceph rejects a map whose two lists differ in length. Clients of an older manager get empty names.</summary>
+    internal static IReadOnlyList<string> NameEachClient(IReadOnlyList<EntityAddressVector> addresses, IReadOnlyList<string> names) =>
+        names.Count == addresses.Count ? names : [.. addresses.Select((_, index) => index < names.Count ? names[index] : "")];
 
     private void DumpForceDisabled(Utf8JsonWriter json)
     {

@@ -7,6 +7,8 @@ namespace MgrPlatform.Wire.Maps.Pg;
 public sealed partial record PgStat : IWireType<PgStat>
 {
     public const byte PacificVersion = 26;
+    public const byte ScrubScheduleVersion = 27;
+    public const byte SnapTrimVersion = 28;
     public const byte ReefVersion = 29;
     public const byte TentacleVersion = 30;
     private const byte OldestReader = 22;
@@ -23,12 +25,7 @@ public sealed partial record PgStat : IWireType<PgStat>
     // In the order of the bytes.
     private PgStat(ref WireReader reader, byte version)
     {
-        StructVersion = version switch
-        {
-            >= TentacleVersion => TentacleVersion,
-            >= ReefVersion => ReefVersion,
-            _ => PacificVersion,
-        };
+        StructVersion = Math.Min(version, TentacleVersion);
         _lasting = new LastingPart();
         Version = reader.Read<EVersion>();
         ReportedSequence = reader.ReadUInt64();
@@ -77,14 +74,22 @@ public sealed partial record PgStat : IWireType<PgStat>
         _lasting.ManifestStatsInvalid = reader.ReadBool();
         AvailableNoMissing = reader.ReadList<PgShard>();
         ObjectLocations = reader.ReadList<PgLocation>();
-        if (version >= ReefVersion)
+        if (version >= ScrubScheduleVersion)
         {
             _lasting.LastScrubDuration = reader.ReadInt32();
             _lasting.Schedule = reader.Read<ScrubSchedule>();
             _lasting.ObjectsScrubbed = reader.ReadInt64();
+        }
+
+        if (version >= SnapTrimVersion)
+        {
             _lasting.ScrubDuration = reader.ReadDouble();
             _lasting.ObjectsTrimmed = reader.ReadInt64();
             _lasting.SnapTrimDuration = reader.ReadDouble();
+        }
+
+        if (version >= ReefVersion)
+        {
             _lasting.LogDupsSize = reader.ReadInt64();
         }
 
@@ -327,14 +332,22 @@ public sealed partial record PgStat : IWireType<PgStat>
         writer.WriteBool(ManifestStatsInvalid);
         writer.WriteList(AvailableNoMissing);
         writer.WriteList(ObjectLocations);
-        if (StructVersion >= ReefVersion)
+        if (StructVersion >= ScrubScheduleVersion)
         {
             writer.WriteInt32(LastScrubDuration);
             writer.Write(Schedule);
             writer.WriteInt64(ObjectsScrubbed);
+        }
+
+        if (StructVersion >= SnapTrimVersion)
+        {
             writer.WriteDouble(ScrubDuration);
             writer.WriteInt64(ObjectsTrimmed);
             writer.WriteDouble(SnapTrimDuration);
+        }
+
+        if (StructVersion >= ReefVersion)
+        {
             writer.WriteInt64(LogDupsSize);
         }
 

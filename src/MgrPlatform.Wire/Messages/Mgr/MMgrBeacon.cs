@@ -50,7 +50,13 @@ public sealed record MMgrBeacon : Message, IMessage<MMgrBeacon>
 
     public IReadOnlyList<string> ClientNames { get; init; } = [];
 
-    public static MMgrBeacon Decode(ref WireReader front, ushort version) => new()
+    public static MMgrBeacon Decode(ref WireReader front, ushort version)
+    {
+        var beacon = DecodeFields(ref front, version);
+        return beacon with { ClientNames = MgrMap.NameEachClient(beacon.ClientAddresses, beacon.ClientNames) };
+    }
+
+    private static MMgrBeacon DecodeFields(ref WireReader front, ushort version) => new()
     {
         PaxosVersion = PaxosField.Read(ref front),
         ServerAddresses = front.Read<EntityAddressVector>(),

@@ -8,6 +8,7 @@ namespace MgrPlatform.Wire.Messages.Osd;
 /// <summary>Who an OSD is, and which maps it has.</summary>
 public sealed record OsdSuperblock : IWireType<OsdSuperblock>
 {
+    private const byte EarlyPacificVersion = 9; // Without the trim bound.
     private const byte Version = 10;
     private const byte OldestReader = 5;
 
@@ -47,7 +48,7 @@ public sealed record OsdSuperblock : IWireType<OsdSuperblock>
 
     public static OsdSuperblock Decode(ref WireReader reader)
     {
-        var scope = reader.BeginStruct(Version, Version);
+        var scope = reader.BeginStruct(EarlyPacificVersion, Version);
         var superblock = new OsdSuperblock
         {
             ClusterFsid = reader.ReadUuid(),
@@ -64,7 +65,7 @@ public sealed record OsdSuperblock : IWireType<OsdSuperblock>
             PoolLastMapMarkedFull = reader.ReadMap(Codecs.Int64, Codecs.UInt32),
             PurgedSnapsLast = reader.ReadUInt32(),
             LastPurgedSnapsScrub = reader.ReadUTime(),
-            ClusterMapTrimLowerBound = reader.ReadUInt32(),
+            ClusterMapTrimLowerBound = scope.Version >= Version ? reader.ReadUInt32() : 0,
         };
         reader.EndStruct(scope);
         return superblock;
