@@ -22,6 +22,9 @@ public sealed class ClusterClient : IAsyncDisposable
         var us = new LocalEntity(EntityType.Client, EntityAddressVector.Empty, MessengerEndpoint.NewNonce(), Supported: Features.Client);
         _endpoint = new MessengerEndpoint(
             us, MessengerOptions.Default, transport ?? _ownTransport!, time, loggers.CreateLogger<MessengerEndpoint>());
+
+        // Nobody connects to a tool, so it needs no rotating keys even under a daemon's name. Monitors have none for 'mon.'.
+        options = options with { RotatingService = EntityType.None };
         Monitors = new MonitorClient(options, _endpoint, time, loggers.CreateLogger<MonitorClient>());
         Manager = new ManagerClient(Monitors, _endpoint, reporter: null, time, loggers.CreateLogger<ManagerClient>());
         Daemons = new DaemonClient(Monitors, _endpoint, time);
@@ -49,7 +52,7 @@ public sealed class ClusterClient : IAsyncDisposable
     public static async Task<ClusterClient> ConnectAsync(
         CephConfiguration configuration, TimeSpan? limit, ILoggerFactory loggers, CancellationToken cancellationToken)
     {
-        var options = await MonitorClientOptions.FromAsync(configuration, cancellationToken);
+        var options = await MonitorClientOptions.FromAsync(configuration, isClient: true, cancellationToken);
         var patience = limit ?? configuration.GetSeconds("client_mount_timeout", TimeSpan.FromMinutes(5));
         return await ConnectAsync(options, patience, null, TimeProvider.System, loggers, cancellationToken);
     }

@@ -24,6 +24,7 @@ internal static class ClusterConfiguration
             Path = arguments.Conf ?? more.GetValueOrDefault("conf"),
             Cluster = arguments.Cluster ?? more.GetValueOrDefault("cluster") ?? CephConfigurationSource.DefaultCluster,
             Overrides = arguments.Overrides,
+            Defaults = new Dictionary<string, string> { ["keyring"] = CephDefaults.ToolKeyrings(entity.Type) },
         };
     }
 }

@@ -17,8 +17,6 @@ internal sealed class ConnectedCluster(ClusterClient client) : ICluster
     /// <summary>The official tool waits for ever, too: a command may take its time.</summary>
     private static readonly TimeSpan Patience = Timeout.InfiniteTimeSpan;
 
-    private const int NoDevice = 6; // ENXIO: what librados says of a manager that is not active.
-
     private static readonly TimeSpan PingPatience = TimeSpan.FromSeconds(30);
 
     /// <exception cref="CommandLineException">The cluster refuses us, nobody answers, or the configuration lacks something.</exception>
@@ -52,7 +50,7 @@ internal sealed class ConnectedCluster(ClusterClient client) : ICluster
                 ("mon", "") => await client.Monitors.CommandAsync(text, input, Patience, cancellationToken),
                 ("mon", var id) => await client.Daemons.TellMonitorAsync(id, text, input, Patience, cancellationToken),
                 ("mon-mgr", _) => await client.Manager.CommandAsync(text, input, Patience, cancellationToken),
-                ("mgr", var id) => await TellManagerAsync(id, text, input, cancellationToken),
+                ("mgr", var id) => await client.Manager.TellAsync(id.Length > 0 ? id : null, text, input, Patience, cancellationToken),
                 ("osd", var id) => await client.Daemons.TellOsdAsync(
                     int.Parse(id, CultureInfo.InvariantCulture), text, input, Patience, cancellationToken),
                 ("mds", var id) => await client.Daemons.TellMdsAsync(id, text, input, Patience, cancellationToken),
@@ -96,23 +94,6 @@ internal sealed class ConnectedCluster(ClusterClient client) : ICluster
     }
 
     public ValueTask DisposeAsync() => client.DisposeAsync();
-
-    /// <summary>Only the active manager takes commands; another one that is named must be told so, and not just missed.</summary>
-    private async Task<CommandResult> TellManagerAsync(
-        string id, string command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
-    {
-        if (id.Length > 0)
-        {
-            await client.Manager.StartAsync();
-            var active = (await client.Monitors.WhenAsync(static maps => maps.MgrMap, cancellationToken)).ActiveName;
-            if (active != id)
-            {
-                return CommandResult.Failure(NoDevice, $"mgr.{id} is not the active manager; that is mgr.{active}");
-            }
-        }
-
-        return await client.Manager.TellAsync(command, input, Patience, cancellationToken);
-    }
 
     private async Task<CommandResult> TellPrimaryAsync(
         string id, JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)

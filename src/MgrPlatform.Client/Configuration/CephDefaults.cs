@@ -3,12 +3,18 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Client.Configuration;
 
 /// <summary>Ceph's defaults of the options that this project reads, with variables.</summary>
-internal static class CephDefaults
+public static class CephDefaults
 {
-    public static string? Find(string option, EntityType type) => option switch
+    private const string ClientKeyrings =
+        "/etc/ceph/$cluster.$name.keyring,/etc/ceph/$cluster.keyring,/etc/ceph/keyring,/etc/ceph/keyring.bin";
+
+    /// <summary>Where a tool looks for its key. Under a daemon's name, that daemon's own keyring comes last.</summary>
+    public static string ToolKeyrings(EntityType type) =>
+        type == EntityType.Client ? ClientKeyrings : $"{ClientKeyrings},{Find("keyring", type)}";
+
+    internal static string? Find(string option, EntityType type) => option switch
     {
-        "keyring" when type == EntityType.Client =>
-            "/etc/ceph/$cluster.$name.keyring,/etc/ceph/$cluster.keyring,/etc/ceph/keyring,/etc/ceph/keyring.bin",
+        "keyring" when type == EntityType.Client => ClientKeyrings,
         "keyring" => "$" + type.ToName() + "_data/keyring",
         "mon_data" or "mgr_data" or "mds_data" or "osd_data" => $"/var/lib/ceph/{option[..3]}/$cluster-$id",
         "run_dir" => "/var/run/ceph",

@@ -11,5 +11,8 @@ public sealed partial class ManagerClient
 
         [LoggerMessage(EventId = 1602, Level = LogLevel.Information, Message = "Session with the manager ended")]
         internal static partial void SessionLost(ILogger logger);
+
+        [LoggerMessage(EventId = 1603, Level = LogLevel.Critical, Message = "Internal error: the manager client has stopped")]
+        internal static partial void LoopFailed(ILogger logger, Exception error);
     }
 }

@@ -40,6 +40,7 @@ public sealed partial class ManagerClient : IAsyncDisposable
     private ulong _lastId;
     private int _isSubscribed;
     private bool _missedMap;
+    private string? _mapProblem;
 
     /// <param name="monitors">Tells who is active; it must outlive this client.</param>
     /// <param name="reporter">What a daemon reports; null for a tool, which connects only when it has a command.</param>
@@ -79,14 +80,19 @@ public sealed partial class ManagerClient : IAsyncDisposable
     /// <param name="limit">Then the answer is ETIMEDOUT; the command may have been executed all the same.</param>
     public Task<CommandResult> CommandAsync(
         string command, ReadOnlyMemory<byte> input, TimeSpan? limit, CancellationToken cancellationToken) =>
-        AskAsync(command, input, tellFsid: null, limit, cancellationToken);
+        AskAsync(command, input, tellFsid: null, onlyManager: null, limit, cancellationToken);
 
     /// <summary>A command for the active manager itself: its admin socket's words, and <c>get_command_descriptions</c>.</summary>
+    public Task<CommandResult> TellAsync(
+        string command, ReadOnlyMemory<byte> input, TimeSpan? limit, CancellationToken cancellationToken) =>
+        TellAsync(manager: null, command, input, limit, cancellationToken);
+
+    /// <summary>The same for one manager by name. It fails with ENXIO when another manager is or becomes active.</summary>
     public async Task<CommandResult> TellAsync(
-        string command, ReadOnlyMemory<byte> input, TimeSpan? limit, CancellationToken cancellationToken)
+        string? manager, string command, ReadOnlyMemory<byte> input, TimeSpan? limit, CancellationToken cancellationToken)
     {
         var map = await _monitors.WhenAsync(static maps => maps.MonMap, cancellationToken);
-        return await AskAsync(command, input, map.Fsid, limit, cancellationToken);
+        return await AskAsync(command, input, map.Fsid, manager, limit, cancellationToken);
     }
 
     /// <summary>There is news that should not wait for the next period.</summary>
@@ -105,7 +111,12 @@ public sealed partial class ManagerClient : IAsyncDisposable
     private TimeSpan Uptime => _time.GetElapsedTime(_started);
 
     private async Task<CommandResult> AskAsync(
-        string command, ReadOnlyMemory<byte> input, Guid? tellFsid, TimeSpan? limit, CancellationToken cancellationToken)
+        string command,
+        ReadOnlyMemory<byte> input,
+        Guid? tellFsid,
+        string? onlyManager,
+        TimeSpan? limit,
+        CancellationToken cancellationToken)
     {
         await StartAsync();
         var id = Interlocked.Increment(ref _lastId);
@@ -115,7 +126,7 @@ public sealed partial class ManagerClient : IAsyncDisposable
         var deadline = length == Timeout.InfiniteTimeSpan || length > TimeSpan.FromDays(3650) ? TimeSpan.MaxValue : Uptime + length;
         try
         {
-            return await TryPostAsync(new ManagerClientInput.CommandGiven(id, command, input, tellFsid, deadline))
+            return await TryPostAsync(new ManagerClientInput.CommandGiven(id, command, input, tellFsid, deadline) { OnlyManager = onlyManager })
                 ? await answer.Task.WaitAsync(cancellationToken)
                 : CommandResult.Failure(Errno.NotConnected, "the client is closed");
         }
@@ -138,6 +149,10 @@ public sealed partial class ManagerClient : IAsyncDisposable
         {
             Volatile.Write(ref _missedMap, true);
         }
+        else if (what is MonitorEvent.MapProblemChanged)
+        {
+            Tell(new ManagerClientInput.TimePassed()); // The loop looks for problems with every input.
+        }
     }
 
     private void Tell(ManagerClientInput input) => _inputs.Writer.TryWrite(input);
@@ -159,9 +174,33 @@ public sealed partial class ManagerClient : IAsyncDisposable
 
     private async Task RunAsync()
     {
+        try
+        {
+            await TakeInputsAsync();
+        }
+        catch (Exception error)
+        {
+            // Without this, callers would wait for a loop that no longer runs.
+            Log.LoopFailed(_logger, error);
+            _inputs.Writer.TryComplete();
+            foreach (var asker in _questions.Values)
+            {
+                asker.TrySetResult(CommandResult.Failure(Errno.InputOutput, $"internal error in the manager client: {error.Message}"));
+            }
+        }
+    }
+
+    private async Task TakeInputsAsync()
+    {
         List<ManagerClientEffect> effects = [];
         await foreach (var input in _inputs.Reader.ReadAllAsync())
         {
+            if (_monitors.Maps.Problem is var problem && problem != _mapProblem)
+            {
+                _mapProblem = problem;
+                Step(new ManagerClientInput.MapProblemChanged(problem), effects);
+            }
+
             Step(input, effects);
             if (Volatile.Read(ref _missedMap) && _monitors.Maps.MgrMap is { } map)
             {

@@ -15,6 +15,9 @@ public abstract record ManagerClientInput
 
     public sealed record MapChanged(MgrMap Map) : ManagerClientInput;
 
+    /// <param name="Problem">Why a map cannot be decoded; null when all maps decode again.</param>
+    public sealed record MapProblemChanged(string? Problem) : ManagerClientInput;
+
     public sealed record ConnectionOpened(int Connection) : ManagerClientInput;
 
     public sealed record ConnectionClosed(int Connection, CloseReason Reason) : ManagerClientInput;
@@ -27,7 +30,11 @@ public abstract record ManagerClientInput
     /// </param>
     /// <param name="Deadline">As an uptime; then it is answered ETIMEDOUT.</param>
     public sealed record CommandGiven(ulong Id, string Command, ReadOnlyMemory<byte> Data, Guid? TellFsid, TimeSpan Deadline)
-        : ManagerClientInput;
+        : ManagerClientInput
+    {
+        /// <summary>The only manager that may run it; null for whichever is active.</summary>
+        public string? OnlyManager { get; init; }
+    }
 
     public sealed record Abandoned(ulong Id) : ManagerClientInput;
 

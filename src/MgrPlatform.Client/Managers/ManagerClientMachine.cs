@@ -1,3 +1,4 @@
+using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
 using MgrPlatform.Messenger;
 using MgrPlatform.Wire.Maps.Mgr;
@@ -19,10 +20,13 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
     /// <summary>No more often than that we try to reach the same manager.</summary>
     public static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
+    private const int NoSuchDevice = 6; // ENXIO: what librados returns for a manager that is not active.
+
     private static readonly TimeSpan ShortestPeriod = TimeSpan.FromSeconds(1);
 
     private readonly OrderedDictionary<ulong, ManagerClientInput.CommandGiven> _commands = [];
     private MgrMap? _map;
+    private string? _mapProblem;
     private Session? _session;
     private TimeSpan _lastAttempt = TimeSpan.MinValue;
     private TimeSpan _reportAt = TimeSpan.MaxValue;
@@ -32,8 +36,8 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
 
     /// <summary>Why commands wait, for an operator.</summary>
     public string WaitingFor => _map is null ? "the monitors have sent no mgrmap"
-        : !IsAvailable ? _map.ActiveName.Length > 0 ? $"the manager {_map.ActiveName} is not ready yet" : "no manager is active"
         : _session is { IsOpen: true } ? $"the manager {_map.ActiveName} does not answer"
+        : !IsAvailable ? _map.ActiveName.Length > 0 ? $"the manager {_map.ActiveName} is not ready yet" : "no manager is active"
         : $"no connection to the manager {_map.ActiveName}{(_lastFailure.Length > 0 ? ": " + _lastFailure : "")}";
 
     public TimeSpan NextWake
@@ -64,6 +68,9 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
         {
             case ManagerClientInput.MapChanged changed:
                 OnMap(changed.Map, effects);
+                break;
+            case ManagerClientInput.MapProblemChanged changed:
+                _mapProblem = changed.Problem;
                 break;
             case ManagerClientInput.ConnectionOpened opened when opened.Connection == _session?.Connection:
                 OnOpened(effects);
@@ -98,10 +105,13 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
 
     private void OnTime(TimeSpan now, ICollection<ManagerClientEffect> effects)
     {
-        foreach (var id in _commands.Where(pair => pair.Value.Deadline <= now).Select(static pair => pair.Key).ToArray())
+        foreach (var command in _commands.Values.ToArray())
         {
-            _commands.Remove(id);
-            effects.Add(new ManagerClientEffect.Answered(id, CommandResult.Failure(Errno.TimedOut, $"timed out: {WaitingFor}")));
+            if (FindFailure(command, now) is { } failure)
+            {
+                _commands.Remove(command.Id);
+                Answer(command.Id, failure, effects);
+            }
         }
 
         if (MayConnect && RetryAt <= now)
@@ -117,6 +127,26 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
             effects.Add(new ManagerClientEffect.Report(_session.Connection, wanted));
         }
     }
+
+    /// <returns>Null while the command may go on waiting.</returns>
+    private CommandResult? FindFailure(ManagerClientInput.CommandGiven command, TimeSpan now)
+    {
+        if (_mapProblem is not null && _session is null)
+        {
+            return CommandResult.Failure(UndecodableMaps.Errno, _mapProblem);
+        }
+
+        if (IsForAnotherManager(command))
+        {
+            var active = _map!.ActiveName.Length > 0 ? $"mgr.{_map.ActiveName} is" : "no manager is";
+            return CommandResult.Failure(NoSuchDevice, $"mgr.{command.OnlyManager} is not the active manager; {active} active");
+        }
+
+        return command.Deadline <= now ? CommandResult.Failure(Errno.TimedOut, $"timed out: {WaitingFor}") : null;
+    }
+
+    private bool IsForAnotherManager(ManagerClientInput.CommandGiven command) =>
+        command.OnlyManager is { } name && _map is not null && _map.ActiveName != name;
 
     private static TimeSpan Period(MMgrConfigure wanted)
     {
@@ -135,7 +165,8 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
             _lastFailure = "";
         }
 
-        if (_session is not null && (!IsAvailable || isAnother))
+        // A manager is briefly unavailable while it publishes a new command table. Leaving then would run pending commands twice.
+        if (_session is not null && isAnother)
         {
             Leave(effects);
         }
@@ -200,7 +231,7 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
         else
         {
             _commands.Add(command.Id, command);
-            if (_session is { IsOpen: true })
+            if (_session is { IsOpen: true } && !IsForAnotherManager(command))
             {
                 Send(command, effects);
             }

@@ -22,6 +22,9 @@ public sealed record ClusterMaps
     /// <summary>The options that the monitors hold for us.</summary>
     public IReadOnlyDictionary<string, string>? Config { get; init; }
 
+    /// <summary>Why a map cannot be decoded, and so is missing or out of date here; null while all maps decode.</summary>
+    public string? Problem { get; init; }
+
     internal ClusterMaps With(MonitorEvent what) => what switch
     {
         MonitorEvent.MonMapChanged { Map: var map } => this with { MonMap = map },
@@ -30,6 +33,7 @@ public sealed record ClusterMaps
         MonitorEvent.FsMapChanged { Map: var map } => this with { FsMap = map },
         MonitorEvent.ServiceMapChanged { Map: var map } => this with { ServiceMap = map },
         MonitorEvent.ConfigChanged { Options: var options } => this with { Config = options },
+        MonitorEvent.MapProblemChanged { Problem: var problem } => this with { Problem = problem },
         _ => this,
     };
 }

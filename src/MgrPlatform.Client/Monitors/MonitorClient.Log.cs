@@ -31,6 +31,12 @@ public sealed partial class MonitorClient
         [LoggerMessage(EventId = 1507, Level = LogLevel.Information, Message = "Session with the monitor left: {Reason}")]
         internal static partial void SessionLeft(ILogger logger, string reason);
 
+        [LoggerMessage(EventId = 1508, Level = LogLevel.Error, Message = "Ignoring a map: {Problem}")]
+        internal static partial void MapUndecodable(ILogger logger, string problem);
+
+        [LoggerMessage(EventId = 1509, Level = LogLevel.Critical, Message = "Internal error: the monitor client has stopped")]
+        internal static partial void LoopFailed(ILogger logger, Exception error);
+
         [LoggerMessage(EventId = 1506, Level = LogLevel.Warning, Message = "{Note}")]
         internal static partial void Noted(ILogger logger, string note);
     }

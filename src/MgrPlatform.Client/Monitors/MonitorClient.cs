@@ -58,6 +58,9 @@ public sealed partial class MonitorClient : IAsyncDisposable
     /// <summary>Our tickets and, for a daemon, the keys to check those of others.</summary>
     public ClusterCredentials Credentials { get; }
 
+    /// <summary>Faults when the client's loop has failed and nothing more will come from the monitors.</summary>
+    public Task Running => _running;
+
     public ClusterMaps Maps => _listeners.Maps;
 
     /// <summary>Zero before the first login.</summary>
@@ -143,6 +146,7 @@ public sealed partial class MonitorClient : IAsyncDisposable
     public IDisposable Listen(Action<MonitorEvent> listener) => _listeners.Add(listener);
 
     /// <summary>The first answer that is not null, now or when a map changes. Who waits must have subscribed to the map.</summary>
+    /// <exception cref="ClientException">A map cannot be decoded, so waiting might never end.</exception>
     public async Task<T> WhenAsync<T>(Func<ClusterMaps, T?> find, CancellationToken cancellationToken)
         where T : class
     {
@@ -153,9 +157,14 @@ public sealed partial class MonitorClient : IAsyncDisposable
 
         void Look()
         {
-            if (find(Maps) is { } answer)
+            var maps = Maps;
+            if (find(maps) is { } answer)
             {
                 found.TrySetResult(answer);
+            }
+            else if (maps.Problem is { } problem)
+            {
+                found.TrySetException(new ClientException(UndecodableMaps.Errno, problem));
             }
         }
     }
@@ -169,7 +178,7 @@ public sealed partial class MonitorClient : IAsyncDisposable
         }
 
         _inputs.Writer.TryComplete();
-        await _running;
+        await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // The loop has logged its failure.
         await _timer.DisposeAsync();
     }
 
@@ -225,6 +234,28 @@ public sealed partial class MonitorClient : IAsyncDisposable
     }
 
     private async Task RunAsync()
+    {
+        try
+        {
+            await TakeInputsAsync();
+        }
+        catch (Exception error)
+        {
+            // Without this, callers would wait for a loop that no longer runs.
+            Log.LoopFailed(_logger, error);
+            _inputs.Writer.TryComplete();
+            var failure = CommandResult.Failure(Errno.InputOutput, $"internal error in the monitor client: {error.Message}");
+            _connected.TrySetException(new ClientException(Errno.InputOutput, failure.Status, error));
+            foreach (var (id, asker) in _questions)
+            {
+                asker.TrySetResult(new MonitorClientEffect.Answered(id, failure));
+            }
+
+            throw;
+        }
+    }
+
+    private async Task TakeInputsAsync()
     {
         List<MonitorClientEffect> effects = [];
         await foreach (var input in _inputs.Reader.ReadAllAsync())
@@ -336,6 +367,9 @@ public sealed partial class MonitorClient : IAsyncDisposable
                 break;
             case MonitorEvent.SessionLost lost:
                 Log.SessionLost(_logger, lost.Reason);
+                break;
+            case MonitorEvent.MapProblemChanged { Problem: { } problem }:
+                Log.MapUndecodable(_logger, problem);
                 break;
             case MonitorEvent.GlobalIdChanged changed:
                 Log.GlobalIdChanged(_logger, changed.Before, changed.Now);

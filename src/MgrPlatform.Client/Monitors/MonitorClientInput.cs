@@ -26,6 +26,9 @@ public abstract record MonitorClientInput
 
     public sealed record Received(int Connection, ulong TransactionId, Message Message) : MonitorClientInput;
 
+    /// <summary>A message with a map arrived intact, but its content cannot be decoded.</summary>
+    public sealed record MapUndecodable(int Connection, MessageType Type, string Reason) : MonitorClientInput;
+
     /// <param name="Start">The first version wanted; 0 for the newest now.</param>
     public sealed record SubscriptionWanted(string Name, ulong Start, bool Once) : MonitorClientInput;
 

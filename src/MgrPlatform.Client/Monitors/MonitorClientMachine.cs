@@ -1,5 +1,6 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Wire.Cephx;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Mon;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Mon;
@@ -24,6 +25,7 @@ public sealed class MonitorClientMachine
     private readonly SubscriptionTable _subscriptions = new();
     private readonly PendingCommands _commands;
     private readonly ClusterLogQueue _log;
+    private readonly UndecodableMaps _undecodable = new();
     private readonly List<Message> _waiting = [];
     private Phase _phase;
     private MonitorSession? _session;
@@ -74,8 +76,9 @@ public sealed class MonitorClientMachine
             }
 
             var wake = Min(_hunt.NextWake, _commands.NextDeadline ?? TimeSpan.MaxValue);
-            return _session is null ? wake
-                : Min(Min(wake, _tickets.NextWake), Min(_log.NextSend ?? TimeSpan.MaxValue, _session.CalmAt));
+            return _session is null
+                ? wake
+                : new[] { wake, _tickets.NextWake, _log.NextSend ?? TimeSpan.MaxValue, _session.CalmAt, _undecodable.RetryAt }.Min();
         }
     }
 
@@ -126,6 +129,9 @@ public sealed class MonitorClientMachine
             case MonitorClientInput.Received received when received.Connection == _session?.Connection:
                 OnReceived(received, now, effects);
                 break;
+            case MonitorClientInput.MapUndecodable map when map.Connection == _session?.Connection:
+                OnUndecodable(map.Type, map.Reason, now, effects);
+                break;
             default:
                 break; // Time has passed, or it is of a connection that we have given up.
         }
@@ -162,6 +168,18 @@ public sealed class MonitorClientMachine
             _session.CalmAt = now.Uptime + CalmInterval;
             _hunt.Calm();
             _hunt.Praise(_session.Address);
+        }
+
+        // A new session would send the pending commands a second time, so it waits for them where it can.
+        _tickets.HasPendingCommands = _commands.Count > 0;
+        if (_undecodable.RetryAt <= now.Uptime)
+        {
+            _undecodable.PostponeRetry(now.Uptime);
+            if (_commands.Count == 0)
+            {
+                LoseSession("requesting a map again that could not be decoded", now, effects, isPlanned: true);
+                return;
+            }
         }
 
         if (_tickets.MustLogIn(now))
@@ -273,7 +291,23 @@ public sealed class MonitorClientMachine
     private void OnReceived(MonitorClientInput.Received received, Moment now, ICollection<MonitorClientEffect> effects)
     {
         var had = MonMap;
-        _inbox.Take(received, _commands, _tickets, _log, now, effects);
+        var type = received.Message.Kind.Type;
+        try
+        {
+            _inbox.Take(received, _commands, _tickets, _log, now, effects);
+        }
+        catch (WireFormatException error) when (type == MessageType.OsdMap)
+        {
+            // OSD maps are decoded only when they are applied.
+            OnUndecodable(type, error.Message, now, effects);
+            return;
+        }
+
+        if (type != MessageType.OsdMap || !_inbox.NeedsWholeOsdMap)
+        {
+            _undecodable.Remove(type, effects);
+        }
+
         if (_inbox.MonMap is { } map && map != had)
         {
             OnMonMap(map, had, now, effects);
@@ -283,6 +317,15 @@ public sealed class MonitorClientMachine
         {
             _wasConnected = true;
             effects.Add(new MonitorClientEffect.Connected());
+        }
+    }
+
+    private void OnUndecodable(MessageType type, string reason, Moment now, ICollection<MonitorClientEffect> effects)
+    {
+        _undecodable.Add(type, reason, now.Uptime, effects);
+        if (MonMap is null && type == MessageType.MonMap)
+        {
+            Fail(UndecodableMaps.Errno, _undecodable.Problem!, effects);
         }
     }
 

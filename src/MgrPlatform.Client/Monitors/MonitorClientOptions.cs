@@ -81,9 +81,13 @@ public sealed record MonitorClientOptions
 
     /// <summary>From a configuration, with the key found and the monitors' names resolved.</summary>
     /// <exception cref="ClientException">Something is missing; the message says what.</exception>
-    public static async Task<MonitorClientOptions> FromAsync(CephConfiguration configuration, CancellationToken cancellationToken)
+    public static Task<MonitorClientOptions> FromAsync(CephConfiguration configuration, CancellationToken cancellationToken) =>
+        FromAsync(configuration, configuration.Name.Type == EntityType.Client, cancellationToken);
+
+    /// <param name="isClient">True for a command-line client, also when it uses a daemon's key.</param>
+    internal static async Task<MonitorClientOptions> FromAsync(
+        CephConfiguration configuration, bool isClient, CancellationToken cancellationToken)
     {
-        var isClient = configuration.Name.Type == EntityType.Client;
         var methods = AuthMethods.Read(configuration, isClient ? "auth_client_required" : "auth_cluster_required");
         EntityKey? key = null;
         string? noKey = null;

@@ -36,6 +36,9 @@ public abstract record MonitorEvent
 
     public sealed record ServiceMapChanged(ServiceMap Map) : MonitorEvent;
 
+    /// <param name="Problem">Why a map cannot be decoded; null when all maps decode again.</param>
+    public sealed record MapProblemChanged(string? Problem) : MonitorEvent;
+
     /// <summary>The options that the monitors hold for us, all of them.</summary>
     public sealed record ConfigChanged(IReadOnlyDictionary<string, string> Options) : MonitorEvent;
 

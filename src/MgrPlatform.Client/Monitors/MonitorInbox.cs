@@ -31,6 +31,9 @@ internal sealed class MonitorInbox(SubscriptionTable subscriptions)
     /// <summary>The monitors have told our options, though there may be none.</summary>
     public bool HasConfig { get; private set; }
 
+    /// <summary>The last OSD map message could not be applied, and a full map was requested.</summary>
+    public bool NeedsWholeOsdMap => _osdMaps.NeedsWhole;
+
     /// <summary>A subscription that begins anew makes known maps welcome again.</summary>
     public void Want(string name, ulong start, bool once)
     {

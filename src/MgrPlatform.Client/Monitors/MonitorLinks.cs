@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Auth;
 using MgrPlatform.Messenger.Protocol;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Handshake;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Primitives;
@@ -63,10 +64,18 @@ internal sealed class MonitorLinks(
         return post(new MonitorClientInput.ConnectionOpened(attempt.Connection, attempt.Login.GlobalId, attempt.Login.Tickets));
     }
 
-    public ValueTask OnMessageAsync(PeerConnection connection, IncomingMessage message) => post(new MonitorClientInput.Received(
-        ((Attempt)connection.Tag!).Connection,
-        message.Header.TransactionId,
-        MessageCodec.Decode(message.Header, message.Front, message.Middle, message.Data)));
+    public ValueTask OnMessageAsync(PeerConnection connection, IncomingMessage message)
+    {
+        var (number, type) = (((Attempt)connection.Tag!).Connection, (MessageType)message.Header.Type);
+        try
+        {
+            return post(new MonitorClientInput.Received(number, message.Header.TransactionId, message.Decode()));
+        }
+        catch (WireFormatException error) when (UndecodableMaps.IsMap(type))
+        {
+            return post(new MonitorClientInput.MapUndecodable(number, type, error.Message));
+        }
+    }
 
     public ValueTask OnInterruptedAsync(PeerConnection connection, CloseReason reason) => ValueTask.CompletedTask;
 

@@ -29,6 +29,9 @@ public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType se
     private static readonly TimeSpan RotationDelay = TimeSpan.FromSeconds(6);
     private static readonly TimeSpan ShortestLife = TimeSpan.FromSeconds(8);
 
+    private static readonly TimeSpan LongestLoginDelay = TimeSpan.FromMinutes(10);
+
+    private TimeSpan _loginDelay;
     private TimeSpan _renewAt = Never;
     private TimeSpan _loginAt = Never;
     private TimeSpan _rotateAt = Never;
@@ -38,11 +41,16 @@ public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType se
 
     public RotatingKeys? RotatingKeys { get; private set; }
 
+    /// <summary>While true, a planned login is delayed, by at most half of the time that the AUTH ticket has left.</summary>
+    public bool HasPendingCommands { get; set; }
+
     /// <summary>A daemon cannot check its clients before it has them.</summary>
     public bool LacksRotatingKeys => NeedsRotatingKeys && (RotatingKeys is null || RotatingKeys.Keys.Count < KeysExpected);
 
     /// <summary>When <see cref="TakeDue"/> or <see cref="MustLogIn"/> will have something to say.</summary>
-    public TimeSpan NextWake => new[] { _renewAt, _loginAt, _rotateAt }.Min();
+    public TimeSpan NextWake => new[] { _renewAt, LoginDue, _rotateAt }.Min();
+
+    private TimeSpan LoginDue => HasPendingCommands && _loginAt != Never ? _loginAt + _loginDelay : _loginAt;
 
     private bool NeedsRotatingKeys => key is not null && Tickets is not null && service != EntityType.None;
 
@@ -53,6 +61,8 @@ public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType se
         if (tickets is not null)
         {
             _loginAt = now.Uptime + Renewal(tickets.Auth);
+            var halfOfTheRest = Renewal(tickets.Auth) / RenewAfter * (1 - RenewAfter) / 2;
+            _loginDelay = halfOfTheRest < LongestLoginDelay ? halfOfTheRest : LongestLoginDelay;
             ScheduleRenewal(now);
         }
 
@@ -67,7 +77,7 @@ public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType se
     public void Forget() => Tickets = null;
 
     /// <summary>The AUTH ticket is old, or the monitors refused it: log in again.</summary>
-    public bool MustLogIn(Moment now) => _loginAt <= now.Uptime;
+    public bool MustLogIn(Moment now) => LoginDue <= now.Uptime;
 
     /// <summary>The session is gone; a login brings all tickets anew.</summary>
     public void LoseSession()
@@ -155,6 +165,8 @@ public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType se
         return (life > ShortestLife ? life : ShortestLife) * RenewAfter;
     }
 
+    private void LogInAtOnce(Moment now) => (_loginAt, _loginDelay, _renewAt) = (now.Uptime, TimeSpan.Zero, Never);
+
     private void ScheduleRenewal(Moment now) =>
         _renewAt = Tickets is { Services.Count: > 0 } tickets ? now.Uptime + tickets.Services.Values.Min(Renewal) : Never;
 
@@ -169,8 +181,7 @@ public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType se
 
         if (answer.Status < 0 || answer.Tickets is null)
         {
-            _loginAt = now.Uptime; // Our AUTH ticket is no good any more.
-            _renewAt = Never;
+            LogInAtOnce(now); // The monitors no longer accept the AUTH ticket.
             return TicketChange.None;
         }
 
@@ -180,8 +191,7 @@ public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType se
             var old = services.GetValueOrDefault(sealedTicket.Service)?.Grant.SessionKey;
             if (!sealedTicket.TryOpen(tickets.Auth.Grant.SessionKey, old, out var ticket))
             {
-                _loginAt = now.Uptime;
-                _renewAt = Never;
+                LogInAtOnce(now);
                 return TicketChange.None;
             }
 

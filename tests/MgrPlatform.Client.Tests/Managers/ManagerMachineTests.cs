@@ -153,6 +153,39 @@ public sealed class ManagerMachineTests
         Assert.Equal(TimeSpan.MaxValue, _machine.NextWake);
     }
 
+    [Fact]
+    public void A_command_is_sent_once_while_the_same_manager_republishes_its_command_table()
+    {
+        var active = Map(1, available: true);
+        Step(new ManagerClientInput.MapChanged(active));
+        Step(Command(7));
+        Step(new ManagerClientInput.ConnectionOpened(1));
+
+        Step(new ManagerClientInput.MapChanged(active with { Available = false }));
+        Assert.Empty(_effects);
+        Step(new ManagerClientInput.MapChanged(active));
+        Assert.Empty(_effects);
+        Assert.Empty(Pass(5));
+
+        Step(new ManagerClientInput.Received(1, 7, new MMgrCommandReply(0, "fine")));
+        Assert.Equal("fine", _effects.OfType<ManagerClientEffect.Answered>().Single().Result.Status);
+    }
+
+    [Fact]
+    public void A_command_for_one_manager_is_not_sent_to_its_successor()
+    {
+        Step(new ManagerClientInput.MapChanged(Map(1, available: true)));
+        Step(Command(7) with { OnlyManager = "mgr1" });
+        Step(new ManagerClientInput.ConnectionOpened(1));
+        Assert.Single(_effects.OfType<ManagerClientEffect.Send>());
+
+        Step(new ManagerClientInput.MapChanged(Map(2, available: true)));
+
+        var result = _effects.OfType<ManagerClientEffect.Answered>().Single().Result;
+        Assert.Equal((-6, "mgr.mgr1 is not the active manager; mgr.mgr2 is active"), (result.Code, result.Status));
+        Assert.Empty(_effects.OfType<ManagerClientEffect.Open>());
+    }
+
     private static MgrMap Map(ulong gid, bool available) => new()
     {
         Epoch = 5,

@@ -230,6 +230,53 @@ public sealed class MonitorClientTests : IAsyncLifetime
         Assert.True(_monitor.Logins.Distinct().Count() >= 2);
     }
 
+    [Theory]
+    [InlineData(EntityType.Monitor, "")]
+    [InlineData(EntityType.Manager, "x")]
+    [InlineData(EntityType.Osd, "0")]
+    [InlineData(EntityType.Mds, "m")]
+    public async Task A_tool_with_a_daemons_key_does_not_ask_for_rotating_keys(EntityType type, string id)
+    {
+        var name = new EntityName(type, id);
+        await using var client = await ConnectAsync(Options() with { Name = name, Key = _keys.Add(name), RotatingService = type });
+
+        Assert.Equal(0, (await client.Monitors.CommandAsync(Status, default, Limit, Token)).Code);
+        Assert.Null(client.Monitors.Credentials.RotatingKeys);
+    }
+
+    [Fact]
+    public async Task A_manager_map_that_cannot_be_decoded_fails_manager_commands_and_leaves_monitor_commands_working()
+    {
+        _monitor.MgrMap = new() { Epoch = 1, StructVersion = 10 };
+        await using var client = await ConnectAsync(Options());
+
+        var first = await client.Manager.CommandAsync(Status, default, TimeSpan.FromSeconds(20), Token);
+        var second = await client.Manager.CommandAsync(Status, default, TimeSpan.FromSeconds(20), Token);
+        var waiting = await Assert.ThrowsAsync<ClientException>(
+            () => client.Monitors.WhenAsync(static maps => maps.MgrMap, Token).WaitAsync(TimeSpan.FromSeconds(20), Token));
+
+        Assert.Equal((-71, -71, 71), (first.Code, second.Code, waiting.Errno)); // EPROTO
+        Assert.Contains("cannot decode the MgrMap", first.Status, StringComparison.Ordinal);
+        Assert.Equal(0, (await client.Monitors.CommandAsync(Status, default, Limit, Token)).Code);
+        Assert.Single(_monitor.Logins);
+    }
+
+    [Fact]
+    public async Task An_exception_in_the_clients_loop_fails_its_callers_and_is_not_lost()
+    {
+        var client = await ConnectAsync(Options());
+        _monitor.IsMute = true;
+        var command = client.Monitors.CommandAsync(Status, default, Timeout.InfiniteTimeSpan, Token);
+        await UntilAsync(() => !_monitor.Commands.IsEmpty);
+        using var listening = client.Monitors.Listen(static _ => throw new InvalidOperationException("planted"));
+
+        _monitor.Publish(new MConfig(new Dictionary<string, string>()));
+
+        Assert.Equal(-Errno.InputOutput, (await command.WaitAsync(Limit, Token)).Code);
+        await Assert.ThrowsAsync<InvalidOperationException>(() => client.Monitors.Running.WaitAsync(Limit, Token));
+        await client.DisposeAsync();
+    }
+
     private MonitorClientOptions Options() =>
         new() { Name = MachineHarness.Admin, Key = _key, Seeds = [_monitor.Address], HuntInterval = TimeSpan.FromSeconds(3) };
 

@@ -147,6 +147,29 @@ public sealed class TicketTests
         Assert.InRange(asked, 1, 3);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_planned_login_waits_a_bounded_time_for_a_pending_command_instead_of_sending_it_again(bool isAnswered)
+    {
+        var harness = new MachineHarness(change: static options => options with { Services = EntityType.None });
+        harness.Keys.AuthTicketLife = TimeSpan.FromSeconds(80);
+        harness.Keys.TicketLife = TimeSpan.FromHours(72);
+        harness.Connect().Step(new MonitorClientInput.CommandGiven(5, "{}", default, TimeSpan.MaxValue));
+
+        Assert.Empty(harness.Pass(TimeSpan.FromSeconds(65)).Opens);
+        if (isAnswered)
+        {
+            harness.Receive(1, new Wire.Messages.Commands.MMonCommandAck(0, 0, "", ["{}"]), transactionId: 5);
+        }
+        else
+        {
+            harness.Pass(TimeSpan.FromSeconds(6));
+        }
+
+        Assert.Single(harness.Opens);
+    }
+
     private static MachineHarness Daemon()
     {
         var harness = new MachineHarness(change: static options => options with { RotatingService = EntityType.Manager }, name: Manager);
