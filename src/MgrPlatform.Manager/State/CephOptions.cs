@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Wire.Messages.Mgr;
+using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Manager.State;
 
@@ -59,7 +60,11 @@ public sealed class CephOptions
         // They are shown to clients and modules: our own key is not among them.
         foreach (var name in catalog.Names.Concat(OfLaterReleases).Where(name => name != "key" && configuration.IsSet(name)))
         {
-            (configuration.IsOverridden(name) ? commandLine : file)[name] = catalog.Normal(name, configuration.Find(name)!);
+            var text = configuration.Find(name)!;
+            if (!catalog.IsIgnored(name, text))
+            {
+                (configuration.IsOverridden(name) ? commandLine : file)[name] = catalog.Normal(name, text);
+            }
         }
 
         file["name"] = configuration.Name.ToString();
@@ -69,8 +74,10 @@ public sealed class CephOptions
             Catalog = catalog,
             _source = configuration,
             Fill = configuration.Expand,
-            Defaults = configuration.Defaults.Where(static option => option.Key != "key").ToImmutableSortedDictionary(
-                static option => option.Key, option => catalog.Normal(option.Key, configuration.Expand(option.Value))),
+            Defaults = configuration.Defaults
+                .Where(option => option.Key != "key" && !catalog.IsIgnored(option.Key, option.Value))
+                .ToImmutableSortedDictionary(
+                    static option => option.Key, option => catalog.Normal(option.Key, configuration.Expand(option.Value))),
         };
     }
 
@@ -82,7 +89,7 @@ public sealed class CephOptions
     public CephOptions With(IEnumerable<KeyValuePair<string, string>> monitors) => new(this)
     {
         _monitors = monitors
-            .Where(static option => !option.Key.StartsWith("mgr/", StringComparison.Ordinal))
+            .Where(option => !option.Key.StartsWith("mgr/", StringComparison.Ordinal) && !Catalog.IsIgnored(option.Key, option.Value))
             .ToImmutableSortedDictionary(
                 static option => option.Key, option => Catalog.Normal(option.Key, option.Value), StringComparer.Ordinal),
     };
@@ -111,7 +118,7 @@ public sealed class CephOptions
     public double Number(string name, double otherwise) =>
         double.TryParse(Find(name), CultureInfo.InvariantCulture, out var number) && double.IsFinite(number) ? number : otherwise;
 
-    public bool Flag(string name, bool otherwise) => Find(name) is { } text ? OptionCatalog.IsTrue(text) : otherwise;
+    public bool Flag(string name, bool otherwise) => ConfigValue.ParseBoolean(Find(name)) ?? otherwise;
 
     /// <summary>The same as its type has it.</summary>
     public JsonNode? FindTyped(string name) => Find(name) is { } text ? Typed(name, text) : null;

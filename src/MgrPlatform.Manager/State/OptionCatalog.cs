@@ -39,7 +39,10 @@ public sealed class OptionCatalog
     public string Normal(string name, string text) =>
         Find(name) is { } option ? NormalOf(name, option.Type, text) : text;
 
-    public static bool IsTrue(string text) => text is "true" or "1" or "yes";
+    /// <summary>Ceph ignores a boolean option whose text is no boolean, such as <c>yes</c>, and keeps the value that it had.</summary>
+    public bool IsIgnored(string name, string text) => Find(name)?.Type == "bool" && ConfigValue.ParseBoolean(text) is null;
+
+    public static bool IsTrue(string text) => ConfigValue.ParseBoolean(text) == true;
 
     private static string NormalOf(string name, string type, string text) => type switch
     {

@@ -33,6 +33,19 @@ public static class ConfigValue
         return error.Length == 0;
     }
 
+    /// <summary>As Ceph reads a boolean: <c>true</c> or <c>false</c> in any case, or an integer. Null for any other text.</summary>
+    public static bool? ParseBoolean(string? text)
+    {
+        if (long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number))
+        {
+            return number != 0;
+        }
+
+        return "true".Equals(text, StringComparison.OrdinalIgnoreCase) ? true
+            : "false".Equals(text, StringComparison.OrdinalIgnoreCase) ? false
+            : null;
+    }
+
     // Of things, a K is a thousand.
     private static string Count(ConfigOption option, string text, ref string value)
     {
@@ -156,12 +169,9 @@ public static class ConfigValue
 
     private static string Truth(string text, ref string value)
     {
-        // The two words, or a number.
-        var isTrue = text.Equals("true", StringComparison.OrdinalIgnoreCase);
-        var isFalse = text.Equals("false", StringComparison.OrdinalIgnoreCase);
-        var isNumber = long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number);
-        value = isTrue || number != 0 ? "true" : "false";
-        return isTrue || isFalse || isNumber ? "" : $"Expected option value to be integer, got '{text}'";
+        var flag = ParseBoolean(text);
+        value = flag == true ? "true" : "false";
+        return flag is not null ? "" : $"Expected option value to be integer, got '{text}'";
     }
 
     private static string DebugLevel(string text)
