@@ -33,6 +33,18 @@ public sealed partial class ManagerDaemon
             Message = "There is no folder {Path}; plugins are found there once it is made")]
         internal static partial void PluginPathMissing(ILogger logger, string path);
 
+        [LoggerMessage(
+            EventId = 3008,
+            Level = LogLevel.Error,
+            Message = "mgr.{Name} stops sending beacons, so that the monitors do not make it active: {Problem}")]
+        internal static partial void BeaconsStopped(ILogger logger, string name, string problem);
+
+        [LoggerMessage(EventId = 3009, Level = LogLevel.Information, Message = "mgr.{Name} can decode all maps again and resumes beacons")]
+        internal static partial void BeaconsResumed(ILogger logger, string name);
+
+        [LoggerMessage(EventId = 3010, Level = LogLevel.Critical, Message = "mgr.{Name} failed")]
+        internal static partial void Failed(ILogger logger, string name, Exception error);
+
         [LoggerMessage(EventId = 3005, Level = LogLevel.Information, Message = "mgr.{Name} has stopped serving and stands by")]
         internal static partial void Stopped(ILogger logger, string name);
     }

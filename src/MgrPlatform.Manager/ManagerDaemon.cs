@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Collections.ObjectModel;
 using System.Diagnostics.Metrics;
 using System.Reflection;
-using System.Threading.Channels;
 using MgrPlatform.Client;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
@@ -27,7 +26,7 @@ namespace MgrPlatform.Manager;
 /// </summary>
 public sealed partial class ManagerDaemon : IAsyncDisposable
 {
-    private const int InputLimit = 4096;
+    private const int MergeInputsAbove = 256;
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan FactsPatience = TimeSpan.FromSeconds(10);
 
@@ -48,8 +47,7 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
     private readonly ITimer _timer;
     private readonly CancellationTokenSource _stopping = new();
     private readonly Lock _postingCommands = new();
-    private readonly Channel<RoleInput> _inputs =
-        Channel.CreateBounded<RoleInput>(new BoundedChannelOptions(InputLimit) { SingleReader = true });
+    private readonly InputQueue<RoleInput> _inputs = new(MergeInputsAbove, KindOf, static (_, later) => later);
     private readonly Task _loop;
     private volatile ActiveTerm? _term; // While we serve.
     private volatile ActiveTerm? _next; // While we stand by: the term that would begin.
@@ -58,7 +56,7 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
     private Task _changing = Task.CompletedTask;
     private CancellationTokenSource? _starting;
     private CancellationTokenSource _standby;
-    private TaskCompletionSource _available = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private string? _mapProblem;
 
     private ManagerDaemon(
         ManagerOptions options, MessengerEndpoint endpoint, MonitorClient monitors, ClusterFacts facts, ILoggerFactory loggers)
@@ -175,9 +173,6 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
         }
     }
 
-    /// <summary>Completes when the map says that this manager serves.</summary>
-    public Task WhenAvailableAsync(CancellationToken cancellationToken) => Volatile.Read(ref _available).Task.WaitAsync(cancellationToken);
-
     /// <summary>Completes when every enabled module runs, or has failed, or cannot run here; at once on a standby.</summary>
     public Task WhenSettledAsync(CancellationToken cancellationToken) => _term?.WhenSettledAsync(cancellationToken) ?? Task.CompletedTask;
 
@@ -205,9 +200,14 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
         _meter.Dispose();
         _listening.Dispose();
         await _stopping.CancelAsync();
-        _inputs.Writer.TryComplete();
+        _inputs.Complete();
         await _loop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _changing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if ((_loop.Exception ?? _changing.Exception ?? (_term ?? _next)?.Running.Exception) is { } failure)
+        {
+            Log.Failed(_logger, _identity.ManagerId, failure.GetBaseException());
+        }
+
         await (_term?.DisposeAsync() ?? ValueTask.CompletedTask);
         await (_next?.DisposeAsync() ?? ValueTask.CompletedTask);
         await _monitors.DisposeAsync();
@@ -278,7 +278,11 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
         }
     }
 
-    private void Post(RoleInput input) => _inputs.Writer.TryWrite(input);
+    // Each input carries a whole state, except these three, of which a term sends one each.
+    private static Type? KindOf(RoleInput input) =>
+        input is RoleInput.Started or RoleInput.Settled or RoleInput.Stopped ? null : input.GetType();
+
+    private void Post(RoleInput input) => _inputs.Post(input);
 
     private void PostCommands(ActiveTerm term)
     {
@@ -292,7 +296,7 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
     private async Task RunAsync()
     {
         List<RoleEffect> effects = [];
-        await foreach (var input in _inputs.Reader.ReadAllAsync())
+        await foreach (var input in _inputs.ReadAllAsync())
         {
             if (_changing.IsFaulted)
             {
@@ -304,14 +308,47 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
                 await broken; // It follows nothing any more: another manager must take over, and sees to it when we are gone.
             }
 
+            if (_monitors.Running.IsFaulted)
+            {
+                await _monitors.Running;
+            }
+
             _turns++;
             effects.Clear();
+            FollowMapProblem(effects);
             _machine.Step(input, _time.GetElapsedTime(_started), effects);
             foreach (var effect in effects)
             {
                 await ExecuteAsync(effect);
             }
         }
+    }
+
+    /// <summary>Checked before every input, so that no beacon that is already queued goes out after a map failed to decode.</summary>
+    private void FollowMapProblem(List<RoleEffect> effects)
+    {
+        var maps = _monitors.Maps;
+        if (maps.Problem == _mapProblem)
+        {
+            return;
+        }
+
+        _mapProblem = maps.Problem;
+        var now = _time.GetElapsedTime(_started);
+        if (maps.Problem is { } problem)
+        {
+            Log.BeaconsStopped(_logger, _identity.ManagerId, problem);
+        }
+        else
+        {
+            Log.BeaconsResumed(_logger, _identity.ManagerId);
+            if (maps.MgrMap is { } map)
+            {
+                _machine.Step(new RoleInput.MapChanged(map), now, effects); // Another manager may have become active meanwhile.
+            }
+        }
+
+        _machine.Step(new RoleInput.MapProblemChanged(maps.Problem), now, effects);
     }
 
     private async ValueTask ExecuteAsync(RoleEffect effect)
@@ -337,7 +374,6 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
                 break;
             case RoleEffect.Available:
                 Log.Available(_logger, _identity.ManagerId);
-                Volatile.Read(ref _available).TrySetResult();
                 break;
             default:
                 throw new InvalidOperationException($"the manager does not know {effect.GetType().Name}");
@@ -404,11 +440,6 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
     private async Task EndAsync(Task beginning)
     {
         await beginning;
-        if (_available.Task.IsCompleted)
-        {
-            Volatile.Write(ref _available, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
-        }
-
         await _term!.DisposeAsync();
         _term = null;
         Log.Stopped(_logger, _identity.ManagerId);

@@ -15,6 +15,9 @@ public abstract record RoleInput
 
     public sealed record MapChanged(MgrMap Map) : RoleInput;
 
+    /// <param name="Problem">Why a map cannot be decoded, which makes this manager unfit to serve; null when all maps decode.</param>
+    public sealed record MapProblemChanged(string? Problem) : RoleInput;
+
     /// <summary>The monitors take us for a standby, whatever the newest map says that we have.</summary>
     public sealed record Dismissed : RoleInput;
 

@@ -16,6 +16,7 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
     private readonly ModuleListing _modules = new();
     private ulong _gid;
     private MgrMap? _map;
+    private string? _mapProblem;
     private UTime _term; // When the monitors made us active; another time is another term.
     private EntityAddressVector _addresses = EntityAddressVector.Empty;
     private bool _isStarted;
@@ -49,6 +50,10 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
                     Follow(now, effects);
                 }
 
+                break;
+            case RoleInput.MapProblemChanged changed:
+                _mapProblem = changed.Problem;
+                Follow(now, effects);
                 break;
             case RoleInput.Dismissed when IsNamed && Role == ManagerRole.Active:
                 _map = null; // The one that names us is out of date, and its successor is on its way.
@@ -133,9 +138,9 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
     /// <summary>Does what the newest map asks for.</summary>
     private void Follow(TimeSpan now, ICollection<RoleEffect> effects)
     {
-        if (!IsNamed)
+        if (!IsNamed || _mapProblem is not null)
         {
-            Leave(Replaced(), effects);
+            Leave(_mapProblem ?? Replaced(), effects);
         }
         else if (Role == ManagerRole.Standby)
         {
@@ -225,7 +230,8 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
 
     private void Beacon(TimeSpan now, ICollection<RoleEffect> effects)
     {
-        if (_gid == 0 || _metadata is null)
+        // Without beacons the monitors drop a manager that cannot follow the maps, and never choose it.
+        if (_gid == 0 || _metadata is null || _mapProblem is not null)
         {
             return;
         }

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json.Nodes;
-using System.Threading.Channels;
 using MgrPlatform.Client.Daemons;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
@@ -34,8 +33,6 @@ namespace MgrPlatform.Manager.Term;
 /// </summary>
 internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
 {
-    private const int InputLimit = 16 * 1024;
-
     // After a fail-over all daemons of a cluster come within a second, those of a large host from one address.
     private static readonly MessengerOptions Storm =
         MessengerOptions.Default with { Unauthenticated = 8192, UnauthenticatedPerAddress = 4096 };
@@ -43,8 +40,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     private static readonly string[] StandbySubscriptions = ["fsmap", "servicemap", "kv:mgr/", "osdmap"];
     private static readonly string[] ActiveSubscriptions = ["mgrdigest", "log-info", "kv:device/"];
 
-    private readonly Channel<TermInput> _inputs =
-        Channel.CreateBounded<TermInput>(new BoundedChannelOptions(InputLimit) { SingleReader = true });
+    private readonly InputQueue<TermInput> _inputs = TermQueue.Create();
     private readonly StatsRoom _statsRoom = new();
     private readonly CancellationTokenSource _stopping = new();
     private readonly ManagerOptions _options;
@@ -65,6 +61,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     private readonly TellWords _ownWords;
     private readonly RunningOptions _running;
     private readonly MetadataFetcher _metadata;
+    private readonly MonitorWatch _watch;
     private readonly OptionLearner _learner;
     private readonly MonitorReporter _reporter;
     private readonly PoolSteering _steering;
@@ -73,7 +70,6 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     private IDisposable? _listening;
     private ITimer? _timer;
     private Task _loop = Task.CompletedTask;
-    private Task _questions = Task.CompletedTask;
     private TimeSpan _tick;
     private long _daemonsVersion = -1;
     private bool _hasNewStats;
@@ -109,6 +105,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         _words = new AdminSocketWords(identity.CephVersion, () => TellWords.With(_dispatcher.Table));
         _steering = new PoolSteering(AskMonitorsAsync, loggers.CreateLogger<PoolSteering>());
         _metadata = new MetadataFetcher(monitors, _daemons, Post, _logger, _stopping.Token);
+        _watch = new MonitorWatch(_state, Backend.Apply, _logger);
         _reporter = new MonitorReporter(monitors, Backend, _state, _daemons, _services, _logger);
         _server = new DaemonServer(_daemons, options.Server, this, _time, loggers.CreateLogger<DaemonServer>());
         // Another nonce each term: the monitors blocklist the address of a manager that was replaced.
@@ -177,7 +174,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         _timer = _time.CreateTimer(_ => Post(new TermInput.Tick()), null, _tick, _tick);
         await WaitForMapsAsync(cancellationToken);
         await Host.StartAsync(cancellationToken);
-        _questions = _metadata.AskAllMetadataAsync();
+        _metadata.AskAll();
         await commands;
         return addresses;
     }
@@ -200,7 +197,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
             return; // The term ends, and the connection with it.
         }
 
-        if (!_inputs.Writer.TryWrite(new TermInput.PgStats(osd, report)))
+        if (!_inputs.Post(new TermInput.PgStats(osd, report)))
         {
             _statsRoom.Leave(osd);
         }
@@ -223,9 +220,9 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         await _server.DisposeAsync();
         await _endpoint.DisposeAsync();
         await Host.DisposeAsync();
-        _inputs.Writer.TryComplete();
+        _inputs.Complete();
         await _loop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // Who runs the term has seen it.
-        await _questions;
+        await _metadata.Asking;
         await _learner.Learning;
         await _steering.WhenDoneAsync();
         await _tell.DisposeAsync();
@@ -251,7 +248,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
 
     private void Reconfigure() => Post(new TermInput.OptionsChanged());
 
-    private void Post(TermInput input) => _inputs.Writer.TryWrite(input);
+    private void Post(TermInput input) => _inputs.Post(input);
 
     /// <summary>What the monitors told before this term began.</summary>
     private void Replay(ClusterMaps maps)
@@ -287,7 +284,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
 
     private async Task RunAsync()
     {
-        await foreach (var input in _inputs.Reader.ReadAllAsync())
+        await foreach (var input in _inputs.ReadAllAsync())
         {
             Turns++;
             switch (input)
@@ -388,6 +385,9 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
 
                 Have("servicemap");
                 break;
+            case MonitorEvent.DigestArrived:
+                _watch.OnDigest();
+                break;
             case MonitorEvent.KeysChanged changed:
                 Have($"kv:{changed.Keys.Prefix}");
                 break;
@@ -440,12 +440,8 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
             Backend.Announce(new BackendEvent.Notified(NotifyTypes.PgSummary, JsonValue.Create(""), _pgDocuments.Map.Version));
         }
 
-        if (_questions.IsCompleted)
-        {
-            _questions = _metadata.AskMissingMetadataAsync(now);
-        }
-
-        SendQueries(); // In case that there was no room for the input.
+        _watch.OnTick(_tick);
+        _metadata.AskMissing(now);
         _server.RemindMetadataServers(_endpoint.Connections);
         TermCounters.Publish(Counters(), _daemons, Backend.Identity.ManagerId, Seconds(now));
         _learner.Follow(_state.MonMap, _daemons, _stopping.Token);

@@ -19,8 +19,13 @@ internal sealed partial class MetadataFetcher(
     private static readonly TimeSpan MetadataRetry = TimeSpan.FromSeconds(10);
 
     private readonly Dictionary<string, DateTimeOffset> _asked = new(StringComparer.Ordinal);
+    private readonly BackgroundJob _all = new("fetching daemon metadata", logger);
+    private readonly BackgroundJob _missing = new("fetching daemon metadata", logger);
     private HashSet<(string Name, ulong Gid)> _managers = [];
     private bool _hasNewManagers;
+
+    /// <summary>Completes when no request is under way.</summary>
+    public Task Asking => Task.WhenAll(_all.Completion, _missing.Completion);
 
     /// <summary>Standbys of this project report to nobody: the map tells when one comes.</summary>
     public void FollowManagers(MgrMap map)
@@ -31,7 +36,18 @@ internal sealed partial class MetadataFetcher(
         _managers = managers;
     }
 
-    public async Task AskAllMetadataAsync()
+    public void AskAll() => _all.Start(AskAllMetadataAsync);
+
+    /// <summary>Does nothing while earlier requests are under way.</summary>
+    public void AskMissing(DateTimeOffset now)
+    {
+        if (_all.IsIdle && _missing.IsIdle)
+        {
+            _missing.Start(() => AskMissingMetadataAsync(now));
+        }
+    }
+
+    private async Task AskAllMetadataAsync()
     {
         foreach (var type in MetadataQuery.Types)
         {
@@ -39,7 +55,7 @@ internal sealed partial class MetadataFetcher(
         }
     }
 
-    public async Task AskMissingMetadataAsync(DateTimeOffset now)
+    private async Task AskMissingMetadataAsync(DateTimeOffset now)
     {
         if (_hasNewManagers)
         {

@@ -20,9 +20,10 @@ internal sealed partial class OptionLearner(
     private const string FileName = "ceph-options.json";
     private const int MostOptions = 10_000;
 
+    private readonly BackgroundJob _learning = new("fetching the cluster's option schema", logger);
     private IReadOnlyDictionary<string, string>? _seen;
 
-    public Task Learning { get; private set; } = Task.CompletedTask;
+    public Task Learning => _learning.Completion;
 
     /// <summary>What was learned before; null when there is nothing that can be read.</summary>
     public static OptionCatalog? Recall(string folder)
@@ -41,13 +42,13 @@ internal sealed partial class OptionLearner(
     /// <summary>Called by the term's loop.</summary>
     public void Follow(MonMap? map, DaemonStateIndex daemons, CancellationToken cancellationToken)
     {
-        if (map is { MinMonRelease: > Release.Pacific } && Learning.IsCompleted
+        if (map is { MinMonRelease: > Release.Pacific } && _learning.IsIdle
             && map.Ranks.Select(name => daemons.DefaultsOf(new DaemonKey("mon", name))).MaxBy(static known => known.Count)
                 is { Count: > 0 and < MostOptions } defaults
             && !ReferenceEquals(defaults, _seen))
         {
             _seen = defaults;
-            Learning = Task.Run(() => LearnAsync(defaults, cancellationToken), CancellationToken.None);
+            _learning.Start(() => Task.Run(() => LearnAsync(defaults, cancellationToken), CancellationToken.None));
         }
     }
 
@@ -87,10 +88,6 @@ internal sealed partial class OptionLearner(
             });
             options.SetCatalog(new OptionCatalog(document));
             await File.WriteAllBytesAsync(Path.Combine(folder, FileName), document, cancellationToken); // A torn one is learned anew.
-        }
-        catch (OperationCanceledException)
-        {
-            // The term ends.
         }
         catch (Exception error) when (IsUnreadable(error))
         {

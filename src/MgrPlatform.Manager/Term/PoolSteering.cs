@@ -10,12 +10,12 @@ namespace MgrPlatform.Manager.Term;
 /// </summary>
 internal sealed partial class PoolSteering(Func<string, CancellationToken, Task<CommandResult>> askMonitors, ILogger<PoolSteering> logger)
 {
-    private Task _round = Task.CompletedTask;
+    private readonly BackgroundJob _round = new("adjusting pg_num", logger);
 
     /// <summary>Begins a round unless one is under way. Called by the term's loop.</summary>
     public void Follow(PgMapSnapshot map, PgNumberOptions options, CancellationToken cancellationToken)
     {
-        if (!_round.IsCompleted || !map.IsReady)
+        if (!_round.IsIdle || !map.IsReady)
         {
             return;
         }
@@ -23,29 +23,22 @@ internal sealed partial class PoolSteering(Func<string, CancellationToken, Task<
         var commands = PgNumberPlan.Commands(map, options);
         if (commands.Count > 0)
         {
-            _round = SendAsync(commands, cancellationToken);
+            _round.Start(() => SendAsync(commands, cancellationToken));
         }
     }
 
     /// <summary>When the round that was under way is over.</summary>
-    public Task WhenDoneAsync() => _round;
+    public Task WhenDoneAsync() => _round.Completion;
 
     private async Task SendAsync(IReadOnlyList<string> commands, CancellationToken cancellationToken)
     {
-        try
+        foreach (var command in commands)
         {
-            foreach (var command in commands)
+            var result = await askMonitors(command, cancellationToken);
+            if (!result.IsSuccess)
             {
-                var result = await askMonitors(command, cancellationToken);
-                if (!result.IsSuccess)
-                {
-                    Log.Refused(logger, command, result.Code, result.Status);
-                }
+                Log.Refused(logger, command, result.Code, result.Status);
             }
-        }
-        catch (OperationCanceledException)
-        {
-            // The term ends.
         }
     }
 

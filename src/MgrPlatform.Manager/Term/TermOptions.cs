@@ -96,6 +96,14 @@ internal static class TermOptions
     /// <summary>A service that is silent for longer is forgotten.</summary>
     public static double ServiceGrace(CephOptions options) => options.Number("mgr_service_beacon_grace", 60);
 
+    /// <summary>
+    /// After so long without a digest the monitors count as lost: the time to give up a silent monitor, plus six missed digests, which
+    /// covers an election. 60 s by default.
+    /// </summary>
+    public static TimeSpan MonitorTimeout(CephOptions options) => TimeSpan.FromSeconds(
+        Math.Clamp(options.Number("mon_client_ping_timeout", 30), 0, 3600)
+        + (6 * Math.Clamp(options.Number("mon_mgr_digest_period", 5), 1, 3600)));
+
     private static FrozenSet<string> ReadFollowed()
     {
         HashSet<string> asked = [.. LogVerbosity.Options];
@@ -106,6 +114,7 @@ internal static class TermOptions
         Server(options, new DaemonServerOptions());
         ServiceGrace(options);
         TickPeriod(options);
+        MonitorTimeout(options);
         return asked.ToFrozenSet(StringComparer.Ordinal);
     }
 

@@ -42,8 +42,9 @@ public sealed class UndecodableMapTests
     public void A_damaged_osd_map_inside_an_intact_message_counts_too()
     {
         var maps = new Dictionary<uint, byte[]> { [4] = [1, 2, 3] };
+        var gap = new Dictionary<long, Wire.Maps.Pg.SnapInterval[]>();
 
-        _harness.Connect().Receive(1, new MOSDMap(MachineHarness.Fsid, new Dictionary<uint, byte[]>(), maps, 1, 4, []));
+        _harness.Connect().Receive(1, new MOSDMap(MachineHarness.Fsid, new Dictionary<uint, byte[]>(), maps, 1, 4, gap));
 
         Assert.StartsWith("cannot decode the OsdMap", Assert.Single(Problems), StringComparison.Ordinal);
     }

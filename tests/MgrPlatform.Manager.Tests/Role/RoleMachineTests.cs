@@ -315,4 +315,34 @@ public sealed class RoleMachineTests
         Assert.Contains(_scene.Map(RoleScene.Gid, term: 3), static effect => effect is RoleEffect.Start);
         Assert.DoesNotContain(_scene.Do(new RoleInput.Dismissed()), static effect => effect is RoleEffect.Stop);
     }
+
+    [Fact]
+    public void A_standby_that_cannot_decode_a_map_sends_no_beacons_and_does_not_start()
+    {
+        var scene = new RoleScene();
+        scene.Do(new RoleInput.MapProblemChanged("cannot decode the FsMap"));
+
+        scene.Do(new RoleInput.Identified(RoleScene.Gid));
+        scene.Map(RoleScene.Gid);
+        scene.Wait(10);
+
+        Assert.Empty(scene.Beacons);
+        Assert.Equal(ManagerRole.Standby, scene.Machine.Role);
+    }
+
+    [Fact]
+    public void An_active_manager_that_cannot_decode_a_map_stops_and_is_silent_until_maps_decode_again()
+    {
+        var scene = new RoleScene().MakeAvailable();
+
+        var effects = scene.Do(new RoleInput.MapProblemChanged("cannot decode the OsdMap"));
+
+        Assert.Equal(new RoleEffect.Stop("cannot decode the OsdMap"), Assert.Single(effects));
+        Assert.Empty(scene.Do(new RoleInput.Stopped()));
+        Assert.Empty(scene.Wait(10));
+        scene.Map(active: 1);
+        scene.Do(new RoleInput.MapProblemChanged(null));
+        Assert.NotEmpty(scene.Wait(1).OfType<RoleEffect.Send>());
+        Assert.Equal(ManagerRole.Standby, scene.Machine.Role);
+    }
 }

@@ -1,0 +1,49 @@
+using MgrPlatform.Client.Monitors;
+using MgrPlatform.Wire.Messages.Mon;
+
+namespace MgrPlatform.Manager.Term;
+
+/// <summary>How the inputs of a term are merged when its loop falls behind. The newest maps and all key changes always arrive.</summary>
+internal static class TermQueue
+{
+    /// <summary>Leaves room beside the PG reports, so that modules normally see every epoch of a map.</summary>
+    public const int MergeAbove = StatsRoom.Limit + 1024;
+
+    /// <summary>Cluster log lines are no state, so only the newest are kept when they are merged.</summary>
+    public const int MostLogLines = 4096;
+
+    public static InputQueue<TermInput> Create() => new(MergeAbove, KindOf, Merge);
+
+    private static object? KindOf(TermInput input) => input switch
+    {
+        TermInput.PgStats => null, // StatsRoom bounds them.
+        TermInput.Told { What: MonitorEvent.KeysChanged changed } => changed.Keys.Prefix,
+        TermInput.Told told => told.What.GetType(),
+        TermInput.MetadataKnown known => (known.Type, known.Id),
+        _ => input.GetType(),
+    };
+
+    private static TermInput Merge(TermInput earlier, TermInput later) =>
+        (earlier, later) is (TermInput.Told first, TermInput.Told second) ? new TermInput.Told(Merge(first.What, second.What)) : later;
+
+    private static MonitorEvent Merge(MonitorEvent earlier, MonitorEvent later) => (earlier, later) switch
+    {
+        (MonitorEvent.KeysChanged first, MonitorEvent.KeysChanged { Keys.Incremental: true } second) =>
+            new MonitorEvent.KeysChanged(Overlay(first.Keys, second.Keys)),
+        (MonitorEvent.ClusterLogged first, MonitorEvent.ClusterLogged second) =>
+            new MonitorEvent.ClusterLogged([.. first.Entries.Concat(second.Entries).TakeLast(MostLogLines)]),
+        (_, MonitorEvent.OsdMapChanged changed) => changed with { IsWhole = true },
+        _ => later,
+    };
+
+    private static MKVData Overlay(MKVData earlier, MKVData changes)
+    {
+        var values = new Dictionary<string, byte[]?>(earlier.Values, StringComparer.Ordinal);
+        foreach (var (key, value) in changes.Values)
+        {
+            values[key] = value;
+        }
+
+        return earlier with { Version = changes.Version, Values = values };
+    }
+}
