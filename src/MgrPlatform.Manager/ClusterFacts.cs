@@ -1,7 +1,5 @@
 using System.Collections.Immutable;
-using System.Globalization;
-using System.Runtime.InteropServices;
-using System.Text.Json;
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Wire.Primitives;
 
@@ -55,25 +53,14 @@ internal sealed record ClusterFacts(string Version, string Release, bool TakesTa
     /// <summary>What <c>mgr metadata</c> shows of us.</summary>
     public ImmutableSortedDictionary<string, string> Describe(string productVersion, string addresses)
     {
-        var metadata = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
+        var metadata = HostMetadata.Read();
         metadata["addr"] = addresses;
         metadata["addrs"] = addresses;
-        metadata["arch"] = RuntimeInformation.OSArchitecture switch
-        {
-            Architecture.X64 => "x86_64",
-            Architecture.Arm64 => "aarch64",
-            var other => other.ToString(),
-        };
         metadata["ceph_release"] = Release;
         metadata["ceph_version"] = Version;
         metadata["ceph_version_short"] = Version.Split(' ') is [_, _, var number, ..] ? number : "";
-        metadata["hostname"] = Environment.MachineName;
-        metadata["kernel_description"] = RuntimeInformation.OSDescription;
-        metadata["kernel_version"] = Environment.OSVersion.Version.ToString();
-        metadata["mem_total_kb"] = (GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 1024).ToString(CultureInfo.InvariantCulture);
         metadata["mgrp_version"] = productVersion;
-        metadata["os"] = "Linux";
-        return metadata.ToImmutable();
+        return metadata.ToImmutableSortedDictionary(StringComparer.Ordinal);
     }
 
     // "ceph version 16.2.15 (618f…) pacific (stable)"

@@ -19,6 +19,21 @@ public sealed class ClusterFactsTests
     public void The_release_is_in_the_version_where_the_monitors_do_not_name_it() =>
         Assert.Equal((Version, "pacific"), (Read(Cephs("a")).Version, Read(Cephs("a")).Release));
 
+    [Fact]
+    public void The_managers_metadata_describes_its_host_under_the_keys_of_ceph_mgr()
+    {
+        var metadata = ClusterFacts.Unknown.Describe("1.0", "127.0.0.1");
+
+        string[] keys =
+        [
+            "addr", "addrs", "arch", "ceph_release", "ceph_version", "ceph_version_short", "cpu", "distro", "distro_description",
+            "distro_version", "hostname", "kernel_description", "kernel_version", "mem_swap_kb", "mem_total_kb", "mgrp_version", "os",
+        ];
+        Assert.Equal(keys, metadata.Keys);
+        Assert.Matches(@"^\d+$", metadata["mem_swap_kb"]);
+        Assert.Equal(File.ReadAllText("/proc/sys/kernel/osrelease").Trim(), metadata["kernel_version"]);
+    }
+
     private static ClusterFacts Read(params (DaemonKey, Dictionary<string, string>)[] monitors) => ClusterFacts.Read(monitors);
 
     private static (DaemonKey, Dictionary<string, string>) Cephs(string name) =>

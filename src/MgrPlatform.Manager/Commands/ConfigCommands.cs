@@ -23,6 +23,12 @@ internal static class ConfigCommands
             return OwnAnswer.Refuse(Errno.NotFound, $"no config state for daemon {who}");
         }
 
+        if (options is { Config: null, Defaults.Count: 0 } && call.Arguments.Find("key") != "fsid")
+        {
+            var advice = who.StartsWith("mon.", StringComparison.Ordinal) ? $"; run 'ceph tell {who} config diff' instead" : "";
+            return OwnAnswer.Refuse(Errno.NotFound, $"{who} does not report its configuration to the manager{advice}");
+        }
+
         if (call.Prefix == "config show" && call.Arguments.Find("key") is { } key)
         {
             return One(context, options, key);

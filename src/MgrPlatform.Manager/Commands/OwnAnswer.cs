@@ -18,5 +18,6 @@ public sealed record OwnAnswer(CommandResult? Result, IReadOnlyList<OwnEffect> E
 
     public static OwnAnswer Coded(int code, string output, string status) => Coded(code, Encoding.UTF8.GetBytes(output), status);
 
-    public static OwnAnswer FromMonitors(string command) => new(null, [new OwnEffect.AskMonitors(command)]);
+    public static OwnAnswer FromMonitors(string command, ReadOnlyMemory<byte> output = default) =>
+        new(null, [new OwnEffect.AskMonitors(command, output)]);
 }

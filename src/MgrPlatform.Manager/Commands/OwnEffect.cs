@@ -14,5 +14,6 @@ public abstract record OwnEffect
 
     /// <summary>Ask the monitors; their code and both texts are the command's answer.</summary>
     /// <param name="Command">As JSON.</param>
-    public sealed record AskMonitors(string Command) : OwnEffect;
+    /// <param name="Output">The manager's own output, which goes before the monitors'.</param>
+    public sealed record AskMonitors(string Command, ReadOnlyMemory<byte> Output = default) : OwnEffect;
 }

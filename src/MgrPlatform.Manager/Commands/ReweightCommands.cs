@@ -63,24 +63,33 @@ internal static class ReweightCommands
     private static OwnAnswer Answer(CommandCall call, OwnContext context, Reweight reweight, SortedSet<long>? pools)
     {
         var changes = reweight.Changes;
-        if (changes.Count > 0 && !call.Prefix.StartsWith("osd test-", StringComparison.Ordinal))
+        var report = Report(call, context, reweight, pools);
+        if (changes.Count == 0 || call.Prefix.StartsWith("osd test-", StringComparison.Ordinal))
         {
-            var weights = string.Join(
-                ',', changes.OrderBy(static change => change.Osd).Select(static change => $"'{change.Osd}':'{change.New}'"));
-            return OwnAnswer.FromMonitors(Encoding.UTF8.GetString(CommandCall.Json(
-                json =>
-                {
-                    json.WriteStartObject();
-                    json.WriteString("prefix", "osd reweightn");
-                    json.WriteString("weights", $"{{{weights}}}");
-                    json.WriteEndObject();
-                },
-                isPretty: false).Span));
+            // The code is the number of changes: a leftover in Ceph that its tool shows to nobody.
+            return OwnAnswer.Coded(changes.Count, report, "no change");
         }
 
+        var weights = string.Join(
+            ',', changes.OrderBy(static change => change.Osd).Select(static change => $"'{change.Osd}':'{change.New}'"));
+        var command = CommandCall.Json(
+            json =>
+            {
+                json.WriteStartObject();
+                json.WriteString("prefix", "osd reweightn");
+                json.WriteString("weights", $"{{{weights}}}");
+                json.WriteEndObject();
+            },
+            isPretty: false);
+        return OwnAnswer.FromMonitors(Encoding.UTF8.GetString(command.Span), report);
+    }
+
+    /// <summary>Which weights change and how many PGs move.</summary>
+    private static ReadOnlyMemory<byte> Report(CommandCall call, OwnContext context, Reweight reweight, SortedSet<long>? pools)
+    {
         var before = context.Map.OsdMap;
         var next = before.Client.OsdWeights.ToArray();
-        foreach (var (osd, _, weight, _) in changes)
+        foreach (var (osd, _, weight, _) in reweight.Changes)
         {
             next[osd] = weight;
         }
@@ -88,19 +97,15 @@ internal static class ReweightCommands
         var mapping = new MappingChange(before, before with { Client = before.Client with { OsdWeights = next } }, pools);
         if (!call.WantsJson)
         {
-            return OwnAnswer.Coded(changes.Count, $"{mapping.Text()}\n{reweight.Text()}", "no change");
+            return Encoding.UTF8.GetBytes($"{mapping.Text()}\n{reweight.Text()}");
         }
 
-        // The code is the number of changes: a leftover in Ceph that its tool shows to nobody.
-        return OwnAnswer.Coded(
-            changes.Count,
-            call.Json(json =>
-            {
-                json.WriteStartObject();
-                reweight.WriteMembers(json);
-                mapping.Write(json);
-                json.WriteEndObject();
-            }),
-            "no change");
+        return call.Json(json =>
+        {
+            json.WriteStartObject();
+            reweight.WriteMembers(json);
+            mapping.Write(json);
+            json.WriteEndObject();
+        });
     }
 }

@@ -35,6 +35,7 @@ internal sealed class OwnCommandExecutor(
                     break;
                 case OwnEffect.AskMonitors ask:
                     result = await askMonitors(ask.Command, cancellationToken);
+                    result = result with { Output = (byte[])[.. ask.Output.Span, .. result.Output.Span] };
                     break;
                 default:
                     throw new InvalidOperationException($"the manager does not know {effect.GetType().Name}");

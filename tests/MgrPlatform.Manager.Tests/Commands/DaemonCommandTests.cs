@@ -130,6 +130,44 @@ public sealed class DaemonCommandTests
         Assert.StartsWith("45 pgs: 45 unknown;", answer.OutputText, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("plain")]
+    [InlineData("json")]
+    public async Task A_reweight_that_changes_weights_prints_what_its_dry_run_prints(string format)
+    {
+        var scene = PgScene.Load("healthy");
+        var context = new OwnContext(scene.PlayAtRest().Current, scene.Now);
+        var executor = new Manager.Term.OwnCommandExecutor(
+            () => context, static _ => [], static (_, _) => Task.FromResult(CommandResult.Success("", "from the monitors")));
+
+        var real = await RunAsync("osd reweight-by-pg");
+        var dry = await RunAsync("osd test-reweight-by-pg");
+
+        Assert.Equal((0, "from the monitors"), (real.Code, real.Status));
+        Assert.Contains("max_change", real.OutputText, StringComparison.Ordinal);
+        Assert.Equal(dry.OutputText, real.OutputText);
+
+        Task<CommandResult> RunAsync(string prefix) => executor.ExecuteAsync(
+            CommandCatalog.Manager.Table.Find(prefix)!,
+            new CommandRequest(new JsonObject { ["prefix"] = prefix, ["oload"] = 101, ["format"] = format }, default, CommandCaller.Local),
+            TestContext.Current.CancellationToken);
+    }
+
+    [Fact]
+    public void Config_show_explains_that_a_daemon_reports_no_configuration()
+    {
+        var scene = PgScene.Load("healthy");
+        var context = new OwnContext(scene.PlayAtRest().Current, scene.Now)
+        {
+            OptionsOf = static (_, _) => new DaemonOptions(null, new Dictionary<string, string>()),
+        };
+
+        var result = OwnCommands.Answer(new JsonObject { ["prefix"] = "config show", ["who"] = "mon.a" }, context)!.Result!;
+
+        Assert.Equal(-Errno.NotFound, result.Code);
+        Assert.EndsWith("run 'ceph tell mon.a config diff' instead", result.Status, StringComparison.Ordinal);
+    }
+
     private static string[] Asked(OwnAnswer answer)
     {
         Assert.Null(answer.Result);

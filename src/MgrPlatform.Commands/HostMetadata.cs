@@ -1,0 +1,56 @@
+using System.Globalization;
+using System.Runtime.InteropServices;
+
+namespace MgrPlatform.Commands;
+
+/// <summary>What <c>ceph mon metadata</c> and <c>ceph mgr metadata</c> show of a daemon's host, under Ceph's keys.</summary>
+public static class HostMetadata
+{
+    private const string OsRelease = "/etc/os-release";
+
+    /// <summary>A value that cannot be read is empty.</summary>
+    public static SortedDictionary<string, string> Read() => new(StringComparer.Ordinal)
+    {
+        ["arch"] = RuntimeInformation.OSArchitecture switch
+        {
+            Architecture.X64 => "x86_64",
+            Architecture.Arm64 => "aarch64",
+            var other => other.ToString().ToLowerInvariant(),
+        },
+        ["cpu"] = FirstValue("/proc/cpuinfo", "model name", ':'),
+        ["distro"] = FirstValue(OsRelease, "ID", '='),
+        ["distro_description"] = FirstValue(OsRelease, "PRETTY_NAME", '='),
+        ["distro_version"] = FirstValue(OsRelease, "VERSION_ID", '='),
+        ["hostname"] = Environment.MachineName,
+        ["kernel_description"] = Lines("/proc/sys/kernel/version").FirstOrDefault(""),
+        ["kernel_version"] = Lines("/proc/sys/kernel/osrelease").FirstOrDefault(""),
+        ["mem_swap_kb"] = FirstValue("/proc/meminfo", "SwapTotal", ':').Replace(" kB", "", StringComparison.Ordinal),
+        ["mem_total_kb"] = (GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 1024).ToString(CultureInfo.InvariantCulture),
+        ["os"] = "Linux",
+    };
+
+    private static string FirstValue(string path, string name, char separator)
+    {
+        foreach (var line in Lines(path))
+        {
+            if (line.Split(separator, 2, StringSplitOptions.TrimEntries) is [var key, var value] && key == name)
+            {
+                return value.Trim('"');
+            }
+        }
+
+        return "";
+    }
+
+    private static string[] Lines(string path)
+    {
+        try
+        {
+            return File.ReadAllLines(path);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return [];
+        }
+    }
+}
