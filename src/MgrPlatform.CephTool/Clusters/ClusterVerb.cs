@@ -127,7 +127,8 @@ internal sealed class ClusterVerb(ICluster cluster, CephArguments arguments, Str
         {
             if (watch.Channel == "*" || watch.Channel == channel)
             {
-                stdout.Write(System.Text.Encoding.UTF8.GetBytes($"{line}\n"));
+                var shown = Console.IsOutputRedirected ? line : ControlCharacters.ReplaceForLog(line);
+                stdout.Write(System.Text.Encoding.UTF8.GetBytes($"{shown}\n"));
                 stdout.Flush();
             }
         }
@@ -174,7 +175,8 @@ internal sealed class ClusterVerb(ICluster cluster, CephArguments arguments, Str
 
     private async Task<int> WriteAsync(string text, CancellationToken cancellationToken)
     {
-        await stdout.WriteAsync(System.Text.Encoding.UTF8.GetBytes(text), cancellationToken);
+        var shown = Console.IsOutputRedirected ? text : ControlCharacters.ReplaceKeepingLines(text);
+        await stdout.WriteAsync(System.Text.Encoding.UTF8.GetBytes(shown), cancellationToken);
         return ExitCode.Success;
     }
 }

@@ -1,3 +1,4 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Wire.Messages.Mon;
 using MgrPlatform.Wire.Primitives;
 
@@ -39,6 +40,8 @@ public sealed class ClusterLogQueue(EntityName name, int capacity)
             _dropped++;
         }
 
+        // Ceph's monitors write the text to their logs as it is.
+        (text, channel) = (ControlCharacters.ReplaceForLog(text), ControlCharacters.Replace(channel));
         _entries.Enqueue(new LogEntry(name, instance, addresses, stamp, ++_lastSequence, level, text, channel));
     }
 

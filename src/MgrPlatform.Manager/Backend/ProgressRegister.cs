@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using WireProgress = MgrPlatform.Wire.Maps.Health.ProgressEvent;
 
@@ -31,7 +32,7 @@ public sealed class ProgressRegister
     public IReadOnlyDictionary<string, WireProgress> ToWire(DateTimeOffset now) => _events.ToDictionary(
         static entry => entry.Key,
         entry => new WireProgress(
-            Text(entry.Value.Event, now - entry.Value.Started),
+            ControlCharacters.ReplaceKeepingLines(Text(entry.Value.Event, now - entry.Value.Started)),
             (float)Math.Clamp(entry.Value.Event.Fraction, 0, 1),
             entry.Value.Event.AddToCephStatus),
         StringComparer.Ordinal);

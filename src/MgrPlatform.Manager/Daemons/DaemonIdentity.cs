@@ -1,3 +1,4 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Wire.Primitives;
 
@@ -24,7 +25,7 @@ internal static class DaemonIdentity
     }
 
     /// <summary>Names go into logs, tables and the service map.</summary>
-    private static bool IsName(string text) => text.Length <= LongestName && !text.AsSpan().ContainsAnyInRange('\0', '\x1f');
+    private static bool IsName(string text) => text.Length <= LongestName && ControlCharacters.Replace(text) == text;
 
     private static bool IsItself(EntityName peer, DaemonKey key) => peer.Type switch
     {

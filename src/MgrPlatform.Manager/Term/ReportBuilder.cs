@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Health;
@@ -49,16 +50,23 @@ internal static class ReportBuilder
         var all = new SortedDictionary<string, WireHealthCheck>(StringComparer.Ordinal);
         foreach (var (code, check) in checks)
         {
-            all[code] = Convert(check);
+            all[ControlCharacters.Replace(code)] = Printable(Convert(check));
         }
 
         foreach (var (code, check) in groupChecks)
         {
-            all[code] = check;
+            all[ControlCharacters.Replace(code)] = Printable(check);
         }
 
         return all;
     }
+
+    // The texts quote modules, OSD alerts and pool names, and the monitors print them as they are.
+    private static WireHealthCheck Printable(WireHealthCheck check) => check with
+    {
+        Summary = ControlCharacters.Replace(check.Summary),
+        Detail = [.. check.Detail.Select(ControlCharacters.ReplaceForLog)],
+    };
 
     private static WireHealthCheck Convert(ModuleHealthCheck check) => new(
         check.Severity == ModuleSeverity.Error ? WireSeverity.Error : WireSeverity.Warning, check.Summary, check.Detail, check.Count);

@@ -276,4 +276,14 @@ public sealed class SessionTests
         Assert.Contains(lines, static line => line.Message.StartsWith("2 lines of client.admin were dropped", StringComparison.Ordinal));
         Assert.Contains(lines, static line => line.Message == "line 5");
     }
+
+    [Fact]
+    public void Control_characters_do_not_reach_the_cluster_log()
+    {
+        var harness = new MachineHarness().Connect();
+
+        harness.Step(new MonitorClientInput.Logged(LogLevel.Warning, "cluster", "a\u001b[2J\nforged"));
+
+        Assert.Equal("a?[2J\n    forged", Assert.Single(harness.Sent.OfType<MLog>().Single().Entries).Message);
+    }
 }

@@ -70,4 +70,25 @@ public sealed class ReportBuilderTests
         Assert.Equal(("mds.m", "vm"), (one.Key.ToString(), one.Metadata["hostname"]));
         Assert.Empty(MetadataQuery.Read("osd", null, "nonsense"u8.ToArray()));
     }
+
+    [Fact]
+    public void Control_characters_in_health_checks_do_not_reach_the_monitors()
+    {
+        const string Text = "a\u001b[2J\r\n[ERR] FORGED";
+        var report = ReportBuilder.Build(
+            7,
+            ImmutableSortedDictionary<string, HealthCheck>.Empty.Add("MINE", new HealthCheck(HealthSeverity.Warning, Text, 1, [Text])),
+            new Dictionary<string, WireHealthCheck> { ["ALERT\a"] = new(WireSeverity.Warning, Text, [Text], 1) },
+            null,
+            new Dictionary<string, WireProgress>(),
+            Digest,
+            out _);
+
+        Assert.Equal(["ALERT?", "MINE"], report.HealthChecks.Checks.Keys);
+        Assert.All(report.HealthChecks.Checks.Values, static check =>
+        {
+            Assert.Equal("a?[2J??[ERR] FORGED", check.Summary);
+            Assert.Equal(["a?[2J\n    [ERR] FORGED"], check.Detail);
+        });
+    }
 }
