@@ -5,7 +5,7 @@ using MgrPlatform.Monitor.Tests.Harness;
 namespace MgrPlatform.Monitor.Tests.Daemon;
 
 /// <summary>
-/// <c>docs/operators/monitors.md</c> names the commands of a 16.2.15 monitor that ours lacks; the list was taken from one.
+/// <c>docs/monitors/differences.md</c> names the commands of a 16.2.15 monitor that ours lacks; the list was taken from one.
 /// </summary>
 public sealed partial class LeftOutCommandsTests
 {
@@ -44,8 +44,8 @@ public sealed partial class LeftOutCommandsTests
     }
 
     private static IEnumerable<string> Documented() =>
-        File.ReadLines(Path.Combine(AppContext.BaseDirectory, "commands", "monitors.md"))
-            .SkipWhile(static line => line != "## Commands that are left out")
+        File.ReadLines(Path.Combine(AppContext.BaseDirectory, "commands", "differences.md"))
+            .SkipWhile(static line => line != "## Unsupported commands")
             .Skip(1)
             .TakeWhile(static line => !line.StartsWith("## ", StringComparison.Ordinal))
             .Where(static line => line.StartsWith("| `", StringComparison.Ordinal))
