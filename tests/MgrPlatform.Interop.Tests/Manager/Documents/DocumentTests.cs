@@ -24,7 +24,7 @@ public sealed class DocumentTests
     [InlineData(CephRelease.Pacific)]
     [InlineData(CephRelease.Reef, Traits = ["matrix", "full"])]
     [InlineData(CephRelease.Tentacle, Traits = ["matrix", "full"])]
-    public async Task Every_document_is_what_ceph_mgr_gives_but_for_what_the_docs_list_and_all_of_that_is_so(CephRelease release)
+    public async Task Every_document_is_what_ceph_mgr_gives_but_for_what_the_table_lists_and_all_of_that_is_so(CephRelease release)
     {
         ClusterFixture.Need(release);
         using var theirs = new TheirModules(release);
@@ -56,11 +56,11 @@ public sealed class DocumentTests
         var known = KnownDifference.ReadAll();
         var unlisted = differences.Where(found => !known.Any(line => line.Covers(found.Name, found.Place)))
             .Select(static found => $"{found.Name}{found.Place}: {found.Example}");
-        Assert.True(!unlisted.Any(), $"differences that docs/operators/documents.md does not list:\n{string.Join('\n', unlisted)}");
+        Assert.True(!unlisted.Any(), $"differences that documents/differences.tsv does not list:\n{string.Join('\n', unlisted)}");
         var untrue = known.Where(line =>
             line.Releases.Contains(plan.Release) && !differences.Any(found => line.Covers(found.Name, found.Place)));
         Assert.True(
-            !untrue.Any(), $"docs/operators/documents.md lists what is no difference in {plan.Release}:\n{string.Join('\n', untrue)}");
+            !untrue.Any(), $"documents/differences.tsv has rows that do not differ in {plan.Release}:\n{string.Join('\n', untrue)}");
     }
 
     private static async Task<Dictionary<string, string>> AskAllAsync(RealCluster cluster)

@@ -3,7 +3,7 @@ using MgrPlatform.TestKit.Ceph;
 
 namespace MgrPlatform.Interop.Tests.Manager.Documents;
 
-/// <summary>A line of the tables in <c>docs/operators/documents.md</c>: where our documents may differ from ceph-mgr's, and why.</summary>
+/// <summary>A row of <c>tests/assets/documents/differences.tsv</c>: where mgrp's documents may differ from ceph-mgr's.</summary>
 /// <param name="Document">A name, or several with <c>*</c>.</param>
 /// <param name="Place">Within it, the same.</param>
 /// <param name="Releases">Where it is so always; empty when it only moves, so that two readings may be the same.</param>
@@ -11,10 +11,10 @@ internal sealed record KnownDifference(string Document, string Place, IReadOnlyL
 {
     public static IReadOnlyList<KnownDifference> ReadAll() =>
     [
-        .. File.ReadLines(Path.Combine(AppContext.BaseDirectory, "docs", "documents.md"))
-            .Where(static line => line.StartsWith("| `", StringComparison.Ordinal))
-            .Select(static line => line.Split('|', StringSplitOptions.TrimEntries))
-            .Select(static cells => new KnownDifference(cells[1].Trim('`'), cells[2].Trim('`'), ReleasesOf(cells[3]))),
+        .. File.ReadLines(Path.Combine(AppContext.BaseDirectory, "documents", "differences.tsv"))
+            .Where(static line => !line.StartsWith('#'))
+            .Select(static line => line.Split('\t'))
+            .Select(static cells => new KnownDifference(cells[0], cells[1], ReleasesOf(cells[2]))),
     ];
 
     public bool Covers(string document, string place) =>
@@ -23,7 +23,7 @@ internal sealed record KnownDifference(string Document, string Place, IReadOnlyL
 
     private static CephRelease[] ReleasesOf(string cell) => cell switch
     {
-        "moves" => [],
+        "varies" => [],
         "all" => Enum.GetValues<CephRelease>(),
         _ => [.. cell.Split(' ').Select(static release => Enum.Parse<CephRelease>(release))],
     };
