@@ -11,7 +11,7 @@ internal static class StoreFormat
 {
     /// <summary>
     /// Raised by each change that an older release would misread. 1 is what the first release wrote, without this table.
-    /// <c>docs/decisions/0011-formats-and-the-oldest-member.md</c> says what else such a change needs.
+    /// <c>docs/decisions/0011-store-formats-and-rolling-upgrades.md</c> says what else such a change needs.
     /// </summary>
     public const long Current = 2;
 
