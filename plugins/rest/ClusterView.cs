@@ -10,10 +10,18 @@ internal sealed class ClusterView(ModuleHost host)
 {
     /// <summary>A document's content; text inside a <c>{"json": "…"}</c> envelope is opened.</summary>
     /// <exception cref="ProblemException">503: the manager has not got it yet.</exception>
-    public async Task<JsonElement> GetAsync(string name, CancellationToken cancellationToken)
+    public async Task<JsonElement> GetAsync(string name, CancellationToken cancellationToken) =>
+        await FindAsync(name, cancellationToken) ?? throw new ProblemException(
+            StatusCodes.Status503ServiceUnavailable, $"the manager has not received '{name}' yet; retry in a few seconds");
+
+    /// <summary>Like <see cref="GetAsync"/>, but null when the manager does not have the document.</summary>
+    public async Task<JsonElement?> FindAsync(string name, CancellationToken cancellationToken)
     {
-        var document = await host.GetAsync(name, cancellationToken) ?? throw new ProblemException(
-            StatusCodes.Status503ServiceUnavailable, $"the manager has no {name} yet; try again in a moment");
+        if (await host.GetAsync(name, cancellationToken) is not { } document)
+        {
+            return null;
+        }
+
         return document.Root.ValueKind == JsonValueKind.Object && document.Root.TryGetProperty("json", out var text)
             && text.ValueKind == JsonValueKind.String && document.Root.GetPropertyCount() == 1
                 ? JsonElement.Parse(text.GetString()!)

@@ -10,7 +10,7 @@ internal sealed class CrushView(JsonElement crush)
 
     public JsonElement Rules => crush.GetProperty("rules");
 
-    public JsonElement? FindRule(int id)
+    public JsonElement? FindRule(long id)
     {
         foreach (var rule in Rules.EnumerateArray())
         {

@@ -1,8 +1,9 @@
 using System.Globalization;
+using System.Net;
 using System.Net.Sockets;
-using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk;
+using MgrPlatform.Plugins.Rest.Certificates;
 using MgrPlatform.Plugins.Rest.Commands;
 using MgrPlatform.Plugins.Rest.Events;
 using MgrPlatform.Plugins.Rest.History;
@@ -25,8 +26,13 @@ namespace MgrPlatform.Plugins.Rest;
 public sealed class RestModule : MgrModule
 {
     private const string PortKey = "port";
+
+    // A full API key acts with the manager's own cephx key, so only a caller with 'allow *' may grant or revoke access.
+    private const string Admin = "*";
+
     private static readonly TimeSpan BindLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan BindPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan IdleLimit = TimeSpan.FromSeconds(2);
 
     private readonly MapWatch _watch = new();
@@ -35,10 +41,11 @@ public sealed class RestModule : MgrModule
     private TaskCompletionSource _settingsChanged = NewSignal();
     private ApiKeyStore? _keys;
     private RequestLog? _requests;
+    private string _problem = "";
 
     /// <summary>The address to listen on.</summary>
     [ModuleOption(
-        Description = "Address to listen on; the default lets in nobody from outside this machine, :: listens everywhere",
+        Description = "IP address or host name to listen on; the default accepts only local clients, :: listens on all addresses",
         Type = "str", Localized = true)]
     public string ServerAddr { get; private set; } = "127.0.0.1";
 
@@ -48,53 +55,61 @@ public sealed class RestModule : MgrModule
 
     /// <summary>Whether another port will do when nobody has set one.</summary>
     [ModuleOption(
-        Description = "While server_port is not set: listen on the next free port when 8002 is taken, and keep to that. 'mgrp dev' sets it",
+        Description = "If server_port is not set and 8002 is in use, use the next free port and remember it; set by 'mgrp dev'",
         SeeAlso = ["server_port"])]
     public bool FindPort { get; private set; }
 
     /// <summary>HTTPS or plain HTTP.</summary>
-    [ModuleOption(Description = "Serve HTTPS; false serves plain HTTP, which shows keys to whoever can listen on the network")]
+    [ModuleOption(Description = "Serve HTTPS; false serves plain HTTP, which sends API keys unencrypted")]
     public bool Ssl { get; private set; } = true;
 
     /// <summary>The operator's certificate.</summary>
-    [ModuleOption(Description = "PEM file with the certificate; empty: one is generated", SeeAlso = ["key_file"])]
+    [ModuleOption(Description = "PEM file with the certificate chain; if empty, a self-signed one is generated", SeeAlso = ["key_file"])]
     public string CrtFile { get; private set; } = "";
 
     /// <summary>The operator's private key.</summary>
-    [ModuleOption(Description = "PEM file with the certificate's private key", SeeAlso = ["crt_file"])]
+    [ModuleOption(Description = "PEM file with the private key; if empty, the key is read from crt_file", SeeAlso = ["crt_file"])]
     public string KeyFile { get; private set; } = "";
 
     /// <summary>Whether requests need an API key.</summary>
-    [ModuleOption(Description = "Requests must bring a valid API key")]
+    [ModuleOption(Description = "Require a valid API key for every request")]
     public bool EnableAuth { get; private set; } = true;
+
+    /// <summary>Host names that are served while authentication is disabled.</summary>
+    [ModuleOption(
+        Description = "Additional host names to accept while enable_auth is false, separated by commas; * accepts all",
+        SeeAlso = ["enable_auth"])]
+    public string AllowedHosts { get; private set; } = "";
 
     private HistoryRecorder History => field ??= new HistoryRecorder(Host);
 
     private ApiKeyStore Keys => _keys ??= new ApiKeyStore(Host.Store, Host.Time);
 
     /// <summary>Switches the need for a key on or off.</summary>
-    [ModuleCommand("enable_auth", Description = "Ask for an API key with every request, or for none")]
+    [ModuleCommand("enable_auth", Permission = Admin, Description = "Enable or disable API key authentication")]
     public async Task<CommandReply> EnableAuthAsync([Argument(Choices = "true|false")] bool val, CancellationToken cancellationToken)
     {
         await Host.Options.SetAsync("enable_auth", val ? "true" : "false", cancellationToken);
         return CommandReply.Success(
-            "", val ? "every request needs a key" : "no request needs a key: whoever reaches the port can do everything");
+            "", val ? "authentication enabled" : "authentication disabled: anyone who can reach the port has full access");
     }
 
     /// <summary>Creates a key and shows it, once.</summary>
-    [ModuleCommand("auth_key_create", Description = "Create an API key; it is shown now and never again")]
+    [ModuleCommand("auth_key_create", Permission = Admin, Description = "Create an API key and print it once")]
     public Task<string> CreateKeyAsync(string keyName, CancellationToken cancellationToken, bool readOnly = false) =>
         Keys.CreateAsync(keyName, readOnly, cancellationToken);
 
     /// <summary>Deletes a key.</summary>
-    [ModuleCommand("auth_key_delete", Description = "Delete an API key")]
-    public async Task<CommandReply> DeleteKeyAsync(string keyName, CancellationToken cancellationToken) =>
-        await Keys.DeleteAsync(keyName, cancellationToken)
-            ? CommandReply.Success("", $"key '{keyName}' is deleted")
-            : CommandReply.Success("", $"there is no key '{keyName}'");
+    [ModuleCommand("auth_key_delete", Permission = Admin, Description = "Delete an API key")]
+    public async Task<CommandReply> DeleteKeyAsync(string keyName, CancellationToken cancellationToken)
+    {
+        var existed = await Keys.DeleteAsync(keyName, cancellationToken);
+        _events.CloseRevoked();
+        return CommandReply.Success("", existed ? $"deleted key '{keyName}'" : $"key '{keyName}' does not exist");
+    }
 
     /// <summary>Names of keys and since when they are there.</summary>
-    [ModuleCommand("auth_key_list", Description = "List the API keys: names and dates, never the keys")]
+    [ModuleCommand("auth_key_list", Description = "List the names and creation dates of the API keys")]
     public JsonObject ListKeys() => new(Keys.List().Select(key => KeyValuePair.Create<string, JsonNode?>(
         key.Name,
         Keys.IsReadOnly(key.Name)
@@ -118,6 +133,7 @@ public sealed class RestModule : MgrModule
     /// <inheritdoc/>
     protected override Task ConfigChangedAsync(CancellationToken cancellationToken)
     {
+        _events.CloseRevoked();
         Interlocked.Exchange(ref _settingsChanged, NewSignal()).TrySetResult();
         return Task.CompletedTask;
     }
@@ -140,38 +156,59 @@ public sealed class RestModule : MgrModule
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var requests = _requests ??= new RequestLog(Host, _watch);
+        var renewing = Task.CompletedTask;
         try
         {
-            using var certificate = await CertificateAsync(settings, cancellationToken);
-            await using var server = await BindAsync(settings, certificate, Routes(requests, ending.Token), changed, cancellationToken);
+            var address = await settings.ResolveAsync(cancellationToken);
+            var certificate = settings.Ssl ? new ServerCertificate(Host, settings, Log) : null;
+            if (certificate is not null)
+            {
+                await certificate.LoadAsync(cancellationToken);
+                renewing = certificate.FollowAsync(ending.Token);
+            }
+
+            var routes = Routes(requests, ending.Token);
+            await using var server = await BindAsync(settings, address, certificate, routes, changed, cancellationToken);
             if (server is not null)
             {
                 var uri = settings.Uri(server.Port);
+                _problem = "";
                 await KeepPortAsync(settings, server.Port, cancellationToken);
-                await Host.Health.SetAsync(AuthCheck(settings), cancellationToken);
+                await Host.Health.SetAsync(AuthCheck(address), cancellationToken);
                 await Host.SetServiceUriAsync("console", new Uri(uri, ConsoleFiles.Root), cancellationToken);
                 await Host.SetUriAsync(uri, cancellationToken);
                 Log.LogInformation("Listening on {Uri}", uri);
-                await UntilOtherSettingsAsync(settings, changed, cancellationToken);
+                await UntilOtherSettingsAsync(settings, address, changed, cancellationToken);
                 await ending.CancelAsync(); // Event streams end now, so that the server need not wait for them.
             }
         }
         catch (UnusableSettingsException unusable)
         {
-            Log.LogError("Not listening: {Reason}", unusable.Message);
-            await Host.Health.SetAsync(
-                [new ModuleHealthCheck("REST_NOT_LISTENING", $"module rest does not listen: {unusable.Message}")], cancellationToken);
-            await UntilOtherSettingsAsync(settings, changed, cancellationToken);
+            await ReportAsync(unusable.Message, cancellationToken);
+
+            // The cause may go away without a change of options: a certificate file appears, or the port becomes free.
+            await Task.WhenAny(changed, Task.Delay(RetryInterval, Host.Time, ending.Token));
         }
         finally
         {
             await ending.CancelAsync();
-            await requests.WhenIdleAsync().WaitAsync(IdleLimit, CancellationToken.None)
+            await Task.WhenAll(requests.WhenIdleAsync(), renewing).WaitAsync(IdleLimit, CancellationToken.None)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    private async Task UntilOtherSettingsAsync(ServerSettings settings, Task changed, CancellationToken cancellationToken)
+    private async Task ReportAsync(string problem, CancellationToken cancellationToken)
+    {
+        if (problem != _problem)
+        {
+            _problem = problem;
+            Log.LogError("Not listening: {Reason}", problem);
+            await Host.Health.SetAsync([new("REST_NOT_LISTENING", $"module rest is not listening: {problem}")], cancellationToken);
+        }
+    }
+
+    private async Task UntilOtherSettingsAsync(
+        ServerSettings settings, IPAddress address, Task changed, CancellationToken cancellationToken)
     {
         while (true)
         {
@@ -182,33 +219,20 @@ public sealed class RestModule : MgrModule
                 return;
             }
 
-            await Host.Health.SetAsync(AuthCheck(settings), cancellationToken);
+            await Host.Health.SetAsync(AuthCheck(address), cancellationToken);
         }
     }
 
-    private IEnumerable<ModuleHealthCheck> AuthCheck(ServerSettings settings) =>
-        EnableAuth || System.Net.IPAddress.IsLoopback(settings.Listen)
+    private IEnumerable<ModuleHealthCheck> AuthCheck(IPAddress address) =>
+        EnableAuth || IPAddress.IsLoopback(address)
             ? []
             : [new ModuleHealthCheck(
-                "REST_AUTH_DISABLED",
-                $"module rest lets anybody on {settings.Address} do everything; run: ceph tell mgr enable_auth true")];
-
-    private async Task<X509Certificate2?> CertificateAsync(ServerSettings settings, CancellationToken cancellationToken)
-    {
-        if (!settings.Ssl)
-        {
-            return null;
-        }
-
-        return settings.CertificateFile.Length > 0 || settings.KeyFile.Length > 0
-            ? ServerCertificate.FromFiles(settings.CertificateFile, settings.KeyFile)
-            : await ServerCertificate.FromStoreAsync(Host.Store, System.Net.Dns.GetHostName(), Host.Time, cancellationToken);
-    }
+                "REST_AUTH_DISABLED", $"module rest allows full access without an API key on {address}; run: ceph enable_auth true")];
 
     private List<RestRoute> Routes(RequestLog requests, CancellationToken stopping)
     {
         var cluster = new ClusterView(Host);
-        var shared = new RouteScope(cluster, requests, stopping);
+        var shared = new RouteScope(cluster, requests, new AuditLog(Host), stopping);
         var catalog = new CommandCatalog(Host, CephTarget.Mgr);
         List<RestRoute> routes =
         [
@@ -229,12 +253,14 @@ public sealed class RestModule : MgrModule
     /// </summary>
     private async Task<RestServer?> BindAsync(
         ServerSettings settings,
-        X509Certificate2? certificate,
+        IPAddress address,
+        ServerCertificate? certificate,
         IReadOnlyList<RestRoute> routes,
         Task changed,
         CancellationToken cancellationToken)
     {
-        var gatekeeper = new Gatekeeper(Keys, new FailureLimiter(Host.Time), () => EnableAuth);
+        var failures = new FailureLimiter(Host.Time, Log);
+        var gatekeeper = new Gatekeeper(Keys, failures, () => EnableAuth, () => $"{settings.Host},{AllowedHosts}");
         var console = new ConsoleFiles(Path.Combine(Host.Identity.PluginPath, "console"));
         var began = Host.Time.GetTimestamp();
         var ports = new PortChoice(settings, Host.Store.Get(PortKey));
@@ -243,7 +269,7 @@ public sealed class RestModule : MgrModule
             try
             {
                 return await RestServer.StartAsync(
-                    settings with { Port = ports.Current }, certificate, routes, gatekeeper, Log, console, cancellationToken);
+                    new IPEndPoint(address, ports.Current), certificate, routes, gatekeeper, Log, console, cancellationToken);
             }
             catch (Exception error) when (error is IOException or SocketException)
             {
@@ -257,8 +283,8 @@ public sealed class RestModule : MgrModule
                 {
                     throw new UnusableSettingsException(string.Create(
                         CultureInfo.InvariantCulture,
-                        $"{settings.Address} port {ports.Current}: "
-                            + $"{Reason(error)}; choose another with 'ceph config set mgr mgr/rest/server_port PORT', or server_addr"));
+                        $"cannot listen on {settings.Address} port {ports.Current}: "
+                            + $"{Reason(error)}; change mgr/rest/server_port or mgr/rest/server_addr with 'ceph config set'"));
                 }
             }
 

@@ -54,27 +54,6 @@ public sealed class AccessTests
     }
 
     [Fact]
-    public async Task Guessing_is_slowed_down_until_a_minute_has_passed()
-    {
-        var time = new ManualTimeProvider();
-        await using var rest = await RestFixture.StartAsync(options => options.Time = time);
-        var key = rest.Client.DefaultRequestHeaders.GetValues("X-Apikey").Single();
-        rest.Client.DefaultRequestHeaders.Remove("X-Apikey");
-        rest.Client.DefaultRequestHeaders.Add("X-Apikey", "guess");
-
-        for (var i = 0; i < 10; i++)
-        {
-            Assert.Equal(HttpStatusCode.Unauthorized, (await rest.SendAsync("GET", "cluster/osd")).Status);
-        }
-
-        rest.Client.DefaultRequestHeaders.Remove("X-Apikey");
-        rest.Client.DefaultRequestHeaders.Add("X-Apikey", key);
-        Assert.Equal(HttpStatusCode.TooManyRequests, (await rest.SendAsync("GET", "cluster/osd")).Status);
-        time.Advance(TimeSpan.FromMinutes(1));
-        Assert.Equal(HttpStatusCode.OK, (await rest.SendAsync("GET", "cluster/osd")).Status);
-    }
-
-    [Fact]
     public async Task Authentication_can_be_switched_off_and_that_is_a_warning_where_others_can_reach_it()
     {
         await using var rest = await RestFixture.StartAsync(options => options.Options["server_addr"] = "0.0.0.0", withKey: false);

@@ -85,20 +85,20 @@ public sealed class ChangeTests
     }
 
     [Theory]
-    [InlineData("POST", "cluster/pool", """{"name": "data", "pg_num": 8}""", 409, "there is a pool 'data' already")]
+    [InlineData("POST", "cluster/pool", """{"name": "data", "pg_num": 8}""", 409, "pool 'data' already exists")]
     [InlineData("POST", "cluster/pool", """{"pg_num": 8}""", 400, "name is missing")]
-    [InlineData("POST", "cluster/pool", """{"name": "x", "pg_num": "8"}""", 400, "pg_num must be a whole number")]
+    [InlineData("POST", "cluster/pool", """{"name": "x", "pg_num": "8"}""", 400, "pg_num must be an integer")]
     [InlineData(
         "POST", "cluster/pool", """{"name": "x", "pg_num": 8, "colour": 1}""", 400,
-        "'colour' cannot be set here; possible: name, size, min_size, pg_num, "
+        "'colour' is not a valid field; valid fields: name, size, min_size, pg_num, "
         + "pgp_num, crush_ruleset, hashpspool, quota_max_objects, quota_max_bytes")]
-    [InlineData("PATCH", "cluster/pool/2", """{"pg_num": 16}""", 400, "pg_num cannot shrink here: pool data has 32")]
+    [InlineData("PATCH", "cluster/pool/2", """{"pg_num": 16}""", 400, "this route cannot decrease pg_num: pool data has 32")]
     [InlineData("PATCH", "cluster/pool/2", """{"pgp_num": 64}""", 400, "pgp_num must be from 1 to pg_num (32)")]
     [InlineData(
-        "PATCH", "cluster/osd/0", """{"up": true}""", 400, "up can only be set to false: an OSD comes up by itself when its daemon runs")]
+        "PATCH", "cluster/osd/0", """{"up": true}""", 400, "up can only be set to false: start the OSD's daemon to bring it up")]
     [InlineData("PATCH", "cluster/osd/0", """[1]""", 400, "the body must be a JSON object: {\"name\": value}")]
     [InlineData("POST", "cluster/osd/1/command/scrub", "{}", 403, "osd.1 is down; it cannot scrub now")]
-    [InlineData("POST", "cluster/osd/0/command/dance", "{}", 404, "OSDs have no command 'dance'; there are: scrub, deep_scrub, repair")]
+    [InlineData("POST", "cluster/osd/0/command/dance", "{}", 404, "unknown OSD command 'dance'; valid commands: scrub, deep_scrub, repair")]
     public async Task A_change_that_cannot_be_is_refused_before_anything_is_sent(
         string method, string path, string body, int status, string detail)
     {

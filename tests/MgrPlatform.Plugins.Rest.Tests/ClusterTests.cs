@@ -88,12 +88,12 @@ public sealed class ClusterTests
     }
 
     [Theory]
-    [InlineData("GET", "cluster/pool/9", 404, "there is no pool 9")]
-    [InlineData("GET", "cluster/server/node9", 404, "no daemon has reported from a machine 'node9'")]
-    [InlineData("GET", "cluster/sync_object/health", 503, "the manager has no health yet; try again in a moment")]
-    [InlineData("GET", "request?state=odd", 400, "state 'odd' does not exist; use complete or submitted")]
-    [InlineData("GET", "nowhere", 404, "there is no /api/v2/nowhere; /api/v2/openapi.json lists what there is")]
-    [InlineData("DELETE", "cluster/mon", 405, "DELETE is not possible here; allowed: GET")]
+    [InlineData("GET", "cluster/pool/9", 404, "no pool has the ID 9")]
+    [InlineData("GET", "cluster/server/node9", 404, "no daemon has reported from host 'node9'")]
+    [InlineData("GET", "cluster/sync_object/health", 503, "the manager has not received 'health' yet; retry in a few seconds")]
+    [InlineData("GET", "request?state=odd", 400, "invalid state 'odd'; use complete or submitted")]
+    [InlineData("GET", "nowhere", 404, "path /api/v2/nowhere not found; see /api/v2/openapi.json for all paths")]
+    [InlineData("DELETE", "cluster/mon", 405, "DELETE is not allowed for this path; allowed methods: GET, HEAD")]
     public async Task An_error_is_problem_JSON_with_a_sentence(string method, string path, int status, string detail)
     {
         await using var rest = await RestFixture.StartAsync();

@@ -37,7 +37,7 @@ public sealed class CommandTests
         var (failed, problem) = await rest.SendAsync(
             "POST", "command/webhook/add", """{"url": "http://x", "tries": 3, "tags": ["a", "b"]}""");
 
-        Assert.Equal((HttpStatusCode.MethodNotAllowed, "'webhook add' changes something: use POST"), (refused, (string?)why!["detail"]));
+        Assert.Equal((HttpStatusCode.MethodNotAllowed, "'webhook add' is not read-only; use POST"), (refused, (string?)why!["detail"]));
         Assert.Equal(
             (HttpStatusCode.ServiceUnavailable, -11, "module webhook is restarting"),
             (failed, (int)problem!["errno"]!, (string?)problem["detail"]));

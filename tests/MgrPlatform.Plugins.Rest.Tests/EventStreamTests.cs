@@ -1,3 +1,4 @@
+using System.Net;
 using MgrPlatform.Plugins.Rest.Events;
 using MgrPlatform.Plugins.Rest.Keys;
 using MgrPlatform.Plugins.Rest.Server;
@@ -23,10 +24,10 @@ public sealed class EventStreamTests
             },
         };
         await using var server = await RestServer.StartAsync(
-            new ServerSettings("127.0.0.1", 0, FindsPort: false, Ssl: false, "", ""),
+            new IPEndPoint(IPAddress.Loopback, 0),
             certificate: null,
             [stoppedInItsFirstWrite],
-            new Gatekeeper(keys: null!, new FailureLimiter(time), isEnabled: static () => false),
+            new Gatekeeper(keys: null!, new FailureLimiter(time, NullLogger.Instance), isEnabled: static () => false, static () => ""),
             NullLogger.Instance,
             new ConsoleFiles(""),
             cancellationToken);

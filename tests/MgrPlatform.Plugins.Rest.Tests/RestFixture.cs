@@ -12,6 +12,8 @@ internal sealed class RestFixture : IAsyncDisposable
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
+    private readonly List<HttpClient> _clients = [];
+
     private RestFixture(TestHost<RestModule> host, HttpClient client)
     {
         Host = host;
@@ -54,6 +56,28 @@ internal sealed class RestFixture : IAsyncDisposable
         return new RestFixture(host, client);
     }
 
+    /// <summary>Creates a key and returns a client that sends it.</summary>
+    public async Task<HttpClient> NewKeyAsync(string name, bool isReadOnly = false)
+    {
+        var key = await Host.CommandAsync("auth_key_create", new JsonObject { ["key_name"] = name, ["read_only"] = isReadOnly });
+        return ClientWith($"{name}:{key.Output}");
+    }
+
+    /// <summary>A client that sends this bearer token. The fixture disposes it.</summary>
+    public HttpClient ClientWith(string token)
+    {
+        var client = new HttpClient { BaseAddress = new Uri(Client.BaseAddress!, "/api/v2/"), Timeout = Limit };
+        client.DefaultRequestHeaders.Add("Authorization", $"Bearer {token}");
+        _clients.Add(client);
+        return client;
+    }
+
+    public static async Task<HttpStatusCode> StatusAsync(HttpClient client, string path)
+    {
+        using var response = await client.GetAsync(path, HttpCompletionOption.ResponseHeadersRead, TestContext.Current.CancellationToken);
+        return response.StatusCode;
+    }
+
     public async Task<JsonNode> GetAsync(string path)
     {
         var (status, body) = await SendAsync("GET", path);
@@ -94,6 +118,7 @@ internal sealed class RestFixture : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         Client.Dispose();
+        _clients.ForEach(static client => client.Dispose());
         await Host.DisposeAsync();
     }
 }

@@ -49,7 +49,7 @@ internal static class SmallCluster
     public const string Commands =
         """
         {"cmd000": {"sig": ["fs", "status", {"name": "fs", "type": "CephString", "req": false}], "help": "Show the status of a filesystem",
-                    "module": "mgr", "perm": "r", "flags": 8},
+                    "module": "mgr", "perm": "r", "flags": 8, "manifest": true},
          "cmd001": {"sig": ["webhook", "add", {"name": "url", "type": "CephString"}, {"name": "tries", "type": "CephInt", "range": "1|9", "req": false},
                     {"name": "tags", "type": "CephString", "n": "N", "req": false}], "help": "Add a URL", "module": "mgr", "perm": "rw", "flags": 8}}
         """;

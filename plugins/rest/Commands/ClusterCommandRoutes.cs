@@ -14,14 +14,15 @@ internal static class ClusterCommandRoutes
     public static IEnumerable<RestRoute> Of(CommandCatalog modules, ModuleHost host)
     {
         var monitors = new CommandCatalog(host, CephTarget.Mon);
-        yield return new RestRoute("GET", Root, "All commands of the cluster; with ?prefix= runs one that only reads", context =>
+        yield return new RestRoute("GET", Root, "List all cluster commands, or run the read-only command given by ?prefix=", context =>
             context.Request.Query.ContainsKey("prefix") ? RunAsync(context) : ListAsync(context))
         {
-            Query = new Dictionary<string, string> { ["prefix"] = "the words of a command to run; its arguments are further parameters" },
+            Query = new Dictionary<string, string> { ["prefix"] = "command to run; pass its arguments as further parameters" },
         };
-        yield return new RestRoute("POST", Root, "Run any command; its words and its arguments are the body", RunAsync)
+        yield return new RestRoute("POST", Root, "Run a cluster command; the body holds its prefix and arguments", RunAsync)
         {
-            Body = Schemas.Object(["prefix"], ("prefix", "string", "the command's words"), ("inbuf", "string", "what -i would pass")),
+            Body = Schemas.Object(
+                ["prefix"], ("prefix", "string", "the command without arguments"), ("inbuf", "string", "input data, as with 'ceph -i'")),
         };
 
         async Task ListAsync(HttpContext context)
@@ -44,7 +45,7 @@ internal static class ClusterCommandRoutes
             var command = await catalog.FindAsync(prefix, context.RequestAborted);
             return command.ReachesKeys
                 ? throw new ProblemException(
-                    StatusCodes.Status403Forbidden, $"'{prefix}' reaches the cluster's own keys: run it in a shell")
+                    StatusCodes.Status403Forbidden, $"'{prefix}' gives access to cephx keys or stored secrets; run it with the ceph CLI")
                 : (target, command);
         });
     }

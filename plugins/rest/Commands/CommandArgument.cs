@@ -30,7 +30,9 @@ internal sealed record CommandArgument(string Name, string Type, bool IsRequired
     public JsonNode Convert(JsonNode given)
     {
         List<JsonNode> values = [.. (given as JsonArray ?? [given.DeepClone()]).Select(value => ConvertOne($"{value}"))];
-        return IsList ? new JsonArray([.. values]) : values is [var one] ? one : throw ProblemException.BadRequest($"{Name} is no list");
+        return IsList ? new JsonArray([.. values])
+            : values is [var one] ? one
+            : throw ProblemException.BadRequest($"{Name} takes exactly one value");
     }
 
     /// <summary>Its JSON schema.</summary>
@@ -75,7 +77,8 @@ internal sealed record CommandArgument(string Name, string Type, bool IsRequired
             _ when Choices.Count > 0 => Choices.Contains(text) ? text : null,
             _ => Letters.Length == 0 || Regex.IsMatch(text, $@"\A{Letters}*\z", RegexOptions.NonBacktracking) ? text : null,
         };
-        return value
-            ?? throw ProblemException.BadRequest($"{Name}: '{text}' is no {Type} {Range}{Letters}{string.Join('|', Choices)}".Trim());
+        var allowed = $"{Range}{Letters}{string.Join('|', Choices)}";
+        return value ?? throw ProblemException.BadRequest(
+            $"invalid value '{text}' for {Name}; expected {Type}{(allowed.Length > 0 ? $" in {allowed}" : "")}");
     }
 }

@@ -20,7 +20,7 @@ internal sealed class CommandCatalog(ModuleHost host, CephTarget target)
         if (!reply.IsSuccess)
         {
             throw new ProblemException(
-                HttpStatus.OfErrno(reply.Code), $"the manager did not list its commands: {reply.Status}", reply.Code);
+                HttpStatus.OfErrno(reply.Code), $"cannot list the {target.Type} commands: {reply.Status}", reply.Code);
         }
 
         var list = ImmutableSortedDictionary.CreateBuilder<string, CommandDescription>(StringComparer.Ordinal);
@@ -49,6 +49,6 @@ internal sealed class CommandCatalog(ModuleHost host, CephTarget target)
 
         await ListAsync(cancellationToken);
         return _known.TryGetValue(prefix, out known) ? known : throw ProblemException.NotFound(
-            $"there is no command '{prefix}'; GET /api/v2/command lists all of them");
+            $"unknown command '{prefix}'; GET /api/v2/cluster/command lists all commands");
     }
 }

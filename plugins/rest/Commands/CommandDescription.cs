@@ -1,10 +1,9 @@
 using System.Text.Json;
-using System.Text.RegularExpressions;
 
 namespace MgrPlatform.Plugins.Rest.Commands;
 
 /// <summary>A command as Ceph describes it.</summary>
-internal sealed partial record CommandDescription(string Prefix, IReadOnlyList<CommandArgument> Arguments, string Help, string Permission)
+internal sealed record CommandDescription(string Prefix, IReadOnlyList<CommandArgument> Arguments, string Help, string Permission)
 {
     /// <summary>True when it changes nothing, so that a GET may run it.</summary>
     public bool IsReadOnly => !Permission.Contains('w', StringComparison.Ordinal) && !Permission.Contains('x', StringComparison.Ordinal);
@@ -20,8 +19,8 @@ internal sealed partial record CommandDescription(string Prefix, IReadOnlyList<C
     /// </summary>
     public bool ReachesKeys => Service is "auth" or "config-key" || Prefix is "osd new" or "fs authorize";
 
-    /// <summary>Ceph lets some commands that show a secret, or may, pass for reading.</summary>
-    public bool MayShowSecrets => Secret().IsMatch(Prefix);
+    /// <summary>It belongs to a module with a manifest. Only the manager reports this, not the monitors.</summary>
+    public bool HasManifest { get; private init; }
 
     public static CommandDescription Read(JsonElement description)
     {
@@ -46,9 +45,7 @@ internal sealed partial record CommandDescription(string Prefix, IReadOnlyList<C
         {
             IsRetired = description.TryGetProperty("flags", out var flags) && (flags.GetInt32() & (2 | 32)) != 0,
             Service = description.TryGetProperty("module", out var service) ? service.GetString() : null,
+            HasManifest = description.TryGetProperty("manifest", out var manifest) && manifest.ValueKind == JsonValueKind.True,
         };
     }
-
-    [GeneratedRegex(@"key|pass|secret|token|cred|cert|auth|user|config|export|spec|^orch ls|^smb|^log last|^report")]
-    private static partial Regex Secret();
 }

@@ -17,7 +17,7 @@ internal static class CommandRoutes
     public static IEnumerable<RestRoute> Of(CommandCatalog catalog, ModuleHost host)
     {
         yield return new RestRoute(
-            "GET", Root, "All commands of the manager's modules; with ?prefix= runs one that only reads", async context =>
+            "GET", Root, "List the commands of the manager and its modules, or run the read-only one given by ?prefix=", async context =>
         {
             if (context.Request.Query["prefix"].ToString() is { Length: > 0 } prefix)
             {
@@ -29,18 +29,18 @@ internal static class CommandRoutes
             await Responses.WriteAsync(context, new JsonArray([.. commands.Select(ToJson)]));
         })
         {
-            Query = new Dictionary<string, string> { ["prefix"] = "the words of a command to run; its arguments are further parameters" },
+            Query = new Dictionary<string, string> { ["prefix"] = "command to run; pass its arguments as further parameters" },
         };
-        yield return new RestRoute("POST", Root, "Run a command; its words are \"prefix\" in the body, or in the query", async context =>
+        yield return new RestRoute("POST", Root, "Run the manager or module command named by 'prefix'", async context =>
             await RunAsync(catalog, host, context, context.Request.Query["prefix"].ToString()))
         {
-            Body = Schemas.Object([], ("prefix", "string", "the command's words")),
+            Body = Schemas.Object([], ("prefix", "string", "the command without arguments")),
         };
         foreach (var method in (string[])["GET", "POST"])
         {
             yield return new RestRoute(
                 method, Root + "/{**words}",
-                method == "GET" ? "Run a command that only reads" : "Run a command; its arguments are the body",
+                method == "GET" ? "Run a read-only command" : "Run a command; the body holds its arguments",
                 async context =>
                     await RunAsync(catalog, host, context, ((string)context.GetRouteValue("words")!).Trim('/').Replace('/', ' ')));
         }
@@ -52,6 +52,7 @@ internal static class CommandRoutes
         ["path"] = $"{Root}/{command.Prefix.Replace(' ', '/')}",
         ["help"] = command.Help,
         ["perm"] = command.Permission,
+        ["needs_full_key"] = !ReadOnlyAccess.Allows(command),
         ["arguments"] = new JsonArray([.. command.Arguments.Select(static argument => (JsonNode)new JsonObject
         {
             ["name"] = argument.Name, ["type"] = argument.Type, ["required"] = argument.IsRequired, ["schema"] = argument.Schema(),
@@ -66,20 +67,20 @@ internal static class CommandRoutes
         ModuleHost host, HttpContext context, string prefix, Func<string, Task<(CephTarget, CommandDescription)>> find)
     {
         var isPost = HttpMethods.IsPost(context.Request.Method);
-        var map = isPost ? await Responses.ReadObjectAsync(context) : [];
+        var map = isPost ? await RequestBody.ReadObjectAsync(context) : [];
         prefix = prefix.Length > 0 ? prefix : map.Text("prefix") ?? throw ProblemException.BadRequest(
-            "say which command: {\"prefix\": \"fs status\"}, or POST /api/v2/command/fs/status");
+            "no command given; send {\"prefix\": \"fs status\"}, or POST /api/v2/command/fs/status");
         var (target, command) = await find(prefix);
         if (!isPost && !command.IsReadOnly)
         {
             context.Response.Headers.Allow = "POST";
-            throw new ProblemException(StatusCodes.Status405MethodNotAllowed, $"'{prefix}' changes something: use POST");
+            throw new ProblemException(StatusCodes.Status405MethodNotAllowed, $"'{prefix}' is not read-only; use POST");
         }
 
-        var caller = Caller.Of(context);
-        if (command.MayShowSecrets)
+        var needsFullKey = !ReadOnlyAccess.Allows(command);
+        if (needsFullKey)
         {
-            caller.RequireFullKey($"'{prefix}'");
+            Caller.Of(context).RequireFullKey($"'{prefix}'");
         }
 
         AddQuery(map, command, context.Request.Query);
@@ -88,10 +89,10 @@ internal static class CommandRoutes
             map[argument.Name] = argument.Convert(map[argument.Name] ?? throw ProblemException.BadRequest($"{argument.Name} is missing"));
         }
 
-        if (!command.IsReadOnly)
+        // Not only what is declared as writing: some of Ceph's reading commands make changes.
+        if (needsFullKey)
         {
-            await host.ClusterLogAsync(
-                ClusterLogLevel.Info, $"rest: key '{caller.Name}' sends '{prefix}'", context.RequestAborted, "audit");
+            await new AuditLog(host).RecordAsync(context, prefix);
         }
 
         map["prefix"] = prefix;

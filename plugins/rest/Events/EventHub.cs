@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MgrPlatform.Plugins.Rest.Keys;
 using MgrPlatform.PluginSdk;
 using Microsoft.AspNetCore.Http;
 
@@ -9,6 +10,8 @@ namespace MgrPlatform.Plugins.Rest.Events;
 internal sealed class EventHub
 {
     private const int MaxListeners = 64;
+    private const int MaxReadOnly = 48;
+    private const int MaxPerKey = 16;
     private const int MaxWaiting = 256;
 
     private readonly Lock _gate = new();
@@ -16,19 +19,41 @@ internal sealed class EventHub
     private long _lastId;
 
     /// <summary>A listener; dispose it when the client has left.</summary>
-    public EventListener Listen()
+    /// <param name="types">The types of events to send; empty for all.</param>
+    public EventListener Listen(Caller caller, IReadOnlySet<string> types)
     {
         lock (_gate)
         {
-            if (_listeners.Count >= MaxListeners)
+            if (caller.Name.Length > 0 && _listeners.Count(listener => listener.Caller.Name == caller.Name) >= MaxPerKey)
             {
                 throw new ProblemException(
-                    StatusCodes.Status503ServiceUnavailable, $"{MaxListeners} clients listen to events already, which is the limit");
+                    StatusCodes.Status429TooManyRequests,
+                    $"key '{caller.Name}' has reached the limit of {MaxPerKey} event streams; close one or use another key");
             }
 
-            var listener = new EventListener(MaxWaiting, Forget);
-            _listeners.Add(listener);
-            return listener;
+            var readOnly = _listeners.Count(static listener => listener.Caller.IsReadOnly);
+            if (_listeners.Count >= MaxListeners || (caller.IsReadOnly && readOnly >= MaxReadOnly))
+            {
+                throw new ProblemException(
+                    StatusCodes.Status503ServiceUnavailable,
+                    $"too many event streams (the limit is {MaxListeners}, of which {MaxReadOnly} for read-only keys); retry later");
+            }
+
+            var added = new EventListener(caller, types, MaxWaiting, Forget);
+            _listeners.Add(added);
+            return added;
+        }
+    }
+
+    /// <summary>Ends the streams of callers that have lost access.</summary>
+    public void CloseRevoked()
+    {
+        lock (_gate)
+        {
+            foreach (var listener in _listeners.Where(static listener => !listener.Caller.IsValid()).ToList())
+            {
+                listener.Dispose();
+            }
         }
     }
 
@@ -50,7 +75,7 @@ internal sealed class EventHub
             var text = $"id: {++_lastId}\nevent: {notification.Type}\ndata: {data.ToJsonString()}\n\n";
             foreach (var listener in _listeners)
             {
-                listener.Offer(text);
+                listener.Offer(notification.Type, text);
             }
         }
     }

@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using MgrPlatform.Plugins.Rest.Keys;
 
 namespace MgrPlatform.Plugins.Rest.Events;
 
@@ -6,26 +7,41 @@ namespace MgrPlatform.Plugins.Rest.Events;
 internal sealed class EventListener : IDisposable
 {
     private readonly Channel<string> _events;
+    private readonly IReadOnlySet<string> _types;
     private readonly Action<EventListener> _forget;
     private long _dropped;
 
-    public EventListener(int maxWaiting, Action<EventListener> forget)
+    /// <param name="types">The types of events that the client wants; empty for all.</param>
+    public EventListener(Caller caller, IReadOnlySet<string> types, int maxWaiting, Action<EventListener> forget)
     {
-        _forget = forget;
+        (Caller, _types, _forget) = (caller, types, forget);
         var options = new BoundedChannelOptions(maxWaiting) { SingleReader = true, FullMode = BoundedChannelFullMode.DropOldest };
         _events = Channel.CreateBounded<string>(options, _ => Interlocked.Increment(ref _dropped));
     }
 
-    public void Offer(string text) => _events.Writer.TryWrite(text);
+    public Caller Caller { get; }
 
-    /// <summary>Waits until there is something to send; false when the time is over first.</summary>
+    /// <summary>False once the caller has lost access.</summary>
+    public bool IsOpen => !_events.Reader.Completion.IsCompleted && Caller.IsValid();
+
+    public void Offer(string type, string text)
+    {
+        if (_types.Count == 0 || _types.Contains(type))
+        {
+            _events.Writer.TryWrite(text);
+        }
+    }
+
+    /// <summary>Waits until there is something to send; false when the time is over first, or the listener is disposed.</summary>
     public async Task<bool> WaitAsync(TimeSpan limit, TimeProvider time, CancellationToken cancellationToken)
     {
+        using var timeout = new CancellationTokenSource(limit, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            return await _events.Reader.WaitToReadAsync(cancellationToken).AsTask().WaitAsync(limit, time, cancellationToken);
+            return await _events.Reader.WaitToReadAsync(either.Token);
         }
-        catch (TimeoutException)
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             return false;
         }
@@ -42,5 +58,9 @@ internal sealed class EventListener : IDisposable
         return _events.Reader.TryRead(out text!);
     }
 
-    public void Dispose() => _forget(this);
+    public void Dispose()
+    {
+        _events.Writer.TryComplete();
+        _forget(this);
+    }
 }

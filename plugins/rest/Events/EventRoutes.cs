@@ -6,48 +6,53 @@ using Microsoft.AspNetCore.Http;
 
 namespace MgrPlatform.Plugins.Rest.Events;
 
-/// <summary>What happens in the cluster, as server-sent events.</summary>
+/// <summary>Cluster changes as server-sent events.</summary>
 internal static class EventRoutes
 {
+    private const string ContentType = "text/event-stream";
+
     private static readonly TimeSpan SignOfLife = TimeSpan.FromSeconds(15);
 
     public static IEnumerable<RestRoute> Of(EventHub hub, TimeProvider time, CancellationToken stopping)
     {
-        yield return new RestRoute("GET", RouteScope.Root + "/events", "What happens in the cluster, as server-sent events", context =>
+        yield return new RestRoute("GET", RouteScope.Root + "/events", "Cluster changes as server-sent events", context =>
             StreamAsync(hub, context, time, stopping))
         {
-            Query = new Dictionary<string, string> { ["type"] = "only events of this type; may be repeated: osd_map, health, clog …" },
+            ContentType = ContentType,
+            Query = new Dictionary<string, string> { ["type"] = "event type to send, such as health or clog; may be repeated" },
         };
     }
 
     private static async Task StreamAsync(EventHub hub, HttpContext context, TimeProvider time, CancellationToken stopping)
     {
-        var prefixes = context.Request.Query["type"].Select(static type => $"event: {type}\n").Append("event: dropped\n").ToList();
-        if (prefixes.Count == 1 || prefixes.Any(static prefix => prefix.Contains("clog", StringComparison.Ordinal)))
+        var caller = Caller.Of(context);
+        var types = context.Request.Query["type"].OfType<string>().ToHashSet(StringComparer.Ordinal);
+        if (types.Count == 0 || !types.All(ReadOnlyAccess.AllowsEvent))
         {
-            Caller.Of(context).RequireFullKey("the cluster's log, which ?type= can leave out,");
+            caller.RequireFullKey("a stream that may include the cluster log (use ?type= to select other events)");
         }
 
-        using var listener = hub.Listen();
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, stopping);
-        context.Response.ContentType = "text/event-stream";
+        context.Response.ContentType = ContentType;
         context.Response.Headers.CacheControl = "no-store";
+        if (HttpMethods.IsHead(context.Request.Method))
+        {
+            return;
+        }
+
+        using var listener = hub.Listen(caller, types);
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, stopping);
         try
         {
             await WriteAsync(context, ": listening\n\n");
-            while (!ending.IsCancellationRequested)
+            while (listener.IsOpen && !ending.IsCancellationRequested)
             {
-                if (!await listener.WaitAsync(SignOfLife, time, ending.Token))
+                if (listener.TryTake(out var text))
+                {
+                    await WriteAsync(context, text);
+                }
+                else if (!await listener.WaitAsync(SignOfLife, time, ending.Token) && listener.IsOpen)
                 {
                     await WriteAsync(context, ": still here\n\n");
-                }
-
-                while (listener.TryTake(out var text))
-                {
-                    if (prefixes.Count == 1 || prefixes.Any(prefix => text.Contains(prefix, StringComparison.Ordinal)))
-                    {
-                        await WriteAsync(context, text);
-                    }
                 }
             }
         }

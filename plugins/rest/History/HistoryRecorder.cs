@@ -40,7 +40,7 @@ internal sealed class HistoryRecorder(ModuleHost host)
             }
             catch (Exception error) when (error is not OperationCanceledException)
             {
-                log.LogWarning("A point of the console's plots is missing: {Reason}", error.Message);
+                log.LogWarning("Cannot record a sample for the console's charts: {Reason}", error.Message);
             }
         }
     }

@@ -11,18 +11,23 @@ namespace MgrPlatform.Plugins.Rest.Keys;
 /// <summary>The API keys: created and shown once, stored as hashes in the module's key-value store.</summary>
 internal sealed class ApiKeyStore(ModuleStore store, TimeProvider time)
 {
+    public const int MaxNameLength = 64;
+
     private const string Prefix = "keys/";
 
     // Apart from the others: a version that knows no such keys must not take them for full ones.
     private const string ReadOnlyPrefix = "read-only-keys/";
     private const int MaxKeys = 1000;
-    private const int MaxNameLength = 64;
-    private const int MaxRemembered = 256;
 
     private static readonly KeyHash NobodysHash = KeyHash.Of("nobody");
 
     private readonly byte[] _sessionKey = RandomNumberGenerator.GetBytes(32);
-    private readonly ConcurrentDictionary<string, string> _recognised = new(StringComparer.Ordinal);
+
+    // By key name. Verifying costs milliseconds, so a verified key is recognized by its mark while its record stays the same.
+    private readonly ConcurrentDictionary<string, (string Mark, string Record)> _verified = new(StringComparer.Ordinal);
+
+    public static bool IsName(string name) => name.Length is > 0 and <= MaxNameLength
+        && name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.' or '@');
 
     public IEnumerable<(string Name, string Created)> List() => store.WithPrefix(Prefix).Concat(store.WithPrefix(ReadOnlyPrefix))
         .Select(static pair => (pair.Key.Split('/')[1], (string?)JsonNode.Parse(pair.Value)?["created"] ?? ""));
@@ -32,25 +37,24 @@ internal sealed class ApiKeyStore(ModuleStore store, TimeProvider time)
     /// <summary>Creates a key. This is the only time that anybody sees it.</summary>
     public async Task<string> CreateAsync(string name, bool isReadOnly, CancellationToken cancellationToken)
     {
-        if (name.Length is 0 or > MaxNameLength
-            || !name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.' or '@'))
+        if (!IsName(name))
         {
             throw new CommandException(
-                ErrorCode.Invalid, $"'{name}' cannot be a key's name: use 1 to {MaxNameLength} letters, digits, '-', '_', '.' or '@'");
+                ErrorCode.Invalid, $"invalid key name '{name}'; use 1 to {MaxNameLength} letters, digits, '-', '_', '.' or '@'");
         }
 
         if (store.Get(PlaceOf(name)) is not null)
         {
             throw new CommandException(
                 ErrorCode.Exists,
-                $"there is a key '{name}' already, and keys are shown only once; "
-                    + $"to replace it: auth_key_delete {name}, then create it again");
+                $"key '{name}' already exists and cannot be shown again; "
+                    + $"to replace it, run 'ceph auth_key_delete {name}' and create it again");
         }
 
         if (List().Count() >= MaxKeys)
         {
             throw new CommandException(
-                ErrorCode.TryAgain, $"there are {MaxKeys} keys already, which is the limit; delete one that is not used");
+                ErrorCode.TryAgain, $"the limit of {MaxKeys} API keys is reached; delete an unused key");
         }
 
         var key = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(32));
@@ -74,39 +78,30 @@ internal sealed class ApiKeyStore(ModuleStore store, TimeProvider time)
         }
 
         await store.RemoveAsync(PlaceOf(name), cancellationToken);
-        _recognised.Clear();
+        _verified.TryRemove(name, out _);
         return true;
     }
 
-    /// <summary>Tells whether the key is the name's. An unknown name takes as long as a wrong key.</summary>
-    public bool IsValid(string name, string key)
+    /// <summary>Identifies a name and a key without revealing them. It is cheap, and valid only in this process.</summary>
+    public string Mark(string name, string key) =>
+        Convert.ToHexString(HMACSHA256.HashData(_sessionKey, Encoding.UTF8.GetBytes($"{name}\0{key}")));
+
+    /// <summary>The caller, if the key with this mark has been verified before and still exists.</summary>
+    public Caller? FindVerified(string name, string mark) =>
+        _verified.TryGetValue(name, out var known) && known.Mark == mark ? CallerOf(name, known.Record) : null;
+
+    /// <summary>The caller, or null if the key is wrong. An unknown name takes as long as a wrong key.</summary>
+    public Caller? Verify(string name, string key)
     {
-        var stored = store.Get(PlaceOf(name));
-        if (stored is null)
+        var record = store.Get(PlaceOf(name));
+        var matches = (record is null ? NobodysHash : Read(record)).Matches(key);
+        if (record is null || !matches)
         {
-            NobodysHash.Matches(key);
-            return false;
+            return null;
         }
 
-        // Deriving costs milliseconds; a key that was recognised is known again by a keyed hash, for as long as its record stays the same.
-        var mark = Mark(name, key);
-        if (_recognised.TryGetValue(mark, out var record) && record == stored)
-        {
-            return true;
-        }
-
-        if (!Read(stored).Matches(key))
-        {
-            return false;
-        }
-
-        if (_recognised.Count >= MaxRemembered)
-        {
-            _recognised.Clear();
-        }
-
-        _recognised[mark] = stored;
-        return true;
+        _verified[name] = (Mark(name, key), record);
+        return CallerOf(name, record);
     }
 
     private static KeyHash Read(string record)
@@ -120,6 +115,11 @@ internal sealed class ApiKeyStore(ModuleStore store, TimeProvider time)
 
     private string PlaceOf(string name) => (IsReadOnly(name) ? ReadOnlyPrefix : Prefix) + name;
 
-    private string Mark(string name, string key) =>
-        Convert.ToHexString(HMACSHA256.HashData(_sessionKey, Encoding.UTF8.GetBytes($"{name}\0{key}")));
+    private Caller? CallerOf(string name, string record)
+    {
+        var isReadOnly = IsReadOnly(name);
+        var place = (isReadOnly ? ReadOnlyPrefix : Prefix) + name;
+        var caller = new Caller(name, isReadOnly, IsValid: () => store.Get(place) == record);
+        return caller.IsValid() ? caller : null;
+    }
 }

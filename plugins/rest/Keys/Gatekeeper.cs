@@ -1,25 +1,37 @@
+using System.Globalization;
 using System.Net;
+using System.Text;
 using Microsoft.AspNetCore.Http;
 
 namespace MgrPlatform.Plugins.Rest.Keys;
 
-/// <summary>Lets a request pass that brings a valid key, in Kraken's headers or as a bearer token.</summary>
-internal sealed class Gatekeeper(ApiKeyStore keys, FailureLimiter failures, Func<bool> isEnabled)
+/// <summary>Authenticates a request by its API key: in Kraken's headers, as a bearer token or with basic authentication.</summary>
+/// <param name="allowedHosts">Host names that are served while authentication is disabled, besides those of this host.</param>
+internal sealed class Gatekeeper(ApiKeyStore keys, FailureLimiter failures, Func<bool> isEnabled, Func<string> allowedHosts)
 {
-    private const string Bearer = "Bearer ";
     private const int MaxCredentialLength = 512;
+
+    public static ProblemException Unauthorized(HttpContext context)
+    {
+        // No Basic challenge: a browser would show its own login dialog in front of the console.
+        context.Response.Headers.WWWAuthenticate = "Bearer realm=\"rest\"";
+        return new ProblemException(
+            StatusCodes.Status401Unauthorized,
+            "missing or invalid API key; send 'Authorization: Bearer NAME:KEY', or the headers X-Username and X-Apikey. "
+            + "To create a key, run: ceph auth_key_create NAME");
+    }
 
     public void Check(HttpContext context)
     {
         if (IsFromAnotherSite(context.Request))
         {
-            throw new ProblemException(StatusCodes.Status403Forbidden, "pages of other sites may not use this interface");
+            throw new ProblemException(StatusCodes.Status403Forbidden, "cross-site requests are not allowed");
         }
 
-        var caller = isEnabled() ? Identify(context) : new Caller("", IsReadOnly: false);
-        if (caller.IsReadOnly && !HttpMethods.IsGet(context.Request.Method))
+        var caller = isEnabled() ? Identify(context) : Anonymous(context.Request);
+        if (!HttpMethods.IsGet(context.Request.Method) && !HttpMethods.IsHead(context.Request.Method))
         {
-            throw new ProblemException(StatusCodes.Status403Forbidden, $"the key '{caller.Name}' may only read");
+            caller.RequireFullKey(context.Request.Method);
         }
 
         context.Features.Set(caller);
@@ -30,46 +42,75 @@ internal sealed class Gatekeeper(ApiKeyStore keys, FailureLimiter failures, Func
         ? site is not ("same-origin" or "none")
         : request.Headers.Origin is [var origin, ..] && origin != $"{request.Scheme}://{request.Host}";
 
-    private Caller Identify(HttpContext context)
-    {
-        var address = context.Connection.RemoteIpAddress ?? IPAddress.None;
-        if (failures.Wait(address) is { } wait)
-        {
-            context.Response.Headers.RetryAfter = Math.Ceiling(wait.TotalSeconds)
-                .ToString(System.Globalization.CultureInfo.InvariantCulture);
-            throw new ProblemException(
-                StatusCodes.Status429TooManyRequests, "too many failed logins from this address; wait a minute and check the key");
-        }
-
-        var (name, key) = Credentials(context.Request);
-        if (name.Length + key.Length <= MaxCredentialLength && name.Length > 0 && keys.IsValid(name, key))
-        {
-            return new Caller(name, keys.IsReadOnly(name));
-        }
-
-        // A request without any key is a mistake, not a guess.
-        if (name.Length > 0)
-        {
-            failures.Failed(address);
-        }
-
-        context.Response.Headers.WWWAuthenticate = "Bearer realm=\"rest\"";
-        throw new ProblemException(
-            StatusCodes.Status401Unauthorized,
-            "send a valid API key: headers X-Username and X-Apikey, or Authorization: Bearer NAME:KEY. "
-            + "An operator creates one with: ceph tell mgr auth_key_create NAME");
-    }
-
     private static (string Name, string Key) Credentials(HttpRequest request)
     {
-        var authorization = request.Headers.Authorization.ToString();
-        if (authorization.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase))
+        var name = request.Headers["X-Username"].ToString();
+        return request.Headers.Authorization.ToString().Split(' ', 2, StringSplitOptions.TrimEntries) switch
         {
-            var token = authorization[Bearer.Length..].Trim();
-            var colon = token.IndexOf(':', StringComparison.Ordinal);
-            return colon > 0 ? (token[..colon], token[(colon + 1)..]) : (token, "");
+            [var scheme, var token] when scheme.Equals("Bearer", StringComparison.OrdinalIgnoreCase) => Split(token),
+
+            // Next to the key headers, basic credentials are those of a proxy.
+            [var scheme, var token] when scheme.Equals("Basic", StringComparison.OrdinalIgnoreCase) && name.Length == 0 =>
+                Split(FromBase64(token)),
+            _ => (name, request.Headers["X-Apikey"].ToString()),
+        };
+    }
+
+    private static (string Name, string Key) Split(string token) => token.Split(':', 2) is [var name, var key] ? (name, key) : (token, "");
+
+    private static string FromBase64(string text)
+    {
+        Span<byte> bytes = stackalloc byte[MaxCredentialLength];
+        return Convert.TryFromBase64String(text, bytes, out var length) ? Encoding.UTF8.GetString(bytes[..length]) : "";
+    }
+
+    /// <summary>A web page whose DNS name resolves to this server counts as same-origin (DNS rebinding), so check the name.</summary>
+    private Caller Anonymous(HttpRequest request)
+    {
+        var host = request.Host.Host;
+        var known = $"localhost {Dns.GetHostName()} {allowedHosts()}".Split([',', ' '], StringSplitOptions.RemoveEmptyEntries);
+        var isKnown = host.Length == 0 || IPAddress.TryParse(host, out _)
+            || known.Any(name => name == "*" || name.Equals(host, StringComparison.OrdinalIgnoreCase));
+        return isKnown ? new Caller("", IsReadOnly: false, IsValid: () => !isEnabled()) : throw new ProblemException(
+            StatusCodes.Status403Forbidden,
+            $"host name '{host}' is not allowed while authentication is disabled; add it to the option mgr/rest/allowed_hosts");
+    }
+
+    private Caller Identify(HttpContext context)
+    {
+        var (name, key) = Credentials(context.Request);
+
+        // A request without any key is a mistake, not a guess.
+        if (name.Length == 0 || name.Length + key.Length > MaxCredentialLength)
+        {
+            throw Unauthorized(context);
         }
 
-        return (request.Headers["X-Username"].ToString(), request.Headers["X-Apikey"].ToString());
+        var mark = keys.Mark(name, key);
+        if (keys.FindVerified(name, mark) is { } verified)
+        {
+            return verified;
+        }
+
+        var address = context.Connection.RemoteIpAddress ?? IPAddress.None;
+        if (failures.HasFailed(address, mark))
+        {
+            throw Unauthorized(context);
+        }
+
+        if (failures.Wait(address, name) is { } wait)
+        {
+            context.Response.Headers.RetryAfter = Math.Ceiling(wait.TotalSeconds).ToString(CultureInfo.InvariantCulture);
+            throw new ProblemException(
+                StatusCodes.Status429TooManyRequests, "too many invalid API keys from this address; check the key and retry in a minute");
+        }
+
+        if (keys.Verify(name, key) is { } caller)
+        {
+            return caller;
+        }
+
+        failures.Failed(address, name, mark);
+        throw Unauthorized(context);
     }
 }

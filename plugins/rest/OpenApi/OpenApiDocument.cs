@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using MgrPlatform.Plugins.Rest.Commands;
+using MgrPlatform.Plugins.Rest.Routes;
 using MgrPlatform.Plugins.Rest.Server;
 
 namespace MgrPlatform.Plugins.Rest.OpenApi;
@@ -27,13 +28,15 @@ internal static partial class OpenApiDocument
             }
         }
 
+        AddOperationIds(paths);
         return new JsonObject
         {
             ["openapi"] = "3.1.0",
             ["info"] = new JsonObject { ["title"] = title, ["version"] = "2" },
             ["security"] = new JsonArray(
                 new JsonObject { ["username"] = new JsonArray(), ["apikey"] = new JsonArray() },
-                new JsonObject { ["bearer"] = new JsonArray() }),
+                new JsonObject { ["bearer"] = new JsonArray() },
+                new JsonObject { ["basic"] = new JsonArray() }),
             ["paths"] = paths,
             ["components"] = Components(),
         };
@@ -46,20 +49,9 @@ internal static partial class OpenApiDocument
             ["username"] = new JsonObject { ["type"] = "apiKey", ["in"] = "header", ["name"] = "X-Username" },
             ["apikey"] = new JsonObject { ["type"] = "apiKey", ["in"] = "header", ["name"] = "X-Apikey" },
             ["bearer"] = new JsonObject { ["type"] = "http", ["scheme"] = "bearer", ["bearerFormat"] = "NAME:KEY" },
+            ["basic"] = new JsonObject { ["type"] = "http", ["scheme"] = "basic" },
         },
-        ["schemas"] = new JsonObject
-        {
-            ["Problem"] = JsonNode.Parse(
-                """
-                {"type": "object", "properties": {"type": {"type": "string"}, "title": {"type": "string"},
-                 "status": {"type": "integer"}, "detail": {"type": "string"}, "errno": {"type": "integer"}}}
-                """),
-            ["CommandResult"] = JsonNode.Parse(
-                """
-                {"type": "object", "properties": {"retval": {"type": "integer"}, "output": {"description": "stdout, when it is JSON"},
-                 "stdout": {"type": "string"}, "stderr": {"type": "string"}}}
-                """),
-        },
+        ["schemas"] = ResponseSchemas.Components(),
     };
 
     private static void Add(JsonObject paths, string path, string method, JsonObject operation)
@@ -96,7 +88,7 @@ internal static partial class OpenApiDocument
 
         var operation = new JsonObject { ["summary"] = route.Summary, ["parameters"] = parameters };
         AddBody(operation, route.Body?.DeepClone());
-        operation["responses"] = Results(route.Status, null);
+        operation["responses"] = Results(route.Status, route.ContentType, ResponseSchemas.Of(route));
         return operation;
     }
 
@@ -125,7 +117,7 @@ internal static partial class OpenApiDocument
             })]);
         }
 
-        operation["responses"] = Results(200, "#/components/schemas/CommandResult");
+        operation["responses"] = Results(200, "application/json", ResponseSchemas.Of("CommandResult"));
         return operation;
     }
 
@@ -140,31 +132,54 @@ internal static partial class OpenApiDocument
         }
     }
 
-    private static JsonObject Results(int status, string? schema) => new()
+    private static JsonObject Results(int status, string contentType, JsonObject schema)
     {
-        [status.ToString(CultureInfo.InvariantCulture)] = new JsonObject
+        var isChange = status == 202;
+        var results = new JsonObject
         {
-            ["description"] = status == 202 ? "accepted: follow the request" : "success",
-            ["content"] = new JsonObject
-            {
-                ["application/json"] = new JsonObject
-                {
-                    ["schema"] = schema is null ? new JsonObject() : new JsonObject { ["$ref"] = schema }
-                },
-            },
-        },
-        ["default"] = new JsonObject
+            [status.ToString(CultureInfo.InvariantCulture)] =
+                Result(isChange ? "Accepted; poll the request until it is complete" : "Success", contentType, schema),
+            ["default"] = Result("Error", "application/problem+json", ResponseSchemas.Of("Problem")),
+        };
+        if (isChange)
         {
-            ["description"] = "a sentence that says what to do",
-            ["content"] = new JsonObject
-            {
-                ["application/problem+json"] = new JsonObject { ["schema"] = new JsonObject { ["$ref"] = "#/components/schemas/Problem" } },
-            },
-        },
+            results["304"] = new JsonObject { ["description"] = "The cluster is already in the requested state" };
+        }
+
+        return results;
+    }
+
+    private static JsonObject Result(string description, string contentType, JsonObject schema) => new()
+    {
+        ["description"] = description, ["content"] = new JsonObject { [contentType] = new JsonObject { ["schema"] = schema } },
     };
+
+    /// <summary>Names each operation after its method and path: <c>get_cluster_pool_by_id</c>.</summary>
+    private static void AddOperationIds(JsonObject paths)
+    {
+        var taken = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var (path, operations) in paths)
+        {
+            var words = NotInIdentifier().Replace(Parameter().Replace(path[RouteScope.Root.Length..], "by_${name}"), "_");
+            foreach (var (method, operation) in operations!.AsObject())
+            {
+                // 'pg dump_json' and a module's 'pg dump json' would have the same name.
+                var id = method + words;
+                for (var number = 2; !taken.Add(id); number++)
+                {
+                    id = $"{method}{words}_{number}";
+                }
+
+                operation!["operationId"] = id;
+            }
+        }
+    }
 
     private static string Plain(string path) => Parameter().Replace(path, "{${name}}");
 
     [GeneratedRegex(@"\{(?<name>\w+)(?<type>:int)?\}")]
     private static partial Regex Parameter();
+
+    [GeneratedRegex("[^A-Za-z0-9]+")]
+    private static partial Regex NotInIdentifier();
 }

@@ -11,6 +11,8 @@ namespace MgrPlatform.Plugins.Rest.Overview;
 /// </summary>
 internal sealed class ClusterStatus
 {
+    private const string MonitorsUnreachable = "MGR_MONITORS_UNREACHABLE";
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan OldestAnswer = TimeSpan.FromSeconds(30);
 
@@ -31,6 +33,7 @@ internal sealed class ClusterStatus
 
     public async Task<JsonObject> ReadAsync(ClusterView cluster, TimeProvider time, CancellationToken cancellationToken)
     {
+        await RequireMonitorsAsync(cluster, cancellationToken);
         JsonElement[] answers;
         try
         {
@@ -38,7 +41,7 @@ internal sealed class ClusterStatus
         }
         catch (TimeoutException)
         {
-            throw new ProblemException(StatusCodes.Status503ServiceUnavailable, "the monitors do not answer; have they lost their quorum?");
+            throw new ProblemException(StatusCodes.Status503ServiceUnavailable, "the monitors did not respond in 10 s; check their quorum");
         }
 
         var (status, health) = (JsonObject.Create(answers[0])!, JsonObject.Create(answers[1])!);
@@ -52,6 +55,18 @@ internal sealed class ClusterStatus
         status["pgmap"] = JsonObject.Create(await cluster.GetAsync("pg_status", cancellationToken));
         status["active_manager"] = (await cluster.GetAsync("mgr_map", cancellationToken)).GetProperty("active_name").GetString();
         return status;
+    }
+
+    /// <summary>Only the manager's own copy of the health report can have this check, because the monitors cannot be asked.</summary>
+    private static async Task RequireMonitorsAsync(ClusterView cluster, CancellationToken cancellationToken)
+    {
+        if (await cluster.FindAsync("health", cancellationToken) is { } health
+            && JsonObject.Create(health)?["checks"]?[MonitorsUnreachable] is { } check)
+        {
+            var (explanation, command) = HealthAdvice.For(MonitorsUnreachable, "");
+            throw new ProblemException(
+                StatusCodes.Status503ServiceUnavailable, $"{MonitorsUnreachable}: {check["summary"]?["message"]}. {explanation} {command}");
+        }
     }
 
     private Task<JsonElement[]> Ask(ClusterView cluster, TimeProvider time)

@@ -16,27 +16,24 @@ internal static class ModuleRoutes
 
     public static IEnumerable<RestRoute> Of(ClusterView cluster, HistoryRecorder history)
     {
-        yield return new RestRoute("GET", Root, "All modules, as 'module ls' has them", async context =>
+        yield return new RestRoute("GET", Root, "List the modules, as 'module ls' does", async context =>
             await Responses.WriteAsync(context, await cluster.ModulesAsync(context.RequestAborted)));
-        yield return new RestRoute("GET", Root + "/{name}/history", "A module's figures in the last hour", context =>
+        yield return new RestRoute("GET", Root + "/{name}/history", "A module's resource usage in the last hour", context =>
             Responses.WriteAsync(context, history.OfModule(RouteScope.NameOf(context, "name")).ToJson()));
-        yield return new RestRoute("GET", Root + "/{name}/log", "A module's last 500 lines, and the 'next' to ask after", async context =>
+        yield return new RestRoute("GET", Root + "/{name}/log", "Up to 500 of a module's latest log lines", async context =>
             await Responses.WriteAsync(context, await AskAsync(context, new JsonObject
             {
                 ["prefix"] = "module logs", ["lines"] = 500, ["after"] = context.Request.Query["after"].FirstOrDefault("0"),
             })))
         {
-            Query = new Dictionary<string, string> { ["after"] = "the 'next' of the last answer: only lines since then" },
+            Query = new Dictionary<string, string> { ["after"] = "'next' from the previous response; returns only newer lines" },
         };
-        yield return new RestRoute("GET", Root + "/{name}/option", "A module's options; read-only keys see no texts", async context =>
+        yield return new RestRoute("GET", Root + "/{name}/option", "A module's options; text is masked for read-only keys", async context =>
         {
             var options = JsonArray.Create(await AskAsync(context, new JsonObject { ["prefix"] = "module options" }))!;
-            foreach (var option in Caller.Of(context).IsReadOnly ? options : [])
+            if (Caller.Of(context).IsReadOnly)
             {
-                if (($"{option!["type"]}", $"{option["allowed"]}", $"{option["value"]}") is ("str", "", not ""))
-                {
-                    option["value"] = "***";
-                }
+                ReadOnlyAccess.HideTextOptions(options);
             }
 
             await Responses.WriteAsync(context, options);

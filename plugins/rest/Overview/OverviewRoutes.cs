@@ -16,17 +16,17 @@ internal static class OverviewRoutes
 
     public static IEnumerable<RestRoute> Of(ClusterView cluster, ClusterStatus status, HistoryRecorder history, TimeProvider time) =>
     [
-        new("GET", RouteScope.Root + "/session", "Whose key this is, and whether it may only read", static context => Responses.WriteAsync(
+        new("GET", RouteScope.Root + "/session", "The API key's name and whether it is read-only", static context => Responses.WriteAsync(
             context, new JsonObject { ["name"] = Caller.Of(context).Name, ["read_only"] = Caller.Of(context).IsReadOnly })),
-        new("GET", Root + "/status", "What 'ceph -s' says; each health check with an explanation and a command", async context =>
+        new("GET", Root + "/status", "Cluster status, with an explanation and a command for each health check", async context =>
             await Responses.WriteAsync(context, await status.ReadAsync(cluster, time, context.RequestAborted))),
-        new("GET", Root + "/osd_usage", "Hosts with their rack and OSDs: [id, up, in, share used, latency in ms, groups]", async context =>
+        new("GET", Root + "/osd_usage", "OSDs by rack and host: [id, up, in, fraction used, latency in ms, PGs]", async context =>
         {
             var tree = await cluster.GetAsync("osd_map_tree", context.RequestAborted);
             var usage = await cluster.GetAsync("osd_usage", context.RequestAborted);
             await Responses.WriteAsync(context, json => WriteHosts(json, tree, usage));
         }),
-        new("GET", Root + "/pool_growth", "What each pool held in the last 14 days, and when it is full", async context =>
+        new("GET", Root + "/pool_growth", "Each pool's usage over 14 days and when it is expected to be full", async context =>
             await Responses.WriteAsync(context, history.Pools.Describe(await cluster.GetAsync("df", context.RequestAborted)))),
         new("GET", Root + "/pg_history", "Placement groups by state in the last hour", context =>
             Responses.WriteAsync(context, history.Groups.ToJson())),

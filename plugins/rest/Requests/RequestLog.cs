@@ -40,7 +40,7 @@ internal sealed class RequestLog(ModuleHost host, MapWatch watch)
             {
                 throw new ProblemException(
                     StatusCodes.Status503ServiceUnavailable,
-                    $"{MaxRunning} requests are running already; wait until some of them are complete");
+                    $"the limit of {MaxRunning} running requests is reached; retry when one has completed");
             }
 
             _requests.AddFirst(request);
@@ -87,8 +87,8 @@ internal sealed class RequestLog(ModuleHost host, MapWatch watch)
         catch (OperationCanceledException)
         {
             error = stopping.IsCancellationRequested
-                ? "the module was stopped before the cluster showed the change; it may still come"
-                : $"the cluster did not show the change within {Limit.TotalMinutes} minutes; it may still come";
+                ? "the module stopped before the change was confirmed; it may still take effect"
+                : $"the change was not confirmed within {Limit.TotalMinutes} minutes; it may still take effect";
         }
         catch (ModuleCallException refused)
         {

@@ -10,7 +10,7 @@ internal static class Bodies
     {
         null => null,
         JsonValue value when value.GetValueKind() == JsonValueKind.Number && value.TryGetValue<long>(out var number) => number,
-        _ => throw ProblemException.BadRequest($"{name} must be a whole number"),
+        _ => throw ProblemException.BadRequest($"{name} must be an integer"),
     };
 
     public static double? Number(this JsonObject body, string name) => body[name] switch
@@ -31,7 +31,7 @@ internal static class Bodies
     {
         null => null,
         JsonValue value when value.TryGetValue<string>(out var text) => text,
-        _ => throw ProblemException.BadRequest($"{name} must be a text"),
+        _ => throw ProblemException.BadRequest($"{name} must be a string"),
     };
 
     /// <summary>Refuses members that nothing would be done with.</summary>
@@ -41,7 +41,7 @@ internal static class Bodies
         {
             if (!names.Contains(name))
             {
-                throw ProblemException.BadRequest($"'{name}' cannot be set here; possible: {string.Join(", ", names)}");
+                throw ProblemException.BadRequest($"'{name}' is not a valid field; valid fields: {string.Join(", ", names)}");
             }
         }
     }

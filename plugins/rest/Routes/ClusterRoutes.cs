@@ -25,17 +25,17 @@ internal static class ClusterRoutes
             var name = RouteScope.NameOf(context, "name");
             var all = await MonitorsAsync(cluster, context.RequestAborted);
             await Responses.WriteAsync(context, all.FirstOrDefault(mon => (string?)mon!["name"] == name) ?? throw ProblemException.NotFound(
-                $"there is no monitor '{name}'"));
+                $"monitor '{name}' not found"));
         });
-        yield return new RestRoute("GET", Root + "/server", "The machines with their daemons", async context =>
+        yield return new RestRoute("GET", Root + "/server", "The hosts and their daemons", async context =>
             await Responses.WriteAsync(context, await cluster.ServersAsync(context.RequestAborted)));
-        yield return new RestRoute("GET", Root + "/server/{fqdn}", "One machine with its daemons", async context =>
+        yield return new RestRoute("GET", Root + "/server/{fqdn}", "One host and its daemons", async context =>
         {
             var name = RouteScope.NameOf(context, "fqdn");
             var servers = await cluster.ServersAsync(context.RequestAborted);
             var server = servers.EnumerateArray().FirstOrDefault(server => server.GetProperty("hostname").GetString() == name);
             await Responses.WriteAsync(context, server.ValueKind == JsonValueKind.Object ? server : throw ProblemException.NotFound(
-                $"no daemon has reported from a machine '{name}'"));
+                $"no daemon has reported from host '{name}'"));
         });
         yield return new RestRoute("GET", Root + "/config", "Ceph's configuration", async context =>
         {
@@ -48,7 +48,7 @@ internal static class ClusterRoutes
             var config = await ConfigAsync(cluster, context);
             await Responses.WriteAsync(context, config.EnumerateObject()
                 .Where(option => option.Name == key).Select(Setting).FirstOrDefault()
-                ?? throw ProblemException.NotFound($"there is no option '{key}'"));
+                ?? throw ProblemException.NotFound($"option '{key}' not found"));
         });
         yield return new RestRoute("GET", Root + "/sync_object", "Names of the raw documents", static context =>
             Responses.WriteAsync(context, new JsonArray([.. SyncObjects.Select(static name => (JsonNode)name)])));
@@ -57,11 +57,25 @@ internal static class ClusterRoutes
             var type = RouteScope.NameOf(context, "type");
             if (!SyncObjects.Contains(type))
             {
-                throw ProblemException.NotFound($"there is no document '{type}'; there are: {string.Join(", ", SyncObjects)}");
+                throw ProblemException.NotFound($"unknown document '{type}'; valid names: {string.Join(", ", SyncObjects)}");
             }
 
-            await Responses.WriteAsync(
-                context, await (type == "config" ? ConfigAsync(cluster, context) : cluster.GetAsync(type, context.RequestAborted)));
+            var caller = Caller.Of(context);
+            if (!ReadOnlyAccess.AllowsDocument(type))
+            {
+                caller.RequireFullKey($"the document '{type}'");
+            }
+
+            var document = await cluster.GetAsync(type, context.RequestAborted);
+            if (type == "mgr_map" && caller.IsReadOnly)
+            {
+                var map = JsonObject.Create(document);
+                ReadOnlyAccess.HideTextOptions(map);
+                await Responses.WriteAsync(context, map);
+                return;
+            }
+
+            await Responses.WriteAsync(context, document);
         });
     }
 
@@ -73,9 +87,8 @@ internal static class ClusterRoutes
 
     private static async Task<JsonElement> ConfigAsync(ClusterView cluster, HttpContext context)
     {
-        Caller.Of(context).RequireFullKey("the configuration");
         return await cluster.ConfigAsync(context.RequestAborted) ?? throw new ProblemException(
-            StatusCodes.Status503ServiceUnavailable, "the manager does not know Ceph's configuration yet; try again in a moment");
+            StatusCodes.Status503ServiceUnavailable, "the manager has not received the configuration yet; retry in a few seconds");
     }
 
     private static async Task<JsonArray> MonitorsAsync(ClusterView cluster, CancellationToken cancellationToken)

@@ -21,9 +21,9 @@ internal static class OsdConfigRoutes
             await Responses.WriteAsync(
                 context, new JsonObject(Flags.Select(flag => KeyValuePair.Create(flag, (JsonNode?)set.Contains(flag)))));
         });
-        yield return new RestRoute("PATCH", Path, "Set and unset flags of the OSD map; 304 when they are so already", async context =>
+        yield return new RestRoute("PATCH", Path, "Set and unset OSD map flags; 304 if nothing changes", async context =>
         {
-            var body = await Responses.ReadObjectAsync(context);
+            var body = await RequestBody.ReadObjectAsync(context);
             body.AllowOnly(Flags);
             var set = Set(await routes.Cluster.GetAsync("osd_map", context.RequestAborted));
             var changes = Flags.Where(flag => body.Flag(flag) is { } wanted && wanted != set.Contains(flag))
@@ -32,7 +32,7 @@ internal static class OsdConfigRoutes
         })
         {
             Status = StatusCodes.Status202Accepted,
-            Body = Schemas.Object([], [.. Flags.Select(static flag => (flag, "boolean", "set or not"))]),
+            Body = Schemas.Object([], [.. Flags.Select(static flag => (flag, "boolean", "true sets the flag"))]),
         };
     }
 

@@ -23,10 +23,10 @@ internal static class OsdRoutes
         {
             Query = new Dictionary<string, string>
             {
-                ["pool"] = "only those that the pool with this id can use", ["id__in[]"] = "only these; may be repeated"
+                ["pool"] = "only OSDs that the pool with this ID can use", ["id__in[]"] = "only this OSD; may be repeated"
             },
         };
-        yield return new RestRoute("GET", Root + "/command", "Which commands there are, and for which OSDs", async context =>
+        yield return new RestRoute("GET", Root + "/command", "The commands that each OSD currently accepts", async context =>
         {
             var all = new JsonObject();
             foreach (var osd in (await routes.Cluster.GetAsync("osd_map", context.RequestAborted)).GetProperty("osds").EnumerateArray())
@@ -44,23 +44,23 @@ internal static class OsdRoutes
             await Responses.WriteAsync(context, all.First(osd => (int)osd!["id"]! == id));
         });
         yield return new RestRoute("PATCH", Root + "/{id:int}", "Mark an OSD down, in or out, or change its weight", async context =>
-            await routes.ChangeAsync(context, Update(await FindAsync(routes.Cluster, context), await Responses.ReadObjectAsync(context))))
+            await routes.ChangeAsync(context, Update(await FindAsync(routes.Cluster, context), await RequestBody.ReadObjectAsync(context))))
         {
             Status = StatusCodes.Status202Accepted,
             Body = Schemas.Object(
                 [], ("up", "boolean", "only false: mark it down"), ("in", "boolean", "in or out"), ("reweight", "number", "0 to 1")),
         };
-        yield return new RestRoute("GET", Root + "/{id:int}/command", "The commands that this OSD can be given now", async context =>
+        yield return new RestRoute("GET", Root + "/{id:int}/command", "The commands that this OSD currently accepts", async context =>
             await Responses.WriteAsync(context, Valid(await FindAsync(routes.Cluster, context))));
         yield return new RestRoute(
-            "GET", Root + "/{id:int}/command/{command}", "Whether this OSD can be given the command now", async context =>
+            "GET", Root + "/{id:int}/command/{command}", "Whether this OSD currently accepts the command", async context =>
         {
             var command = Known(context);
             var osd = await FindAsync(routes.Cluster, context);
             await Responses.WriteAsync(context, new JsonObject { ["valid"] = Valid(osd).Any(valid => (string?)valid == command) });
         });
         yield return new RestRoute(
-            "POST", Root + "/{id:int}/command/{command}", "Give the command to this OSD: scrub, deep_scrub or repair", async context =>
+            "POST", Root + "/{id:int}/command/{command}", "Run a command on this OSD: scrub, deep_scrub or repair", async context =>
         {
             var command = Known(context);
             var osd = await FindAsync(routes.Cluster, context);
@@ -110,7 +110,7 @@ internal static class OsdRoutes
             if (!int.TryParse(pool, CultureInfo.InvariantCulture, out var poolId)
                 || map.GetProperty("pools").EnumerateArray().All(one => one.GetProperty("pool").GetInt32() != poolId))
             {
-                throw ProblemException.NotFound($"there is no pool {pool}");
+                throw ProblemException.NotFound($"no pool has the ID {pool}");
             }
 
             return id => poolsOfOsd[id].Contains(poolId);
@@ -126,7 +126,7 @@ internal static class OsdRoutes
         {
             wanted.Add(int.TryParse(text, CultureInfo.InvariantCulture, out var id)
                 ? id
-                : throw ProblemException.BadRequest($"'{text}' is no OSD id"));
+                : throw ProblemException.BadRequest($"'{text}' is not a valid OSD ID"));
         }
 
         return wanted.Contains;
@@ -152,7 +152,7 @@ internal static class OsdRoutes
         {
             if (up)
             {
-                throw ProblemException.BadRequest("up can only be set to false: an OSD comes up by itself when its daemon runs");
+                throw ProblemException.BadRequest("up can only be set to false: start the OSD's daemon to bring it up");
             }
 
             if (IsSet(osd, "up"))
@@ -186,7 +186,7 @@ internal static class OsdRoutes
     {
         var command = RouteScope.NameOf(context, "command");
         return Commands.ContainsKey(command) ? command : throw ProblemException.NotFound(
-            $"OSDs have no command '{command}'; there are: {string.Join(", ", Commands.Keys)}");
+            $"unknown OSD command '{command}'; valid commands: {string.Join(", ", Commands.Keys)}");
     }
 
     private static JsonArray Valid(JsonElement osd) =>
@@ -197,7 +197,7 @@ internal static class OsdRoutes
         var id = RouteScope.IdOf(context);
         var map = await cluster.GetAsync("osd_map", context.RequestAborted);
         var osd = map.GetProperty("osds").EnumerateArray().FirstOrDefault(osd => Id(osd) == id);
-        return osd.ValueKind == JsonValueKind.Object ? osd : throw ProblemException.NotFound($"there is no osd.{id}");
+        return osd.ValueKind == JsonValueKind.Object ? osd : throw ProblemException.NotFound($"osd.{id} not found");
     }
 
     private static int Id(JsonElement osd) => osd.GetProperty("osd").GetInt32();

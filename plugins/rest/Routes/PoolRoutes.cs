@@ -16,28 +16,28 @@ internal static class PoolRoutes
     public static IEnumerable<RestRoute> Of(RouteScope routes)
     {
         const string Root = RouteScope.Root + "/cluster/pool";
-        yield return new RestRoute("GET", Root, "The pools; with ?defaults what a new one would be", async context =>
+        yield return new RestRoute("GET", Root, "The pools, or with ?defaults the defaults for a new pool", async context =>
         {
             await Responses.WriteAsync(context, context.Request.Query.ContainsKey("defaults")
                 ? await DefaultsAsync(routes.Cluster, context.RequestAborted)
                 : ClusterView.Select((await routes.Cluster.GetAsync("osd_map", context.RequestAborted)).GetProperty("pools"), ToJson));
         })
         {
-            Query = new Dictionary<string, string> { ["defaults"] = "answer with the defaults for a new pool" },
+            Query = new Dictionary<string, string> { ["defaults"] = "return the defaults for a new pool" },
         };
-        yield return new RestRoute("POST", Root, "Create a pool; answers with a request to follow", async context =>
+        yield return new RestRoute("POST", Root, "Create a pool", async context =>
             await routes.ChangeAsync(context, await CreateAsync(routes.Cluster, context)))
         {
             Body = Body(["name", "pg_num"]), Status = StatusCodes.Status202Accepted,
         };
         yield return new RestRoute("GET", Root + "/{id:int}", "One pool", async context =>
             await Responses.WriteAsync(context, ToJson(await FindAsync(routes.Cluster, context))));
-        yield return new RestRoute("PATCH", Root + "/{id:int}", "Change a pool; 304 when it is so already", async context =>
+        yield return new RestRoute("PATCH", Root + "/{id:int}", "Change a pool; 304 if nothing changes", async context =>
             await routes.ChangeAsync(context, await UpdateAsync(routes.Cluster, context)))
         {
             Body = Body([]), Status = StatusCodes.Status202Accepted,
         };
-        yield return new RestRoute("DELETE", Root + "/{id:int}", "Delete a pool with all that is in it", async context =>
+        yield return new RestRoute("DELETE", Root + "/{id:int}", "Delete a pool and all its data", async context =>
         {
             var name = Name(await FindAsync(routes.Cluster, context));
             await routes.ChangeAsync(context, new ChangePlan($"Deleting pool {name}",
@@ -55,11 +55,11 @@ internal static class PoolRoutes
 
     private static JsonObject Body(IEnumerable<string> required) => Schemas.Object(
         required,
-        ("name", "string", "the pool's name"), ("pg_num", "integer", "placement groups"),
-        ("pgp_num", "integer", "placement groups for placement"),
-        ("size", "integer", "copies"), ("min_size", "integer", "copies that must be there to write"),
+        ("name", "string", "the pool's name"), ("pg_num", "integer", "number of PGs"),
+        ("pgp_num", "integer", "number of PGs used for placement"),
+        ("size", "integer", "number of replicas"), ("min_size", "integer", "replicas required for I/O"),
         ("crush_ruleset", "integer", "the CRUSH rule's id"),
-        ("hashpspool", "boolean", "spread pools over OSDs by their id"),
+        ("hashpspool", "boolean", "include the pool ID in the placement hash"),
         ("quota_max_objects", "integer", "0: no limit"), ("quota_max_bytes", "integer", "0: no limit"));
 
     private static JsonObject ToJson(JsonElement pool)
@@ -90,7 +90,7 @@ internal static class PoolRoutes
         {
             throw new ProblemException(
                 StatusCodes.Status503ServiceUnavailable,
-                "the manager does not know Ceph's configuration, or the cluster has no CRUSH rule; pools have no defaults then");
+                "cannot compute pool defaults: the configuration has not been received yet, or the cluster has no CRUSH rule");
         }
 
         long Option(string name, long otherwise) =>
@@ -116,7 +116,7 @@ internal static class PoolRoutes
 
     private static async Task<ChangePlan> CreateAsync(ClusterView cluster, HttpContext context)
     {
-        var body = await Responses.ReadObjectAsync(context);
+        var body = await RequestBody.ReadObjectAsync(context);
         body.AllowOnly(Settable);
         var name = body.Text("name") ?? throw ProblemException.BadRequest("name is missing");
         var groups = body.Integer("pg_num") ?? throw ProblemException.BadRequest("pg_num is missing");
@@ -139,7 +139,7 @@ internal static class PoolRoutes
 
     private static async Task<ChangePlan> UpdateAsync(ClusterView cluster, HttpContext context)
     {
-        var body = await Responses.ReadObjectAsync(context);
+        var body = await RequestBody.ReadObjectAsync(context);
         body.AllowOnly(Settable);
         var pool = await FindAsync(cluster, context);
         var now = ToJson(pool);
@@ -148,7 +148,7 @@ internal static class PoolRoutes
         CheckGroups(groups, body.Integer("pgp_num") ?? Math.Min(groups, Number(pool, "pg_placement_num")));
         if (groups < Number(pool, "pg_num"))
         {
-            throw ProblemException.BadRequest($"pg_num cannot shrink here: pool {name} has {Number(pool, "pg_num")}");
+            throw ProblemException.BadRequest($"this route cannot decrease pg_num: pool {name} has {Number(pool, "pg_num")}");
         }
 
         var commands = new List<JsonObject>();
@@ -198,12 +198,12 @@ internal static class PoolRoutes
     {
         if (name.Length == 0 || name.Any(static letter => char.IsWhiteSpace(letter) || letter is '/'))
         {
-            throw ProblemException.BadRequest($"'{name}' cannot be a pool's name");
+            throw ProblemException.BadRequest($"invalid pool name '{name}'; it must not be empty or contain spaces or '/'");
         }
 
         if (name != oldName && map.GetProperty("pools").EnumerateArray().Any(pool => Name(pool) == name))
         {
-            throw ProblemException.Conflict($"there is a pool '{name}' already");
+            throw ProblemException.Conflict($"pool '{name}' already exists");
         }
     }
 
@@ -228,8 +228,8 @@ internal static class PoolRoutes
         }
 
         var crush = new CrushView(await cluster.GetAsync("osd_map_crush", cancellationToken));
-        return crush.FindRule((int)id)?.GetProperty("rule_name").GetString()
-            ?? throw ProblemException.BadRequest($"there is no CRUSH rule {id}; GET {RouteScope.Root}/cluster/crush_rule lists them");
+        return crush.FindRule(id)?.GetProperty("rule_name").GetString()
+            ?? throw ProblemException.BadRequest($"CRUSH rule {id} not found; GET {RouteScope.Root}/cluster/crush_rule lists them");
     }
 
     private static async Task<JsonElement> FindAsync(ClusterView cluster, HttpContext context)
@@ -237,7 +237,7 @@ internal static class PoolRoutes
         var id = RouteScope.IdOf(context);
         var map = await cluster.GetAsync("osd_map", context.RequestAborted);
         var pool = map.GetProperty("pools").EnumerateArray().FirstOrDefault(pool => Number(pool, "pool") == id);
-        return pool.ValueKind == JsonValueKind.Object ? pool : throw ProblemException.NotFound($"there is no pool {id}");
+        return pool.ValueKind == JsonValueKind.Object ? pool : throw ProblemException.NotFound($"no pool has the ID {id}");
     }
 
     private static string Name(JsonElement pool) => pool.GetProperty("pool_name").GetString()!;

@@ -10,12 +10,12 @@ internal static class RequestRoutes
     {
         foreach (var root in (string[])[$"{RouteScope.Root}/request", $"{RouteScope.Root}/cluster/request"])
         {
-            yield return new RestRoute("GET", root, "Changes that were asked for, newest first", context =>
+            yield return new RestRoute("GET", root, "Change requests, newest first", context =>
             {
                 var state = context.Request.Query["state"].ToString();
                 if (state is not ("" or "complete" or "submitted"))
                 {
-                    throw ProblemException.BadRequest($"state '{state}' does not exist; use complete or submitted");
+                    throw ProblemException.BadRequest($"invalid state '{state}'; use complete or submitted");
                 }
 
                 var list = routes.Requests.List().Select(static request => request.ToJson())
@@ -25,11 +25,11 @@ internal static class RequestRoutes
             {
                 Query = new Dictionary<string, string> { ["state"] = "complete or submitted" },
             };
-            yield return new RestRoute("GET", root + "/{request_id}", "One change and how far it is", context =>
+            yield return new RestRoute("GET", root + "/{request_id}", "The status of one change request", context =>
             {
                 var id = RouteScope.NameOf(context, "request_id");
                 var request = routes.Requests.Find(id) ?? throw ProblemException.NotFound(
-                    $"there is no request {id}; the module remembers the last few hundred, and none from before it was started");
+                    $"request {id} not found; only the last 500 requests since the module started are kept");
                 return Responses.WriteAsync(context, request.ToJson());
             });
         }

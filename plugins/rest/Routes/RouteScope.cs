@@ -1,4 +1,5 @@
 using System.Globalization;
+using MgrPlatform.Plugins.Rest.Keys;
 using MgrPlatform.Plugins.Rest.Requests;
 using MgrPlatform.Plugins.Rest.Server;
 using Microsoft.AspNetCore.Http;
@@ -10,22 +11,27 @@ namespace MgrPlatform.Plugins.Rest.Routes;
 /// <param name="Cluster">The documents.</param>
 /// <param name="Requests">Carries changes out.</param>
 /// <param name="Stopping">Cancelled when the module stops.</param>
-internal sealed record RouteScope(ClusterView Cluster, RequestLog Requests, CancellationToken Stopping)
+internal sealed record RouteScope(ClusterView Cluster, RequestLog Requests, AuditLog Audit, CancellationToken Stopping)
 {
     public const string Root = "/api/v2";
 
     /// <summary>Answers 202 with the request's id, or 304 when there is nothing to do.</summary>
-    public Task ChangeAsync(HttpContext context, ChangePlan plan)
+    public async Task ChangeAsync(HttpContext context, ChangePlan plan)
     {
         if (plan.Commands.Count == 0)
         {
             context.Response.StatusCode = StatusCodes.Status304NotModified;
-            return Task.CompletedTask;
+            return;
+        }
+
+        foreach (var prefix in plan.Commands.Select(static command => $"{command["prefix"]}").Distinct())
+        {
+            await Audit.RecordAsync(context, prefix);
         }
 
         var request = Requests.Submit(plan, Stopping);
         context.Response.Headers.Location = $"{Root}/request/{request.Id}";
-        return Responses.WriteAsync(
+        await Responses.WriteAsync(
             context, new System.Text.Json.Nodes.JsonObject { ["request_id"] = request.Id }, StatusCodes.Status202Accepted);
     }
 

@@ -19,7 +19,7 @@ internal sealed class ConsoleFiles(string folder)
     public async Task<bool> TryServeAsync(HttpContext context)
     {
         var (path, response) = (context.Request.Path.Value ?? "", context.Response);
-        if (!HttpMethods.IsGet(context.Request.Method))
+        if (!HttpMethods.IsGet(context.Request.Method) && !HttpMethods.IsHead(context.Request.Method))
         {
             return false;
         }
@@ -38,7 +38,8 @@ internal sealed class ConsoleFiles(string folder)
         var file = Path.Combine(folder, known.File);
         if (!File.Exists(file))
         {
-            throw ProblemException.NotFound("this mgrp was built without the console: install node 20 and npm, and build it again");
+            throw ProblemException.NotFound(
+                "this build of mgrp does not include the console; install Node.js 20.19 or later and npm, and rebuild");
         }
 
         response.ContentType = $"{known.Type}; charset=utf-8";

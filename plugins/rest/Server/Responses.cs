@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.WebUtilities;
 
 namespace MgrPlatform.Plugins.Rest.Server;
 
-/// <summary>Reads and writes JSON bodies without a serializer.</summary>
+/// <summary>Writes JSON bodies without a serializer.</summary>
 internal static class Responses
 {
     private static readonly JsonWriterOptions Writing = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
@@ -44,29 +44,6 @@ internal static class Responses
         }
 
         return WriteAsync(context, writer => problem.WriteTo(writer), status, "application/problem+json");
-    }
-
-    /// <summary>The body as an object; an empty body is an empty object.</summary>
-    public static async Task<JsonObject> ReadObjectAsync(HttpContext context)
-    {
-        if (context.Request.ContentLength is 0)
-        {
-            return [];
-        }
-
-        try
-        {
-            using var body = new MemoryStream();
-            await context.Request.Body.CopyToAsync(body, context.RequestAborted);
-            return body.Length == 0
-                ? []
-                : JsonNode.Parse(body.GetBuffer().AsSpan(0, (int)body.Length)) as JsonObject
-                    ?? throw ProblemException.BadRequest("the body must be a JSON object: {\"name\": value}");
-        }
-        catch (JsonException error)
-        {
-            throw ProblemException.BadRequest($"the body is not JSON: {error.Message}");
-        }
     }
 
     private static async Task WriteAsync(HttpContext context, Action<Utf8JsonWriter> write, int status, string contentType)

@@ -18,4 +18,7 @@ internal sealed record RestRoute(string Method, string Path, string Summary, Req
 
     /// <summary>The status of a success: 202 when it answers with a request.</summary>
     public int Status { get; init; } = StatusCodes.Status200OK;
+
+    /// <summary>The content type of a success.</summary>
+    public string ContentType { get; init; } = "application/json";
 }

@@ -1,5 +1,7 @@
-using System.Security.Cryptography.X509Certificates;
+using System.Net;
+using System.Net.Security;
 using MgrPlatform.PluginSdk;
+using MgrPlatform.Plugins.Rest.Certificates;
 using MgrPlatform.Plugins.Rest.Keys;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -7,6 +9,7 @@ using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -29,9 +32,10 @@ internal sealed class RestServer : IAsyncDisposable
     public int Port => new Uri(_app.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses.First()).Port;
 
     public static async Task<RestServer> StartAsync(
-        ServerSettings settings, X509Certificate2? certificate, IEnumerable<RestRoute> routes, Gatekeeper gatekeeper, ILogger log,
+        IPEndPoint endPoint, ServerCertificate? certificate, IEnumerable<RestRoute> routes, Gatekeeper gatekeeper, ILogger log,
         ConsoleFiles console, CancellationToken cancellationToken)
     {
+        var connections = new ConnectionLimiter(MaxConnections, TimeProvider.System, log);
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
         builder.Services.AddRoutingCore();
         builder.Services.AddSingleton<IHostLifetime, NoLifetime>();
@@ -42,24 +46,30 @@ internal sealed class RestServer : IAsyncDisposable
         {
             kestrel.AddServerHeader = false;
             kestrel.Limits.MaxRequestBodySize = MaxBodyBytes;
-            kestrel.Limits.MaxConcurrentConnections = MaxConnections;
             kestrel.Limits.RequestHeadersTimeout = HeaderLimit;
             kestrel.Limits.KeepAliveTimeout = TimeSpan.FromMinutes(1);
-            kestrel.Listen(settings.Listen, settings.Port, listen =>
+            kestrel.Listen(endPoint, listen =>
             {
                 listen.Protocols = HttpProtocols.Http1AndHttp2;
+                listen.Use(next => connection => connections.AcceptAsync(connection, next));
                 if (certificate is not null)
                 {
-                    listen.UseHttps(certificate);
+                    listen.UseHttps(new TlsHandshakeCallbackOptions
+                    {
+                        OnConnection = _ => new(new SslServerAuthenticationOptions { ServerCertificateContext = certificate.Current }),
+                    });
                 }
             });
         });
         var app = builder.Build();
         app.Use((context, next) => GuardAsync(context, next, gatekeeper, console, log));
+
+        // After authentication, so that a client without a key cannot keep its connection from being closed.
+        app.Use(connections.HandleAsync);
         app.UseRouting();
         foreach (var route in routes)
         {
-            app.MapMethods(route.Path, [route.Method], route.Handler);
+            app.MapMethods(route.Path, route.Method == "GET" ? ["GET", "HEAD"] : [route.Method], context => HandleAsync(route, context));
         }
 
         var server = new RestServer(app);
@@ -82,12 +92,28 @@ internal sealed class RestServer : IAsyncDisposable
         await _app.DisposeAsync();
     }
 
+    private static Task HandleAsync(RestRoute route, HttpContext context)
+    {
+        if (!ReadOnlyAccess.Allows(route))
+        {
+            Caller.Of(context).RequireFullKey(context.Request.Path);
+        }
+
+        return route.Handler(context);
+    }
+
     private static async Task GuardAsync(
         HttpContext context, RequestDelegate next, Gatekeeper gatekeeper, ConsoleFiles console, ILogger log)
     {
         try
         {
             context.Response.Headers.XContentTypeOptions = "nosniff";
+            if (HttpMethods.IsHead(context.Request.Method))
+            {
+                // Over HTTP/2, Kestrel sends what is written to BodyWriter even for HEAD, which is a protocol error.
+                context.Response.Body = Stream.Null;
+            }
+
             if (await console.TryServeAsync(context))
             {
                 return;
@@ -120,15 +146,15 @@ internal sealed class RestServer : IAsyncDisposable
         {
             log.LogError(error, "{Method} {Path} failed", context.Request.Method, context.Request.Path);
             await Responses.WriteProblemAsync(
-                context, StatusCodes.Status500InternalServerError, "the module failed; its log has the reason: ceph module logs rest", 0);
+                context, StatusCodes.Status500InternalServerError, "internal error; for details, run: ceph module logs rest", 0);
         }
     }
 
     private static string? Unrouted(HttpContext context) => context.Response.StatusCode switch
     {
         StatusCodes.Status405MethodNotAllowed =>
-            $"{context.Request.Method} is not possible here; allowed: {context.Response.Headers.Allow}",
-        StatusCodes.Status404NotFound => $"there is no {context.Request.Path}; /api/v2/openapi.json lists what there is",
+            $"{context.Request.Method} is not allowed for this path; allowed methods: {context.Response.Headers.Allow}",
+        StatusCodes.Status404NotFound => $"path {context.Request.Path} not found; see /api/v2/openapi.json for all paths",
         _ => null,
     };
 

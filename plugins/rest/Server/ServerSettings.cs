@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 
 namespace MgrPlatform.Plugins.Rest.Server;
 
@@ -6,21 +7,39 @@ namespace MgrPlatform.Plugins.Rest.Server;
 /// <param name="FindsPort">Another port will do when this one is taken.</param>
 internal sealed record ServerSettings(string Address, int Port, bool FindsPort, bool Ssl, string CertificateFile, string KeyFile)
 {
-    /// <summary>The address to listen on; an empty one and "::" mean all.</summary>
-    public IPAddress Listen => Address switch
+    /// <summary>The host name or address under which clients find the server.</summary>
+    public string Host => HostOf(Address) ?? Dns.GetHostName();
+
+    /// <returns>The host that a value of <c>server_addr</c> names, or null when it means all addresses.</returns>
+    public static string? HostOf(string address) => address switch
     {
-        "" or "::" or "*" => IPAddress.IPv6Any,
-        "localhost" => IPAddress.Loopback,
-        _ when IPAddress.TryParse(Address, out var address) => address,
-        _ => throw new UnusableSettingsException(
-            $"option server_addr: '{Address}' is no IP address; give one of this machine's, or :: for all"),
+        "" or "*" => null,
+        "localhost" => IPAddress.Loopback.ToString(),
+        _ when IPAddress.TryParse(address, out var ip) => ip.Equals(IPAddress.IPv6Any) || ip.Equals(IPAddress.Any) ? null : ip.ToString(),
+        _ => address,
     };
 
-    /// <summary>Where clients find it.</summary>
-    public Uri Uri(int boundPort)
+    /// <summary>The address to listen on.</summary>
+    public async Task<IPAddress> ResolveAsync(CancellationToken cancellationToken)
     {
-        var listen = Listen;
-        var host = listen.Equals(IPAddress.IPv6Any) || listen.Equals(IPAddress.Any) ? Dns.GetHostName() : listen.ToString();
-        return new UriBuilder(Ssl ? "https" : "http", host, boundPort).Uri;
+        if (Address is "" or "::" or "*")
+        {
+            return Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any;
+        }
+
+        try
+        {
+            return IPAddress.TryParse(HostOf(Address) ?? Address, out var address)
+                ? address
+                : (await Dns.GetHostAddressesAsync(Address, cancellationToken)).OrderBy(static found => found.AddressFamily).First();
+        }
+        catch (Exception error) when (error is SocketException or ArgumentException or InvalidOperationException)
+        {
+            throw new UnusableSettingsException(
+                $"cannot resolve '{Address}' ({error.Message}); set mgr/rest/server_addr to an address of this host, or :: for all");
+        }
     }
+
+    /// <summary>Where clients find it.</summary>
+    public Uri Uri(int boundPort) => new UriBuilder(Ssl ? "https" : "http", Host, boundPort).Uri;
 }

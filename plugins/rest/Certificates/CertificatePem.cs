@@ -1,0 +1,75 @@
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using MgrPlatform.Plugins.Rest.Server;
+
+namespace MgrPlatform.Plugins.Rest.Certificates;
+
+/// <summary>A certificate chain and its private key as PEM text. Both may be the same text.</summary>
+internal sealed record CertificatePem(string Chain, string Key)
+{
+    private const int MaxFileLength = 1024 * 1024;
+
+    /// <summary>Reads the operator's files. If only one is named, it holds both the chain and the key.</summary>
+    /// <exception cref="UnusableSettingsException">A file cannot be read.</exception>
+    public static CertificatePem Read(string certificateFile, string keyFile)
+    {
+        var chain = ReadFile(certificateFile.Length > 0 ? certificateFile : keyFile);
+        return new CertificatePem(chain, keyFile.Length > 0 ? ReadFile(keyFile) : chain);
+    }
+
+    /// <summary>Finds the certificate that matches the key. The others are its intermediates.</summary>
+    /// <exception cref="CryptographicException">There is no such certificate.</exception>
+    public SslStreamCertificateContext Load()
+    {
+        X509Certificate2Collection certificates = [];
+        certificates.ImportFromPem(Chain);
+        if (certificates.Count == 0 || !Key.Contains("PRIVATE KEY-----", StringComparison.Ordinal))
+        {
+            throw new CryptographicException(certificates.Count == 0 ? "no PEM certificate found" : "no PEM private key found");
+        }
+
+        var leaf = certificates.Select(WithKey).FirstOrDefault(static matching => matching is not null)
+            ?? throw new CryptographicException("the private key is encrypted, damaged or does not match the certificate");
+        return SslStreamCertificateContext.Create(leaf, certificates, offline: true);
+    }
+
+    /// <summary>Keeps the private key out of logs.</summary>
+    public override string ToString() => nameof(CertificatePem);
+
+    private static string ReadFile(string path)
+    {
+        try
+        {
+            using var reader = new StreamReader(path);
+            var (text, block) = (new StringBuilder(), new char[4096]);
+            while (reader.Read(block) is > 0 and var length)
+            {
+                if (text.Append(block, 0, length).Length > MaxFileLength)
+                {
+                    throw new IOException("the file is larger than 1 MiB");
+                }
+            }
+
+            return text.ToString();
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw new UnusableSettingsException(
+                $"cannot read {path} ({error.Message}); check mgr/rest/crt_file and mgr/rest/key_file, and the file's permissions");
+        }
+    }
+
+    private X509Certificate2? WithKey(X509Certificate2 certificate)
+    {
+        try
+        {
+            return X509Certificate2.CreateFromPem(certificate.ExportCertificatePem(), Key);
+        }
+        catch (Exception error) when (error is CryptographicException or ArgumentException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,117 @@
+using System.Text.Json.Nodes;
+using MgrPlatform.Plugins.Rest.Routes;
+using MgrPlatform.Plugins.Rest.Server;
+using Microsoft.AspNetCore.Http;
+
+namespace MgrPlatform.Plugins.Rest.OpenApi;
+
+/// <summary>
+/// The JSON schemas of responses. A type is a JSON type, <c>any</c> or the name of an object below. <c>T[]</c> is an array of T,
+/// <c>T{}</c> a map with values of T, <c>T?</c> may be null, and <c>T|U</c> is either.
+/// </summary>
+internal static class ResponseSchemas
+{
+    /// <summary>The members of each object, as <c>name:type</c>.</summary>
+    private static readonly Dictionary<string, string> Objects = new(StringComparer.Ordinal)
+    {
+        ["Problem"] = "type:string title:string status:integer detail:string errno:integer",
+        ["CommandResult"] = "retval:integer output:any stdout:string stderr:string",
+        ["Command"] = "prefix:string path:string help:string perm:string arguments:Argument[] needs_full_key:boolean shell_only:boolean",
+        ["Argument"] = "name:string type:string required:boolean schema:object",
+        ["Accepted"] = "request_id:string",
+        ["Request"] = "id:string state:string error:boolean error_message:string status:string headline:string requested_at:string "
+            + "completed_at:string?",
+        ["CrushRule"] = "id:integer name:string ruleset:integer type:string min_size:integer max_size:integer osd_count:integer "
+            + "steps:object[]",
+        ["CrushRuleSet"] = "id:integer rules:CrushRule[]",
+        ["Pool"] = "name:string id:integer size:integer pg_num:integer crush_ruleset:integer min_size:integer pgp_num:integer "
+            + "crash_replay_interval:integer hashpspool:boolean full:boolean quota_max_objects:integer quota_max_bytes:integer",
+        ["Osd"] = "uuid:string up:boolean in:boolean id:integer reweight:number server:string? pools:integer[] valid_commands:string[] "
+            + "public_addr:string cluster_addr:string",
+        ["OsdCommands"] = "valid_commands:string[]",
+        ["Validity"] = "valid:boolean",
+        ["Monitor"] = "name:string rank:integer in_quorum:boolean server:string? addr:string leader:boolean",
+        ["Server"] = "hostname:string services:object[] ceph_version:string",
+        ["Setting"] = "key:string value:string",
+        ["Session"] = "name:string read_only:boolean",
+        ["Status"] = "fsid:string health:Health quorum_names:string[] active_manager:string monmap:object mgrmap:object osdmap:object "
+            + "fsmap:object pgmap:object",
+        ["Health"] = "status:string checks:HealthCheck{}",
+        ["HealthCheck"] = "severity:string summary:object detail:object[] muted:boolean explanation:string command:string",
+        ["HostUsage"] = "rack:string host:string osds:any[][]",
+        ["PoolGrowth"] = "id:integer name:string stored:integer room:integer growth_per_day:number? full_at:integer? history:integer[][]",
+        ["History"] = "time:integer[] series:number[]{}",
+        ["Module"] = "name:string version:string language:string state:string reason:string reload_problem:string since:string "
+            + "pid:integer? cpu_percent:number rss_bytes:integer calls:integer latency_p99_ms:number restarts:integer last_error:string",
+        ["ModuleLog"] = "next:integer lines:string[]",
+        ["ModuleOption"] = "name:string type:string value:string default:string allowed:string description:string",
+    };
+
+    /// <summary>What GET returns, by path.</summary>
+    private static readonly Dictionary<string, string> Reads = new(StringComparer.Ordinal)
+    {
+        ["/request"] = "Request[]",
+        ["/request/{request_id}"] = "Request",
+        ["/cluster/request"] = "Request[]",
+        ["/cluster/request/{request_id}"] = "Request",
+        ["/cluster/crush_rule"] = "CrushRule[]",
+        ["/cluster/crush_rule_set"] = "CrushRuleSet[]",
+        ["/cluster/pool"] = "Pool[]|Pool",
+        ["/cluster/pool/{id:int}"] = "Pool",
+        ["/cluster/osd"] = "Osd[]",
+        ["/cluster/osd/command"] = "OsdCommands{}",
+        ["/cluster/osd/{id:int}"] = "Osd",
+        ["/cluster/osd/{id:int}/command"] = "string[]",
+        ["/cluster/osd/{id:int}/command/{command}"] = "Validity",
+        ["/cluster/osd_config"] = "boolean{}",
+        ["/cluster/mon"] = "Monitor[]",
+        ["/cluster/mon/{name}"] = "Monitor",
+        ["/cluster/server"] = "Server[]",
+        ["/cluster/server/{fqdn}"] = "Server",
+        ["/cluster/config"] = "Setting[]",
+        ["/cluster/config/{key}"] = "Setting",
+        ["/cluster/sync_object"] = "string[]",
+        ["/cluster/sync_object/{type}"] = "object",
+        ["/cluster/command"] = "Command[]|CommandResult",
+        ["/cluster/status"] = "Status",
+        ["/cluster/osd_usage"] = "HostUsage[]",
+        ["/cluster/pool_growth"] = "PoolGrowth[]",
+        ["/cluster/pg_history"] = "History",
+        ["/command"] = "Command[]|CommandResult",
+        ["/events"] = "string",
+        ["/session"] = "Session",
+        ["/module"] = "Module[]",
+        ["/module/{name}/history"] = "History",
+        ["/module/{name}/log"] = "ModuleLog",
+        ["/module/{name}/option"] = "ModuleOption[]",
+        ["/openapi.json"] = "object",
+    };
+
+    public static JsonObject Components() =>
+        new(Objects.Select(static pair => KeyValuePair.Create(pair.Key, (JsonNode?)ObjectOf(pair.Value))));
+
+    public static JsonObject Of(RestRoute route) => route switch
+    {
+        { Status: StatusCodes.Status202Accepted } => Of("Accepted"),
+        { Method: "POST" } => Of("CommandResult"),
+        _ => Of(Reads[route.Path[RouteScope.Root.Length..]]),
+    };
+
+    public static JsonObject Of(string type) => type switch
+    {
+        _ when type.Split('|') is [var first, var second] => new() { ["oneOf"] = new JsonArray(Of(first), Of(second)) },
+        [.. var item, '[', ']'] => new() { ["type"] = "array", ["items"] = Of(item) },
+        [.. var value, '{', '}'] => new() { ["type"] = "object", ["additionalProperties"] = Of(value) },
+        [.. var plain, '?'] => new() { ["type"] = new JsonArray(plain, "null") },
+        [>= 'A' and <= 'Z', ..] => new() { ["$ref"] = $"#/components/schemas/{type}" },
+        "any" => [],
+        _ => new() { ["type"] = type },
+    };
+
+    private static JsonObject ObjectOf(string members)
+    {
+        var properties = members.Split(' ').Select(static member => member.Split(':'))
+            .Select(static member => KeyValuePair.Create(member[0], (JsonNode?)Of(member[1])));
+        return new JsonObject { ["type"] = "object", ["properties"] = new JsonObject(properties) };
+    }
+}

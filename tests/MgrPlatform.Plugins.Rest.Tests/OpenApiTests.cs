@@ -1,0 +1,80 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace MgrPlatform.Plugins.Rest.Tests;
+
+public sealed class OpenApiTests
+{
+    [Fact]
+    public async Task Every_operation_has_a_unique_identifier_and_a_response_schema()
+    {
+        await using var rest = await RestFixture.StartAsync();
+
+        var paths = (await rest.GetAsync("openapi.json"))["paths"]!.AsObject();
+
+        var operations = paths.SelectMany(static path => path.Value!.AsObject(), static (_, operation) => operation.Value!).ToList();
+        Assert.Distinct(operations.Select(static operation => $"{operation["operationId"]}"));
+        Assert.All(operations, static operation =>
+        {
+            Assert.Matches("^[a-z][a-z0-9_]+$", $"{operation["operationId"]}");
+            Assert.NotEmpty(operation["responses"]![0]!["content"]![0]!["schema"]!.AsObject());
+        });
+        Assert.Equal("get_cluster_pool_by_id", $"{paths["/api/v2/cluster/pool/{id}"]!["get"]!["operationId"]}");
+        Assert.NotNull(paths["/api/v2/events"]!["get"]!["responses"]!["200"]!["content"]!["text/event-stream"]);
+    }
+
+    [Theory]
+    [InlineData("cluster/crush_rule_set")]
+    [InlineData("cluster/pool")]
+    [InlineData("cluster/pool?defaults")]
+    [InlineData("cluster/osd")]
+    [InlineData("cluster/osd/command")]
+    [InlineData("cluster/osd_config")]
+    [InlineData("cluster/mon")]
+    [InlineData("cluster/server")]
+    [InlineData("cluster/config")]
+    [InlineData("cluster/command")]
+    [InlineData("cluster/pg_history")]
+    [InlineData("command")]
+    [InlineData("request")]
+    [InlineData("session")]
+    public async Task A_response_has_the_members_and_types_of_its_schema(string path)
+    {
+        await using var rest = await RestFixture.StartAsync();
+        await rest.SendAsync("PATCH", "cluster/osd_config", """{"noup": true}""");
+        var document = await rest.GetAsync("openapi.json");
+        var content = document["paths"]![$"/api/v2/{path.Split('?')[0]}"]!["get"]!["responses"]!["200"]!["content"]!;
+
+        var response = await rest.GetAsync(path);
+
+        Assert.True(Matches(response, content["application/json"]!["schema"]!, document), response.ToJsonString());
+    }
+
+    /// <summary>Stricter than JSON Schema: an object may have only the members that its schema lists.</summary>
+    private static bool Matches(JsonNode? value, JsonNode schema, JsonNode document)
+    {
+        if (schema["$ref"] is { } reference)
+        {
+            return Matches(value, document["components"]!["schemas"]![$"{reference}".Split('/')[^1]]!, document);
+        }
+
+        if (schema["oneOf"] is JsonArray choices)
+        {
+            return choices.Count(choice => Matches(value, choice!, document)) == 1;
+        }
+
+        bool Allows(string type) => schema["type"]!.ToJsonString().Contains(type, StringComparison.Ordinal);
+        bool MemberMatches(KeyValuePair<string, JsonNode?> member) => schema["properties"] is { } properties
+            ? properties[member.Key] is { } declared && Matches(member.Value, declared, document)
+            : schema["additionalProperties"] is not { } each || Matches(member.Value, each, document);
+        return value?.GetValueKind() switch
+        {
+            JsonValueKind.Object => Allows("object") && value.AsObject().All(MemberMatches),
+            JsonValueKind.Array => Allows("array") && value.AsArray().All(item => Matches(item, schema["items"]!, document)),
+            JsonValueKind.Number => Allows("number") || (Allows("integer") && value.AsValue().TryGetValue<long>(out _)),
+            JsonValueKind.String => Allows("string"),
+            JsonValueKind.True or JsonValueKind.False => Allows("boolean"),
+            _ => Allows("null"),
+        };
+    }
+}
