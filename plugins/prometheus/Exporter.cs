@@ -7,6 +7,7 @@ using MgrPlatform.Plugins.Prometheus.Metrics;
 using MgrPlatform.PluginSdk;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
+using Microsoft.Net.Http.Headers;
 
 namespace MgrPlatform.Plugins.Prometheus;
 
@@ -39,6 +40,20 @@ internal sealed class Exporter(ModuleHost host, ImageStats images) : IDisposable
 
     public void Dispose() => _turns.Dispose();
 
+    /// <summary>
+    /// Prometheus prefers OpenMetrics, where Ceph's counters lose their type. So the text format is used whenever it is accepted at all.
+    /// </summary>
+    private static bool NeedsOpenMetrics(IList<MediaTypeHeaderValue> accepted)
+    {
+        MediaTypeHeaderValue[] Entries(string type) =>
+            [.. accepted.Where(entry => entry.MediaType.Equals(type, StringComparison.OrdinalIgnoreCase))];
+        static bool Accepts(MediaTypeHeaderValue[]? entries) => entries?.Any(static entry => entry.Quality != 0) == true;
+
+        // The most specific range decides: "text/plain;q=0, */*" refuses text.
+        var text = ((string[])["text/plain", "text/*", "*/*"]).Select(Entries).FirstOrDefault(static entries => entries.Length > 0);
+        return !Accepts(text) && Accepts(Entries(OpenMetrics));
+    }
+
     private async Task ScrapeAsync(HttpContext context, bool withCounters, CancellationToken cancellationToken)
     {
         var begun = host.Time.GetTimestamp();
@@ -46,7 +61,7 @@ internal sealed class Exporter(ModuleHost host, ImageStats images) : IDisposable
         if (await ClusterSnapshot.ReadAsync(host, cancellationToken) is not { } cluster)
         {
             response.StatusCode = StatusCodes.Status503ServiceUnavailable;
-            await response.WriteAsync("the manager has just taken over, and waits for the daemons' reports\n", cancellationToken);
+            await response.WriteAsync("the manager has just become active and is waiting for OSD reports\n", cancellationToken);
             return;
         }
 
@@ -61,7 +76,7 @@ internal sealed class Exporter(ModuleHost host, ImageStats images) : IDisposable
         }
 
         var asked = context.Request.GetTypedHeaders();
-        var isOpen = asked.Accept.MaxBy(static type => type.Quality ?? 1)?.MediaType == OpenMetrics;
+        var isOpen = NeedsOpenMetrics(asked.Accept);
         var isZipped = asked.AcceptEncoding.Any(static coding => coding.Value == "gzip" && coding.Quality != 0);
         response.ContentType = isOpen ? $"{OpenMetrics}; version=1.0.0; charset=utf-8" : "text/plain; version=0.0.4; charset=utf-8";
         response.Headers.ContentEncoding = isZipped ? "gzip" : default(StringValues);
@@ -85,9 +100,9 @@ internal sealed class Exporter(ModuleHost host, ImageStats images) : IDisposable
     private void WriteOwnTime(MetricWriter writer, TimeSpan took)
     {
         var labels = MetricWriter.Labels(("method", "collect"));
-        writer.Family("ceph_prometheus_collect_duration_seconds_sum", "counter", "Time spent on scrapes");
+        writer.Family("ceph_prometheus_collect_duration_seconds_sum", "counter", "Total time spent on scrapes");
         writer.Sample(labels, TimeSpan.FromTicks(Interlocked.Add(ref _ticks, took.Ticks)).TotalSeconds);
-        writer.Family("ceph_prometheus_collect_duration_seconds_count", "counter", "Scrapes");
+        writer.Family("ceph_prometheus_collect_duration_seconds_count", "counter", "Number of scrapes");
         writer.Sample(labels, Interlocked.Increment(ref _scrapes));
     }
 }

@@ -36,7 +36,10 @@ internal sealed record HealthHistory(ImmutableSortedDictionary<string, HealthHis
         var checks = Checks.ToDictionary(static check => check.Key, static check => check.Value with { Active = false });
         foreach (var raised in health.At("checks").Members())
         {
-            var known = Checks.GetValueOrDefault(raised.Name) ?? new Check(raised.Name, raised.Value.Text("severity"), now, now, 0, false);
+            var known = (Checks.GetValueOrDefault(raised.Name) ?? new Check(raised.Name, "", now, now, 0, false)) with
+            {
+                Severity = raised.Value.Text("severity"),
+            };
             checks[raised.Name] = known.Active ? known : known with { LastSeen = now, Count = known.Count + 1, Active = true };
         }
 

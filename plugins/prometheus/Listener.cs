@@ -33,13 +33,14 @@ internal sealed class Listener(ModuleHost host, RequestDelegate handler, ILogger
         try
         {
             (Uri, Problem) = _wanted.WantsTls
-                ? (null, "cephadm's secure_monitoring_stack asks for TLS; put Ceph's own module first in the plugin paths")
+                ? (null, "cephadm's secure_monitoring_stack requires TLS, which this module lacks; use Ceph's prometheus module")
                 : (await StartAsync(cancellationToken), (string?)null);
         }
         catch (Exception error) when (error is IOException or SocketException or ArgumentException or UriFormatException)
         {
             Uri = null;
-            Problem = $"{address} port {port}: {error.GetBaseException().Message}; set mgr/prometheus/server_port, or server_addr";
+            Problem = $"cannot listen on {address} port {port}: {error.GetBaseException().Message}; "
+                + "change mgr/prometheus/server_port or mgr/prometheus/server_addr";
         }
 
         return before != (Uri, Problem);
@@ -56,7 +57,7 @@ internal sealed class Listener(ModuleHost host, RequestDelegate handler, ILogger
         var address = _wanted.Address is "" or "::" ? (Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any)
             : IPAddress.TryParse(_wanted.Address, out var given) ? given
             : (await Dns.GetHostAddressesAsync(_wanted.Address, cancellationToken))[0];
-        var shown = _wanted.Address is "" or "::" or "0.0.0.0"
+        var shown = address.Equals(IPAddress.IPv6Any) || address.Equals(IPAddress.Any)
             ? (await ClusterSnapshot.ReadAsync(host, "mgr_ips", cancellationToken)).Items("ips").Select(static ip => $"{ip}")
                 .FirstOrDefault(Dns.GetHostName())
             : _wanted.Address;

@@ -14,19 +14,27 @@ namespace MgrPlatform.Plugins.Prometheus;
 /// <summary>Kestrel with one handler, and nothing else of ASP.NET.</summary>
 internal sealed class PlainServer : IHttpApplication<HttpContext>, IAsyncDisposable
 {
+    private const int MaxConnections = 100;
+
     private readonly KestrelServer _kestrel;
+    private readonly ConnectionLimiter _connections;
     private readonly RequestDelegate _handler;
     private readonly ILogger _log;
 
     public PlainServer(IPEndPoint place, RequestDelegate handler, ILogger log)
     {
         (_handler, _log) = (handler, log);
+        _connections = new ConnectionLimiter(MaxConnections, TimeProvider.System, log);
         var options = new KestrelServerOptions { AddServerHeader = false };
-        options.Limits.MaxConcurrentConnections = 100;
         options.Limits.MaxRequestBodySize = 0;
         options.Limits.MaxResponseBufferSize = 512 * 1024;
         options.Limits.RequestHeadersTimeout = TimeSpan.FromSeconds(10);
-        options.Listen(place);
+        options.Listen(place, listen => listen.Use(next => connection =>
+        {
+            // Kestrel takes the end of the input for a disconnect, but a client may close its sending side and still read (nc -N).
+            connection.ConnectionClosed = CancellationToken.None;
+            return _connections.AcceptAsync(connection, next);
+        }));
         var transport = new SocketTransportFactory(Options.Create(new SocketTransportOptions()), NullLoggerFactory.Instance);
         _kestrel = new KestrelServer(Options.Create(options), transport, NullLoggerFactory.Instance);
     }
@@ -40,7 +48,7 @@ internal sealed class PlainServer : IHttpApplication<HttpContext>, IAsyncDisposa
 
     public HttpContext CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
 
-    public Task ProcessRequestAsync(HttpContext context) => _handler(context);
+    public Task ProcessRequestAsync(HttpContext context) => _connections.HandleAsync(context, _handler);
 
     /// <summary>Kestrel has cut the answer off, so that nobody takes half of the metrics for all.</summary>
     public void DisposeContext(HttpContext context, Exception? exception)

@@ -12,32 +12,33 @@ namespace MgrPlatform.Plugins.Prometheus;
 public sealed class PrometheusModule : MgrModule
 {
     private const int DefaultPort = 9283;
-    private const string NoCache = "Without effect: every scrape reads the state of its moment";
+    private const string TargetsPath = "/sd/prometheus/sd-config";
+    private const string NoCache = "Ignored; there is no cache, and every scrape reads the current state";
 
     private static readonly TimeSpan Beat = TimeSpan.FromSeconds(1);
 
-    [ModuleOption(Description = "Address to listen on; :: listens everywhere", Localized = true)]
+    [ModuleOption(Description = "IP address or host name to listen on; :: listens on all addresses", Localized = true)]
     public string ServerAddr { get; private set; } = "::";
 
     [ModuleOption(Description = "Port to listen on", Localized = true, Min = 0, Max = 65535)]
     public int ServerPort { get; private set; } = DefaultPort;
 
-    [ModuleOption(Description = "Leave daemons' counters to ceph-exporter. While it is not set, that is so from 18.2 on")]
+    [ModuleOption(Description = "Omit the daemons' performance counters, which ceph-exporter provides; if not set, true from Ceph 18.2")]
     public bool ExcludePerfCounters { get; private set; } = true;
 
-    [ModuleOption(Description = "Pools, or pool/namespace, whose images get metrics of their own; * for all", Localized = true)]
+    [ModuleOption(Description = "Pools or pool/namespace pairs to export per-image I/O metrics for; * for all", Localized = true)]
     public string RbdStatsPools { get; private set; } = "";
 
-    [ModuleOption(Description = "Seconds between two listings of images", Min = 1, Localized = true)]
+    [ModuleOption(Description = "Seconds between refreshes of the list of RBD images", Min = 1, Localized = true)]
     public int RbdStatsPoolsRefreshInterval { get; private set; } = 300;
 
-    [ModuleOption(Description = "What a standby answers at /: a link to the active manager, or an error", Allowed = ["default", "error"])]
+    [ModuleOption(Description = "Response of a standby at /: a link to the active manager, or an error", Allowed = ["default", "error"])]
     public string StandbyBehaviour { get; private set; } = "default";
 
-    [ModuleOption(Description = "The status of that error", Min = 400, Max = 599)]
+    [ModuleOption(Description = "HTTP status that a standby returns if standby_behaviour is error", Min = 400, Max = 599)]
     public int StandbyErrorStatusCode { get; private set; } = 500;
 
-    [ModuleOption(Description = "So many health checks are remembered", Min = 1)]
+    [ModuleOption(Description = "Maximum number of health checks in the history", Min = 1)]
     public int HealthcheckHistoryMaxEntries { get; private set; } = 1000;
 
     [ModuleOption(Description = NoCache)]
@@ -65,11 +66,11 @@ public sealed class PrometheusModule : MgrModule
         return JsonSerializer.Serialize(new[] { new { targets, labels = new { } } });
     }
 
-    [ModuleCommand("healthcheck history ls", Permission = "r", Description = "List the health checks that were ever raised")]
+    [ModuleCommand("healthcheck history ls", Permission = "r", Description = "List the history of health checks")]
     public object ListHistory(CommandContext context) =>
         context.Format is "json" or "json-pretty" or "yaml" ? JsonNode.Parse(History.ToJson())! : History.ToTable();
 
-    [ModuleCommand("healthcheck history clear", Description = "Forget the health checks that were raised")]
+    [ModuleCommand("healthcheck history clear", Description = "Clear the history of health checks")]
     public async Task<string> ClearHistoryAsync(CancellationToken cancellationToken)
     {
         await Host.Store.SetAsync(HealthHistory.Key, "{}", cancellationToken);
@@ -113,6 +114,13 @@ public sealed class PrometheusModule : MgrModule
             context.RequestAborted);
     }
 
+    private static Task NotFoundAsync(HttpContext context)
+    {
+        context.Response.StatusCode = StatusCodes.Status404NotFound;
+        context.Response.ContentType = "text/plain; charset=utf-8";
+        return context.Response.WriteAsync("not found; the metrics are at /metrics\n", context.RequestAborted);
+    }
+
     /// <summary>Monitors that are away are no reason to stop exporting.</summary>
     private async Task RepeatAsync(TimeSpan pause, Func<Task> step, CancellationToken cancellationToken)
     {
@@ -124,7 +132,7 @@ public sealed class PrometheusModule : MgrModule
             }
             catch (ModuleCallException refused)
             {
-                Log.LogWarning("{Refusal}", refused.Message);
+                Log.LogWarning("A call to the manager failed and will be retried: {Reason}", refused.Message);
             }
 
             await Task.Delay(pause, Host.Time, cancellationToken);
@@ -136,9 +144,10 @@ public sealed class PrometheusModule : MgrModule
         if (await listener.FollowAsync(ServerAddr, ServerPort, null, cancellationToken))
         {
             await Host.SetUriAsync(listener.Uri, cancellationToken);
-            await Host.Health.SetAsync(
-                listener.Problem is { } problem ? [new("PROMETHEUS_NOT_LISTENING", $"module prometheus does not listen: {problem}")] : [],
-                cancellationToken);
+            ModuleHealthCheck[] checks = listener.Problem is { } problem
+                ? [new("PROMETHEUS_NOT_LISTENING", $"module prometheus is not listening: {problem}")]
+                : [];
+            await Host.Health.SetAsync(checks, cancellationToken);
         }
     }
 
@@ -160,13 +169,16 @@ public sealed class PrometheusModule : MgrModule
             case "/metrics":
                 await exporter.AnswerAsync(context, WithCounters);
                 break;
-            case "/sd/prometheus/sd-config":
+            case TargetsPath:
                 context.Response.ContentType = "application/json";
                 var isOurs = context.Request.Query["service"].ToString() is "" or "ceph" or "mgr-prometheus";
                 await context.Response.WriteAsync(isOurs ? await ListTargetsAsync(context.RequestAborted) : "[]", context.RequestAborted);
                 break;
-            default:
+            case "":
                 await LinkAsync(context, "/");
+                break;
+            default:
+                await NotFoundAsync(context);
                 break;
         }
     }
@@ -176,6 +188,10 @@ public sealed class PrometheusModule : MgrModule
         if (context.Request.Path.StartsWithSegments("/metrics"))
         {
             context.Response.ContentType = "text/plain"; // Empty: Prometheus scrapes all managers, and must get each series once.
+        }
+        else if (context.Request.Path.Value?.TrimEnd('/') is not ("" or TargetsPath))
+        {
+            await NotFoundAsync(context);
         }
         else if (StandbyBehaviour == "error")
         {

@@ -73,7 +73,7 @@ public sealed partial class TidyTests
     [Fact]
     public void Every_plugin_has_a_manifest_a_readme_and_tests() =>
         Assert.Empty(Directory.GetDirectories(Path.Combine(Repository.Root, "plugins")).SelectMany(folder =>
-            Missing(folder, "plugin.json").Concat(Missing(folder, "README.md"))));
+            Missing(folder, "plugin.json").Concat(Missing(folder, "README.md")).Concat(MissingTests(Path.GetFileName(folder)))));
 
     [Fact]
     public void Byte_order_is_nobodys_business_but_the_wires() =>
@@ -110,6 +110,16 @@ public sealed partial class TidyTests
 
             isText ^= marks % 2 == 1;
         }
+    }
+
+    /// <summary>A .NET plugin has a test project in the solution. The others keep their tests in their own folder.</summary>
+    private static IEnumerable<string> MissingTests(string plugin)
+    {
+        var project = $"MgrPlatform.Plugins.{char.ToUpperInvariant(plugin[0])}{plugin[1..]}.Tests";
+        var tests = Repository.Read("MgrPlatform.sln").Contains($"{project}.csproj", StringComparison.Ordinal)
+            ? Repository.Files($"tests/{project}", "*Tests.cs")
+            : Repository.Files($"plugins/{plugin}", "test_*.py").Concat(Repository.Files($"plugins/{plugin}", "*.test.mjs"));
+        return tests.Any() ? [] : [$"plugins/{plugin} has no tests"];
     }
 
     private static IEnumerable<string> Missing(string folder, string file) =>

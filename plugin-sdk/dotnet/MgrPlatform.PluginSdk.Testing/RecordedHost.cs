@@ -30,6 +30,9 @@ internal sealed class RecordedHost(TestHostSetup setup) : IHostChannel
 
     public string? ServeError { get; private set; }
 
+    /// <summary>A folder that is deleted with the test host.</summary>
+    public string DataDirectory { get; set; } = "";
+
     /// <summary>Gets what the real host pushes to the module after a write.</summary>
     public Action<string, JsonObject>? Push { get; set; }
 
@@ -119,6 +122,8 @@ internal sealed class RecordedHost(TestHostSetup setup) : IHostChannel
             case "get_counters":
                 _documents.TryAdd("counters", (1, setup.Counters));
                 return Document("counters", parameters);
+            case "get_counter_table":
+                return EmptyCounterTable();
             case "get_counter":
                 return new JsonObject { ["samples"] = new JsonArray() };
             case "get_perf_schema":
@@ -186,6 +191,17 @@ internal sealed class RecordedHost(TestHostSetup setup) : IHostChannel
         return (long?)parameters["have"] == document.Version
             ? new JsonObject { ["version"] = document.Version, ["unchanged"] = true }
             : new JsonObject { ["version"] = document.Version, ["value"] = JsonNode.Parse(document.Json) };
+    }
+
+    private JsonObject EmptyCounterTable()
+    {
+        var path = Path.Combine(DataDirectory, ".counter-table");
+        if (!File.Exists(path))
+        {
+            File.WriteAllText(path, "[]\n");
+        }
+
+        return new JsonObject { ["path"] = path };
     }
 
     private JsonNode Servers(string? hostname)

@@ -175,6 +175,7 @@ public sealed class TestHost<TModule> : IAsyncDisposable
         var instance = ModuleInstance.Create(typeof(TModule), host, setup.Time);
         host.Push = (method, parameters) => instance.HandleNotification(method, JsonElement.Parse(parameters.ToJsonString()));
         var data = Directory.CreateTempSubdirectory("mgrp-test-");
+        host.DataDirectory = data.FullName;
         JsonObject? declarations;
         try
         {

@@ -23,6 +23,7 @@ internal sealed class ImageStats(ModuleHost host, ILogger log)
     private DateTimeOffset _listedAt;
     private long? _query;
     private string _problem = "";
+    private string _unknown = "";
 
     /// <param name="wanted"><c>pool</c> or <c>pool/namespace</c>, with commas or blanks; <c>*</c> for any.</param>
     public async Task UpdateAsync(string wanted, TimeSpan refresh, CancellationToken cancellationToken)
@@ -33,25 +34,23 @@ internal sealed class ImageStats(ModuleHost host, ILogger log)
             return;
         }
 
-        var choice = wanted.Split([',', ' ', '\t', '\n'], StringSplitOptions.RemoveEmptyEntries)
-            .Select(static one => one.Split('/')).ToList();
-        bool IsChosen(string pool, string? space) => choice.Any(one =>
-            (one[0] == "*" || one[0] == pool) && (space is null || one is [_] or [_, "" or "*"] || one[1] == space));
-        var pools = (await ClusterSnapshot.ReadAsync(host, "osd_map", cancellationToken)).Items("pools")
+        var selection = new PoolSelection(wanted);
+        var rbdPools = (await ClusterSnapshot.ReadAsync(host, "osd_map", cancellationToken)).Items("pools")
             .Where(static pool => pool.At("application_metadata").At("rbd").ValueKind == JsonValueKind.Object)
-            .Select(static pool => (Id: pool.Text("pool"), Name: pool.Text("pool_name")))
-            .Where(pool => _listsAll || IsChosen(pool.Name, null)).ToList();
+            .Select(static pool => (Id: pool.Text("pool"), Name: pool.Text("pool_name"))).ToList();
+        ReportUnknown(selection.UnknownPools(rbdPools.Select(static pool => pool.Name)));
+        var pools = rbdPools.Where(pool => _listsAll || selection.Includes(pool.Name)).ToList();
         var rows = _query is { } query ? (await host.TakePerfQueryAsync(query, cancellationToken)).Items("rows") : [];
         var purpose = wanted + string.Concat(pools);
         if (purpose != _listedFor)
         {
-            await AskAsync([.. pools.Where(pool => IsChosen(pool.Name, null)).Select(static pool => pool.Id)], cancellationToken);
+            await AskAsync([.. pools.Where(pool => selection.Includes(pool.Name)).Select(static pool => pool.Id)], cancellationToken);
         }
 
         if (purpose != _listedFor || age > refresh || (age > ShortestRefresh && rows.Any(row => !_images.ContainsKey(KeyOf(row)))))
         {
             var login = await host.GetRadosLoginAsync(cancellationToken);
-            await Task.Run(() => List(login, pools, IsChosen), cancellationToken).WaitAsync(cancellationToken);
+            await Task.Run(() => List(login, pools, selection.Includes), cancellationToken).WaitAsync(cancellationToken);
             (_listedFor, _listedAt) = (purpose, host.Time.GetUtcNow());
         }
 
@@ -67,7 +66,7 @@ internal sealed class ImageStats(ModuleHost host, ILogger log)
         if (_listsAll)
         {
             writer.Family(
-                "ceph_rbd_image_metadata", "untyped", "Each image", images.Where(static image => image.Key.Namespace.Length == 0),
+                "ceph_rbd_image_metadata", "untyped", "RBD image metadata", images.Where(static image => image.Key.Namespace.Length == 0),
                 static image => (MetricWriter.Labels(("pool_id", image.Key.Pool), ("image_name", image.Value.Name)), 1));
         }
 
@@ -77,7 +76,7 @@ internal sealed class ImageStats(ModuleHost host, ILogger log)
             string[] endings = counter.EndsWith("latency", StringComparison.Ordinal) ? ["_sum", "_count"] : [""];
             foreach (var (half, ending) in endings.Index())
             {
-                writer.Family($"ceph_rbd_{counter}{ending}", "counter", $"An image's {counter}; times are in ns", counted, image => (
+                writer.Family($"ceph_rbd_{counter}{ending}", "counter", $"RBD image {counter} (times in ns)", counted, image => (
                     image.Labels!, image.Sums[(2 * place) + half]));
                 await writer.SendAsync(cancellationToken);
             }
@@ -89,6 +88,17 @@ internal sealed class ImageStats(ModuleHost host, ILogger log)
     {
         var key = row.At("key");
         return ($"{key[2][0]}" is { Length: > 0 } own ? own : $"{key[0][0]}", $"{key[1][0]}", $"{key[2][1]}");
+    }
+
+    private void ReportUnknown(IEnumerable<string> pools)
+    {
+        var unknown = string.Join(", ", pools);
+        if (unknown != _unknown && unknown.Length > 0)
+        {
+            log.LogWarning("rbd_stats_pools names pools that do not exist or do not have the rbd application enabled: {Pools}", unknown);
+        }
+
+        _unknown = unknown;
     }
 
     private async Task AskAsync(string[] pools, CancellationToken cancellationToken)
@@ -137,7 +147,7 @@ internal sealed class ImageStats(ModuleHost host, ILogger log)
             var problem = error is IOException ? error.Message : "install librbd1 on this host";
             if (problem != _problem)
             {
-                log.LogWarning("Images cannot be listed, so new ones have no metrics: {Problem}", _problem = problem);
+                log.LogWarning("Cannot list RBD images, so new images have no metrics: {Problem}", _problem = problem);
             }
         }
     }

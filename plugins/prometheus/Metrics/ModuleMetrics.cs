@@ -8,21 +8,21 @@ internal static class ModuleMetrics
 {
     private static readonly (string Name, string Field, double Factor, string Help)[] Figures =
     [
-        ("cpu_seconds_total", "cpu_seconds", 1, "Processor time of a module"),
-        ("resident_bytes", "rss_bytes", 1, "Memory of a module"),
-        ("calls_total", "calls", 1, "Commands that a module has answered"),
+        ("cpu_seconds_total", "cpu_seconds", 1, "CPU time of a module"),
+        ("resident_bytes", "rss_bytes", 1, "Resident memory of a module"),
+        ("calls_total", "calls", 1, "Commands that a module has handled"),
         ("failures_total", "failures", 1, "Commands that failed in a module"),
-        ("timeouts_total", "timeouts", 1, "Commands that a module did not answer in time"),
-        ("latency_median_seconds", "latency_p50_ms", 0.001, "Half of a module's commands take less"),
-        ("latency_p99_seconds", "latency_p99_ms", 0.001, "All but one in a hundred of a module's commands take less"),
-        ("restarts_total", "restarts", 1, "Runs of a module that a failure ended"),
+        ("timeouts_total", "timeouts", 1, "Commands that timed out in a module"),
+        ("latency_median_seconds", "latency_p50_ms", 0.001, "Median command latency of a module"),
+        ("latency_p99_seconds", "latency_p99_ms", 0.001, "99th percentile of a module's command latency"),
+        ("restarts_total", "restarts", 1, "Restarts of a module after a failure"),
     ];
 
     public static void Write(MetricWriter writer, JsonElement listed)
     {
         var modules = listed.Items().Where(static module => module.Text("state") != "disabled")
             .Select(static module => (Label: Labels(("module", module.Text("name"))), Status: module)).ToList();
-        writer.Family("mgrp_module_up", "gauge", "1 while an enabled module runs", modules, static module => (
+        writer.Family("mgrp_module_up", "gauge", "1 if an enabled module is running", modules, static module => (
             module.Label, module.Status.Text("state") == "running" ? 1 : 0));
         foreach (var (name, field, factor, help) in Figures)
         {

@@ -23,20 +23,20 @@ internal static class OsdMetrics
                where info.Text("public_addr") != "-" && classes.ContainsKey(id) && metadata.ContainsKey(id)
                select new Osd($"osd.{id}", Labels(("ceph_daemon", $"osd.{id}")), classes[id], info, metadata[id]),
         ];
-        writer.Family("ceph_osd_metadata", "untyped", "Each OSD", osds, osd => (cluster.Describe(
+        writer.Family("ceph_osd_metadata", "untyped", "OSD metadata", osds, osd => (cluster.Describe(
             osd.Name,
             ("back_iface", osd.Metadata.Text("back_iface")), ("front_iface", osd.Metadata.Text("front_iface")),
             ("cluster_addr", osd.Info.Host("cluster_addr")), ("public_addr", osd.Info.Host("public_addr")),
             ("device_class", osd.Class), ("objectstore", osd.Metadata.Text("osd_objectstore"))), 1));
         foreach (var state in (string[])["weight", "up", "in"])
         {
-            writer.Family($"ceph_osd_{state}", "untyped", $"An OSD's '{state}', 0 to 1", osds, osd => (osd.Label, osd.Info.Number(state)));
+            writer.Family($"ceph_osd_{state}", "untyped", $"OSD '{state}' value, 0 to 1", osds, osd => (osd.Label, osd.Info.Number(state)));
         }
 
         var usage = cluster["osd_usage"].Items().Select(static row => (Label: Labels(("ceph_daemon", $"osd.{row[0]}")), Row: row)).ToList();
         foreach (var (step, column) in new[] { ("commit", 3), ("apply", 4) })
         {
-            writer.Family($"ceph_osd_{step}_latency_ms", "gauge", $"How long an OSD takes to {step}", usage, osd => (
+            writer.Family($"ceph_osd_{step}_latency_ms", "gauge", $"OSD {step} latency in milliseconds", usage, osd => (
                 osd.Label, osd.Row[column].GetDouble()));
         }
 
@@ -54,13 +54,13 @@ internal static class OsdMetrics
         if (major >= 17)
         {
             writer.Family(
-                "ceph_cluster_osd_blocklist_count", "gauge", "Addresses and networks that are shut out",
+                "ceph_cluster_osd_blocklist_count", "gauge", "Number of blocklisted addresses and networks",
                 map.At("blocklist").Members().Concat(map.At("range_blocklist").Members()).Count());
         }
 
         foreach (var ratio in major >= 19 ? (string[])["nearfull", "full"] : [])
         {
-            writer.Family($"ceph_osd_{ratio}_ratio", "gauge", $"The share from which an OSD is {ratio}", map.Number($"{ratio}_ratio"));
+            writer.Family($"ceph_osd_{ratio}_ratio", "gauge", $"Usage ratio at which an OSD is {ratio}", map.Number($"{ratio}_ratio"));
         }
     }
 

@@ -33,7 +33,7 @@ internal static class PoolMetrics
         WriteSpace(writer, cluster["df"], cluster.Major);
         WriteGroups(writer, cluster["pg_summary"]);
         writer.Family(
-            "ceph_pool_metadata", "untyped", "Each pool", cluster["osd_map"].Items("pools"), pool => (Describe(pool, cluster), 1));
+            "ceph_pool_metadata", "untyped", "Pool metadata", cluster["osd_map"].Items("pools"), pool => (Describe(pool, cluster), 1));
         foreach (var figure in Recovery)
         {
             writer.Family(
@@ -52,7 +52,7 @@ internal static class PoolMetrics
             writer.Family($"ceph_cluster_{figure}", "gauge", $"{figure} of 'ceph df'", df.At("stats").Number(figure));
             if (major >= 17)
             {
-                writer.Family($"ceph_cluster_by_class_{figure}", "gauge", $"{figure} of a class", df.At("stats_by_class").Members(), of => (
+                writer.Family($"ceph_cluster_by_class_{figure}", "gauge", $"{figure} by class", df.At("stats_by_class").Members(), of => (
                     Labels(("device_class", of.Name)), of.Value.Number(figure)));
             }
         }

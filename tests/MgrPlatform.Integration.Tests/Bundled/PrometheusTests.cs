@@ -41,7 +41,7 @@ public sealed class PrometheusTests
             (await cluster.AskAsync("prometheus file_sd_config")).Trim(),
             await client.GetStringAsync(new Uri("sd/prometheus/sd-config", UriKind.Relative), Cancelled));
 
-        client.DefaultRequestHeaders.Add("Accept", "application/openmetrics-text;version=1.0.0,text/plain;q=0.5");
+        client.DefaultRequestHeaders.Add("Accept", "application/openmetrics-text;version=1.0.0");
         client.DefaultRequestHeaders.Add("Accept-Encoding", "gzip");
         using var zipped = new StreamReader(new GZipStream(await client.GetStreamAsync(metrics, Cancelled), CompressionMode.Decompress));
         var open = (await zipped.ReadToEndAsync(Cancelled)).Split('\n');

@@ -1,0 +1,153 @@
+using System.IO.Pipelines;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using System.Text;
+using System.Text.Json;
+using MgrPlatform.Plugins.Prometheus.Images;
+using MgrPlatform.Plugins.Prometheus.Metrics;
+using MgrPlatform.PluginSdk;
+
+namespace MgrPlatform.Plugins.Prometheus.Tests;
+
+public sealed class MetricTests
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_scrape_has_the_state_of_the_cluster_and_no_series_twice()
+    {
+        await using var exporter = await ExporterFixture.StartAsync();
+
+        var lines = await exporter.ScrapeAsync();
+
+        Assert.Empty("""
+            ceph_health_status 0
+            ceph_mon_quorum_status{ceph_daemon="mon.a"} 0
+            ceph_mon_quorum_status{ceph_daemon="mon.b"} 1
+            ceph_mgr_status{ceph_daemon="mgr.x"} 1
+            ceph_mgr_status{ceph_daemon="mgr.y"} 0
+            ceph_osd_flag_noout 1
+            ceph_osd_flag_nodeep_scrub 0
+            ceph_osd_weight{ceph_daemon="osd.0"} 0.5
+            ceph_osd_up{ceph_daemon="osd.1"} 0
+            ceph_osd_in{ceph_daemon="osd.1"} 1
+            ceph_osd_commit_latency_ms{ceph_daemon="osd.0"} 12
+            ceph_osd_apply_latency_ms{ceph_daemon="osd.0"} 13
+            ceph_disk_occupation_human{ceph_daemon="osd.0",device="/dev/sda",instance="node1"} 1
+            ceph_cluster_total_bytes 3000
+            ceph_pool_stored{pool_id="1"} 70
+            # TYPE ceph_pool_wr counter
+            ceph_pg_total{pool_id="1"} 8
+            ceph_pg_active{pool_id="1"} 8
+            ceph_pg_clean{pool_id="1"} 6
+            ceph_pg_degraded{pool_id="1"} 2
+            ceph_pool_metadata{pool_id="1",name="a\"b\\c\n",type="replicated",description="replica:3",compression_mode="none"} 1
+            ceph_pool_metadata{pool_id="2",name="coded",type="erasure",description="ec:2+1",compression_mode="none"} 1
+            mgrp_module_up{module="rest"} 1
+            mgrp_module_up{module="broken"} 0
+            mgrp_module_latency_p99_seconds{module="rest"} 0.25
+            """.Split('\n').Except(lines));
+        Assert.DoesNotContain(lines, static line => line.Contains("osd.2", StringComparison.Ordinal)); // It has never started.
+        Assert.DoesNotContain("""mgrp_module_up{module="idle"} 0""", lines);
+        Assert.Distinct(lines[..^1].Select(static line => line[..line.LastIndexOf(' ')]));
+    }
+
+    [Fact]
+    public async Task Without_monitors_no_monitor_is_in_quorum_and_the_health_check_is_exported()
+    {
+        // The history cannot be stored then.
+        await using var exporter = await ExporterFixture.StartAsync(static setup => setup.Denied.Add("set_store"));
+        exporter.Host.SetDocument("mon_status", $$"""{"quorum": [], {{ExporterFixture.Monitors}} }""");
+        exporter.Host.SetDocument(
+            "health", """{"status": "HEALTH_ERR", "checks": {"MGR_MONITORS_UNREACHABLE": {"severity": "HEALTH_ERR"}}}""");
+
+        var lines = await exporter.ScrapeAsync();
+
+        Assert.Contains("""ceph_mon_quorum_status{ceph_daemon="mon.b"} 0""", lines);
+        Assert.Contains("""ceph_health_detail{name="MGR_MONITORS_UNREACHABLE",severity="HEALTH_ERR"} 1""", lines);
+        Assert.Contains("ceph_health_status 2", lines);
+        Assert.All(exporter.Host.SentCommands, static sent => Assert.Equal(CephTarget.Mgr, sent.Target));
+    }
+
+    [Fact]
+    public async Task Counters_get_the_names_labels_and_units_of_Ceph()
+    {
+        const string Groups = """
+            [{"type": "osd", "ids": ["0"], "starts": [0], "counters": [
+               {"path": "osd.op_w", "type": 10, "priority": 5}, {"path": "osd.op_latency", "type": 5, "priority": 5},
+               {"path": "osd.unimportant", "type": 2, "priority": 0}, {"path": "mds_mem.ino+", "type": 2, "priority": 5}]},
+             {"type": "rgw", "ids": ["4151"], "starts": [5], "counters": [{"path": "rgw.req", "type": 10, "priority": 5}]}]
+            """;
+        ulong[] values = [ulong.MaxValue, 1_500_000_000, 3, 99, 7, 8];
+        using var file = new MemoryStream(
+            [.. Encoding.UTF8.GetBytes(Groups.ReplaceLineEndings("") + "\n"), .. MemoryMarshal.AsBytes(values.AsSpan())]);
+        using var table = ReadTable(file);
+        using var output = new MemoryStream();
+        var (counters, writer) = (new CounterMetrics(table), new MetricWriter(PipeWriter.Create(output), isOpenMetrics: false));
+
+        counters.AddDaemons(16);
+        await counters.WriteAsync(writer, Token);
+        await writer.EndAsync(Token);
+
+        Assert.Equal(
+            """
+            # TYPE ceph_osd_op_w counter
+            ceph_osd_op_w{ceph_daemon="osd.0"} 18446744073709551615
+            # TYPE ceph_osd_op_latency_sum counter
+            ceph_osd_op_latency_sum{ceph_daemon="osd.0"} 1.5
+            # TYPE ceph_osd_op_latency_count counter
+            ceph_osd_op_latency_count{ceph_daemon="osd.0"} 3
+            # TYPE ceph_mds_mem_ino_plus gauge
+            ceph_mds_mem_ino_plus{ceph_daemon="osd.0"} 7
+            # TYPE ceph_rgw_req counter
+            ceph_rgw_req{instance_id="4151"} 8
+            """.Split('\n'),
+            Encoding.UTF8.GetString(output.ToArray()).TrimEnd().Split('\n')
+                .Where(static line => !line.StartsWith("# HELP", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void The_history_follows_the_severity_of_a_check_and_counts_each_time_it_is_raised()
+    {
+        static HealthHistory Step(HealthHistory history, string checks) => HealthHistory.Parse(
+            history.With(JsonElement.Parse($$"""{"checks": { {{checks}} } }"""), DateTimeOffset.UnixEpoch, most: 10).ToJson());
+
+        var warned = Step(HealthHistory.Parse("damaged"), """ "A": {"severity": "HEALTH_WARN"} """);
+        var failed = Step(warned, """ "A": {"severity": "HEALTH_ERR"} """);
+        var cleared = Step(failed, "");
+        var again = Step(cleared, """ "A": {"severity": "HEALTH_WARN"} """);
+
+        Assert.Equal(
+            [("HEALTH_WARN", 1, true), ("HEALTH_ERR", 1, true), ("HEALTH_ERR", 1, false), ("HEALTH_WARN", 2L, true)],
+            new[] { warned, failed, cleared, again }.Select(static history => history.Checks["A"])
+                .Select(static check => (check.Severity, check.Count, check.Active)));
+    }
+
+    [Theory]
+    [InlineData("rbd", "", true)]
+    [InlineData("rbd\r\n", "inner", true)]
+    [InlineData("other\u00a0rbd", "", true)]
+    [InlineData("\uFEFFrbd, other", "", true)]
+    [InlineData("*", "inner", true)]
+    [InlineData("*/inner", "inner", true)]
+    [InlineData("rbd/", "inner", true)]
+    [InlineData("rbd/inner", "", false)]
+    [InlineData("rbd2", "", false)]
+    [InlineData("", "", false)]
+    public void Pools_are_selected_however_the_option_is_spelled(string option, string space, bool isIncluded) =>
+        Assert.Equal(isIncluded, new PoolSelection(option).Includes("rbd", space));
+
+    [Fact]
+    public async Task A_selected_pool_that_is_no_RBD_pool_is_logged()
+    {
+        await using var exporter = await ExporterFixture.StartAsync(static setup => setup.Options["rbd_stats_pools"] = "typo/a coded *");
+
+        await exporter.Host.UntilAsync(static host =>
+            host.Log.Any(static line => line.Message.EndsWith("application enabled: typo, coded", StringComparison.Ordinal)));
+
+        Assert.Contains("ceph_health_status 0", await exporter.ScrapeAsync());
+    }
+
+    [UnsafeAccessor(UnsafeAccessorKind.Constructor)]
+    private static extern ModuleCounterTable ReadTable(Stream file);
+}
