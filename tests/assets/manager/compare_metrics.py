@@ -6,32 +6,45 @@ import sys
 OTHERWISE = re.compile(
     r'mgrp_|ceph_prometheus_collect_|ceph_mgr_module_\w+ name=(fsstatus|rest|webhook)$')
 
+# Gauges that can differ by this much even when Ceph's two scrapes agree: decaying loads, and sessions that depend on the manager.
+NOISE = {'ceph_mds_load_cent': 200, 'ceph_mds_sessions_average_load': 10, 'ceph_mds_sessions_total_load': 30, 'ceph_mon_num_sessions': 5}
+
 
 def read(path: str) -> dict[str, tuple[str, float]]:
     """Type and value of each sample, by its name and sorted labels."""
-    samples, kind = {}, ''
+    samples: dict[str, tuple[str, float]] = {}
+    kind = ''
     with open(path) as lines:
         for line in lines:
             if line.startswith('# TYPE'):
                 kind = line.split()[3]
             elif found := re.match(r'([\w:]+)(\{.*\})? (\S+)$', line):
                 labels = sorted(map('='.join, re.findall(r'(\w+)="((?:\\.|[^"\\])*)"', found[2] or '')))
-                samples[' '.join([found[1], *labels])] = (kind, float(found[3]))
+                key = ' '.join([found[1], *labels])
+                if key in samples:
+                    sys.exit(f'{path}: duplicate series {key}')
+                samples[key] = (kind, float(found[3]))
     return {key: sample for key, sample in samples.items() if not OTHERWISE.match(key)}
 
 
 def agrees(key: str) -> bool:
-    if key not in before or key not in after:
-        return key in before or key in after
-    if key not in ours or ours[key][0] != before[key][0]:
+    theirs = [scrape[key] for scrape in (before, after) if key in scrape]
+    if key not in ours:
+        return len(theirs) < 2
+    kind, value = ours[key]
+    if not theirs or kind != theirs[0][0]:
         return False
-    (kind, value), (least, most) = ours[key], sorted([before[key][1], after[key][1]])
-    if key.startswith('ceph_mgr_status'):
+    if len(theirs) < 2:
+        return True  # The series appeared or disappeared between Ceph's scrapes, so there is no range to compare with.
+    name = key.split()[0]
+    least, most = sorted(sample[1] for sample in theirs)
+    if name == 'ceph_mgr_status':
         return value == 1 - least
-    if key.startswith(('ceph_mon_num_sessions', 'ceph_mgr_module_can_run')):
-        return value > 0 or least == 0
-    # A server's load is of its last seconds: it moves between two scrapes that happen to agree.
-    return least <= value <= most or (kind == 'gauge' and (least < most or key.startswith('ceph_mds_load_cent')))
+    if name == 'ceph_mgr_module_can_run':
+        return value in (1, least)
+    # Between Ceph's scrapes a gauge may overshoot, by as much as it moved. A counter may not.
+    margin = max(most - least, NOISE.get(name, 0)) if kind == 'gauge' else 0
+    return least - margin <= value <= most + margin
 
 
 before, ours, after = map(read, sys.argv[1:])
