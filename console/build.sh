@@ -3,7 +3,7 @@
 set -eu
 cd "$(dirname "$0")"
 if ! { command -v npm && node -e 'process.exit(process.features.require_module ? 0 : 1)'; } > /dev/null 2>&1; then
-  echo "The console is left out: it is built with npm and node 20.19 or later."
+  echo "Skipping the console: building it requires npm and Node.js 20.19 or later."
   [ "${MGRP_CONSOLE:-}" != required ]
   exit
 fi

@@ -21,15 +21,15 @@ export function sentence(error: unknown): string {
 async function request(path: string, settings: RequestInit): Promise<Response> {
   const key = sessionStorage.getItem('key');
   const response = await fetch(ROOT + path, { ...settings, headers: key ? { Authorization: `Bearer ${key}` } : {} }).catch(() => {
-    throw new Error("The manager does not answer. If another one has taken over, 'ceph mgr services' has the new address.");
+    throw new Error("The manager is not responding. After a failover, 'ceph mgr services' shows the new address.");
   });
   if (response.status === 401) {
-    setKey(''); // Asking on with it would lock this address out.
+    setKey('');
     events.dispatchEvent(new Event('refused'));
     throw new Error('This key is not valid.');
   }
   if (!response.ok) {
-    throw new Error((await response.json().catch(() => ({}))).detail ?? `The answer was ${response.status}.`);
+    throw new Error((await response.json().catch(() => ({}))).detail ?? `The request failed with HTTP status ${response.status}.`);
   }
   return response;
 }

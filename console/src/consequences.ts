@@ -4,27 +4,27 @@ import type { Values } from './api';
 const LOSSES: [RegExp, string][] = [
   [/^osd pool (rm|delete)$/, 'Pool {pool} and every object, image and file in it will be lost.'],
   [/^osd pool rmsnap$/, 'Snapshot {snap} of pool {pool} will be lost.'],
-  [/^osd (destroy|purge|lost)$/, 'All data on OSD {id} will be lost, for ever where no other OSD has a copy.'],
-  [/^osd force-create-pg$/, 'All objects of group {pgid} will be lost.'],
+  [/^osd (destroy|purge|lost)$/, 'All data on OSD {id} will be lost. Data with no replica on another OSD cannot be recovered.'],
+  [/^osd force-create-pg$/, 'All objects in PG {pgid} will be lost.'],
   [/^fs volume rm$/, 'File system {vol_name}, its pools and all its files will be lost.'],
-  [/^fs (rm|reset)$/, 'The state of file system {fs_name} will be lost, and its clients reach their files no more.'],
+  [/^fs (rm|reset)$/, 'The state of file system {fs_name} will be lost, and its clients will lose access to their files.'],
   [/^fs subvolume rm$/, 'Subvolume {sub_name} of {vol_name} and all its files will be lost.'],
   [/^rbd task add remove$/, 'Image {image_spec} will be lost.'],
   [/^orch device zap$/, 'All data on {path} of {hostname} will be lost.'],
-  [/^mon (rm|remove)$/, 'Monitor {name} leaves the cluster. Without a majority of the others, the cluster stops.'],
+  [/^mon (rm|remove)$/, 'Monitor {name} will be removed. The cluster stops unless a majority of the others is up.'],
 ];
 
 const CHANGES: [RegExp, string][] = [
-  [/^mgr module enable$/, 'Module {module} starts.'],
-  [/^mgr module disable$/, 'Module {module} ends, and with it its commands and what it serves. Its options and keys stay.'],
-  [/^module reload$/, 'Module {module} starts anew from its files. What it holds in memory will be lost.'],
-  [/^module rollback$/, 'Module {module} goes back to the version before, on all managers.'],
-  [/^config set$/, '{name} becomes {value}.'],
-  [/^config rm$/, 'The value of {name} will be lost, and its default holds.'],
-  [/^osd out$/, 'All data of OSD {ids} is moved to the others.'],
-  [/^osd pause$/, 'All clients stop reading and writing.'],
-  [/^fs fail$/, 'File system {fs_name} stops for all its clients.'],
-  [/^mgr fail$/, 'Another manager takes over, and the console moves to its address.'],
+  [/^mgr module enable$/, 'Module {module} will start.'],
+  [/^mgr module disable$/, 'Module {module} and its commands and services will stop. Its options and stored data are kept.'],
+  [/^module reload$/, 'Module {module} will restart from its files. Its in-memory state will be lost.'],
+  [/^module rollback$/, 'Module {module} will return to its previous version on all managers.'],
+  [/^config set$/, '{name} will be set to {value}.'],
+  [/^config rm$/, '{name} will be reset to its default.'],
+  [/^osd out$/, 'All data on OSD {ids} will be moved to other OSDs.'],
+  [/^osd pause$/, 'All client reads and writes will stop.'],
+  [/^fs fail$/, 'File system {fs_name} will become unavailable to all clients.'],
+  [/^mgr fail$/, 'A standby manager will become active. The console will be at its address.'],
 ];
 
 const REMOVES = /\b(rm\w*|remove|del|delete|destroy|purge|zap|prune|clear|reset|erase)\b/;
@@ -39,5 +39,5 @@ export function consequenceOf(prefix: string, values: Values, help = ''): { text
   const named = Object.entries(values).filter(([name, value]) => value !== true && name !== 'inbuf')
     .map(([name, value]) => `${name} ${quoted(value)}`).join(', ');
   const destroys = REMOVES.test(prefix.replaceAll('_', ' '));
-  return { text: `It will: ${help || prefix}${named && ` (${named})`}.${destroys ? ' What it removes will be lost.' : ''}`, destroys };
+  return { text: `Action: ${help || prefix}${named && ` (${named})`}.${destroys ? ' Removed data will be lost.' : ''}`, destroys };
 }

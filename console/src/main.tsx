@@ -36,7 +36,7 @@ function Shell({ session, onLeave }: { session: Session; onLeave: () => void }) 
         <b class="brand"><img src="icon.svg" alt="" />MgrPlatform</b>
         <nav>{Object.entries(PAGES).map(([id, title]) => <a href={`#${id}`} aria-current={id === page && 'page'}>{title}</a>)}</nav>
         <span class="faint who">{session.name}{session.read_only && ' (read-only)'}</span>
-        <button onClick={switchTheme} aria-label="Light or dark">◐</button>
+        <button onClick={switchTheme} aria-label="Switch between light and dark theme">◐</button>
         {session.name && <button onClick={onLeave}>Log out</button>}
       </header>
       <main>

@@ -82,7 +82,7 @@ test('a module is reloaded, rolled back, disabled and enabled', async () => {
 
 test('an option is set within its limits', async () => {
   await go(page, 'modules/greeter');
-  await see(page, 'How often to greet (int, from 1, up to 5)');
+  await see(page, 'How often to greet (int, min 1, max 5)');
   const field = page.getByLabel('times', { exact: true });
   await field.fill('6');
   assert.equal(await field.evaluate((input) => input.validity.rangeOverflow), true);
@@ -100,19 +100,19 @@ test('a command is found, run and read by keyboard alone', async () => {
   await page.keyboard.type('ceph osd tree\n');
   await see(page, 'ceph osd tree');
   await page.keyboard.press('Enter');
-  await see(page.getByLabel('Answer'), 'root default');
+  await see(page.getByLabel('Output'), 'root default');
   await tabTo(page.getByRole('button', { name: 'Table' }));
   await page.keyboard.press('Space');
   await page.getByRole('cell', { name: 'osd.1' }).waitFor();
   await page.keyboard.press('Tab');
   await page.keyboard.press('Space');
-  await see(page.getByLabel('Answer'), '"nodes": [');
+  await see(page.getByLabel('Output'), '"nodes": [');
 });
 
 test('what users write stays text, in the page and in the line for the shell', async () => {
   await fillCommand('greet', { whom: `</script>${MARKUP}'$HOME` });
   await see(page, `ceph greet '</script>${MARKUP}'\\''$HOME'`);
-  await see(page.getByLabel('Answer'), `hello </script>${MARKUP}`);
+  await see(page.getByLabel('Output'), `hello </script>${MARKUP}`);
   await go(page, 'modules/greeter');
   await see(page.getByLabel('Log'), `greeting </script>${MARKUP}`);
   await fillCommand('osd pool create', { pool: MARKUP, pg_num: '4' });
@@ -171,7 +171,7 @@ test('a read-only key sees all pages, on a phone and in the dark, until it is de
   await page.emulateMedia({ colorScheme: 'dark' });
   await logIn(page, `guest:${await dev.ceph('auth_key_create', 'guest', '--read-only')}`);
   for (const [hash, sign] of Object.entries({
-    cluster: 'placement groups', osds: /^2$/, pools: 'fsdata', modules: 'greeter', 'commands/osd+out': 'Your key may only read.',
+    cluster: 'placement groups', osds: /^2$/, pools: 'fsdata', modules: 'greeter', 'commands/osd+out': 'This command requires a full API key.',
     'modules/greeter': 'How often to greet',
   })) {
     await go(page, hash);

@@ -29,7 +29,7 @@ async function timePages(page) {
     if (hash.startsWith('commands')) {
       await press(page, 'Table');
       await press(page, 'Run');
-      await page.getByLabel('Answer').waitFor();
+      await page.getByLabel('Output').waitFor();
     }
     say(await scroll(page), 100, `${hash}, longest frame`);
   }

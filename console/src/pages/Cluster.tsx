@@ -62,14 +62,14 @@ function Tiles({ status }: { status: Status }) {
       <Tile title="Monitors" figure={`${quorum.length} of ${monmap.num_mons}`} isShort={quorum.length < monmap.num_mons}>
         quorum {quorum.join(', ')}
       </Tile>
-      <Tile title="Manager" figure={`mgr.${status.active_manager}`}>{status.mgrmap.num_standbys} standing by</Tile>
+      <Tile title="Manager" figure={`mgr.${status.active_manager}`}>{status.mgrmap.num_standbys} standby</Tile>
       <Tile title="Metadata servers" figure={`${fsmap.by_rank.filter((mds) => mds.status === 'up:active').length} active`}>
-        {count(fsmap['up:standby'])} standing by
+        {count(fsmap['up:standby'])} standby
       </Tile>
-      <Tile title="Space used" figure={percent(used)}><Meter share={used} />{bytes(data.bytes_used)} of {bytes(data.bytes_total)}</Tile>
+      <Tile title="Raw space used" figure={percent(used)}><Meter share={used} />{bytes(data.bytes_used)} of {bytes(data.bytes_total)}</Tile>
       <Tile title="Data" figure={bytes(data.data_bytes)}>{count(data.num_objects)} objects in {data.num_pools} pools</Tile>
-      <Tile title="Reading" figure={`${bytes(data.read_bytes_sec)}/s`}>{count(data.read_op_per_sec)} op/s</Tile>
-      <Tile title="Writing" figure={`${bytes(data.write_bytes_sec)}/s`}>
+      <Tile title="Reads" figure={`${bytes(data.read_bytes_sec)}/s`}>{count(data.read_op_per_sec)} op/s</Tile>
+      <Tile title="Writes" figure={`${bytes(data.write_bytes_sec)}/s`}>
         {count(data.write_op_per_sec)} op/s{data.recovering_bytes_per_sec ? `; recovery ${bytes(data.recovering_bytes_per_sec)}/s` : ''}
       </Tile>
     </div>
@@ -86,7 +86,9 @@ export function Cluster() {
         <div class={problem ? 'stack stale' : 'stack'}>
           <div class="bar">
             <h1>Cluster</h1>
-            <span role="status" class={`badge ${MOODS[status.health.status]}`}>{status.health.status}</span>
+            {problem
+              ? <span role="status" class="badge bad">status unknown</span>
+              : <span role="status" class={`badge ${MOODS[status.health.status]}`}>{status.health.status}</span>}
             <span class="faint">{status.fsid}</span>
           </div>
           <Tiles status={status} />

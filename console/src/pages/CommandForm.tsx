@@ -8,13 +8,15 @@ import { Problem, ShellLine } from '../parts/Notes';
 
 interface Schema { type: string; enum?: string[]; minimum?: number; maximum?: number; items?: Schema }
 interface Argument { name: string; type: string; required: boolean; schema: Schema }
-export interface Command { prefix: string; help: string; perm: string; shell_only: boolean; arguments: Argument[] }
+export interface Command {
+  prefix: string; help: string; perm: string; shell_only: boolean; needs_full_key: boolean; arguments: Argument[]
+}
 
 function Field({ argument: { name, type, required, schema } }: { argument: Argument }) {
   if (schema.type === 'boolean') {
     return <label class="tick"><input type="checkbox" name={name} />{name}</label>;
   }
-  const hint = schema.items ? `${schema.items.enum?.join(' ') ?? 'several, with blanks between'}` : type.replace('Ceph', '').toLowerCase();
+  const hint = schema.items ? `${schema.items.enum?.join(' ') ?? 'values separated by spaces'}` : type.replace('Ceph', '').toLowerCase();
   return (
     <label>
       <span>{name}{required || <small class="faint"> optional</small>}</span>
@@ -57,8 +59,8 @@ export function CommandForm({ command }: { command: Command }) {
   const [outcome, setOutcome] = useState<{ answer?: Answer; failure?: string; isRunning?: boolean }>({});
   const { read_only: isReadOnly } = useContext(SessionContext);
   const onlyReads = !/[wx]/.test(command.perm);
-  const obstacle = command.shell_only ? "It reaches the cluster's own keys: run it in a shell."
-    : isReadOnly && !onlyReads ? 'Your key may only read.' : '';
+  const obstacle = command.shell_only ? 'This command gives access to cephx keys or stored secrets. Run it with the ceph CLI.'
+    : isReadOnly && command.needs_full_key ? 'This command requires a full API key.' : '';
   const line = lineOf(command, values);
   const read = (fields: HTMLFormElement) => setValues(valuesOf(fields, command));
   useLayoutEffect(() => {
@@ -84,10 +86,10 @@ export function CommandForm({ command }: { command: Command }) {
   return (
     <div class="stack">
       <form ref={form} class="card" onInput={(event) => read(event.currentTarget)} onSubmit={submit}>
-        <h2>{command.prefix} <span class={`badge ${onlyReads ? 'good' : 'warn'}`}>{onlyReads ? 'reads' : 'changes'}</span></h2>
+        <h2>{command.prefix} <span class={`badge ${onlyReads ? 'good' : 'warn'}`}>{onlyReads ? 'read' : 'write'}</span></h2>
         <p class="faint">{command.help}</p>
         <div class="fields">{command.arguments.filter(({ name }) => name !== 'format').map((one) => <Field argument={one} />)}</div>
-        {onlyReads || <details><summary>Input, as with -i</summary><textarea name="inbuf" aria-label="Input" rows={5} /></details>}
+        {onlyReads || <details><summary>Input data (ceph -i)</summary><textarea name="inbuf" aria-label="Input" rows={5} /></details>}
         <ShellLine line={line} />
         <div class="bar">
           <button class="main" disabled={obstacle !== ''}>{outcome.isRunning ? 'Running…' : 'Run'}</button>

@@ -33,7 +33,7 @@ export function Commands({ chosen }: { chosen?: string }) {
             </a>
           )} />
         </form>
-        {command ? <CommandForm key={chosen} command={command} /> : <p class="faint">Choose a command; Enter takes the first.</p>}
+        {command ? <CommandForm key={chosen} command={command} /> : <p class="faint">Select a command, or search and press Enter.</p>}
       </div>
     </div>
   );

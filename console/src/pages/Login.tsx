@@ -8,7 +8,7 @@ export function Login({ onEnter }: { onEnter: (session: Session) => void }) {
     event.preventDefault();
     const key = String(new FormData(event.target as HTMLFormElement).get('key')).replace(/\s/g, '');
     if (!/^[\w.@-]+:\w+$/.test(key)) {
-      setProblem("Write the key's name, a colon and the key: ada:3f9c…");
+      setProblem("Enter the key as NAME:KEY, for example ada:3f9c…");
       return;
     }
     setKey(key);
@@ -21,7 +21,7 @@ export function Login({ onEnter }: { onEnter: (session: Session) => void }) {
       <Problem text={problem} />
       <button class="main">Log in</button>
       <p class="faint">
-        <code>mgrp dev</code> prints one at its start. <code>ceph tell mgr auth_key_create NAME</code> makes another.
+        <code>mgrp dev</code> prints a key at startup. To create one, run <code>ceph auth_key_create NAME</code>.
       </p>
     </form>
   );

@@ -37,7 +37,7 @@ export function Module({ name }: { name: string }) {
   const { read_only: isReadOnly } = useContext(SessionContext);
   const module = modules?.find((one) => one.name === name);
   if (!module) {
-    return <Problem text={problem || (modules && `There is no module ${name}.`)} />;
+    return <Problem text={problem || (modules && `Module ${name} was not found.`)} />;
   }
 
   function ask(prefix: string, values: Record<string, string> = { module: name }) {

@@ -13,10 +13,10 @@ export interface ModuleStatus extends Partial<Record<Figure, number>> {
 }
 
 export const FIGURES: [Figure, string, (value?: number) => string][] = [
-  ['cpu_percent', 'Processor', (value) => `${count(value)} %`],
+  ['cpu_percent', 'CPU', (value) => `${count(value)} %`],
   ['rss_bytes', 'Memory', bytes],
-  ['calls_per_s', 'Calls a second', count],
-  ['latency_p99_ms', 'p99', (value) => `${count(value)} ms`],
+  ['calls_per_s', 'Calls per second', count],
+  ['latency_p99_ms', 'p99 latency', (value) => `${count(value)} ms`],
   ['restarts', 'Restarts', count],
 ];
 
@@ -65,7 +65,7 @@ export function Modules() {
       <Problem text={problem} />
       <div class="bar">
         <h1>Modules</h1>
-        <input type="search" aria-label="Filter" placeholder="A name, failed, python…" onInput={(e) => setFilter(e.currentTarget.value)} />
+        <input type="search" aria-label="Filter" placeholder="Name, state or language" onInput={(e) => setFilter(e.currentTarget.value)} />
       </div>
       <LongList label="Modules" class="card modules" heads={['Name', 'State', ...FIGURES.map(([, title]) => title)]} items={found}
         rowHeight={56} row={(module) => <Row key={module.name} module={module} />} />

@@ -17,7 +17,7 @@ function Field({ option, onSave }: { option: Option; onSave: (value: string) => 
       <div>
         <label for={common.id}>{option.name}</label>
         <small class="faint">
-          {option.description} ({option.type}{range?.[1] && `, from ${range[1]}`}{range?.[2] && `, up to ${range[2]}`})
+          {option.description} ({option.type}{range?.[1] && `, min ${range[1]}`}{range?.[2] && `, max ${range[2]}`})
         </small>
       </div>
       {choices.length > 0

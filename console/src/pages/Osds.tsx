@@ -15,18 +15,18 @@ const BY_NAME = new Intl.Collator('en', { numeric: true }).compare;
 /** For each view its steps: the colour, its name in the legend, and whom it is for. The first that fits counts. */
 const VIEWS: Record<string, [string, string, (osd: Osd) => boolean][]> = {
   State: [['warn', 'out', (osd) => !osd[2]], ['good', 'up and in', () => true]],
-  Use: [
-    ['bad', '85 % and more', (osd) => osd[3] >= 0.85], ['warn', '75 %', (osd) => osd[3] >= 0.75],
-    ['info', '50 %', (osd) => osd[3] >= 0.5], ['good', 'less', () => true],
+  Usage: [
+    ['bad', '≥ 85 %', (osd) => osd[3] >= 0.85], ['warn', '≥ 75 %', (osd) => osd[3] >= 0.75],
+    ['info', '≥ 50 %', (osd) => osd[3] >= 0.5], ['good', '< 50 %', () => true],
   ],
   Latency: [
-    ['bad', '200 ms and more', (osd) => osd[4] >= 200], ['warn', '50 ms', (osd) => osd[4] >= 50],
-    ['info', '10 ms', (osd) => osd[4] >= 10], ['good', 'less', () => true],
+    ['bad', '≥ 200 ms', (osd) => osd[4] >= 200], ['warn', '≥ 50 ms', (osd) => osd[4] >= 50],
+    ['info', '≥ 10 ms', (osd) => osd[4] >= 10], ['good', '< 10 ms', () => true],
   ],
 };
 
 const stateOf = ([, isUp, isIn]: Osd) => `${isUp ? 'up' : 'down'}, ${isIn ? 'in' : 'out'}`;
-const describe = (osd: Osd) => `osd.${osd[0]}: ${stateOf(osd)}, ${percent(osd[3])} used, ${count(osd[4])} ms, ${osd[5]} groups`;
+const describe = (osd: Osd) => `osd.${osd[0]}: ${stateOf(osd)}, ${percent(osd[3])} used, ${count(osd[4])} ms, ${osd[5]} PGs`;
 
 function linesOf(hosts: Host[], filter: string, perLine: number): Line[] {
   const lines: Line[] = [];
@@ -64,7 +64,7 @@ export function Osds() {
       <div class="bar">
         <h1>OSDs</h1>
         {Object.keys(VIEWS).map((name) => <button aria-pressed={name === view} onClick={() => setView(name)}>{name}</button>)}
-        <input type="search" aria-label="Filter" placeholder="A host, osd.7, down…" onInput={(e) => setFilter(e.currentTarget.value)} />
+        <input type="search" aria-label="Filter" placeholder="Host, OSD or state" onInput={(e) => setFilter(e.currentTarget.value)} />
       </div>
       <div class="bar">
         <span class="badge down">down</span>
@@ -72,7 +72,7 @@ export function Osds() {
         <span role="status">{shown && describe(shown)}</span>
       </div>
       <div class="card" ref={box}>
-        {lines.length === 0 && <p class="faint">{hosts ? 'No such OSD.' : 'Loading…'}</p>}
+        {lines.length === 0 && <p class="faint">{hosts ? 'No matching OSDs.' : 'Loading…'}</p>}
         <LongList label="OSDs by rack and host" items={lines} rowHeight={36} row={({ title, osds }, index) => (
           osds ? <div key={index} class="host"><span title={title}>{title}</span>{osds.map(cell)}</div> : <h3 key={index}>{title}</h3>
         )} />

@@ -12,10 +12,10 @@ interface Pool {
 
 function Full({ pool }: { pool: Pool }) {
   if (pool.room === 0) {
-    return <span class="badge bad">no room now</span>;
+    return <span class="badge bad">full</span>;
   }
   if (pool.full_at === null) {
-    return <span class="faint">{pool.growth_per_day === null ? 'known in an hour' : 'not in sight'}</span>;
+    return <span class="faint">{pool.growth_per_day === null ? 'needs an hour of data' : 'not expected'}</span>;
   }
   const days = Math.round((pool.full_at - pool.history.at(-1)![0]) / 86400);
   const day = new Date(pool.full_at * 1000).toLocaleDateString('sv'); // Year, month, day.
@@ -31,8 +31,8 @@ export function Pools() {
     <div class="stack">
       <Problem text={problem} />
       <h1>Pools</h1>
-      <LongList label="Pools" class="card pools" heads={['Name', 'Stored', 'Room', 'Growth a day', 'Full on']} items={pools ?? []}
-        rowHeight={52} row={(pool) => (
+      <LongList label="Pools" class="card pools" heads={['Name', 'Stored', 'Available', 'Daily growth', 'Expected full']}
+        items={pools ?? []} rowHeight={52} row={(pool) => (
           <div class="row" role="row" key={pool.id}>
             <span role="cell"><button class="link" onClick={() => setChosen(pool.id)}>{pool.name}</button></span>
             <span role="cell">{bytes(pool.stored)}<Meter share={pool.stored / (pool.stored + pool.room)} /></span>
@@ -41,7 +41,7 @@ export function Pools() {
             <span role="cell"><Full pool={pool} /></span>
           </div>
         )} />
-      <p class="faint">Each day is for that pool growing alone. Pools on the same disks share their room, and are full sooner.</p>
+      <p class="faint">Each date assumes that only that pool grows. Pools that share OSDs fill up sooner.</p>
       {shown && (
         <section class="card">
           <h2>{shown.name}</h2>

@@ -31,10 +31,10 @@ function Table({ output }: { output: object }) {
   const widths = heads.map((head) => Math.min(40, Math.max(head.length, ...rows.slice(0, 50).map((row) => textOf(row[head]).length))));
   return (
     <div style={{ '--columns': widths.map((width) => `${8.5 * width + 8}px`).join(' ') }}>
-      <LongList label="Answer" heads={heads} items={rows} rowHeight={30} row={(row, index) => (
+      <LongList label="Output" heads={heads} items={rows} rowHeight={30} row={(row, index) => (
         <div key={index} class="row" role="row">{heads.map((head) => <span role="cell">{textOf(row[head])}</span>)}</div>
       )} />
-      {all.length > heads.length && <p class="faint">JSON has {all.length - heads.length} more columns.</p>}
+      {all.length > heads.length && <p class="faint">The JSON view has {all.length - heads.length} more columns.</p>}
     </div>
   );
 }
@@ -60,7 +60,7 @@ export function AnswerView({ answer: { output, stdout, stderr }, view }: { answe
     <section class="card">
       {(stderr || !stdout) && <p role="status">{stderr || 'Done.'}</p>}
       {output && view === 'Table' ? <Table output={output} /> : stdout && (
-        <LongList label="Answer" class="text" items={lines} rowHeight={20} row={(line, index) => <div key={index}>{line}</div>} />
+        <LongList label="Output" class="text" items={lines} rowHeight={20} row={(line, index) => <div key={index}>{line}</div>} />
       )}
     </section>
   );

@@ -33,7 +33,7 @@ export function Plot({ time, series, format }: Props) {
     return () => plot.current?.destroy();
   }, [width, names, isDrawn]);
   useEffect(() => plot.current?.setData([time, ...series.map(([, values]) => values)]));
-  return <>{time.length < 2 && <p class="faint">The plot begins with the second reading.</p>}<div ref={box} /></>;
+  return <>{time.length < 2 && <p class="faint">The chart appears after the second sample.</p>}<div ref={box} /></>;
 }
 
 export function Spark({ values = [] }: { values?: number[] }) {
