@@ -42,7 +42,7 @@ public sealed class ClusterClient : IAsyncDisposable
     [
         .. Monitors.Options.Warnings,
         .. Monitors.Options.Fsid is { } fsid && Monitors.Maps.MonMap is { } map && map.Fsid != fsid
-            ? [$"this is the cluster {map.Fsid}, though the configuration says fsid = {fsid}"]
+            ? [$"connected to cluster {map.Fsid}, but the configuration has fsid = {fsid}"]
             : Array.Empty<string>(),
     ];
 

@@ -22,8 +22,8 @@ internal sealed record ClusterFacts(string Version, string Release, bool TakesTa
 
     /// <summary>What an operator must know of a release that is not in our table; null for one that is.</summary>
     public string? Caution => NumberOf(Version) is < ReleaseTraits.Oldest or > ReleaseTraits.Newest
-        ? $"This manager knows Ceph {(int)ReleaseTraits.Oldest} to {(int)ReleaseTraits.Newest}, and meets {Version}. "
-            + "Its answers lack what only that release has; keep a ceph-mgr standing by, and look for a newer mgrp"
+        ? $"This manager supports Ceph {(int)ReleaseTraits.Oldest} to {(int)ReleaseTraits.Newest}, but the cluster runs {Version}. "
+            + "Features specific to that release are missing; keep a ceph-mgr as a standby, and check for a newer mgrp"
         : null;
 
     public static ClusterFacts Read(IEnumerable<(DaemonKey Key, Dictionary<string, string> Metadata)> monitors)

@@ -41,18 +41,18 @@ public sealed record ListenRange(IPAddress Address, int FirstPort, int LastPort)
                 throw new ClientException(
                     Errno.AddressInUse,
                     FirstPort == LastPort
-                        ? $"somebody listens at {new IPEndPoint(Address, FirstPort)} already; "
-                            + "choose another port, or none, with --address or public_addr"
+                        ? $"cannot listen on {new IPEndPoint(Address, FirstPort)}: address already in use; "
+                            + "choose another port, or omit the port, in --address or public_addr"
                         : string.Create(
                             CultureInfo.InvariantCulture,
-                            $"all ports from {FirstPort} to {LastPort} are in use at {Address}; raise ms_bind_port_max"));
+                            $"all ports from {FirstPort} to {LastPort} are in use on {Address}; raise ms_bind_port_max"));
             }
             catch (SocketException error)
             {
                 throw new ClientException(
                     Errno.AddressNotAvailable,
-                    $"the manager cannot listen at {new IPEndPoint(Address, port)}: {error.Message}; "
-                        + "name an address of this machine with --address, public_addr or public_network",
+                    $"the manager cannot listen on {new IPEndPoint(Address, port)}: {error.Message}; "
+                        + "specify an address of this host with --address, public_addr or public_network",
                     error);
             }
         }

@@ -6,22 +6,25 @@ public sealed partial class ManagerDaemon
 {
     private static partial class Log
     {
-        [LoggerMessage(EventId = 3001, Level = LogLevel.Information, Message = "mgr.{Name} stands by in cluster {Fsid} ({Version})")]
+        [LoggerMessage(
+            EventId = 3001,
+            Level = LogLevel.Information,
+            Message = "mgr.{Name} started as a standby in cluster {Fsid} ({Version})")]
         internal static partial void StandsBy(ILogger logger, string name, Guid fsid, string version);
 
-        [LoggerMessage(EventId = 3002, Level = LogLevel.Information, Message = "mgr.{Name} is to be active")]
+        [LoggerMessage(EventId = 3002, Level = LogLevel.Information, Message = "mgr.{Name} is becoming active")]
         internal static partial void Starting(ILogger logger, string name);
 
         [LoggerMessage(EventId = 3003, Level = LogLevel.Information, Message = "mgr.{Name} is active and available")]
         internal static partial void Available(ILogger logger, string name);
 
-        [LoggerMessage(EventId = 3004, Level = LogLevel.Warning, Message = "mgr.{Name} stops serving: {Reason}")]
+        [LoggerMessage(EventId = 3004, Level = LogLevel.Warning, Message = "mgr.{Name} is no longer active: {Reason}")]
         internal static partial void Stopping(ILogger logger, string name, string reason);
 
         [LoggerMessage(
             EventId = 3006,
             Level = LogLevel.Information,
-            Message = "mgr.{Name} is ready to take over; modules that are kept warm: {Warm}")]
+            Message = "mgr.{Name} is ready for failover; warm modules: {Warm}")]
         internal static partial void Ready(ILogger logger, string name, int warm);
 
         [LoggerMessage(EventId = 3321, Level = LogLevel.Warning, Message = "{Caution}")]
@@ -30,7 +33,7 @@ public sealed partial class ManagerDaemon
         [LoggerMessage(
             EventId = 3007,
             Level = LogLevel.Warning,
-            Message = "There is no folder {Path}; plugins are found there once it is made")]
+            Message = "Plugin directory {Path} does not exist; it will be scanned once it is created")]
         internal static partial void PluginPathMissing(ILogger logger, string path);
 
         [LoggerMessage(
@@ -45,7 +48,7 @@ public sealed partial class ManagerDaemon
         [LoggerMessage(EventId = 3010, Level = LogLevel.Critical, Message = "mgr.{Name} failed")]
         internal static partial void Failed(ILogger logger, string name, Exception error);
 
-        [LoggerMessage(EventId = 3005, Level = LogLevel.Information, Message = "mgr.{Name} has stopped serving and stands by")]
+        [LoggerMessage(EventId = 3005, Level = LogLevel.Information, Message = "mgr.{Name} is a standby again")]
         internal static partial void Stopped(ILogger logger, string name);
     }
 }

@@ -221,8 +221,8 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
         options.ChooseAddress?.Invoke(static _ => null) ?? ListenRange.At(options.Address);
 
     private string StandsBy() => _monitors.Maps.MgrMap is { ActiveName: { Length: > 0 } active } && active != _identity.ManagerId
-        ? $"mgr.{_identity.ManagerId} stands by; ask the active manager, mgr.{active}"
-        : $"mgr.{_identity.ManagerId} does not serve yet; try again";
+        ? $"mgr.{_identity.ManagerId} is a standby; send the command to the active manager, mgr.{active}"
+        : $"mgr.{_identity.ManagerId} is not active yet; try again";
 
     private static async Task<ClusterFacts> AskFactsAsync(MonitorClient monitors, CancellationToken cancellationToken)
     {

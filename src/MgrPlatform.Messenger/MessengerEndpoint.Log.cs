@@ -9,7 +9,7 @@ public sealed partial class MessengerEndpoint
         [LoggerMessage(
             EventId = 1201,
             Level = LogLevel.Warning,
-            Message = "{Count} connections were not closed within the limit when the messenger stopped: their handlers still work")]
+            Message = "Timed out closing {Count} connections at shutdown: their handlers are still running")]
         internal static partial void StoppedLate(ILogger logger, int count);
     }
 }

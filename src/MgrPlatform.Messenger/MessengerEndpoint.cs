@@ -160,7 +160,7 @@ public sealed partial class MessengerEndpoint : IAsyncDisposable
 
         await _stopping.CancelAsync();
         await Task.WhenAll(_acceptors.Select(static acceptor => acceptor.StopAsync()));
-        var reason = new CloseReason(CloseKind.ClosedByUs, "we stop");
+        var reason = new CloseReason(CloseKind.ClosedByUs, "shutting down");
         foreach (var link in _halfOpen.Snapshot())
         {
             link.Stop(reason);
@@ -213,7 +213,7 @@ public sealed partial class MessengerEndpoint : IAsyncDisposable
                 foreach (var greedy in HeldTotal.Greedy(
                     connections, static one => one.HeldBytes, static one => one.IsLossy, _context.Options.HeldTotal))
                 {
-                    greedy.CutOff("all connections together hold too much, and this one is among those that hold the most");
+                    greedy.CutOff("the total buffer limit was exceeded, and this connection has one of the largest buffers");
                 }
             }
         }

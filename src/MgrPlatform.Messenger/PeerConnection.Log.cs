@@ -10,7 +10,7 @@ public sealed partial class PeerConnection
         [LoggerMessage(
             EventId = 1007,
             Level = LogLevel.Error,
-            Message = "The handler of the connection with {Target} failed when told of its end")]
+            Message = "Internal error while closing the connection with {Target}")]
         internal static partial void HandlerFailed(ILogger logger, EntityAddressVector target, Exception error);
     }
 }

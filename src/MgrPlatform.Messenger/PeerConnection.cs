@@ -156,7 +156,7 @@ public sealed partial class PeerConnection
         _session = instead ?? _session;
         link.Adopt(this);
         Hurry();
-        before?.Stop(new CloseReason(CloseKind.Replaced, "a later connection of this peer has taken its place"));
+        before?.Stop(new CloseReason(CloseKind.Replaced, "replaced by a newer connection from the same peer"));
         return before?.Ended ?? _telling;
     }
 
@@ -171,7 +171,7 @@ public sealed partial class PeerConnection
     /// not open the session any more, or we would receive everything twice.
     /// </summary>
     internal void AbandonAttempt() =>
-        _link?.Stop(new CloseReason(CloseKind.Replaced, "the peer has seen the connection end, and connects itself"));
+        _link?.Stop(new CloseReason(CloseKind.Replaced, "the peer is reconnecting"));
 
     /// <summary>A link that we have opened; false when it comes too late.</summary>
     internal bool TryCarry(Link link)
@@ -277,7 +277,7 @@ public sealed partial class PeerConnection
         told.SetResult();
     }
 
-    internal void EndReplaced() => Finish(new CloseReason(CloseKind.Replaced, "the peer has begun a new session"), isGraceful: false);
+    internal void EndReplaced() => Finish(new CloseReason(CloseKind.Replaced, "the peer started a new session"), isGraceful: false);
 
     internal void End(CloseReason reason, bool isGraceful)
     {
@@ -293,7 +293,7 @@ public sealed partial class PeerConnection
         }
         else if (!IsOurs && !IsClosing && _context.Time.GetElapsedTime(Volatile.Read(ref _interruptedAt)) > _context.Options.SessionKeep)
         {
-            End(new CloseReason(CloseKind.TimedOut, "the peer has not come back"), isGraceful: false);
+            End(new CloseReason(CloseKind.TimedOut, "the peer did not reconnect in time"), isGraceful: false);
         }
     }
 

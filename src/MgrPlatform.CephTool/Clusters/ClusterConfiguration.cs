@@ -16,7 +16,7 @@ internal static class ClusterConfiguration
             arguments.Name ?? more.GetValueOrDefault("name") ?? (more.TryGetValue("id", out var id) ? $"client.{id}" : "client.admin");
         if (!EntityName.TryParse(name, out var entity))
         {
-            throw new CommandLineException($"ceph: '{name}' is not a name such as client.admin", ExitCode.Failure);
+            throw new CommandLineException($"ceph: '{name}' is not an entity name such as client.admin", ExitCode.Failure);
         }
 
         return CephConfigurationSource.FromEnvironment(entity) with

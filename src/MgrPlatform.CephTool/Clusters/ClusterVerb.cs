@@ -143,7 +143,7 @@ internal sealed class ClusterVerb(ICluster cluster, CephArguments arguments, Str
             "osd" => "osd ls",
             "mds" => "fs dump",
             "mgr" => "mgr dump",
-            _ => throw new CommandLineException($"ceph: there are no daemons of type {type} to tell", ExitCode.Failure),
+            _ => throw new CommandLineException($"ceph: cannot tell daemons of type {type}; use mon, osd, mds or mgr", ExitCode.Failure),
         };
         var command = new JsonObject { ["prefix"] = prefix, ["format"] = "json" };
         var answer = await cluster.SendAsync(new CommandTarget("mon", ""), command, default, cancellationToken);
@@ -169,7 +169,7 @@ internal sealed class ClusterVerb(ICluster cluster, CephArguments arguments, Str
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            throw new CommandLineException($"ceph: the output file cannot be written: {error.Message}", ExitCode.Failure);
+            throw new CommandLineException($"ceph: cannot write the output file: {error.Message}", ExitCode.Failure);
         }
     }
 

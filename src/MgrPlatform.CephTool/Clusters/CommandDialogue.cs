@@ -74,7 +74,7 @@ internal sealed class CommandDialogue(ICluster cluster, string? format, ReadOnly
         }
         catch (JsonException error)
         {
-            throw new CommandLineException($"ceph: the daemon does not describe its commands: {error.Message}", ExitCode.Failure);
+            throw new CommandLineException($"ceph: cannot parse the daemon's command descriptions: {error.Message}", ExitCode.Failure);
         }
     }
 

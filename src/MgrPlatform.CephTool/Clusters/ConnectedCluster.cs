@@ -56,7 +56,7 @@ internal sealed class ConnectedCluster(ClusterClient client) : ICluster
                 ("mds", var id) => await client.Daemons.TellMdsAsync(id, text, input, Patience, cancellationToken),
                 ("pg", var id) => await TellPrimaryAsync(id, command, input, cancellationToken),
                 _ => throw new CommandLineException(
-                    $"ceph: commands cannot be sent to {target.Type}.{target.Id}; name a mon, osd, mds or the mgr"),
+                    $"ceph: cannot send commands to {target.Type}.{target.Id}; the target must be a mon, osd, mds or mgr"),
             };
         }
         catch (ClientException error)
@@ -104,12 +104,12 @@ internal sealed class ConnectedCluster(ClusterClient client) : ICluster
         var map = await client.Monitors.WhenAsync(static maps => maps.OsdMap, cancellationToken);
         if (!PgId.TryParse(id, out var pg) || !map.Client.Pools.ContainsKey(pg.Pool))
         {
-            return CommandResult.Failure(Errno.NotFound, $"there is no placement group {id}");
+            return CommandResult.Failure(Errno.NotFound, $"PG {id} does not exist");
         }
 
         var primary = new PgMapper(map).Map(pg).ActingPrimary;
         return primary < 0
-            ? CommandResult.Failure(Errno.TryAgain, $"no OSD is in charge of placement group {id} now")
+            ? CommandResult.Failure(Errno.TryAgain, $"PG {id} has no primary OSD")
             : await client.Daemons.TellOsdAsync(primary, addressed.ToJsonString(), input, Patience, cancellationToken);
     }
 }

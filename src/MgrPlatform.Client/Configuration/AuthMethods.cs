@@ -18,10 +18,10 @@ public static class AuthMethods
                 {
                     "cephx" => AuthMethod.Cephx,
                     "none" => AuthMethod.None,
-                    _ => throw new ClientException(Errno.NotSupported, $"{name}: \"{word}\" is not supported; known are cephx and none"),
+                    _ => throw new ClientException(Errno.NotSupported, $"{name}: \"{word}\" is not supported; use cephx or none"),
                 })
                 .Distinct(),
         ];
-        return methods.Length > 0 ? methods : throw new ClientException(Errno.Invalid, $"{name} names no method; known are cephx and none");
+        return methods.Length > 0 ? methods : throw new ClientException(Errno.Invalid, $"{name} is empty; use cephx or none");
     }
 }

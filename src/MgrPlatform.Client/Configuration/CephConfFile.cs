@@ -42,7 +42,7 @@ public sealed class CephConfFile
             else if (section is null)
             {
                 throw item.Error(
-                    $"{ConfScanner.Quote(item.Key)} stands before the first section; put [global] above the options");
+                    $"{ConfScanner.Quote(item.Key)} comes before the first section; put [global] above the options");
             }
             else
             {

@@ -29,6 +29,6 @@ internal static class CephConfSearch
         // Without any file the command line may say enough; a file that was named must be there.
         return string.IsNullOrWhiteSpace(asked)
             ? CephConfFile.Empty
-            : throw new ClientException(Errno.NotFound, $"there is no configuration {string.Join(" or ", looked)}");
+            : throw new ClientException(Errno.NotFound, $"configuration file not found: {string.Join(" or ", looked)}");
     }
 }

@@ -37,7 +37,7 @@ public sealed class CephConfiguration
     /// <exception cref="ClientException">It is not a UUID.</exception>
     public Guid? Fsid => Find("fsid") is not { Length: > 0 } text ? null
         : Guid.TryParse(text, out var fsid) ? fsid
-        : throw new ClientException(Errno.Invalid, $"fsid = {text} is not a UUID; take the one that `ceph fsid` prints");
+        : throw new ClientException(Errno.Invalid, $"fsid = {text} is not a UUID; use the value that `ceph fsid` prints");
 
     /// <exception cref="ClientException">A file that was asked for is not there, or one is not a ceph.conf.</exception>
     public static CephConfiguration Load(CephConfigurationSource source)

@@ -14,7 +14,7 @@ public static class ConnectionModes
             {
                 "secure" => ConnectionMode.Secure,
                 "crc" => ConnectionMode.Crc,
-                _ => throw new ClientException(Errno.Invalid, $"{option}: \"{word}\" is no connection mode; known are secure and crc"),
+                _ => throw new ClientException(Errno.Invalid, $"{option}: \"{word}\" is not a connection mode; use secure or crc"),
             })
             .Distinct(),
     ];

@@ -31,7 +31,7 @@ public static class EntityKeySearch
         {
             if (!File.Exists(path))
             {
-                looked.Add($"{path} is not there");
+                looked.Add($"{path} does not exist");
             }
             else if (TryRead(path, looked) is { } keyring)
             {
@@ -47,7 +47,7 @@ public static class EntityKeySearch
         throw new ClientException(
             Errno.AccessDenied,
             $"no key for {configuration.Name}: {(looked.Count == 0 ? "the option keyring is empty" : string.Join(", ", looked))}; "
-            + $"put the output of `ceph auth get {configuration.Name}` there or name a file with --keyring");
+            + $"put the output of `ceph auth get {configuration.Name}` there or pass a file with --keyring");
     }
 
     private static string[] Places(CephConfiguration configuration) =>
@@ -62,7 +62,7 @@ public static class EntityKeySearch
         catch (ClientException error) when (error.Errno == Errno.AccessDenied)
         {
             // Ceph takes the next one; root's keyring may lie beside one that this user may read.
-            looked.Add($"{path} may not be read by this user");
+            looked.Add($"{path} is not readable by this user");
             return null;
         }
     }
@@ -71,7 +71,7 @@ public static class EntityKeySearch
     {
         0 => "no keys",
         <= 3 => $"only {string.Join(", ", entries.Select(static entry => entry.Name))}",
-        _ => $"keys of {entries.Count} others",
+        _ => $"keys for {entries.Count} other entities",
     };
 
     private static CephxKey Parse(string text, string source) =>
@@ -92,5 +92,5 @@ public static class EntityKeySearch
     private static IReadOnlyList<string> Warnings(string path) =>
         (File.GetUnixFileMode(path) & ForOthers) == 0
             ? []
-            : [$"{path} may be read or written by other users; `chmod 600 {path}` keeps the key secret"];
+            : [$"{path} is readable or writable by other users; run `chmod 600 {path}`"];
 }

@@ -42,8 +42,8 @@ public static class MonitorHosts
             throw new ClientException(
                 Errno.NotFound,
                 configuration.Path.Length > 0
-                    ? $"{configuration.Path} names no monitor: add mon_host = ADDRESS to [global]"
-                    : "no monitor is known: there is no ceph.conf in /etc/ceph, ~/.ceph or here; name one with -c, or a monitor with -m");
+                    ? $"{configuration.Path} lists no monitor: add mon_host = ADDRESS to [global]"
+                    : "no ceph.conf found in /etc/ceph, ~/.ceph or the current directory; pass one with -c, or a monitor with -m");
         }
 
         List<EntityAddress> found = [];
@@ -66,8 +66,8 @@ public static class MonitorHosts
         return found.Count > 0 ? found : throw new ClientException(
             Errno.NotSupported,
             legacy > 0
-                ? $"mon_host = {text} has only legacy (v1) addresses; this program speaks msgr2 only: add v2:HOST:{DefaultPort}"
-                : $"mon_host = {text} names no monitor");
+                ? $"mon_host = {text} has only legacy (v1) addresses; mgrp connects only over msgr2: add v2:HOST:{DefaultPort}"
+                : $"mon_host = {text} lists no monitor");
     }
 
     /// <summary>At commas, semicolons and blanks, but not inside brackets.</summary>
@@ -110,7 +110,7 @@ public static class MonitorHosts
         catch (Exception error) when (error is SocketException or ArgumentException)
         {
             throw new ClientException(
-                Errno.NotFound, $"mon_host: \"{part}\" is neither an address nor a host that can be found: {error.Message}", error);
+                Errno.NotFound, $"mon_host: \"{part}\" is not an address or a resolvable host name: {error.Message}", error);
         }
 
         throw new ClientException(Errno.NotFound, $"mon_host: the host \"{host}\" has no address");

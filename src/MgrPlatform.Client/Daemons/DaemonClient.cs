@@ -69,7 +69,7 @@ public sealed class DaemonClient(MonitorClient monitors, MessengerEndpoint endpo
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new ClientException(Errno.TimedOut, $"{name} has not answered within {limit.TotalSeconds:0.#} s");
+            throw new ClientException(Errno.TimedOut, $"{name} did not respond within {limit.TotalSeconds:0.#} s");
         }
     }
 
@@ -130,7 +130,7 @@ public sealed class DaemonClient(MonitorClient monitors, MessengerEndpoint endpo
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return CommandResult.Failure(Errno.TimedOut, $"{name} has not answered within {limit.TotalSeconds:0.#} s");
+            return CommandResult.Failure(Errno.TimedOut, $"{name} did not respond within {limit.TotalSeconds:0.#} s");
         }
     }
 
@@ -173,7 +173,7 @@ public sealed class DaemonClient(MonitorClient monitors, MessengerEndpoint endpo
             && rank < map.Ranks.Count ? map.Ranks[rank] : monitor;
         if (!map.Monitors.TryGetValue(name, out var found))
         {
-            throw new ClientException(Errno.NotFound, $"there is no monitor {monitor}; known are {string.Join(", ", map.Ranks)}");
+            throw new ClientException(Errno.NotFound, $"mon.{monitor} does not exist; the monitors are {string.Join(", ", map.Ranks)}");
         }
 
         var options = monitors.Options;
@@ -190,7 +190,7 @@ public sealed class DaemonClient(MonitorClient monitors, MessengerEndpoint endpo
         var map = await OsdMapAsync(cancellationToken);
         if (!map.Exists(osd))
         {
-            throw new ClientException(Errno.NotFound, $"there is no osd.{osd}");
+            throw new ClientException(Errno.NotFound, $"osd.{osd} does not exist");
         }
 
         return map.IsUp(osd)
@@ -207,7 +207,8 @@ public sealed class DaemonClient(MonitorClient monitors, MessengerEndpoint endpo
         return found is not null
             ? Daemon(EntityType.Mds, found.Addresses, $"mds.{mds}")
             : throw new ClientException(
-                Errno.NotFound, $"there is no mds.{mds}; known are {string.Join(", ", Daemons(map).Select(static daemon => daemon.Name))}");
+                Errno.NotFound,
+                $"mds.{mds} does not exist; known MDSs: {string.Join(", ", Daemons(map).Select(static daemon => daemon.Name))}");
     }
 
     /// <summary>Who has a rank: <c>cephfs:0</c>, <c>1:0</c> by the file system's number, <c>0</c> of the default one.</summary>

@@ -30,7 +30,7 @@ internal sealed class DaemonConnection : IPeerHandler
         {
             if (IsClosed || !_connection!.Send(question, id))
             {
-                throw new DaemonGoneException(Volatile.Read(ref _reason) ?? new CloseReason(CloseKind.Reset, "it takes no more messages"));
+                throw new DaemonGoneException(Volatile.Read(ref _reason) ?? new CloseReason(CloseKind.Reset, "the send queue is full"));
             }
 
             return await answer.Task.WaitAsync(cancellationToken);
@@ -41,7 +41,7 @@ internal sealed class DaemonConnection : IPeerHandler
         }
     }
 
-    public void Close() => _connection?.Close("no longer wanted");
+    public void Close() => _connection?.Close("no longer needed");
 
     public ValueTask OnReadyAsync(PeerConnection connection) => ValueTask.CompletedTask;
 

@@ -6,10 +6,10 @@ public sealed partial class ManagerClient
 {
     private static partial class Log
     {
-        [LoggerMessage(EventId = 1601, Level = LogLevel.Information, Message = "Session with the manager {Manager}")]
+        [LoggerMessage(EventId = 1601, Level = LogLevel.Information, Message = "Connected to mgr.{Manager}")]
         internal static partial void SessionOpened(ILogger logger, string manager);
 
-        [LoggerMessage(EventId = 1602, Level = LogLevel.Information, Message = "Session with the manager ended")]
+        [LoggerMessage(EventId = 1602, Level = LogLevel.Information, Message = "Disconnected from the manager")]
         internal static partial void SessionLost(ILogger logger);
 
         [LoggerMessage(EventId = 1603, Level = LogLevel.Critical, Message = "Internal error: the manager client has stopped")]

@@ -126,7 +126,8 @@ public sealed partial class ManagerClient : IAsyncDisposable
         var deadline = length == Timeout.InfiniteTimeSpan || length > TimeSpan.FromDays(3650) ? TimeSpan.MaxValue : Uptime + length;
         try
         {
-            return await TryPostAsync(new ManagerClientInput.CommandGiven(id, command, input, tellFsid, deadline) { OnlyManager = onlyManager })
+            var given = new ManagerClientInput.CommandGiven(id, command, input, tellFsid, deadline) { OnlyManager = onlyManager };
+            return await TryPostAsync(given)
                 ? await answer.Task.WaitAsync(cancellationToken)
                 : CommandResult.Failure(Errno.NotConnected, "the client is closed");
         }
@@ -242,7 +243,7 @@ public sealed partial class ManagerClient : IAsyncDisposable
             case ManagerClientEffect.Close closed:
                 if (_open.Remove(closed.Connection, out var gone))
                 {
-                    gone.Close("no longer wanted");
+                    gone.Close("no longer needed");
                 }
 
                 break;
@@ -303,7 +304,7 @@ public sealed partial class ManagerClient : IAsyncDisposable
     {
         if (_open.TryGetValue(to, out var connection) && !connection.Send(message, transactionId))
         {
-            connection.Abort("the manager takes no more messages");
+            connection.Abort("the send queue to the manager is full");
         }
     }
 

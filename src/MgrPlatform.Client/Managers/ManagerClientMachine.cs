@@ -36,9 +36,9 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
 
     /// <summary>Why commands wait, for an operator.</summary>
     public string WaitingFor => _map is null ? "the monitors have sent no mgrmap"
-        : _session is { IsOpen: true } ? $"the manager {_map.ActiveName} does not answer"
-        : !IsAvailable ? _map.ActiveName.Length > 0 ? $"the manager {_map.ActiveName} is not ready yet" : "no manager is active"
-        : $"no connection to the manager {_map.ActiveName}{(_lastFailure.Length > 0 ? ": " + _lastFailure : "")}";
+        : _session is { IsOpen: true } ? $"mgr.{_map.ActiveName} is not responding"
+        : !IsAvailable ? _map.ActiveName.Length > 0 ? $"mgr.{_map.ActiveName} is not available yet" : "no manager is active"
+        : $"no connection to mgr.{_map.ActiveName}{(_lastFailure.Length > 0 ? ": " + _lastFailure : "")}";
 
     public TimeSpan NextWake
     {
@@ -226,7 +226,7 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
         }
         else if (_commands.Count >= commandLimit)
         {
-            Answer(command.Id, CommandResult.Failure(Errno.TryAgain, $"{commandLimit} commands wait for the manager already"), effects);
+            Answer(command.Id, CommandResult.Failure(Errno.TryAgain, $"too many pending manager commands ({commandLimit})"), effects);
         }
         else
         {

@@ -86,7 +86,7 @@ public sealed class ClusterLogQueue(EntityName name, int capacity)
         {
             var text = string.Create(
                 System.Globalization.CultureInfo.InvariantCulture,
-                $"{_dropped} lines of {name} were dropped: the monitors were away for too long");
+                $"{_dropped} log lines of {name} were dropped: the monitors were unreachable for too long");
             var last = _entries.Last();
             Add(stamp, LogLevel.Warning, "cluster", text, last.Rank, last.Addresses);
             _dropped = 0;

@@ -7,28 +7,28 @@ public sealed partial class MonitorClient
 {
     private static partial class Log
     {
-        [LoggerMessage(EventId = 1501, Level = LogLevel.Information, Message = "Session with the monitor {Monitor}, global id {GlobalId}")]
+        [LoggerMessage(EventId = 1501, Level = LogLevel.Information, Message = "Connected to monitor {Monitor}, global id {GlobalId}")]
         internal static partial void SessionOpened(ILogger logger, string monitor, ulong globalId);
 
-        [LoggerMessage(EventId = 1502, Level = LogLevel.Warning, Message = "Session with the monitor lost: {Reason}")]
+        [LoggerMessage(EventId = 1502, Level = LogLevel.Warning, Message = "Lost the monitor session: {Reason}")]
         internal static partial void SessionLost(ILogger logger, string reason);
 
         [LoggerMessage(
             EventId = 1503,
             Level = LogLevel.Error,
-            Message = "The monitors gave us the global id {Now} instead of {Before}: to the cluster we are somebody new")]
+            Message = "The monitors assigned global id {Now} instead of {Before}; the cluster treats this as a new instance")]
         internal static partial void GlobalIdChanged(ILogger logger, ulong before, ulong now);
 
-        [LoggerMessage(EventId = 1504, Level = LogLevel.Error, Message = "The cluster does not let us in: {Reason}")]
+        [LoggerMessage(EventId = 1504, Level = LogLevel.Error, Message = "Cannot connect to the cluster: {Reason}")]
         internal static partial void Refused(ILogger logger, string reason);
 
         [LoggerMessage(
             EventId = 1505,
             Level = LogLevel.Warning,
-            Message = "A monitor sent a {Type} that cannot be read; its session is closed")]
+            Message = "Cannot process a {Type} message from the monitor; closing the session")]
         internal static partial void MonitorBrokeFormat(ILogger logger, MessageType type, Exception error);
 
-        [LoggerMessage(EventId = 1507, Level = LogLevel.Information, Message = "Session with the monitor left: {Reason}")]
+        [LoggerMessage(EventId = 1507, Level = LogLevel.Information, Message = "Closed the monitor session: {Reason}")]
         internal static partial void SessionLeft(ILogger logger, string reason);
 
         [LoggerMessage(EventId = 1508, Level = LogLevel.Error, Message = "Ignoring a map: {Problem}")]

@@ -33,7 +33,7 @@ public sealed partial class MonitorClient : IAsyncDisposable
     private readonly MonitorListeners _listeners = new();
     private readonly Task _running;
     private string _noted = ""; // Since there was a session.
-    private string _waitingFor = "no monitor has answered";
+    private string _waitingFor = "no monitor has responded";
     private ulong _lastId;
 
     /// <param name="endpoint">Whose connections these are; it must outlive the client.</param>

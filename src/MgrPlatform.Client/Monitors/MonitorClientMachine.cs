@@ -61,9 +61,9 @@ public sealed class MonitorClientMachine
 
     /// <summary>What we are waiting for, for an operator whose patience has ended.</summary>
     public string WaitingFor => _session is null ? _hunt.LastFailure
-        : MonMap is null ? "the monitor sends no monmap"
-        : !_inbox.HasConfig ? "the monitor sends no configuration"
-        : "the monitor sends no rotating keys";
+        : MonMap is null ? "the monitor has sent no monmap"
+        : !_inbox.HasConfig ? "the monitor has sent no configuration"
+        : "the monitor has sent no rotating keys";
 
     /// <summary>Call <see cref="Step"/> with <see cref="MonitorClientInput.TimePassed"/> then, at the latest.</summary>
     public TimeSpan NextWake
@@ -184,7 +184,7 @@ public sealed class MonitorClientMachine
 
         if (_tickets.MustLogIn(now))
         {
-            LoseSession("our ticket must be renewed by a new login", now, effects, isPlanned: true);
+            LoseSession("re-authenticating to renew the auth ticket", now, effects, isPlanned: true);
             return;
         }
 
@@ -277,7 +277,7 @@ public sealed class MonitorClientMachine
         var refusal = _hunt.Refusal!;
         if (_wasConnected)
         {
-            effects.Add(new MonitorClientEffect.Noted($"the monitors refuse us: {refusal.Text}"));
+            effects.Add(new MonitorClientEffect.Noted($"authentication with the monitors failed: {refusal.Text}"));
             _tickets.Forget();
             _hunt.Begin(now.Uptime, isAgain: true, null, effects);
             return;
@@ -335,7 +335,7 @@ public sealed class MonitorClientMachine
         {
             Fail(
                 Errno.Invalid,
-                $"the monitor at {_session!.Address} is of the cluster {map.Fsid}, the configuration says fsid = {fsid}",
+                $"the monitor at {_session!.Address} belongs to cluster {map.Fsid}, but the configuration has fsid = {fsid}",
                 effects);
             return;
         }
@@ -352,7 +352,7 @@ public sealed class MonitorClientMachine
 
         if (had is not null && !_session!.IsIn(map) && _session.IsIn(had))
         {
-            LoseSession($"{_session.Address} is no monitor any more", now, effects);
+            LoseSession($"{_session.Address} was removed from the monmap", now, effects);
         }
     }
 
@@ -384,7 +384,7 @@ public sealed class MonitorClientMachine
         id,
         _phase == Phase.Over
             ? CommandResult.Failure(Errno.NotConnected, "the client is closed")
-            : CommandResult.Failure(Errno.TryAgain, $"{_commands.Count} commands wait for the monitors already")));
+            : CommandResult.Failure(Errno.TryAgain, $"too many pending monitor commands ({_commands.Count})")));
 
     private void OnMessageGiven(MonitorClientInput.MessageGiven given, ICollection<MonitorClientEffect> effects)
     {
@@ -421,7 +421,7 @@ public sealed class MonitorClientMachine
     private static void Happened(MonitorEvent what, ICollection<MonitorClientEffect> effects) =>
         effects.Add(new MonitorClientEffect.Happened(what));
 
-    private string WhyNoAnswer() => _session is null ? _hunt.LastFailure : $"the monitor at {_session.Address} does not answer";
+    private string WhyNoAnswer() => _session is null ? _hunt.LastFailure : $"the monitor at {_session.Address} is not responding";
 
     private void Fail(int errno, string text, ICollection<MonitorClientEffect> effects)
     {

@@ -38,7 +38,7 @@ internal sealed class MonitorHunt
     public CloseReason? Refusal { get; private set; }
 
     /// <summary>Why an attempt failed last, for an operator who waits.</summary>
-    public string LastFailure { get; private set; } = "no monitor has answered";
+    public string LastFailure { get; private set; } = "no monitor has responded";
 
     public TimeSpan NextWake => !IsOn ? TimeSpan.MaxValue
         : _attempts.Count < _options.HuntParallel ? Min(_roundEnd, NextRetry())

@@ -31,7 +31,7 @@ internal sealed class MonitorLinks(
     {
         if (_open.Remove(connection, out var closed))
         {
-            closed.Close("no longer wanted");
+            closed.Close("no longer needed");
         }
     }
 
@@ -40,7 +40,7 @@ internal sealed class MonitorLinks(
     {
         if (_open.TryGetValue(sent.Connection, out var connection) && !connection.Send(sent.Message, sent.TransactionId))
         {
-            connection.Abort("the monitor takes no more messages");
+            connection.Abort("the send queue to the monitor is full");
         }
     }
 

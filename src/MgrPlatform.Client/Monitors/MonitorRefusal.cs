@@ -11,7 +11,7 @@ internal static class MonitorRefusal
     {
         if (options.NoKey is { } noKey)
         {
-            return $"the cluster wants cephx, and there is {noKey}";
+            return $"the cluster requires cephx, but there is {noKey}";
         }
 
         if (refusal.BadMethod is { Result: -Errno.NotSupported } badMethod)
@@ -19,16 +19,16 @@ internal static class MonitorRefusal
             var methods = badMethod.AllowedMethods.Select(static method => (AuthMethod)method).ToArray();
             if (!options.Methods.Intersect(methods).Any())
             {
-                return $"the cluster accepts the authentication [{List(methods)}], our configuration only [{List(options.Methods)}]: "
-                    + "see auth_client_required and auth_cluster_required";
+                return $"the cluster accepts the auth methods [{List(methods)}], but the configuration allows only "
+                    + $"[{List(options.Methods)}]: see auth_client_required and auth_cluster_required";
             }
 
             var modes = badMethod.AllowedModes.Select(static mode => (ConnectionMode)mode);
-            return $"the cluster accepts the connection modes [{List(modes)}], our configuration only [{List(options.MonitorModes)}]: "
-                + "see ms_mon_client_mode and ms_mon_cluster_mode";
+            return $"the cluster accepts the connection modes [{List(modes)}], but the configuration allows only "
+                + $"[{List(options.MonitorModes)}]: see ms_mon_client_mode and ms_mon_cluster_mode";
         }
 
-        return $"{options.Name} may not log in: {refusal.Text}";
+        return $"authentication failed for {options.Name}: {refusal.Text}";
     }
 
     private static string List<T>(IEnumerable<T> words)

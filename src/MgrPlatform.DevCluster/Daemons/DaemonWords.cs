@@ -54,6 +54,6 @@ internal sealed class DaemonWords(IReadOnlyDictionary<string, (string Help, Func
 
         return words.TryGetValue(prefix, out var found)
             ? JsonBytes.Write(json => found.Answer().WriteTo(json), isPretty: true, endsLine: true)
-            : throw new CommandException(Errno.Invalid, $"a recorded daemon answers {string.Join(", ", known)}");
+            : throw new CommandException(Errno.Invalid, $"a simulated daemon supports only these commands: {string.Join(", ", known)}");
     }
 }

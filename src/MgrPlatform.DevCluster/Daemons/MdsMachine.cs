@@ -39,7 +39,7 @@ internal sealed class MdsMachine(ulong gid)
                 Send(now, effects);
                 break;
             case MdsInput.TimePassed when _goodbye != 0 && now >= _due:
-                End("stopped, though no monitor confirmed it", restarts: false, effects);
+                End("stopped without confirmation from a monitor", restarts: false, effects);
                 break;
             case MdsInput.TimePassed when _map is not null && now >= _due:
                 Send(now, effects);
@@ -84,7 +84,7 @@ internal sealed class MdsMachine(ulong gid)
         {
             if (_state != MdsState.None)
             {
-                End("the cluster has taken it out of the map", restarts: true, effects);
+                End("removed from the FS map", restarts: true, effects);
             }
             else if (isFirst)
             {

@@ -78,7 +78,7 @@ internal sealed class OsdMachine(int osd, Func<OsdMap, IEnumerable<PgId>> groups
 
         if (!map.Exists(osd) || map.StateOf(osd).HasFlag(OsdState.Destroyed))
         {
-            End("the cluster has removed it", effects);
+            End("removed from the OSD map", effects);
             return;
         }
 
@@ -93,7 +93,7 @@ internal sealed class OsdMachine(int osd, Func<OsdMap, IEnumerable<PgId>> groups
                 Boot(now, effects);
                 return;
             case Phase.Up when !map.IsUp(osd) && map.StateOf(osd).HasFlag(OsdState.Stop):
-                End("the cluster told it to stop", effects);
+                End("stopped by 'ceph osd stop'", effects);
                 return;
             case Phase.Up when !IsUpIn(map):
                 _phase = Phase.Booting;
@@ -128,7 +128,7 @@ internal sealed class OsdMachine(int osd, Func<OsdMap, IEnumerable<PgId>> groups
                 effects.Add(new OsdEffect.Beacon(Map!.Epoch));
                 break;
             case Phase.Stopping:
-                End("stopped, though no monitor confirmed it", effects);
+                End("stopped without confirmation from a monitor", effects);
                 break;
             default:
                 break;

@@ -34,7 +34,7 @@ internal sealed class ClusterCommands(
                 await daemons.TellOsdAsync(osd, text, input, Limit, cancellationToken),
             "mds" => await daemons.TellMdsAsync(target.Id, text, input, Limit, cancellationToken),
             "mgr" => await toManager(command, input, cancellationToken),
-            _ => CommandResult.Failure(Errno.Invalid, $"there is no daemon '{target.Type}.{target.Id}' to send a command to"),
+            _ => CommandResult.Failure(Errno.Invalid, $"cannot send a command to '{target.Type}.{target.Id}': no such daemon"),
         };
     }
 

@@ -147,7 +147,7 @@ public sealed class ManagerBackend(
         var result = await sender.SendAsync(new CommandTarget("mon", ""), command, default, cancellationToken);
         if (!result.IsSuccess)
         {
-            throw new ModuleCallException(result.Code, $"the monitors did not take '{command["prefix"]}': {result.Status}");
+            throw new ModuleCallException(result.Code, $"monitor command '{command["prefix"]}' failed: {result.Status}");
         }
     }
 

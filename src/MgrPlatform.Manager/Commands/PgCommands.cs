@@ -124,7 +124,7 @@ internal static class PgCommands
         {
             null or "unfound_objects_exist" => ObjectStat.ObjectsUnfound,
             "degraded_pgs_exist" => ObjectStat.ObjectsDegraded,
-            var other => throw new CommandException(Errno.Invalid, $"'{other}' is no debugop"),
+            var other => throw new CommandException(Errno.Invalid, $"'{other}' is not a valid debugop"),
         };
         var answer = context.Map.Groups.Any(group => group.Value.Stats[stat] > 0) ? "TRUE" : "FALSE";
 

@@ -16,7 +16,8 @@ internal static partial class UpgradeCheck
         if (most < 0 || !ShortVersion().IsMatch(wanted))
         {
             return OwnAnswer.Refuse(
-                Errno.Invalid, "give the version as 'ceph_version_short' of 'ceph osd metadata' has it, and a 'max' of 0 (all) or more");
+                Errno.Invalid,
+                "the version must have the form of 'ceph_version_short' in 'ceph osd metadata', and 'max' must be 0 (all) or more");
         }
 
         var osds = OsdsOf(bucket, context.Map);
@@ -39,7 +40,7 @@ internal static partial class UpgradeCheck
         var (errno, status) = chosen.Count > 0 ? (0, "")
             : done.Count == osds.Count ? (0, $"all {osds.Count} osd(s) are running the new Ceph version({wanted})")
             : unknown.Count > 0 ? (Errno.TryAgain, $"{unknown.Count} osds have unknown version; cannot draw any conclusions")
-            : (Errno.Busy, $"unsafe to upgrade OSD(s) at this time: none of '{bucket}' may stop; 'ceph osd ok-to-stop' names the groups");
+            : (Errno.Busy, $"unsafe to upgrade OSD(s) at this time: no OSD in '{bucket}' can stop; see 'ceph osd ok-to-stop'");
         return OwnAnswer.Coded(-errno, (byte[])[.. report.Span, (byte)'\n'], status);
     }
 
@@ -50,7 +51,7 @@ internal static partial class UpgradeCheck
         var id = tree.IdOf(bucket) ?? throw new CommandException(Errno.NotFound, $"\"{bucket}\" does not exist");
         if (id < 0 && tree.TypeNameOf(tree.BucketOf(id)?.Type ?? 0) is not ("rack" or "chassis" or "host") and var type)
         {
-            throw new CommandException(Errno.Invalid, $"\"{bucket}\" is a {type}; name a rack, a chassis, a host or an OSD");
+            throw new CommandException(Errno.Invalid, $"\"{bucket}\" is a {type}; specify a rack, chassis, host or OSD");
         }
 
         int GroupsOf(int osd) => map.PgsByOsd.TryGetValue(osd, out var count) ? count.Acting + count.UpNotActing : 0;

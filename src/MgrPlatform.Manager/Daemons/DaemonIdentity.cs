@@ -17,10 +17,10 @@ internal static class DaemonIdentity
     public static bool TryResolve(EntityName peer, string serviceName, string daemonName, out DaemonKey key, out string refusal)
     {
         key = new DaemonKey(serviceName.Length > 0 ? serviceName : peer.Type.ToName(), daemonName);
-        refusal = daemonName.Length == 0 ? $"{peer} reports without a name"
-            : !IsName(daemonName) || !IsName(serviceName) ? $"{peer} reports under what is no name"
+        refusal = daemonName.Length == 0 ? $"{peer} sent a report without a daemon name"
+            : !IsName(daemonName) || !IsName(serviceName) ? $"{peer} sent a report with an invalid daemon name"
             : IsItself(peer, key) ? ""
-            : $"{peer} reports as {key}, which it is not";
+            : $"{peer} is not allowed to report as {key}";
         return refusal.Length == 0;
     }
 

@@ -64,12 +64,12 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
 
         if (session.Record is { } opened && opened.Key != key)
         {
-            return new ReportOutcome($"{opened.Key} opens again as {key}");
+            return new ReportOutcome($"{opened.Key} tried to reopen its session as {key}");
         }
 
         if (open.ServiceDaemon && ServicesOf(session.Peer.Name, key) >= ServicesPerName)
         {
-            return new ReportOutcome($"{session.Peer.Name} registers more than {ServicesPerName} services");
+            return new ReportOutcome($"{session.Peer.Name} registered more than {ServicesPerName} services");
         }
 
         DaemonRecord record;
@@ -285,7 +285,7 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
     {
         if (session.Record is not { } record)
         {
-            return $"{session.Peer.Name} reports before it has opened";
+            return $"{session.Peer.Name} sent a report before opening a session";
         }
 
         if (!DaemonIdentity.TryResolve(session.Peer.Name, serviceName, daemonName, out var key, out var refusal))
@@ -293,10 +293,10 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
             return refusal;
         }
 
-        return key != record.Key ? $"{record.Key} reports as {key}"
-            : !ReferenceEquals(record.Owner, session) ? $"another connection speaks for {key} now"
+        return key != record.Key ? $"{record.Key} sent a report as {key}"
+            : !ReferenceEquals(record.Owner, session) ? $"a newer connection now reports for {key}"
             : !ReferenceEquals(_records.GetValueOrDefault(key), record)
-                ? $"{key} was forgotten, for it had been silent for too long; it must open anew"
+                ? $"{key} timed out and must open a new session"
             : null;
     }
 

@@ -57,7 +57,7 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
                 break;
             case RoleInput.Dismissed when IsNamed && Role == ManagerRole.Active:
                 _map = null; // The one that names us is out of date, and its successor is on its way.
-                Leave("the monitors say that we are not active", effects);
+                Leave("the monitors report that this manager is not active", effects);
                 break;
             case RoleInput.Dismissed:
                 break; // The map was quicker.
@@ -128,7 +128,7 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
         _gid = gid;
         if (before != 0)
         {
-            Leave($"the monitors know us under another global id now: {gid} instead of {before}", effects);
+            Leave($"its global id changed from {before} to {gid}", effects);
         }
 
         Follow(now, effects);
@@ -154,7 +154,7 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
         else if (Role is ManagerRole.Starting or ManagerRole.Active && _map!.ActiveChange != _term)
         {
             // Failed and made active again before we knew: our old addresses are blocklisted.
-            Leave("the monitors failed us and made us active again", effects);
+            Leave("the monitors failed this manager and then made it active again", effects);
         }
         else if (Role == ManagerRole.Active)
         {
@@ -182,7 +182,7 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
     {
         { ActiveGid: 0 } => "the monitors have no active manager",
         { } map => $"mgr.{map.ActiveName} is active now",
-        null => "there is no map",
+        null => "there is no current mgrmap",
     };
 
     private void Leave(string reason, ICollection<RoleEffect> effects)

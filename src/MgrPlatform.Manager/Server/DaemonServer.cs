@@ -247,7 +247,7 @@ public sealed partial class DaemonServer(
         }
         else
         {
-            Accept(connection, peer, new ReportOutcome($"{name} reports placement groups, and is no OSD"));
+            Accept(connection, peer, new ReportOutcome($"{name} sent PG statistics but is not an OSD"));
         }
     }
 
@@ -272,7 +272,7 @@ public sealed partial class DaemonServer(
             Reply(
                 connection,
                 transaction,
-                CommandResult.Failure(Errno.TryAgain, "too many commands at the same time; try again in a moment"),
+                CommandResult.Failure(Errno.TryAgain, "too many concurrent commands; try again in a moment"),
                 isTell);
             return;
         }
@@ -304,7 +304,7 @@ public sealed partial class DaemonServer(
         try
         {
             var result = Parse(words) is not { } command
-                ? CommandResult.Failure(Errno.Invalid, "a command is one JSON object with the key 'prefix'")
+                ? CommandResult.Failure(Errno.Invalid, "a command must be one JSON object with the key 'prefix'")
                 : await owner.ExecuteAsync(Request(command, peer, input, out prefix), isTell, _stopping.Token);
             var took = time.GetElapsedTime(started);
             Counters.CountCommand(took, result.IsSuccess);
@@ -323,7 +323,8 @@ public sealed partial class DaemonServer(
 #pragma warning restore CA1031
         {
             Log.CommandFailed(logger, prefix, peer.Identity.Name.ToString(), error);
-            Reply(connection, transaction, CommandResult.Failure(Errno.InputOutput, $"the manager failed: {error.Message}"), isTell);
+            var failure = CommandResult.Failure(Errno.InputOutput, $"internal error in the manager: {error.Message}");
+            Reply(connection, transaction, failure, isTell);
         }
         finally
         {

@@ -112,6 +112,6 @@ internal sealed partial class MetadataFetcher(
     [LoggerMessage(
         EventId = 3306,
         Level = LogLevel.Warning,
-        Message = "The monitors do not tell the metadata of {Type} daemons: {Reason}")]
+        Message = "Cannot fetch the metadata of {Type} daemons: {Reason}")]
     private static partial void MetadataRefused(ILogger logger, string type, string reason);
 }

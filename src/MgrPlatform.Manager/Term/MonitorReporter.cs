@@ -70,6 +70,6 @@ internal sealed partial class MonitorReporter(
     [LoggerMessage(
         EventId = 3303,
         Level = LogLevel.Error,
-        Message = "The report to the monitors is not sent, for it does not come out as it was written: {Problem}")]
+        Message = "The report to the monitors was not sent because it failed the encode/decode check: {Problem}")]
     private static partial void ReportHeldBack(ILogger logger, string problem);
 }

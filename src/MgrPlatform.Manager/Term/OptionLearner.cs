@@ -95,6 +95,9 @@ internal sealed partial class OptionLearner(
         }
     }
 
-    [LoggerMessage(EventId = 3320, Level = LogLevel.Warning, Message = "The options of the cluster's version are not kept: {Reason}")]
+    [LoggerMessage(
+        EventId = 3320,
+        Level = LogLevel.Warning,
+        Message = "Cannot update the cached option schema of the cluster's Ceph release: {Reason}")]
     private static partial void NotLearned(ILogger logger, string reason);
 }

@@ -44,7 +44,7 @@ internal sealed partial class PoolSteering(Func<string, CancellationToken, Task<
 
     private static partial class Log
     {
-        [LoggerMessage(EventId = 3401, Level = LogLevel.Warning, Message = "The monitors refuse {Command} with {Code}: {Reason}")]
+        [LoggerMessage(EventId = 3401, Level = LogLevel.Warning, Message = "Monitor command {Command} failed with {Code}: {Reason}")]
         internal static partial void Refused(ILogger logger, string command, int code, string reason);
     }
 }

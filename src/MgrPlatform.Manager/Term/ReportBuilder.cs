@@ -78,7 +78,7 @@ internal static class ReportBuilder
         {
             var kind = MMonMgrReport.KindOf;
             var again = MessageCodec.Decode(kind.Type, kind.Version, kind.OldestReader, front);
-            return MessageCodec.EncodeFront(again).AsSpan().SequenceEqual(front) ? "" : "what was read is not what was written";
+            return MessageCodec.EncodeFront(again).AsSpan().SequenceEqual(front) ? "" : "the decoded report differs from the encoded one";
         }
         catch (WireFormatException error)
         {

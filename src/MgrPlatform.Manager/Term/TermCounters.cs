@@ -43,34 +43,34 @@ internal static class TermCounters
     }
 
     private static CounterGroup OfServer(DaemonServer server, MessengerEndpoint endpoint) => new("mgr", [
-        OwnCounter.Count("reports", server.Counters.Reports, "Reports of daemons taken in"),
-        OwnCounter.Count("pg_reports", server.Counters.GroupReports, "Reports of OSDs on their placement groups taken in"),
+        OwnCounter.Count("reports", server.Counters.Reports, "Daemon reports received"),
+        OwnCounter.Count("pg_reports", server.Counters.GroupReports, "PG statistics reports received from OSDs"),
         OwnCounter.Gauge(
             "daemons",
             endpoint.Connections.Count(static connection => connection.Tag is ServerPeer { Session.Key: not null }),
-            "Daemons that report now"),
+            "Daemons with an open session"),
         OwnCounter.Latency(
-            "command_latency", server.Counters.Commands, server.Counters.CommandTime, "Commands answered over the network"),
-        OwnCounter.Count("commands_failed", server.Counters.FailedCommands, "Commands answered with an error"),
+            "command_latency", server.Counters.Commands, server.Counters.CommandTime, "Commands handled over the network"),
+        OwnCounter.Count("commands_failed", server.Counters.FailedCommands, "Commands that returned an error"),
     ]);
 
     private static CounterGroup OfProcess()
     {
         using var process = Process.GetCurrentProcess();
         return new("process", [
-            OwnCounter.Time("cpu_time", process.TotalProcessorTime, "Processor time of the manager without its modules"),
-            OwnCounter.Gauge("resident_bytes", process.WorkingSet64, "Memory of the manager without its modules"),
-            OwnCounter.Gauge("heap_bytes", GC.GetTotalMemory(forceFullCollection: false), "Of it, objects"),
+            OwnCounter.Time("cpu_time", process.TotalProcessorTime, "CPU time of the manager, excluding modules"),
+            OwnCounter.Gauge("resident_bytes", process.WorkingSet64, "Resident memory of the manager, excluding modules"),
+            OwnCounter.Gauge("heap_bytes", GC.GetTotalMemory(forceFullCollection: false), "Managed heap size of the manager"),
         ]);
     }
 
     private static CounterGroup OfModule(ModuleStatus module) => new($"module-{module.Name}", [
-        OwnCounter.Time("cpu_time", module.CpuTime, "Processor time of its process"),
-        OwnCounter.Gauge("resident_bytes", module.ResidentBytes, "Memory of its process"),
-        OwnCounter.Count("calls", module.Calls, "Commands that it was sent"),
-        OwnCounter.Count("failures", module.Failures, "Commands that failed in it"),
-        OwnCounter.Count("timeouts", module.Timeouts, "Commands that it did not answer in time"),
-        OwnCounter.Gauge("queue_len", module.QueueLength, "Commands that wait for it"),
-        OwnCounter.Count("restarts", module.Restarts, "Runs that a failure ended"),
+        OwnCounter.Time("cpu_time", module.CpuTime, "CPU time of the module's process"),
+        OwnCounter.Gauge("resident_bytes", module.ResidentBytes, "Resident memory of the module's process"),
+        OwnCounter.Count("calls", module.Calls, "Commands sent to the module"),
+        OwnCounter.Count("failures", module.Failures, "Commands that failed in the module"),
+        OwnCounter.Count("timeouts", module.Timeouts, "Commands that timed out in the module"),
+        OwnCounter.Gauge("queue_len", module.QueueLength, "Commands waiting for the module"),
+        OwnCounter.Count("restarts", module.Restarts, "Restarts of the module after a failure"),
     ]);
 }

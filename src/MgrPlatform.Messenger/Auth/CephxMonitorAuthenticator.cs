@@ -34,13 +34,13 @@ public sealed class CephxMonitorAuthenticator(
         var reply = reader.Read<AuthenticateReply>();
         if (reply.Status != 0)
         {
-            return new ClientAuthAnswer.Failed($"the monitor answered the login of {name} with error {reply.Status}");
+            return new ClientAuthAnswer.Failed($"the monitor rejected {name} with error {reply.Status}");
         }
 
         if (reply.AuthTicket.Tickets is not [var sealedAuth, ..]
             || !sealedAuth.TryOpen(key, earlier?.Auth.Grant.SessionKey, out var auth))
         {
-            return new ClientAuthAnswer.Failed($"the monitor's answer does not open with the key of {name}: it has another one");
+            return new ClientAuthAnswer.Failed($"cannot decrypt the monitor's reply: the monitor has a different key for {name}");
         }
 
         var session = auth.Grant.SessionKey;
@@ -48,7 +48,7 @@ public sealed class CephxMonitorAuthenticator(
         if (reply.SealedConnectionSecret.Length > 0
             && !Envelope.TryOpen<ConnectionSecret>(session, KeyUsage.ConnectionSecret, reply.SealedConnectionSecret, out secret))
         {
-            return new ClientAuthAnswer.Failed("the monitor's connection secret does not open with our session key");
+            return new ClientAuthAnswer.Failed("cannot decrypt the monitor's connection secret with the session key");
         }
 
         var tickets = new Dictionary<EntityType, ServiceTicket>();
@@ -56,7 +56,7 @@ public sealed class CephxMonitorAuthenticator(
         {
             if (!sealedTicket.TryOpen(session, earlier?.Services.GetValueOrDefault(sealedTicket.Service)?.Grant.SessionKey, out var ticket))
             {
-                return new ClientAuthAnswer.Failed($"the {sealedTicket.Service.ToName()} ticket does not open with our session key");
+                return new ClientAuthAnswer.Failed($"cannot decrypt the {sealedTicket.Service.ToName()} ticket with the session key");
             }
 
             tickets[ticket.Service] = ticket;

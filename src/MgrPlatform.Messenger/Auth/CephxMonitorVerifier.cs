@@ -36,7 +36,7 @@ public sealed class CephxMonitorVerifier(
     {
         if (_login is not { } login || _challenge is not { } challenge)
         {
-            return _choice.Deny("it answers a challenge that it was not sent");
+            return _choice.Deny("unexpected challenge response");
         }
 
         _challenge = null;
@@ -44,7 +44,7 @@ public sealed class CephxMonitorVerifier(
         var authenticate = reader.Read<Authenticate>();
         if (keys.Find(login.Name) is not { } credentials)
         {
-            return _choice.Deny($"there is no {login.Name}, or its type of key may not log in");
+            return _choice.Deny($"{login.Name} does not exist, or its key type is not allowed");
         }
 
         bool IsProved(CephxKey key) => Challenge.Answer(key, challenge.Value, authenticate.ClientChallenge) == authenticate.Answer;
@@ -53,14 +53,14 @@ public sealed class CephxMonitorVerifier(
             : credentials with { PendingKey = null };
         if (!IsProved(credentials.Key))
         {
-            return _choice.Deny($"it does not have the key of {login.Name}");
+            return _choice.Deny($"wrong key for {login.Name}");
         }
 
         if (login.GlobalId == 0)
         {
             return ReserveGlobalId() is var globalId and not 0
                 ? Accept(login.Name, globalId, credentials, authenticate.Services, null)
-                : new ServerAuthAnswer.NotNow("there is no number left for a new client");
+                : new ServerAuthAnswer.NotNow("no global id is available for a new client yet");
         }
 
         if (OldSession(login, authenticate.OldTicket) is { } oldSession)
@@ -71,8 +71,8 @@ public sealed class CephxMonitorVerifier(
         // Sealed by a monitor that is ahead of us: a refusal would be final, and we are the ones to blame.
         return authenticate.OldTicket.KeyId > keys.CurrentKey(EntityType.Auth).Id
             && keys.FindKey(EntityType.Auth, authenticate.OldTicket.KeyId) is null
-            ? new ServerAuthAnswer.NotNow("its ticket is sealed with a key that has not come here yet")
-            : _choice.Deny($"it wants to keep the global id {login.GlobalId} but does not show its ticket");
+            ? new ServerAuthAnswer.NotNow("the ticket is encrypted with a key that this monitor does not have yet")
+            : _choice.Deny($"attempt to reclaim global id {login.GlobalId} without a valid ticket");
     }
 
     private CephxKey? OldSession(MonitorLogin login, TicketBlob ticket) =>

@@ -18,7 +18,7 @@ public sealed class CephxServiceAuthenticator(ulong globalId, ServiceTicket tick
     public ClientAuthAnswer Continue(byte[] payload) =>
         Envelope.TryOpen<Challenge>(SessionKey, KeyUsage.AuthorizerChallenge, payload, out var challenge)
             ? new ClientAuthAnswer.Send(Authorize(unchecked(challenge.Value + 1)))
-            : new ClientAuthAnswer.Failed("the service's challenge does not open with our session key");
+            : new ClientAuthAnswer.Failed("cannot decrypt the daemon's challenge with the session key");
 
     public ClientAuthAnswer Finish(AuthDone done)
     {
@@ -26,7 +26,7 @@ public sealed class CephxServiceAuthenticator(ulong globalId, ServiceTicket tick
         if (!Envelope.TryOpen<AuthorizerReply>(SessionKey, KeyUsage.AuthorizerReply, reader.ReadBlobSpan(), out var reply)
             || reply.NoncePlusOne != unchecked(_nonce + 1))
         {
-            return new ClientAuthAnswer.Failed("the service could not read our ticket, so it is not the service");
+            return new ClientAuthAnswer.Failed("the daemon failed to prove its identity: it could not decrypt the ticket");
         }
 
         return new ClientAuthAnswer.Established(new AuthResult(globalId, done.Mode, SessionKey, reply.Secret ?? ConnectionSecret.None));

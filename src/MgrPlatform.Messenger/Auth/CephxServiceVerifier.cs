@@ -24,7 +24,7 @@ public sealed class CephxServiceVerifier(
     }
 
     public ServerAuthAnswer Continue(byte[] payload) =>
-        _challenge is null ? _choice.Deny("it answers a challenge that it was not sent") : Verify(payload);
+        _challenge is null ? _choice.Deny("unexpected challenge response") : Verify(payload);
 
     private ServerAuthAnswer Verify(byte[] payload)
     {
@@ -32,23 +32,23 @@ public sealed class CephxServiceVerifier(
         var authorizer = reader.Read<Authorizer>();
         if (authorizer.Service != service)
         {
-            return _choice.Deny($"its ticket is for {authorizer.Service.ToName()}");
+            return _choice.Deny($"the ticket is for {authorizer.Service.ToName()}");
         }
 
         if (findKey(authorizer.Ticket.KeyId) is not { } rotatingKey
             || !Envelope.TryOpen<TicketInfo>(rotatingKey, KeyUsage.TicketInfo, authorizer.Ticket.Sealed, out var info))
         {
-            return _choice.Deny($"its ticket does not open with our key {authorizer.Ticket.KeyId}; our rotating keys may be old");
+            return _choice.Deny($"cannot decrypt the ticket with rotating key {authorizer.Ticket.KeyId}; the keys may be outdated");
         }
 
         if (info.Ticket.GlobalId != authorizer.GlobalId || info.Ticket.Expires < now)
         {
-            return _choice.Deny($"its ticket is another client's or expired at {info.Ticket.Expires}");
+            return _choice.Deny($"the ticket belongs to another client or expired at {info.Ticket.Expires}");
         }
 
         if (!Envelope.TryOpen<AuthorizerProof>(info.SessionKey, KeyUsage.Authorizer, authorizer.SealedProof, out var proof))
         {
-            return _choice.Deny("it does not have the session key of its ticket");
+            return _choice.Deny("the client does not have the ticket's session key");
         }
 
         if (_challenge is null)
@@ -60,7 +60,7 @@ public sealed class CephxServiceVerifier(
 
         return proof.Answer == unchecked(_challenge.Value + 1)
             ? Accept(info, proof)
-            : _choice.Deny("it answers our challenge wrongly");
+            : _choice.Deny("wrong challenge response");
     }
 
     private ServerAuthAnswer.Established Accept(TicketInfo info, AuthorizerProof proof)

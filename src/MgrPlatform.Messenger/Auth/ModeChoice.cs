@@ -13,8 +13,8 @@ public sealed class ModeChoice(AuthMethod method, IReadOnlyList<ConnectionMode> 
     public ServerAuthAnswer.Refused? Refuse(AuthRequest request, out ConnectionMode mode)
     {
         mode = request.Modes.Select(static offered => (ConnectionMode)offered).FirstOrDefault(modes.Contains);
-        return request.Method != method ? Refusal(request.Method, NotSupported, $"it offers the method {request.Method}, we want {method}")
-            : mode == ConnectionMode.Unknown ? Refusal(request.Method, NotSupported, "it offers no connection mode that we accept")
+        return request.Method != method ? Refusal(request.Method, NotSupported, $"auth method {request.Method} offered, {method} required")
+            : mode == ConnectionMode.Unknown ? Refusal(request.Method, NotSupported, "no acceptable connection mode offered")
             : null;
     }
 

@@ -16,7 +16,7 @@ public sealed class NoneClientAuthenticator(EntityName name, ulong globalId, boo
         : WireWriter.Encode(new NoneAuthorizer(name, globalId));
 
     public ClientAuthAnswer Continue(byte[] payload) =>
-        new ClientAuthAnswer.Failed("the server asks for a proof, but we offered no authentication");
+        new ClientAuthAnswer.Failed("the server sent a challenge, although the auth method is none");
 
     public ClientAuthAnswer Finish(AuthDone done) => done.Mode == ConnectionMode.Secure
         ? new ClientAuthAnswer.Failed("the server chose secure mode, which needs cephx")

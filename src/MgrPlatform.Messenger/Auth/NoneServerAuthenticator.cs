@@ -26,7 +26,7 @@ public sealed class NoneServerAuthenticator(Func<EntityName, ulong> newGlobalId)
             []);
     }
 
-    public ServerAuthAnswer Continue(byte[] payload) => _choice.Deny("it goes on where there is nothing to prove");
+    public ServerAuthAnswer Continue(byte[] payload) => _choice.Deny("unexpected authentication data for the auth method none");
 
     /// <summary>A monitor is told in one form, any other daemon in another.</summary>
     private static (EntityName Name, ulong GlobalId) Read(byte[] payload)

@@ -37,7 +37,7 @@ internal sealed partial class Connector(
 
             if (connection.IsLossy)
             {
-                connection.End(failure ?? new CloseReason(CloseKind.Reset, "the connection is over"), isGraceful: false);
+                connection.End(failure ?? new CloseReason(CloseKind.Reset, "the connection was closed"), isGraceful: false);
                 break;
             }
 
@@ -108,7 +108,7 @@ internal sealed partial class Connector(
             return null;
         }
 
-        return failure ?? new CloseReason(CloseKind.ConnectionRefused, $"{connection.Target} has no address of the protocol that we speak");
+        return failure ?? new CloseReason(CloseKind.ConnectionRefused, $"{connection.Target} has no msgr2 address");
     }
 
     private IClientAuthenticator? Authenticator(EntityAddress target, ref CloseReason? failure)
@@ -117,7 +117,7 @@ internal sealed partial class Connector(
         {
             var authenticator = options.Authenticator();
             failure = authenticator is null
-                ? new CloseReason(CloseKind.NoCredentials, $"we have no credentials for {target} now")
+                ? new CloseReason(CloseKind.NoCredentials, $"no ticket for {target} yet")
                 : failure;
             return authenticator;
         }
@@ -125,7 +125,7 @@ internal sealed partial class Connector(
         {
             // The owner's code: it must not end this loop, which owes the owner a last call.
             Log.NoAuthenticator(context.Logger, target, error);
-            failure = new CloseReason(CloseKind.HandlerFailed, $"our credentials for {target} failed: {error.Message}");
+            failure = new CloseReason(CloseKind.HandlerFailed, $"cannot create credentials for {target}: {error.Message}");
             return null;
         }
     }

@@ -21,11 +21,11 @@ internal sealed class Guests(int limit)
         reason = null;
         if (_all.Count >= limit)
         {
-            reason = string.Create(CultureInfo.InvariantCulture, $"{_all.Count} clients are here already");
+            reason = string.Create(CultureInfo.InvariantCulture, $"too many connections: {_all.Count} clients are connected");
         }
         else if (name is { } known && _byName.GetValueOrDefault(known.ToString()) is var count && count >= Math.Max(1, limit / 2))
         {
-            reason = string.Create(CultureInfo.InvariantCulture, $"{known} is here {count} times already");
+            reason = string.Create(CultureInfo.InvariantCulture, $"too many connections: {known} already has {count}");
         }
 
         return reason is not null;

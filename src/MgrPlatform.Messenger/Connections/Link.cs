@@ -85,7 +85,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
                 Log.HandlerFailed(context.Logger, Who, count, error);
             }
 
-            Stop(new CloseReason(CloseKind.HandlerFailed, $"our handler failed: {error.Message}"));
+            Stop(new CloseReason(CloseKind.HandlerFailed, $"internal error: {error.Message}"));
         }
 
         _writer?.Wake();
@@ -169,7 +169,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
         {
             if (context.Time.GetElapsedTime(_started) > options.HandshakeLimit)
             {
-                Stop(new CloseReason(CloseKind.TimedOut, $"not ready within {options.HandshakeLimit.TotalSeconds:0.###} s"));
+                Stop(new CloseReason(CloseKind.TimedOut, $"handshake not completed within {options.HandshakeLimit.TotalSeconds:0.###} s"));
             }
 
             return;
@@ -185,7 +185,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
 
         if (silent > options.KeepaliveLimit)
         {
-            Stop(new CloseReason(CloseKind.TimedOut, $"nothing heard for {silent.TotalSeconds:0.#} s"));
+            Stop(new CloseReason(CloseKind.TimedOut, $"nothing received for {silent.TotalSeconds:0.#} s"));
         }
         else if (_lastAsked == 0 || context.Time.GetElapsedTime(_lastAsked) >= options.KeepaliveInterval)
         {
@@ -196,7 +196,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
     internal static bool IsOfTransport(Exception error) =>
         error is IOException or SocketException or ConnectionAbortedException or ObjectDisposedException;
 
-    internal static CloseReason BrokenBy(Exception error) => new(CloseKind.Reset, $"the connection broke: {error.Message}");
+    internal static CloseReason BrokenBy(Exception error) => new(CloseKind.Reset, $"the connection failed: {error.Message}");
 
     /// <summary>Nothing that we sent has carried it.</summary>
     private void PayAcknowledgement(LinkWriter writer)
@@ -377,7 +377,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
                 StopGracefully(new CloseReason(CloseKind.TooMany, refused.Reason));
                 return false;
             case ConnectionEffect.WaitForPeer:
-                Stop(new CloseReason(CloseKind.Replaced, "the peer connects to us at the same time, and its attempt goes first"));
+                Stop(new CloseReason(CloseKind.Replaced, "connection race: the peer's connection wins"));
                 return false;
             case ConnectionEffect.Refused refused:
                 StopGracefully(new CloseReason(KindOf(refused.Kind), refused.Reason, refused.BadMethod));

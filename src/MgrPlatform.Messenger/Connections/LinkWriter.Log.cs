@@ -6,7 +6,7 @@ internal sealed partial class LinkWriter
 {
     private static partial class Log
     {
-        [LoggerMessage(EventId = 1008, Level = LogLevel.Error, Message = "Writing to {Remote} failed, which is our own fault")]
+        [LoggerMessage(EventId = 1008, Level = LogLevel.Error, Message = "Internal error while writing to {Remote}")]
         internal static partial void Failed(ILogger logger, string remote, Exception error);
     }
 }

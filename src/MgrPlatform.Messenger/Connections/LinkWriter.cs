@@ -103,7 +103,7 @@ internal sealed partial class LinkWriter(Link link, LinkContext context, PipeWri
         {
             // A message that cannot be framed, or a mistake of ours: it must cost this connection only, and be seen.
             Log.Failed(context.Logger, link.Remote, error);
-            link.Stop(new CloseReason(CloseKind.HandlerFailed, $"we cannot write: {error.Message}"));
+            link.Stop(new CloseReason(CloseKind.HandlerFailed, $"internal error while writing: {error.Message}"));
         }
     }
 
@@ -152,7 +152,7 @@ internal sealed partial class LinkWriter(Link link, LinkContext context, PipeWri
         var limit = options.KeepaliveLimit + TimeSpan.FromSeconds((double)Volatile.Read(ref _flushing) / options.SlowestPeer);
         if (time > limit && link.Reason is null)
         {
-            link.CutOff(new CloseReason(CloseKind.TimedOut, $"it has not taken what it was sent within {limit.TotalSeconds:0.#} s"));
+            link.CutOff(new CloseReason(CloseKind.TimedOut, $"the peer did not read its messages within {limit.TotalSeconds:0.#} s"));
         }
     }
 }

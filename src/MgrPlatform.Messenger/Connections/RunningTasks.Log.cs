@@ -6,7 +6,7 @@ internal sealed partial class RunningTasks
 {
     private static partial class Log
     {
-        [LoggerMessage(EventId = 1004, Level = LogLevel.Critical, Message = "A loop of the messenger failed; the messenger is broken")]
+        [LoggerMessage(EventId = 1004, Level = LogLevel.Critical, Message = "Internal error: a messenger task failed")]
         internal static partial void Failed(ILogger logger, Exception error);
     }
 }

@@ -10,16 +10,16 @@ internal sealed partial class Acceptor
         [LoggerMessage(
             EventId = 1101,
             Level = LogLevel.Warning,
-            Message = "Accepting at {Address} failed ({Count} times since the last such line)")]
+            Message = "Cannot accept connections on {Address} ({Count} since the last such message)")]
         internal static partial void AcceptFailed(ILogger logger, EndPoint address, int count, Exception error);
 
-        [LoggerMessage(EventId = 1103, Level = LogLevel.Error, Message = "A client at {Address} could not be checked: our keys failed")]
+        [LoggerMessage(EventId = 1103, Level = LogLevel.Error, Message = "Internal error while authenticating a client on {Address}")]
         internal static partial void NoAuthenticator(ILogger logger, EndPoint address, Exception error);
 
         [LoggerMessage(
             EventId = 1102,
             Level = LogLevel.Warning,
-            Message = "{Count} connections at {Address} were closed before they had proved who they are: there are too many of them")]
+            Message = "Closed {Count} connections on {Address}: too many unauthenticated connections")]
         internal static partial void CrowdedOut(ILogger logger, EndPoint address, int count);
     }
 }

@@ -9,7 +9,7 @@ namespace MgrPlatform.Messenger.Listening;
 /// </summary>
 internal sealed class HalfOpenConnections(MessengerOptions options)
 {
-    private static readonly CloseReason TooMany = new(CloseKind.TooMany, "too many connections that have not proved who they are");
+    private static readonly CloseReason TooMany = new(CloseKind.TooMany, "too many unauthenticated connections");
 
     private readonly Lock _gate = new();
     private readonly LinkedList<Entry> _all = [];

@@ -43,7 +43,7 @@ public sealed class ClientMachine(
                 break;
             case (ConnectionPhase.Ident, FrameTag.IdentMissingFeatures):
                 var missing = frame.Payload<IdentMissingFeatures>().Missing;
-                Refuse(RefusalKind.Features, $"the server requires features that we lack: {missing}", effects);
+                Refuse(RefusalKind.Features, $"the server requires features that mgrp lacks: {missing}", effects);
                 break;
             case (ConnectionPhase.Ident, FrameTag.SessionReconnectOk):
                 OnReconnectOk(frame.Payload<SessionReconnectOk>(), effects);
@@ -74,7 +74,7 @@ public sealed class ClientMachine(
         {
             Refuse(
                 RefusalKind.WrongPeer,
-                $"{options.Target} is a {hello.EntityType.ToName()}, not the {options.PeerType.ToName()} that we want",
+                $"{options.Target} is a {hello.EntityType.ToName()}, not the expected {options.PeerType.ToName()}",
                 effects);
             return;
         }
@@ -93,7 +93,7 @@ public sealed class ClientMachine(
     private void OnBadMethod(AuthBadMethod refusal, ICollection<ConnectionEffect> effects) =>
         Refuse(
             RefusalKind.Authentication,
-            $"the server refused us (error {refusal.Result}): the key is wrong or of a type that is not allowed, or the entity unknown; "
+            $"rejected by the server (error {refusal.Result}): the key is wrong, its type is not allowed, or the entity is unknown; "
             + $"it accepts the methods [{string.Join(", ", refusal.AllowedMethods.Select(static method => (AuthMethod)method))}]",
             effects,
             refusal);
@@ -122,7 +122,7 @@ public sealed class ClientMachine(
         }
         else
         {
-            Refuse(RefusalKind.Authentication, $"the server chose the connection mode {done.Mode}, which we did not offer", effects);
+            Refuse(RefusalKind.Authentication, $"the server chose the connection mode {done.Mode}, which was not offered", effects);
         }
     }
 
@@ -143,7 +143,7 @@ public sealed class ClientMachine(
     {
         if (!Channel.Verify(signature))
         {
-            Refuse(RefusalKind.Authentication, "the server's signature is wrong: somebody has changed the handshake", effects);
+            Refuse(RefusalKind.Authentication, "the server's signature is invalid: the handshake was tampered with", effects);
             return;
         }
 
@@ -188,7 +188,7 @@ public sealed class ClientMachine(
         var itLacks = options.Policy.Required & ~ident.Supported;
         if (weLack != Features.None || itLacks != Features.None)
         {
-            Refuse(RefusalKind.Features, $"we lack features that the server requires: {weLack}; it lacks: {itLacks}", effects);
+            Refuse(RefusalKind.Features, $"feature mismatch: mgrp lacks {weLack}; the server lacks {itLacks}", effects);
             return;
         }
 

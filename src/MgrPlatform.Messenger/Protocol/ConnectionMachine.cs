@@ -137,7 +137,7 @@ public abstract class ConnectionMachine : ILinkMachine
     }
 
     private protected WireFormatException Unexpected(in Frame frame) =>
-        new($"a frame of kind {frame.Tag} in the phase {Phase}", 0);
+        new($"unexpected {frame.Tag} frame in phase {Phase}", 0);
 
     private bool TryReadOne(ref ReadOnlySequence<byte> input, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)
     {
@@ -159,7 +159,7 @@ public abstract class ConnectionMachine : ILinkMachine
 
         if (++_framesBeforeReady > FramesBeforeReady)
         {
-            throw new WireFormatException($"after {FramesBeforeReady} frames there is still no session", 0);
+            throw new WireFormatException($"handshake not completed after {FramesBeforeReady} frames", 0);
         }
 
         OnFrame(frame, output, effects);
@@ -176,7 +176,7 @@ public abstract class ConnectionMachine : ILinkMachine
         if (!banner!.Supported.HasFlag(ProtocolFeatures.Revision1) || (banner.Required & ~Banner.Ours.Supported) != 0)
         {
             throw new WireFormatException(
-                $"the peer's protocol supports {banner.Supported} and requires {banner.Required}; we speak {Banner.Ours.Supported}", 0);
+                $"the peer's protocol supports {banner.Supported} and requires {banner.Required}; mgrp has {Banner.Ours.Supported}", 0);
         }
 
         Phase = ConnectionPhase.Hello;

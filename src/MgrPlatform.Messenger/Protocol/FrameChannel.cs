@@ -120,7 +120,7 @@ internal sealed class FrameChannel : IDisposable
 
         if (transcript.Length + coming > TranscriptLimit)
         {
-            throw new WireFormatException("the peer sends too much before it has proved who it is", transcript.Length);
+            throw new WireFormatException("the peer sent too much data before authenticating", transcript.Length);
         }
 
         transcript.WriteBytes(bytes);

@@ -60,7 +60,7 @@ internal sealed class LegacyServerMachine(LocalEntity us, EntityAddress ours, En
 
             if (Session is null && ++_items > ItemsBeforeReady)
             {
-                throw new WireFormatException($"after {ItemsBeforeReady} messages there is still no session", 0);
+                throw new WireFormatException($"handshake not completed after {ItemsBeforeReady} messages", 0);
             }
         }
 
@@ -71,7 +71,7 @@ internal sealed class LegacyServerMachine(LocalEntity us, EntityAddress ours, En
     {
         if (decision is not SessionDecision.Open { Session: var session })
         {
-            Refuse(RefusalKind.Crowded, (decision as SessionDecision.Crowded)?.Reason ?? "it has a session already", effects);
+            Refuse(RefusalKind.Crowded, (decision as SessionDecision.Crowded)?.Reason ?? "the client already has a session", effects);
             return;
         }
 
@@ -131,7 +131,7 @@ internal sealed class LegacyServerMachine(LocalEntity us, EntityAddress ours, En
         _phase = ConnectionPhase.Authentication;
         if (verdict != LegacyTag.Ready)
         {
-            Deny("it is older than Ceph 14.2 or Linux 4.13, and could not read our maps", effects);
+            Deny("the client is too old; Ceph 14.2 or Linux 4.13 is required", effects);
         }
     }
 
@@ -162,7 +162,7 @@ internal sealed class LegacyServerMachine(LocalEntity us, EntityAddress ours, En
             case LegacyTag.Message:
                 return false;
             default:
-                throw new WireFormatException($"a tag {first}, which no client of msgr v1 sends", 0);
+                throw new WireFormatException($"unexpected msgr v1 tag {first}", 0);
         }
     }
 
@@ -203,7 +203,7 @@ internal sealed class LegacyServerMachine(LocalEntity us, EntityAddress ours, En
                 break;
             default:
                 Write(output, Reply(AccessDenied, 0, []));
-                Deny((answer as ServerAuthAnswer.Refused)?.Reason ?? "daemons must use msgr v2: name that address in mon_host", effects);
+                Deny((answer as ServerAuthAnswer.Refused)?.Reason ?? "daemons must use msgr v2: put the v2 address in mon_host", effects);
                 break;
         }
     }

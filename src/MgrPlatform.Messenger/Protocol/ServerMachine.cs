@@ -52,13 +52,13 @@ public sealed class ServerMachine(
                 break;
             case (SessionDecision.Wait, _):
                 Channel.Write(output, new Wait());
-                Refuse(RefusalKind.Stale, "our own connection to this peer goes first", effects);
+                Refuse(RefusalKind.Stale, "connection race: the outgoing connection wins", effects);
                 break;
             case (SessionDecision.Crowded crowded, _):
                 Refuse(RefusalKind.Crowded, crowded.Reason, effects);
                 break;
             case (SessionDecision.Drop, _):
-                Refuse(RefusalKind.Stale, "a later connection of this client has come before this one", effects);
+                Refuse(RefusalKind.Stale, "a newer connection from this client already exists", effects);
                 break;
             default:
                 throw new InvalidOperationException($"{decision} does not answer {_request}");
@@ -127,7 +127,7 @@ public sealed class ServerMachine(
         }
         else
         {
-            Refuse(RefusalKind.Authentication, "the client's signature is wrong: somebody has changed the handshake", effects);
+            Refuse(RefusalKind.Authentication, "the client's signature is invalid: the handshake was tampered with", effects);
         }
     }
 
@@ -137,11 +137,11 @@ public sealed class ServerMachine(
         if (itLacks != Features.None)
         {
             Channel.Write(output, new IdentMissingFeatures(itLacks));
-            Refuse(RefusalKind.Features, $"the client lacks features that we require: {itLacks}", effects);
+            Refuse(RefusalKind.Features, $"the client lacks required features: {itLacks}", effects);
         }
         else if (ident.Addresses.Addresses.Count == 0 || !IsOurs(ident.Target))
         {
-            Refuse(RefusalKind.WrongPeer, $"the client wants {ident.Target}, we are {Us.Addresses}", effects);
+            Refuse(RefusalKind.WrongPeer, $"the client expected {ident.Target}, but this daemon is {Us.Addresses}", effects);
         }
         else
         {

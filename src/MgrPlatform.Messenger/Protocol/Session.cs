@@ -108,7 +108,7 @@ public sealed class Session(bool isLossy, SessionLimits limits)
         // A peer whose session was reset goes on counting, so the first one may have any number.
         if (Received != 0 && sequence > Received + 1)
         {
-            throw new WireFormatException($"message {sequence} came after {Received}: one is missing", 0);
+            throw new WireFormatException($"message {sequence} arrived after {Received}: a message was lost", 0);
         }
 
         if (sequence <= Received)
@@ -142,7 +142,7 @@ public sealed class Session(bool isLossy, SessionLimits limits)
         if (receivedByPeer > LastSent || receivedByPeer < Acknowledged)
         {
             throw new WireFormatException(
-                $"the peer has received message {receivedByPeer}; we have sent {LastSent}, of which it has acknowledged {Acknowledged}", 0);
+                $"the peer claims to have message {receivedByPeer}; last sent: {LastSent}, last acknowledged: {Acknowledged}", 0);
         }
 
         Acknowledge(receivedByPeer);

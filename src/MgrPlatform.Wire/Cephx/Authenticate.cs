@@ -19,7 +19,7 @@ public sealed record Authenticate(ulong ClientChallenge, ulong Answer, TicketBlo
         var type = (RequestType)reader.ReadUInt16();
         if (type != RequestType.Authenticate)
         {
-            throw new WireFormatException($"a cephx request of type {(ushort)type:x} where a login is due", reader.Position);
+            throw new WireFormatException($"unexpected cephx request type {(ushort)type:x}; expected authentication", reader.Position);
         }
 
         var version = reader.ReadByte();

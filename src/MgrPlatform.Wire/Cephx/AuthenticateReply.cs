@@ -16,7 +16,7 @@ public sealed record AuthenticateReply(
         var type = (RequestType)reader.ReadUInt16();
         if (type != RequestType.Authenticate)
         {
-            throw new WireFormatException($"a cephx answer of type {(ushort)type:x} where one to a login is due", reader.Position);
+            throw new WireFormatException($"unexpected cephx reply type {(ushort)type:x}; expected authentication", reader.Position);
         }
 
         var status = reader.ReadInt32();

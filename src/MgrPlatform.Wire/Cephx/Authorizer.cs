@@ -18,7 +18,7 @@ public sealed record Authorizer(ulong GlobalId, EntityType Service, TicketBlob T
         var version = reader.ReadByte();
         if (version != Version)
         {
-            throw new WireFormatException($"an authorizer of version {version}, known is {Version}", reader.Position);
+            throw new WireFormatException($"unsupported authorizer version {version}; expected {Version}", reader.Position);
         }
 
         var globalId = reader.ReadUInt64();

@@ -17,7 +17,7 @@ public sealed record CephxKey(KeyType Type, UTime Created, Secret Secret) : IWir
         if (type.SecretSize() != length)
         {
             throw new WireFormatException(
-                $"a key of type {(ushort)type} with {length} bytes; known are 1 (aes, 16 bytes) and 2 (aes256k, 32 bytes)",
+                $"unsupported key of type {(ushort)type} with {length} bytes; expected 1 (aes, 16 bytes) or 2 (aes256k, 32 bytes)",
                 reader.Position);
         }
 

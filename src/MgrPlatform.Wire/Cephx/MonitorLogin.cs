@@ -17,7 +17,7 @@ public sealed record MonitorLogin(EntityName Name, ulong GlobalId) : IWireType<M
         var mode = reader.ReadByte();
         if (mode != Mode)
         {
-            throw new WireFormatException($"a login of mode {mode}, known is {Mode}", reader.Position);
+            throw new WireFormatException($"unsupported auth mode {mode}; expected {Mode}", reader.Position);
         }
 
         var name = reader.Read<EntityName>();

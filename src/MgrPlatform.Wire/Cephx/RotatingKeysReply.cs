@@ -12,7 +12,7 @@ public sealed record RotatingKeysReply(int Status, byte[] SealedKeys) : IWireTyp
         var type = (RequestType)reader.ReadUInt16();
         if (type != RequestType.RotatingKeys)
         {
-            throw new WireFormatException($"a cephx answer of type {(ushort)type:x} where rotating keys are due", reader.Position);
+            throw new WireFormatException($"unexpected cephx reply type {(ushort)type:x}; expected rotating keys", reader.Position);
         }
 
         var status = reader.ReadInt32();

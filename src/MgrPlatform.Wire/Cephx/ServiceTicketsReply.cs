@@ -12,7 +12,7 @@ public sealed record ServiceTicketsReply(int Status, SealedTickets? Tickets) : I
         var type = (RequestType)reader.ReadUInt16();
         if (type != RequestType.ServiceTickets)
         {
-            throw new WireFormatException($"a cephx answer of type {(ushort)type:x} where tickets are due", reader.Position);
+            throw new WireFormatException($"unexpected cephx reply type {(ushort)type:x}; expected tickets", reader.Position);
         }
 
         var status = reader.ReadInt32();

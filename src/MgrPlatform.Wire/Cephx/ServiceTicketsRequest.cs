@@ -15,7 +15,7 @@ public sealed record ServiceTicketsRequest(Authorizer Authorizer, EntityType Ser
         var type = (RequestType)reader.ReadUInt16();
         if (type != RequestType.ServiceTickets)
         {
-            throw new WireFormatException($"a cephx request of type {(ushort)type:x} where one for tickets is due", reader.Position);
+            throw new WireFormatException($"unexpected cephx request type {(ushort)type:x}; expected tickets", reader.Position);
         }
 
         var authorizer = reader.Read<Authorizer>();

@@ -5,11 +5,7 @@ namespace MgrPlatform.Wire.Encoding;
 /// <summary>The codecs of plain values, and how to compose them: <c>reader.ReadMap(Codecs.String, Codecs.List(Codecs.Int32))</c>.</summary>
 public static class Codecs
 {
-    public static readonly Codec<byte> Byte = new(static (ref r) => r.ReadByte(), static (w, v) => w.WriteByte(v), 1);
-
     public static readonly Codec<bool> Bool = new(static (ref r) => r.ReadBool(), static (w, v) => w.WriteBool(v), 1);
-
-    public static readonly Codec<ushort> UInt16 = new(static (ref r) => r.ReadUInt16(), static (w, v) => w.WriteUInt16(v), 2);
 
     public static readonly Codec<uint> UInt32 = new(static (ref r) => r.ReadUInt32(), static (w, v) => w.WriteUInt32(v), 4);
 

@@ -150,7 +150,7 @@ public ref struct WireReader
         var length = ReadUInt32();
         if (length > (uint)Remaining)
         {
-            throw new WireFormatException($"a length of {length} bytes where {Remaining} are left", Position);
+            throw new WireFormatException($"length {length} exceeds the remaining {Remaining} bytes", Position);
         }
 
         return (int)length;
@@ -162,7 +162,8 @@ public ref struct WireReader
         var count = ReadUInt32();
         if (count > (uint)Remaining / (uint)minimumSize)
         {
-            throw new WireFormatException($"{count} elements of at least {minimumSize} bytes where {Remaining} are left", Position);
+            throw new WireFormatException(
+                $"{count} elements of at least {minimumSize} bytes exceed the remaining {Remaining} bytes", Position);
         }
 
         return (int)count;
@@ -178,7 +179,7 @@ public ref struct WireReader
         var oldestReader = ReadByte();
         if (oldestReader > supported)
         {
-            throw new WireFormatException($"the structure needs a reader of version {oldestReader}, we are {supported}", Position);
+            throw new WireFormatException($"the encoding is too new: it needs version {oldestReader}, mgrp has {supported}", Position);
         }
 
         var length = ReadLength();
@@ -198,7 +199,7 @@ public ref struct WireReader
     {
         if (++_depth > DepthLimit)
         {
-            throw new WireFormatException($"more than {DepthLimit} structures inside each other", Position);
+            throw new WireFormatException($"structures are nested more than {DepthLimit} deep", Position);
         }
 
         var scope = new StructScope(version, Position + length, _limit);
@@ -210,7 +211,7 @@ public ref struct WireReader
     {
         if ((uint)count > (uint)Remaining)
         {
-            throw new WireFormatException($"{count} bytes wanted where {Remaining} are left", Position);
+            throw new WireFormatException($"truncated data: {count} bytes needed, {Remaining} left", Position);
         }
 
         var taken = _bytes.Slice(Position, count);

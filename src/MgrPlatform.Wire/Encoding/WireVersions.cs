@@ -9,7 +9,7 @@ public static class WireVersions
         var scope = reader.BeginStruct(newest);
         if (scope.Version < oldest)
         {
-            throw new WireFormatException($"the structure has version {scope.Version}, we read {oldest} and newer", reader.Position);
+            throw new WireFormatException($"encoding version {scope.Version} is too old; mgrp needs {oldest} or newer", reader.Position);
         }
 
         return scope;

@@ -206,5 +206,5 @@ public sealed class FrameDecoder(FrameLimits limits)
 
     [DoesNotReturn]
     private static void ThrowTampered(int position) =>
-        throw new WireFormatException("a frame does not decrypt: it was changed on its way, or the keys differ", position);
+        throw new WireFormatException("cannot decrypt a frame: it was modified in transit, or the keys differ", position);
 }

@@ -80,22 +80,22 @@ public struct FramePreamble
     {
         if (Tag is FrameTag.None or > FrameTag.CompressionDone)
         {
-            throw new WireFormatException($"a frame of the unknown kind {(byte)Tag}", 0);
+            throw new WireFormatException($"unknown frame tag {(byte)Tag}", 0);
         }
 
         if (SegmentCount is < 1 or > Frame.SegmentLimit || (SegmentCount > 1 && Tag != FrameTag.Message))
         {
-            throw new WireFormatException($"a frame of kind {Tag} with {SegmentCount} segments", 1);
+            throw new WireFormatException($"invalid {Tag} frame with {SegmentCount} segments", 1);
         }
 
         if ((flags & Compressed) != 0)
         {
-            throw new WireFormatException("a compressed frame, which we have not agreed to", CheckedSize - 2);
+            throw new WireFormatException("compressed frame, although compression was not negotiated", CheckedSize - 2);
         }
 
         if (total > limits.Frame)
         {
-            throw new WireFormatException($"a frame of kind {Tag} with {total} bytes; the limit here is {limits.Frame}", 2);
+            throw new WireFormatException($"{Tag} frame of {total} bytes exceeds the limit of {limits.Frame}", 2);
         }
     }
 

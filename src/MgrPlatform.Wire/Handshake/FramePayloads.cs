@@ -16,7 +16,7 @@ public static class FramePayloads
     {
         if (frame.Tag != T.Tag)
         {
-            throw new WireFormatException($"a frame of kind {frame.Tag} where {T.Tag} is due", 0);
+            throw new WireFormatException($"unexpected {frame.Tag} frame; expected {T.Tag}", 0);
         }
 
         var reader = new WireReader(frame.Head.Span);

@@ -23,7 +23,7 @@ public sealed record LegacyGreeting(uint Nonce, Features Features, EntityType Ty
     {
         if (!Banner.StartsWith(bytes[..Math.Min(bytes.Length, Banner.Length)]))
         {
-            throw new WireFormatException("the peer does not speak msgr v1; does it take this for the v2 port?", 0);
+            throw new WireFormatException("the peer does not speak msgr v1; is it using msgr v2 on the v1 port?", 0);
         }
 
         if (bytes.Length < Size)
@@ -38,7 +38,7 @@ public sealed record LegacyGreeting(uint Nonce, Features Features, EntityType Ty
         var (sequence, version, _, authorizerLength) = (reader.ReadUInt32(), reader.ReadUInt32(), reader.ReadUInt32(), reader.ReadUInt32());
         return authorizerLength == 0
             ? new LegacyGreeting(nonce, features, type, sequence, version)
-            : throw new WireFormatException("an authorizer over msgr v1: monitors speak v2 with each other", reader.Position);
+            : throw new WireFormatException("unexpected authorizer over msgr v1; monitors must connect over v2", reader.Position);
     }
 
     /// <summary>What the server says first, without waiting.</summary>

@@ -33,7 +33,7 @@ public sealed record LegacyMessage(MessageHeader Header, ReadOnlyMemory<byte> Fr
         var length = front + middle + data;
         if (reader.ReadUInt32() != Checksum(head.AsSpan(..^4)) || length > limits.Frame)
         {
-            throw new WireFormatException($"a header that is damaged, or of a message longer than {limits.Frame} bytes", 0);
+            throw new WireFormatException($"corrupt message header, or a message longer than {limits.Frame} bytes", 0);
         }
 
         if (input.Length < 1 + HeaderSize + length + FooterSize)
@@ -51,7 +51,7 @@ public sealed record LegacyMessage(MessageHeader Header, ReadOnlyMemory<byte> Fr
             && footer.ReadUInt32() == Checksum(message.Front.Span) && footer.ReadUInt32() == Checksum(message.Middle.Span)
             && ((flags & NoDataChecksum) != 0 || footer.ReadUInt32() == Checksum(message.Data.Span))
                 ? message
-                : throw new WireFormatException("a message that is damaged, or was given up half way", 0);
+                : throw new WireFormatException("corrupt or aborted message", 0);
     }
 
     public void Write(IBufferWriter<byte> output, EntityInstance sender)

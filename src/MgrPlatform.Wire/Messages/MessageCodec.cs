@@ -62,7 +62,7 @@ public static class MessageCodec
 
         if (oldestReader > entry.Kind.Version)
         {
-            throw new WireFormatException($"the message {type} needs a reader of version {oldestReader}, we are {entry.Kind.Version}", 0);
+            throw new WireFormatException($"message {type} is too new: it needs version {oldestReader}, mgrp has {entry.Kind.Version}", 0);
         }
 
         var reader = new WireReader(front);

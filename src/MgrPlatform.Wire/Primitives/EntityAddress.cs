@@ -38,7 +38,7 @@ public sealed record EntityAddress(
         {
             LegacyMarker => DecodeLegacy(ref reader),
             Marker => DecodeBody(ref reader),
-            _ => throw new WireFormatException($"an address begins with {marker}, known are 0 and 1", reader.Position),
+            _ => throw new WireFormatException($"unknown address marker {marker}; expected 0 or 1", reader.Position),
         };
     }
 
@@ -155,7 +155,7 @@ public sealed record EntityAddress(
         else if (family != 0)
         {
             throw new WireFormatException(
-                $"an address of family {family} in {length} bytes; known are 2 (IPv4) and 10 (IPv6)", reader.Position);
+                $"unsupported address family {family} of {length} bytes; expected 2 (IPv4) or 10 (IPv6)", reader.Position);
         }
 
         reader.Skip(end - reader.Position);

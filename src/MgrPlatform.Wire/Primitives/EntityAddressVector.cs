@@ -29,7 +29,7 @@ public sealed record EntityAddressVector(IReadOnlyList<EntityAddress> Addresses)
             LegacyMarker => new EntityAddressVector([EntityAddress.DecodeLegacy(ref reader)]),
             SingleMarker => new EntityAddressVector([EntityAddress.DecodeBody(ref reader)]),
             VectorMarker => new EntityAddressVector(reader.ReadList<EntityAddress>()),
-            _ => throw new WireFormatException($"a list of addresses begins with {marker}, known are 0, 1 and 2", reader.Position),
+            _ => throw new WireFormatException($"unknown address list marker {marker}; expected 0, 1 or 2", reader.Position),
         };
     }
 

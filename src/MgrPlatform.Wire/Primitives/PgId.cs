@@ -16,7 +16,7 @@ public readonly record struct PgId(long Pool, uint Seed) : IWireType<PgId>, ICom
         var version = reader.ReadByte();
         if (version != Version)
         {
-            throw new WireFormatException($"a pg id of version {version}, known is {Version}", reader.Position);
+            throw new WireFormatException($"unsupported PG id version {version}; expected {Version}", reader.Position);
         }
 
         var pool = reader.ReadInt64();

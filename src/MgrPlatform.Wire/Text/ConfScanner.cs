@@ -47,7 +47,7 @@ public sealed class ConfScanner(string text, bool isForCeph = false)
         catch (DecoderFallbackException error)
         {
             var line = 1 + file[..Math.Clamp(error.Index, 0, file.Length)].Count((byte)'\n');
-            throw new ConfFormatException(line, 0, "", "there are characters that are not in UTF-8; save the file in that encoding");
+            throw new ConfFormatException(line, 0, "", "the file is not valid UTF-8; save it as UTF-8");
         }
     }
 
@@ -108,7 +108,7 @@ public sealed class ConfScanner(string text, bool isForCeph = false)
         {
             if (IsLineEnd)
             {
-                throw Error("]", "a section's heading has no closing ]");
+                throw Error("]", "the section header has no closing ]");
             }
 
             _position++;
@@ -139,7 +139,7 @@ public sealed class ConfScanner(string text, bool isForCeph = false)
         var name = key.ToString().Trim();
         if (name.Length == 0)
         {
-            throw Error("", "there is no option before the =");
+            throw Error("", "the option name before = is missing");
         }
 
         _position++;
@@ -242,7 +242,7 @@ public sealed class ConfScanner(string text, bool isForCeph = false)
         SkipBlanks();
         if (!IsLineEnd && !IsComment)
         {
-            throw Error("", $"there is more after the end of the {what}: put a # before it");
+            throw Error("", $"unexpected text after the {what}; put a # before a comment");
         }
 
         SkipLine();

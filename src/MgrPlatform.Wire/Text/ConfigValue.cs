@@ -20,9 +20,9 @@ public static class ConfigValue
             "size" => Size(option, text, ref value),
             "secs" => Duration(option, text, ref value),
             "millisecs" => Milliseconds(option, text, ref value),
-            "addr" => IsAddress(text) ? "" : "value is no address, such as 10.0.0.1 or v2:10.0.0.1:3300/0",
+            "addr" => IsAddress(text) ? "" : "value is not an address such as 10.0.0.1 or v2:10.0.0.1:3300/0",
             "addrvec" => IsAddress(text) || EntityAddressParser.TryParse(text, EntityAddressType.Msgr2, out EntityAddressVector? _) ? ""
-                : "value is no list of addresses, such as [v2:10.0.0.1:3300/0,v1:10.0.0.1:6789/0]",
+                : "value is not a list of addresses such as [v2:10.0.0.1:3300/0,v1:10.0.0.1:6789/0]",
             "float" => Real(option, text, ref value),
             "bool" => Truth(text, ref value),
             ConfigOption.DebugType => DebugLevel(text),

@@ -15,7 +15,7 @@ namespace MgrPlatform.Benchmarks.Failover;
 /// <summary>Our managers, each a process, on three of our monitors; the bundled modules are enabled.</summary>
 internal sealed class ManagerFleet : IAsyncDisposable
 {
-    private const string ReadyLine = "is ready to take over";
+    private const string ReadyLine = "is ready for failover";
     private static readonly string[] Caps = ["mon", "allow profile mgr", "osd", "allow *", "mds", "allow *"];
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
 

@@ -53,7 +53,7 @@ public sealed class DevVerbTests : IAsyncDisposable
         Assert.Equal("20/20\n", (await RunAsync("ceph", "config", "show", "mgr.x", "debug_mgr")).Output);
 
         var standby = await RunAsync("ceph", "daemon", "mgr.y", "module", "ls");
-        Assert.Equal("Error EAGAIN: mgr.y stands by; ask the active manager, mgr.x\n", standby.Error);
+        Assert.Equal("Error EAGAIN: mgr.y is a standby; send the command to the active manager, mgr.x\n", standby.Error);
 
         var active = await RunAsync("ceph", "mgr", "dump", "-f", "template={{active_name}} {{active_gid}}");
         var twin = await RunAsync("mgr", "run", "--id", "x", "-c", ".mgrp/ceph.conf");

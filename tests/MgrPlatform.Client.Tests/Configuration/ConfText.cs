@@ -50,12 +50,12 @@ public static class ConfText
         { "[global]\nfoo\nbar = 1\n", 2, "neither a [section] nor an option" },
         { "foo = 1\n[global]\n", 1, "before the first section" },
         { "[global\nbar=2\n", 1, "no closing ]" },
-        { "[global] bar=2\n", 1, "more after the end of the heading" },
+        { "[global] bar=2\n", 1, "unexpected text after the heading" },
         { "[]\nx=1\n", 1, "no name" },
         { "[global]\nx = \"unterminated\ny = 2\n", 2, "no closing \"" },
-        { "[global]\nx = \"a\" b\n", 2, "more after the end of the value" },
+        { "[global]\nx = \"a\" b\n", 2, "unexpected text after the value" },
         { "[global]\nx = \"a;b\"\n", 2, "backslash before the ;" },
-        { "[global]\nx = 1\n=5\n", 3, "no option before the =" },
+        { "[global]\nx = 1\n=5\n", 3, "option name before = is missing" },
         { "[global]\nx : a\n", 2, "neither a [section] nor an option" },
     };
 }

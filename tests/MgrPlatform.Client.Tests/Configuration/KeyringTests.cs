@@ -123,7 +123,7 @@ public sealed class KeyringTests : IDisposable
         var error = Assert.Throws<ClientException>(() => EntityKeySearch.Find(Configuration($"keyring = {_folder}/none,{_folder}/one")));
 
         Assert.Equal(Errno.AccessDenied, error.Errno);
-        Assert.Contains($"{_folder}/none is not there, {_folder}/one has only mgr.x", error.Message, StringComparison.Ordinal);
+        Assert.Contains($"{_folder}/none does not exist, {_folder}/one has only mgr.x", error.Message, StringComparison.Ordinal);
         Assert.Contains("ceph auth get client.admin", error.Message, StringComparison.Ordinal);
     }
 

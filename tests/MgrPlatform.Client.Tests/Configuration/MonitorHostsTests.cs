@@ -36,10 +36,10 @@ public sealed class MonitorHostsTests
     [Theory]
     [InlineData("v1:10.0.0.1:6789", "legacy (v1)")]
     [InlineData("10.0.0.1:6789", "legacy (v1)")]
-    [InlineData("[v2:10.0.0.1:3300/0 v1:10.0.0.1:6789/0]", "neither an address nor a host")]
-    [InlineData("no.such.host.invalid", "neither an address nor a host")]
-    [InlineData("10.0.0.1:99999", "neither an address nor a host")]
-    [InlineData(", ,", "names no monitor")]
+    [InlineData("[v2:10.0.0.1:3300/0 v1:10.0.0.1:6789/0]", "not an address or a resolvable host")]
+    [InlineData("no.such.host.invalid", "not an address or a resolvable host")]
+    [InlineData("10.0.0.1:99999", "not an address or a resolvable host")]
+    [InlineData(", ,", "lists no monitor")]
     public async Task What_names_no_monitor_that_we_can_reach_is_refused_with_a_sentence(string text, string words)
     {
         var error = await Assert.ThrowsAsync<ClientException>(
@@ -60,7 +60,7 @@ public sealed class MonitorHostsTests
     {
         var error = await Assert.ThrowsAsync<ClientException>(() => MonitorHosts.FindAsync(Configuration("fsid = x"), Resolve, Token));
 
-        Assert.Contains("c.conf names no monitor: add mon_host", error.Message, StringComparison.Ordinal);
+        Assert.Contains("c.conf lists no monitor: add mon_host", error.Message, StringComparison.Ordinal);
     }
 
     private static CephConfiguration Configuration(string lines) =>

@@ -78,7 +78,7 @@ public sealed class HuntingTests
 
         var failed = Assert.Single(harness.Last.OfType<MonitorClientEffect.Failed>());
         Assert.Equal(Errno.AccessDenied, failed.Errno);
-        Assert.Contains("client.admin may not log in", failed.Text, StringComparison.Ordinal);
+        Assert.Contains("authentication failed for client.admin", failed.Text, StringComparison.Ordinal);
         Assert.Equal(TimeSpan.MaxValue, harness.Machine.NextWake);
     }
 

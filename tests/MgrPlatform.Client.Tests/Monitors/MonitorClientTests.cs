@@ -72,7 +72,7 @@ public sealed class MonitorClientTests : IAsyncLifetime
             () => ConnectAsync(Options() with { Key = CephxKey.Create(KeyType.Aes256k, default, TestKeys.Random) }));
 
         Assert.Equal(Errno.AccessDenied, error.Errno);
-        Assert.Contains("client.admin may not log in", error.Message, StringComparison.Ordinal);
+        Assert.Contains("authentication failed for client.admin", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -90,7 +90,7 @@ public sealed class SessionTests
         harness.Pass(TimeSpan.FromSeconds(9));
 
         Assert.Contains(
-            "does not answer", harness.Last.OfType<MonitorClientEffect.Answered>().Single().Result.Status, StringComparison.Ordinal);
+            "not responding", harness.Last.OfType<MonitorClientEffect.Answered>().Single().Result.Status, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -273,7 +273,7 @@ public sealed class SessionTests
         harness.Pass(TimeSpan.FromSeconds(20));
 
         var lines = harness.Sent.OfType<MLog>().SelectMany(static log => log.Entries).ToList();
-        Assert.Contains(lines, static line => line.Message.StartsWith("2 lines of client.admin were dropped", StringComparison.Ordinal));
+        Assert.Contains(lines, static line => line.Message.StartsWith("2 log lines of client.admin were dropped", StringComparison.Ordinal));
         Assert.Contains(lines, static line => line.Message == "line 5");
     }
 

@@ -22,7 +22,7 @@ public sealed class BadPeerTests(Siege siege, ITestOutputHelper output) : IClass
     public async Task Who_has_a_wrong_key_or_no_name_is_refused()
     {
         await using var peer = new BadPeer(siege.Monitors);
-        output.WriteLine((await siege.WithstandAsync("b", "was not let in", async () =>
+        output.WriteLine((await siege.WithstandAsync("b", "was rejected:", async () =>
         {
             for (var i = 0; i < 100; i++)
             {
@@ -45,7 +45,7 @@ public sealed class BadPeerTests(Siege siege, ITestOutputHelper output) : IClass
         Assert.Null(await client.Connect("b", asClient).OutcomeAsync());
         Assert.Null(await monitor.Connect("b", asMonitor).OutcomeAsync());
 
-        output.WriteLine((await siege.WithstandAsync(null, "was not let in", async () =>
+        output.WriteLine((await siege.WithstandAsync(null, "was rejected:", async () =>
         {
             for (var i = 0; i < 20; i++)
             {
@@ -60,7 +60,7 @@ public sealed class BadPeerTests(Siege siege, ITestOutputHelper output) : IClass
     [Fact]
     public async Task Garbage_from_who_has_not_logged_in_costs_its_connection()
     {
-        output.WriteLine((await siege.WithstandAsync("a", "breaks the format before", async () =>
+        output.WriteLine((await siege.WithstandAsync("a", "Protocol error from unauthenticated", async () =>
         {
             var random = new Random(1);
             await Task.WhenAll(Enumerable.Range(0, 200).Select(i => SayAsync(Garbage(i, random))));
@@ -74,7 +74,7 @@ public sealed class BadPeerTests(Siege siege, ITestOutputHelper output) : IClass
             MessageType.MonCommand, MessageType.MonSubscribe, MessageType.Log, MessageType.MgrBeacon, MessageType.OsdBoot,
             MessageType.MdsBeacon, MessageType.Forward,
         ];
-        output.WriteLine((await siege.WithstandAsync("b", "breaks the format: ", async () =>
+        output.WriteLine((await siege.WithstandAsync("b", "Protocol error from client.", async () =>
         {
             for (var i = 0; i < 30; i++)
             {

@@ -22,7 +22,7 @@ public sealed class CrowdTests(Siege siege, ITestOutputHelper output) : IClassFi
         List<Socket> crowd = [];
         try
         {
-            var report = await siege.WithstandAsync("a", "closed before they had proved", async () =>
+            var report = await siege.WithstandAsync("a", "too many unauthenticated connections", async () =>
             {
                 foreach (var together in Enumerable.Range(0, Strangers).Chunk(StrangersAtOnce))
                 {
@@ -49,7 +49,7 @@ public sealed class CrowdTests(Siege siege, ITestOutputHelper output) : IClassFi
         var count = int.TryParse(Environment.GetEnvironmentVariable("MGRP_IDLE"), CultureInfo.InvariantCulture, out var set) ? set : 1000;
         await using var peer = new BadPeer(siege.Monitors);
         List<Attempt> all = [];
-        var report = await siege.WithstandAsync(null, "was not let in", async () =>
+        var report = await siege.WithstandAsync(null, "was rejected:", async () =>
         {
             for (var i = 0; i < count; i++)
             {

@@ -38,7 +38,7 @@ public sealed class HostedHostileTests
                 "leak" => UntilAsync(() => Process.GetProcessById(dev.Id).WorkingSet64 > 1 << 30),
                 "log" => UntilAsync(() => log.Count("dev", "xxxxxxxx") > 0),
                 "fork" => UntilAsync(() => Children(dev.Id).Except(modules).Count() >= 5),
-                "garbage" => UntilAsync(() => log.Count("dev", "Session with the monitor lost") > 0),
+                "garbage" => UntilAsync(() => log.Count("dev", "Lost the monitor session") > 0),
                 "huge line" => UntilAsync(() => modules.Except(Children(dev.Id)).Any()),
                 _ => KeepsAThreadAsync(client),
             });

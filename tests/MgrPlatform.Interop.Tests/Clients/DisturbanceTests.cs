@@ -180,9 +180,9 @@ public sealed class DisturbanceTests
         var open = await Assert.ThrowsAsync<ClientException>(() => RealClient.ConnectAsync(cluster, ("auth_client_required", "none")));
 
         Assert.Equal((Errno.AccessDenied, Errno.AccessDenied, Errno.AccessDenied), (wrong.Errno, unknown.Errno, open.Errno));
-        Assert.Contains("may not log in", wrong.Message, StringComparison.Ordinal);
+        Assert.Contains("authentication failed for", wrong.Message, StringComparison.Ordinal);
         Assert.Contains(
-            "the cluster accepts the authentication [cephx], our configuration only [none]", open.Message, StringComparison.Ordinal);
+            "the auth methods [cephx], but the configuration allows only [none]", open.Message, StringComparison.Ordinal);
     }
 
     [Fact]

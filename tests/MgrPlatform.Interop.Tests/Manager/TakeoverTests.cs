@@ -128,7 +128,7 @@ public sealed class TakeoverTests
         await ours.UntilAvailableAsync(Token);
 
         Assert.Equal(gid, Gid(await cluster.AskAsync("mgr dump -f json", Token)));
-        Assert.DoesNotContain("stops serving", ours.Log, StringComparison.Ordinal);
+        Assert.DoesNotContain("is no longer active", ours.Log, StringComparison.Ordinal);
     }
 
     private static async Task ModulesAnswerAsync(RealCluster cluster, ManagerProcess ours)

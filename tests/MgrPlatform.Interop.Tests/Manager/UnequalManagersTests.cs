@@ -97,8 +97,8 @@ public sealed class UnequalManagersTests
         taken.Start();
         foreach (var (address, reason) in new[]
         {
-            ("203.0.113.5", "the manager cannot listen at 203.0.113.5:26700"),
-            (taken.LocalEndpoint.ToString()!, $"somebody listens at {taken.LocalEndpoint} already"),
+            ("203.0.113.5", "the manager cannot listen on 203.0.113.5:26700"),
+            (taken.LocalEndpoint.ToString()!, $"cannot listen on {taken.LocalEndpoint}: address already in use"),
         })
         {
             var process = await cluster.StartOwnManagerAsync("z", plugins, "--address", address);

@@ -46,7 +46,7 @@ public sealed class ManagersOnOurMonitorsTests
         await cluster.StartOwnManagerAsync("y");
         await Eventually.SeeAsync(
             () => Task.FromResult(cluster.Log),
-            static log => log.Contains("mgr.y is ready to take over; modules that are kept warm: 3", StringComparison.Ordinal),
+            static log => log.Contains("mgr.y is ready for failover; warm modules: 3", StringComparison.Ordinal),
             "y keeps its modules warm",
             Token);
         var (stop, beats) = (Path.Combine(cluster.Folder, "stop"), Path.Combine(cluster.Folder, "beats"));

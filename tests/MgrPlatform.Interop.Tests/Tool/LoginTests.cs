@@ -10,7 +10,7 @@ public abstract class LoginTests(ClusterFixture fixture)
 
     [Theory]
     [InlineData("client.admin", "client.admin", "the key is wrong")]
-    [InlineData("client.nobody", "client.nobody", "the entity unknown")]
+    [InlineData("client.nobody", "client.nobody", "the entity is unknown")]
     [InlineData("client.admin", "client.other", "no key for client.other")]
     public async Task A_wrong_key_an_unknown_entity_and_a_missing_key_end_with_EACCES(string keyOf, string name, string reason)
     {
@@ -82,7 +82,7 @@ public abstract class LoginTests(ClusterFixture fixture)
         var ours = await new Mgrp("/nosuch/ceph.conf").RunAsync("status");
 
         Assert.Equal(theirs.ExitCode, ours.ExitCode);
-        Assert.Equal("mgrp: ceph: there is no configuration /nosuch/ceph.conf\n", ours.Error);
+        Assert.Equal("mgrp: ceph: configuration file not found: /nosuch/ceph.conf\n", ours.Error);
     }
 
     private static async Task RunAsync(RealCluster cluster, string program, params string[] arguments)

@@ -33,7 +33,7 @@ public sealed class DaemonStateIndexTests
     {
         var outcome = _index.Open(Reports.Osd(1), Reports.Open("0"), now: 1);
 
-        Assert.Equal("osd.1 reports as osd.0, which it is not", outcome.Refusal);
+        Assert.Equal("osd.1 is not allowed to report as osd.0", outcome.Refusal);
         Assert.Empty(_index.Daemons);
     }
 
@@ -91,7 +91,7 @@ public sealed class DaemonStateIndexTests
         var second = Opened(0);
 
         Assert.Contains(
-            "another connection", _index.Report(first, Reports.Report("0", Types, Types, 1, 2), now: 1).Refusal!, StringComparison.Ordinal);
+            "newer connection", _index.Report(first, Reports.Report("0", Types, Types, 1, 2), now: 1).Refusal!, StringComparison.Ordinal);
         _index.Lost(first);
 
         Assert.True(_index.Report(second, Reports.Report("0", Types, Types, 1, 2), now: 2).IsAccepted);
@@ -200,7 +200,7 @@ public sealed class DaemonStateIndexTests
         }
 
         Assert.Contains(
-            "registers more than",
+            "registered more than",
             _index.Open(Reports.Session(EntityType.Client, "greedy"), Reports.OpenService("one more", "rgw"), now: 0).Refusal!,
             StringComparison.Ordinal);
         Assert.True(_index.Open(Reports.Session(EntityType.Client, "greedy"), Reports.OpenService("7", "rgw"), now: 0).IsAccepted);
@@ -228,7 +228,7 @@ public sealed class DaemonStateIndexTests
         _index.DropSilentServices(now: 3600, grace: 60); // The clock has been set.
 
         var report = new MMgrReport { DaemonName = "gw", ServiceName = "rgw" };
-        Assert.Contains("open anew", _index.Report(session, report, now: 3601).Refusal!, StringComparison.Ordinal);
+        Assert.Contains("new session", _index.Report(session, report, now: 3601).Refusal!, StringComparison.Ordinal);
         _index.Lost(session);
         _index.Open(Reports.Session(EntityType.Client, "rgw.a"), Reports.OpenService("gw", "rgw"), now: 3602);
 

@@ -53,7 +53,7 @@ public sealed class DaemonServerTests
         }
 
         Assert.Equal("osd.0", Assert.Single(scene.Index.Daemons).Key.ToString());
-        Assert.Single(scene.Log, static line => line.Contains("osd.1 reports as osd.0", StringComparison.Ordinal));
+        Assert.Single(scene.Log, static line => line.Contains("not allowed to report as osd.0", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -68,7 +68,7 @@ public sealed class DaemonServerTests
         right.Send(Reports.Report("0", Types, Types, 10, 20));
 
         await UntilAsync(scene, static counters => counters["osd.op_r"].Latest()?.Value == 10);
-        Assert.Single(scene.Log, static line => line.Contains("osd.1 breaks the format", StringComparison.Ordinal));
+        Assert.Single(scene.Log, static line => line.Contains("Protocol error from osd.1", StringComparison.Ordinal));
         Assert.Empty(scene.Index.Find(new DaemonKey("osd", "1"))!.Counters.Where(static counter => counter.Value.Latest() is not null));
     }
 

@@ -26,7 +26,7 @@ public sealed class LyingDaemonTests
         }
 
         Assert.Empty(scene.Index.Daemons);
-        Assert.Single(scene.Log, static line => line.Contains("not believed", StringComparison.Ordinal));
+        Assert.Single(scene.Log, static line => line.Contains("Rejected a report", StringComparison.Ordinal));
         Assert.Single(scene.Log);
     }
 
@@ -50,7 +50,7 @@ public sealed class LyingDaemonTests
         await scene.UntilReportedAsync("osd.op_r", 11);
         Assert.Equal([10UL, 11UL], Samples(scene, "osd.op_r"));
         Assert.Empty(scene.Index.Find(new DaemonKey("osd", "1"))!.Counters);
-        Assert.Single(scene.Log, static line => line.Contains("osd.1 reports as osd.0", StringComparison.Ordinal));
+        Assert.Single(scene.Log, static line => line.Contains("not allowed to report as osd.0", StringComparison.Ordinal));
         Assert.Equal(3, scene.Log.Count); // The two that report to us, and the lie.
     }
 
@@ -76,7 +76,7 @@ public sealed class LyingDaemonTests
         Assert.Equal(
             [(10UL, 20UL)],
             Samples(scene, "osd.op_r").Zip(Samples(scene, "osd.op_w")));
-        Assert.Single(scene.Log, static line => line.Contains("osd.0 breaks the format", StringComparison.Ordinal));
+        Assert.Single(scene.Log, static line => line.Contains("Protocol error from osd.0", StringComparison.Ordinal));
         Assert.Equal(2, scene.Log.Count);
         await osd.OpenAsOsdAsync(0);
         osd.Send(Reports.Report("0", Types, Types, 12, 22));
@@ -98,7 +98,8 @@ public sealed class LyingDaemonTests
 
         Assert.Empty(scene.Index.Daemons);
         Assert.Equal(
-            "A report is not believed and its connection is closed: client.rgw reports under what is no name", Assert.Single(scene.Log));
+            "Rejected a report and closed its connection: client.rgw sent a report with an invalid daemon name",
+            Assert.Single(scene.Log));
     }
 
     [Fact]

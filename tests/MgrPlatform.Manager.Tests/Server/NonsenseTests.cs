@@ -34,7 +34,7 @@ public sealed class NonsenseTests(ITestOutputHelper output)
     public async Task A_flood_of_bytes_before_a_login_is_thrown_away()
     {
         using var transport = new SocketTransport();
-        await WithstandAsync(transport, "before it has proved who it is", (scene, flood, stop) => FloodAsync(
+        await WithstandAsync(transport, "from unauthenticated", (scene, flood, stop) => FloodAsync(
             Garbage(flood, flood % 2 == 0 ? Hello() : []),
             async next =>
             {
@@ -49,7 +49,7 @@ public sealed class NonsenseTests(ITestOutputHelper output)
     public async Task A_flood_of_bytes_after_a_login_is_thrown_away()
     {
         using var transport = new SocketTransport();
-        await WithstandAsync(transport, "breaks the format", (scene, flood, stop) =>
+        await WithstandAsync(transport, "Protocol error from", (scene, flood, stop) =>
         {
             var tap = new TappedTransport();
             var attacker = scene.Connect(EntityType.Osd, $"{100 + flood}", tap);
@@ -74,7 +74,7 @@ public sealed class NonsenseTests(ITestOutputHelper output)
             MMgrReport.KindOf, MPGStats.KindOf, MMgrOpen.KindOf, MMgrUpdate.KindOf, MMgrCommand.KindOf,
             new MessageKind((MessageType)0x7abc, 1),
         ];
-        await WithstandAsync(transport, "breaks the format", (scene, flood, stop) =>
+        await WithstandAsync(transport, "Protocol error from", (scene, flood, stop) =>
         {
             var attacker = scene.Connect(EntityType.Osd, $"{100 + flood}");
             var turn = flood;

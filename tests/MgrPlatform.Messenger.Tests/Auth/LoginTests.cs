@@ -155,7 +155,7 @@ public sealed class LoginTests
 
         Assert.Contains("ticket is for osd", Refused(osd, TestCluster.Now, cluster.Keys.FindKey), StringComparison.Ordinal);
         Assert.Contains("expired", Refused(manager, new UTime(1_700_003_601, 0), cluster.Keys.FindKey), StringComparison.Ordinal);
-        Assert.Contains("may be old", Refused(manager, TestCluster.Now, (_, _) => null), StringComparison.Ordinal);
+        Assert.Contains("may be outdated", Refused(manager, TestCluster.Now, (_, _) => null), StringComparison.Ordinal);
 
         string Refused(ServiceTicket ticket, UTime now, Func<EntityType, ulong, CephxKey?> findKey)
         {

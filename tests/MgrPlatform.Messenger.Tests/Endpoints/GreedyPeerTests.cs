@@ -35,7 +35,7 @@ public sealed class GreedyPeerTests
         var (_, closed) = await ends.ServerHandler.SkipToAsync<RecordingHandler.Closed>();
 
         Assert.Equal(CloseKind.TimedOut, closed.Reason.Kind);
-        Assert.Contains("has not taken what it was sent", closed.Reason.Text, StringComparison.Ordinal);
+        Assert.Contains("did not read its messages", closed.Reason.Text, StringComparison.Ordinal);
         await stop.CancelAsync();
         gate.SetResult();
         await speaking;
@@ -58,7 +58,7 @@ public sealed class GreedyPeerTests
         var (connection, closed) = await ends.ServerHandler.SkipToAsync<RecordingHandler.Closed>();
 
         Assert.Same(greedy, connection);
-        Assert.Contains("hold too much", closed.Reason.Text, StringComparison.Ordinal);
+        Assert.Contains("total buffer limit", closed.Reason.Text, StringComparison.Ordinal);
         Assert.True(modest.IsReady);
         gate.SetResult();
     }

@@ -107,7 +107,7 @@ public sealed class ConnectionTests
 
         var refused = link.ClientEffects.OfType<ConnectionEffect.Refused>().Single();
         Assert.Equal(RefusalKind.WrongPeer, refused.Kind);
-        Assert.Contains("is a osd, not the mgr", refused.Reason, StringComparison.Ordinal);
+        Assert.Contains("is a osd, not the expected mgr", refused.Reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -150,7 +150,7 @@ public sealed class ConnectionTests
             client.Link.Tamper = (direction, at, value) => direction == 1 && at == 11 ? (byte)(value ^ 2) : value;
             client.Link.Run();
             var refused = client.Link.ServerEffects.Concat(client.Link.ClientEffects).OfType<ConnectionEffect.Refused>();
-            Assert.Contains(refused, effect => effect.Reason.Contains("signature is wrong", StringComparison.Ordinal));
+            Assert.Contains(refused, effect => effect.Reason.Contains("signature is invalid", StringComparison.Ordinal));
         }
     }
 

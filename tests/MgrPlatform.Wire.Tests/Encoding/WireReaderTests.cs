@@ -60,7 +60,7 @@ public sealed class WireReaderTests
 
         var error = Assert.Throws<WireFormatException>(() => new WireReader(writer.Written).BeginStruct(7));
 
-        Assert.Contains("needs a reader of version 8, we are 7", error.Message, StringComparison.Ordinal);
+        Assert.Contains("needs version 8, mgrp has 7", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

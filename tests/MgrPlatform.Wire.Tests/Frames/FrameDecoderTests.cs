@@ -16,7 +16,7 @@ public sealed class FrameDecoderTests
 
         var error = Assert.Throws<WireFormatException>(() => Read(preamble, FrameLimits.Handshake));
 
-        Assert.Contains("the limit here is 65536", error.Message, StringComparison.Ordinal);
+        Assert.Contains("exceeds the limit of 65536", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

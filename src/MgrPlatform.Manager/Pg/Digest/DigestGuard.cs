@@ -33,7 +33,7 @@ public static class DigestGuard
 
             return WireWriter.Encode(again, features).AsSpan().SequenceEqual(encoded)
                 ? ""
-                : "the digest that was read is not the one that was written";
+                : "the decoded digest differs from the encoded one";
         }
         catch (WireFormatException refused)
         {

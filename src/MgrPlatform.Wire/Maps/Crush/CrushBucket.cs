@@ -60,7 +60,7 @@ public sealed record CrushBucket(
                 weights = ReadWeights(ref reader, items.Length);
                 break;
             default:
-                throw new WireFormatException($"a CRUSH bucket of algorithm {(int)algorithm}, known are 1 to 5", reader.Position);
+                throw new WireFormatException($"unknown CRUSH bucket algorithm {(int)algorithm}; expected 1 to 5", reader.Position);
         }
 
         return new CrushBucket(id, type, algorithm, hash, weight, items, weights, derived);
@@ -126,7 +126,7 @@ public sealed record CrushBucket(
     {
         if (count > reader.Remaining / size)
         {
-            throw new WireFormatException($"{count} weights where {reader.Remaining} bytes are left", reader.Position);
+            throw new WireFormatException($"{count} weights exceed the remaining {reader.Remaining} bytes", reader.Position);
         }
     }
 }

@@ -21,7 +21,7 @@ internal static class CrushTree
     {
         if (above > MaxDepth)
         {
-            throw new WireFormatException($"CRUSH buckets lie within each other more than {MaxDepth} deep, or in a circle", 0);
+            throw new WireFormatException($"CRUSH buckets are nested more than {MaxDepth} deep or form a loop", 0);
         }
 
         if (depths[slot] == 0)

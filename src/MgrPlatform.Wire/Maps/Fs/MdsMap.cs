@@ -142,7 +142,7 @@ public sealed partial record MdsMap : IWireType<MdsMap>
         var version = reader.ReadUInt16();
         if (version < PacificVersion)
         {
-            throw new WireFormatException($"an MDS map of version {version}, we read {PacificVersion} and newer", reader.Position);
+            throw new WireFormatException($"MDS map version {version} is too old; mgrp needs {PacificVersion} or newer", reader.Position);
         }
 
         return map with
@@ -224,7 +224,7 @@ public sealed partial record MdsMap : IWireType<MdsMap>
         var length = reader.ReadLength(); // In bytes, unlike every other count.
         if (length % sizeof(ulong) != 0)
         {
-            throw new WireFormatException($"a set of bits in {length} bytes, which is no multiple of {sizeof(ulong)}", reader.Position);
+            throw new WireFormatException($"bit set length {length} is not a multiple of {sizeof(ulong)}", reader.Position);
         }
 
         var words = new ulong[length / sizeof(ulong)];

@@ -17,7 +17,7 @@ public sealed record MonCommandTable(IReadOnlyList<MonCommand> Commands) : IWire
         var count = reader.ReadUInt16();
         if (count > reader.Remaining / (TextSize + sizeof(ulong)))
         {
-            throw new WireFormatException($"{count} commands where {reader.Remaining} bytes are left", reader.Position);
+            throw new WireFormatException($"{count} commands exceed the remaining {reader.Remaining} bytes", reader.Position);
         }
 
         var commands = new MonCommand[count];

@@ -55,7 +55,7 @@ public sealed record PastIntervals(uint First, uint Last, IReadOnlyList<PgShard>
         {
             Nothing => None,
             Compact => DecodeCompact(ref reader),
-            _ => throw new WireFormatException($"past intervals of kind {kind}, known is {Compact}", reader.Position),
+            _ => throw new WireFormatException($"unknown past intervals type {kind}; expected {Compact}", reader.Position),
         };
         reader.EndStruct(outer);
         return intervals;

@@ -36,9 +36,9 @@ public ref struct PgMapDigestProbe
     private void Walk(PgMapDigest expected)
     {
         var end = Begin(expected.StructVersion, 1, "digest");
-        Same(_reader.ReadInt64(), expected.PgCount, "number of groups");
-        Same(_reader.ReadInt64(), expected.ActivePgCount, "number of active groups");
-        Same(_reader.ReadInt64(), expected.UnknownPgCount, "number of unknown groups");
+        Same(_reader.ReadInt64(), expected.PgCount, "number of PGs");
+        Same(_reader.ReadInt64(), expected.ActivePgCount, "number of active PGs");
+        Same(_reader.ReadInt64(), expected.UnknownPgCount, "number of unknown PGs");
         Same(_reader.ReadInt64(), expected.OsdCount, "number of OSDs");
         for (var left = Count(expected.Pools.Count, "pools"); left > 0; left--)
         {
@@ -51,21 +51,21 @@ public ref struct PgMapDigestProbe
         for (var left = Count(expected.PgsByState.Count, "states"); left > 0; left--)
         {
             var state = _reader.ReadUInt64();
-            Same(_reader.ReadInt32(), expected.PgsByState.GetValueOrDefault(state), "groups in a state");
+            Same(_reader.ReadInt32(), expected.PgsByState.GetValueOrDefault(state), "PGs in a state");
         }
 
-        for (var left = Count(expected.PgsByOsd.Count, "OSDs with groups"); left > 0; left--)
+        for (var left = Count(expected.PgsByOsd.Count, "OSDs with PGs"); left > 0; left--)
         {
             var count = expected.PgsByOsd[Known(_reader.ReadInt32(), expected.PgsByOsd.ContainsKey, "OSD")];
-            Same(_reader.ReadInt32(), count.Acting, "acting groups");
-            Same(_reader.ReadInt32(), count.UpNotActing, "groups that are not acting yet");
-            Same(_reader.ReadInt32(), count.Primary, "primary groups");
+            Same(_reader.ReadInt32(), count.Acting, "acting PGs");
+            Same(_reader.ReadInt32(), count.UpNotActing, "PGs that are not acting yet");
+            Same(_reader.ReadInt32(), count.Primary, "primary PGs");
         }
 
-        for (var left = Count(expected.PgsByPool.Count, "pools with groups"); left > 0; left--)
+        for (var left = Count(expected.PgsByPool.Count, "pools with PGs"); left > 0; left--)
         {
             var pool = _reader.ReadInt64();
-            Same(_reader.ReadInt64(), expected.PgsByPool.GetValueOrDefault(pool), "groups of a pool");
+            Same(_reader.ReadInt64(), expected.PgsByPool.GetValueOrDefault(pool), "PGs of a pool");
         }
 
         for (var (left, osd) = (Count(expected.OsdLastSequence.Count, "sequences"), 0); left > 0; left--, osd++)
@@ -126,10 +126,10 @@ public ref struct PgMapDigestProbe
             return;
         }
 
-        for (var left = Count(expected.UnavailablePgs.Count, "pools with unavailable groups"); left > 0; left--)
+        for (var left = Count(expected.UnavailablePgs.Count, "pools with unavailable PGs"); left > 0; left--)
         {
             var pool = Known(_reader.ReadUInt64(), expected.UnavailablePgs.ContainsKey, "pool");
-            Skip(Count(expected.UnavailablePgs[pool].Length, "unavailable groups") * PgIdSize);
+            Skip(Count(expected.UnavailablePgs[pool].Length, "unavailable PGs") * PgIdSize);
         }
     }
 
@@ -185,7 +185,7 @@ public ref struct PgMapDigestProbe
         End(performance, "latencies");
         Same(_reader.ReadUInt32(), expected.UpFrom, "epoch");
         Same((long)_reader.ReadUInt64(), (long)expected.Sequence, "sequence");
-        Same(_reader.ReadUInt32(), expected.PgCount, "OSD's groups");
+        Same(_reader.ReadUInt32(), expected.PgCount, "OSD's PGs");
         Skip(3 * sizeof(long));
         WalkStatfs(expected.Statfs);
         for (var left = Count(expected.Alerts.Count, "OSDs with alerts"); left > 0; left--)
@@ -216,7 +216,7 @@ public ref struct PgMapDigestProbe
     {
         if (_reader.Position != end)
         {
-            throw Wrong($"the {what} ends {_reader.Position - end} bytes after the end that it tells");
+            throw Wrong($"the {what} ends {_reader.Position - end} bytes after its declared end");
         }
     }
 
@@ -234,7 +234,7 @@ public ref struct PgMapDigestProbe
     {
         if (found != expected)
         {
-            throw Wrong($"the {what} is {found} where {expected} was meant");
+            throw Wrong($"the {what} is {found} instead of {expected}");
         }
     }
 

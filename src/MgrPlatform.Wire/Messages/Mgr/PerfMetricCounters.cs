@@ -49,7 +49,7 @@ internal static class PerfMetricCounters
         if (count > (ulong)(reader.Remaining / minimumSize))
         {
             throw new WireFormatException(
-                $"{count} elements of at least {minimumSize} bytes where {reader.Remaining} are left", reader.Position);
+                $"{count} elements of at least {minimumSize} bytes exceed the remaining {reader.Remaining} bytes", reader.Position);
         }
 
         return (int)count;

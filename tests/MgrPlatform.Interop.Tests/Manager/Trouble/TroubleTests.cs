@@ -40,7 +40,7 @@ public sealed class TroubleTests
 
         await UntilGroupsAsync(cluster, 16, Clean);
         Assert.Equal(gid, (await MapAsync(cluster)).GetProperty("active_gid").GetInt64());
-        Assert.Equal(0, ours.Logged("stops serving"));
+        Assert.Equal(0, ours.Logged("is no longer active"));
         Assert.True(ours.Logged(LogLevel.Warning) <= 3, ours.Log);
     }
 
@@ -70,7 +70,7 @@ public sealed class TroubleTests
         await UntilGroupsAsync(cluster, 8, "undersized");
         await cluster.StartDaemonAsync("osd.2", Token);
         await UntilGroupsAsync(cluster, 8, Clean);
-        Assert.Equal(1, ours.Logged("stops serving"));
+        Assert.Equal(1, ours.Logged("is no longer active"));
     }
 
     [Fact]
@@ -86,8 +86,8 @@ public sealed class TroubleTests
         }
 
         await UntilGroupsAsync(cluster, 8, Clean);
-        Assert.Equal(1, ours.Logged("osd.0 reports to us"));
-        Assert.Equal(1, ours.Logged("osd.1 reports to us"));
+        Assert.Equal(1, ours.Logged("osd.0 opened a session"));
+        Assert.Equal(1, ours.Logged("osd.1 opened a session"));
         Assert.True(ours.Logged(LogLevel.Warning) == 0, ours.Log);
     }
 
@@ -117,7 +117,7 @@ public sealed class TroubleTests
         await cluster.AskAsync("osd pool create more 8", Token);
         await UntilGroupsAsync(cluster, 16, Clean);
         Assert.Equal(gid, (await MapAsync(cluster)).GetProperty("active_gid").GetInt64());
-        Assert.Equal(0, ours.Logged("stops serving"));
+        Assert.Equal(0, ours.Logged("is no longer active"));
         Assert.True(ours.Logged(LogLevel.Warning) <= 1 + lost.Length, ours.Log);
     }
 

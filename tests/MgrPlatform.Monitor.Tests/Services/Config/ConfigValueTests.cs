@@ -51,8 +51,8 @@ public sealed class ConfigValueTests
     [InlineData("debug_mon", "100", "value must be in range [0, 99]")]
     [InlineData("cephsqlite_lock_renewal_interval", "1s", "Expected a whole number of milliseconds, got '1s'")]
     [InlineData("cephsqlite_lock_renewal_interval", "99", "Value '99' is below minimum 100")]
-    [InlineData("public_addr", "host1", "value is no address, such as 10.0.0.1 or v2:10.0.0.1:3300/0")]
-    [InlineData("public_addr", "", "value is no address, such as 10.0.0.1 or v2:10.0.0.1:3300/0")]
+    [InlineData("public_addr", "host1", "value is not an address such as 10.0.0.1 or v2:10.0.0.1:3300/0")]
+    [InlineData("public_addr", "", "value is not an address such as 10.0.0.1 or v2:10.0.0.1:3300/0")]
     [InlineData("debug_mon", "x", "value must take the form N or N/M, where N and M are integers")]
     public void What_the_option_does_not_take_is_refused_in_cephs_words(string name, string text, string error)
     {
