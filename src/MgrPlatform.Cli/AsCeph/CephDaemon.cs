@@ -4,6 +4,7 @@ using MgrPlatform.Client.Configuration;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Primitives;
+using MgrPlatform.Wire.Text;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.AsCeph;
@@ -56,13 +57,26 @@ internal abstract class CephDaemon(EntityType type)
         return ExitCode.Success;
     }
 
-    private static string Value(CephConfiguration configuration, string name) => name switch
+    /// <summary>What <c>--show-config-value</c> prints.</summary>
+    internal static string Value(CephConfiguration configuration, string name)
     {
-        "name" => configuration.Name.ToString(),
-        "cluster" => configuration.Cluster,
-        _ => OptionCatalog.Bundled.Normal(name, configuration.Find(name) ?? configuration.Expand(
-            OptionCatalog.Bundled.Find(name)?.Default ?? throw new CommandLineException($"unknown option '{name}'", ExitCode.Failure))),
-    };
+        if (name is "name" or "cluster")
+        {
+            return name == "name" ? configuration.Name.ToString() : configuration.Cluster;
+        }
+
+        var catalog = OptionCatalog.Bundled;
+        foreach (var text in (string?[])[configuration.Find(name), configuration.Defaults.GetValueOrDefault(name)])
+        {
+            if (text is not null && !catalog.IsIgnored(name, text))
+            {
+                return catalog.Normal(name, text);
+            }
+        }
+
+        var option = catalog.Find(name) ?? throw new CommandLineException($"unknown option '{name}'", ExitCode.Failure);
+        return catalog.Normal(name, configuration.Expand(option.Default));
+    }
 
     private async Task<int> RunAsync(DaemonArguments arguments, string[] words, CancellationToken cancellationToken)
     {
@@ -84,7 +98,7 @@ internal abstract class CephDaemon(EntityType type)
         }
 
         var errand = FindErrand(arguments, configuration);
-        if (errand is null && !arguments.Has("foreground") && OptionCatalog.IsTrue(configuration.Get("daemonize", "true")))
+        if (errand is null && !arguments.Has("foreground") && ConfigValue.ParseBoolean(configuration.Find("daemonize")) != false)
         {
             return await Background.StartAsync([Program, .. words, "--foreground"], cancellationToken);
         }

@@ -6,6 +6,7 @@ using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Options;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.PluginSdk;
 using Microsoft.Extensions.Logging;
@@ -151,14 +152,15 @@ internal sealed partial class HostContext(
     /// <summary>Sends a module's line where its options want it besides the manager's log.</summary>
     public void RouteLogLine(ModuleAgent agent, ModuleLogLine line)
     {
+        static bool IsTrue(string? text) => OptionText.Read("bool", text ?? "")?.Text == "true";
         var prefix = $"mgr/{agent.Name}/";
-        if (Backend.Options.GetValueOrDefault(prefix + "log_to_file") == "true")
+        if (IsTrue(Backend.Options.GetValueOrDefault(prefix + "log_to_file")))
         {
             LogFiles.Write(agent.Name, line);
         }
 
         string? Option(string name) => Backend.Options.GetValueOrDefault(prefix + name) ?? agent.Current?.Options.Default(name)?.Text;
-        if (Option("log_to_cluster") != "true" || line.Level < ModuleLogLine.Parse(Option("log_to_cluster_level") ?? "info"))
+        if (!IsTrue(Option("log_to_cluster")) || line.Level < ModuleLogLine.Parse(Option("log_to_cluster_level") ?? "info"))
         {
             return;
         }

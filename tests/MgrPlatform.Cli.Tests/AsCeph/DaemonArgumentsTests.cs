@@ -60,6 +60,19 @@ public sealed class DaemonArgumentsTests
         Directory.Delete(folder, recursive: true);
     }
 
+    [Theory]
+    [InlineData("mon_allow_pool_delete = True", "mon_allow_pool_delete", "true")]
+    [InlineData("mon_allow_pool_delete = 2", "mon_allow_pool_delete", "true")]
+    [InlineData("mon_allow_pool_delete = yes", "mon_allow_pool_delete", "false")]
+    [InlineData("mgr standby modules = FALSE", "mgr_standby_modules", "false")]
+    [InlineData("mgr standby modules = no", "mgr_standby_modules", "true")]
+    public void Show_config_value_reads_the_booleans_of_a_file_as_ceph_does(string line, string option, string shown)
+    {
+        var file = CephConfFile.Parse($"[global]\n{line}\n", "ceph.conf");
+
+        Assert.Equal(shown, CephDaemon.Value(CephConfiguration.From(file, new CephConfigurationSource()), option));
+    }
+
     private static CephConfiguration Load(string line) =>
         new DaemonArguments(["--no-config-file", .. line.Split(' ')]).Load(EntityType.Manager, static _ => null);
 }
