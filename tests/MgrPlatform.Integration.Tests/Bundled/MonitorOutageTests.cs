@@ -39,7 +39,8 @@ public sealed class MonitorOutageTests
 
         await cluster.Dev.Monitors.StartAsync("mon.a", Cancelled);
 
-        await UntilMetricsAsync(client, $"{Quorum} 1", $"{Check} 0");
+        var recovered = await UntilMetricsAsync(client, $"{Quorum} 1", "ceph_health_status 0");
+        Assert.DoesNotContain($"{Check} 1", recovered, StringComparison.Ordinal);
         await listener.UntilAsync(static body => Has(body, "cleared"), "the webhook resolves");
     }
 
