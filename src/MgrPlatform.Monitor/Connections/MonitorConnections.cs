@@ -99,7 +99,8 @@ internal sealed class MonitorConnections(
             return ValueTask.CompletedTask;
         }
 
-        if (peer.Identity is { } identity && identity.Name == Monitors)
+        // Deployment tools run a CLI with the monitors' key ('ceph -n mon.'). It connects as a client and gets a client's session.
+        if (peer.Type == EntityType.Monitor && peer.Identity is { } identity && identity.Name == Monitors)
         {
             var address = peer.Addresses.ToString();
             connection.Tag = address;

@@ -19,6 +19,8 @@ internal sealed class ConnectedMonitor : IAsyncDisposable
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
     private readonly Channel<MonitorInput> _inputs = Channel.CreateUnbounded<MonitorInput>();
+    private readonly TaskCompletionSource _hasClientInput = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly ClientInbox _inbox;
     private readonly MonitorConnections _connections;
     private readonly MessengerEndpoint _endpoint;
 
@@ -26,7 +28,8 @@ internal sealed class ConnectedMonitor : IAsyncDisposable
     {
         Address = address.ToString();
         var options = MessengerOptions.Default with { ReconnectDelay = reconnectDelay, ReconnectDelayLimit = reconnectDelay };
-        _connections = new MonitorConnections(_inputs.Writer, new ClientInbox(8, 1024, 8, static () => { }), keys, Now);
+        _inbox = new ClientInbox(8, 1024, 8, () => _hasClientInput.TrySetResult());
+        _connections = new MonitorConnections(_inputs.Writer, _inbox, keys, Now);
         _endpoint = new MessengerEndpoint(
             new LocalEntity(EntityType.Monitor, address, Nonce: 0, rank),
             options, network, TimeProvider.System, NullLogger<MessengerEndpoint>.Instance);
@@ -44,7 +47,7 @@ internal sealed class ConnectedMonitor : IAsyncDisposable
             () => new MonitorAuthenticator(
                 static () => throw new NotSupportedException("no client is expected"),
                 keys, [ConnectionMode.Secure], Now, RandomNumberGenerator.Fill),
-            static _ => PeerPolicy.Lossless,
+            static type => type == EntityType.Monitor ? PeerPolicy.Lossless : PeerPolicy.Lossy,
             monitor._connections);
         await monitor._endpoint.ListenAsync([address.Msgr2!.EndPoint!], accept, CancellationToken.None, address);
         return monitor;
@@ -62,6 +65,13 @@ internal sealed class ConnectedMonitor : IAsyncDisposable
 
     public Task<MonitorInput> NextAsync() =>
         _inputs.Reader.ReadAsync(TestContext.Current.CancellationToken).AsTask().WaitAsync(Limit, TestContext.Current.CancellationToken);
+
+    /// <summary>The first input that came from a client, not from another monitor.</summary>
+    public async Task<MonitorInput?> FirstClientInputAsync()
+    {
+        await _hasClientInput.Task.WaitAsync(Limit, TestContext.Current.CancellationToken);
+        return _inbox.TryTake(out var input) ? input : null;
+    }
 
     /// <summary>As for the others when its process is killed: connections end without a word, and nobody listens.</summary>
     public ValueTask DisposeAsync() => _endpoint.DisposeAsync();

@@ -1,8 +1,13 @@
 using System.Security.Cryptography;
+using System.Threading.Channels;
+using MgrPlatform.Messenger;
+using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Messenger.Transport;
+using MgrPlatform.Monitor.Connections;
 using MgrPlatform.Monitor.Events;
 using MgrPlatform.Wire.Cephx;
 using MgrPlatform.Wire.Primitives;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MgrPlatform.Monitor.Tests.Connections;
 
@@ -51,6 +56,28 @@ public sealed class MonitorConnectionsTests
         await using var second = await ConnectedMonitor.StartAsync(_network, _key, Higher);
 
         await MeetAsync(second, Lower, first);
+    }
+
+    [Fact]
+    public async Task A_client_that_authenticates_with_the_monitor_key_gets_a_client_session()
+    {
+        await using var monitor = await ConnectedMonitor.StartAsync(_network, _key, Lower);
+        await using var client = new MessengerEndpoint(
+            new LocalEntity(EntityType.Client, EntityAddressVector.Empty, MessengerEndpoint.NewNonce()),
+            MessengerOptions.Default, _network, TimeProvider.System, NullLogger<MessengerEndpoint>.Instance);
+        var (keys, now) = (new PeerKeys(_key), UTime.From(DateTimeOffset.UtcNow));
+        var handler = new MonitorConnections(
+            Channel.CreateUnbounded<MonitorInput>().Writer, new ClientInbox(8, 1024, 8, static () => { }), keys, () => now);
+
+        client.Connect(
+            ConnectedMonitor.AddressOf(Lower),
+            new ConnectOptions(EntityType.Monitor, PeerPolicy.Lossy, () => keys.Authenticator(now, RandomNumberGenerator.Fill), handler)
+            {
+                Tag = monitor.Address,
+            });
+
+        var ready = Assert.IsType<MonitorInput.ClientReady>(await monitor.FirstClientInputAsync());
+        Assert.Equal("mon.", ready.Peer.Identity!.Name.ToString());
     }
 
     private static async Task MeetAsync(ConnectedMonitor opener, int rank, ConnectedMonitor listener)
