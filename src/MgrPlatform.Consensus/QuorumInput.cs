@@ -52,6 +52,11 @@ public abstract record QuorumInput
     /// <summary>Leave the quorum, and replace the store with a copy of the one that the others form.</summary>
     public sealed record SyncForced : QuorumInput;
 
+    /// <summary>
+    /// Leave the quorum and notify its members, so that they elect at once. The driver keeps the member out by dropping its later messages.
+    /// </summary>
+    public sealed record StepDownRequested : QuorumInput;
+
     /// <summary>Leave in good order: tell the others, so that they need not wait for a timeout.</summary>
     public sealed record StopRequested : QuorumInput;
 }

@@ -169,8 +169,13 @@ public sealed class QuorumMachine
             case QuorumInput.SyncForced:
                 _requester.Force();
                 break;
+            case QuorumInput.StepDownRequested:
+                _elections.AnnounceStepDown();
+                _context.Want(Transition.Bootstrap, "'quorum exit' was requested");
+                break;
             case QuorumInput.StopRequested:
-                OnStopRequested();
+                _elections.AnnounceStepDown();
+                Exit(ExitReason.Stopped, "stopped");
                 break;
             default:
                 break; // News that is no news.
@@ -379,20 +384,6 @@ public sealed class QuorumMachine
             default:
                 break;
         }
-    }
-
-    private void OnStopRequested()
-    {
-        if (IsInQuorum)
-        {
-            var message = _elector.Message(ElectionOperation.StepDown);
-            foreach (var member in Quorum.Where(rank => rank != _context.Rank))
-            {
-                _context.Send(member, message);
-            }
-        }
-
-        Exit(ExitReason.Stopped, "stopped");
     }
 
     private void FollowWishes()

@@ -21,6 +21,16 @@ internal sealed class ElectionRoutes(
         WinIf(elector.TryWin());
     }
 
+    /// <summary>The caller must leave its role in the same step: the others take this as the end of its lease.</summary>
+    public void AnnounceStepDown()
+    {
+        var message = elector.Message(ElectionOperation.StepDown);
+        foreach (var member in machine.Quorum.Where(rank => rank != context.Rank))
+        {
+            context.Send(member, message);
+        }
+    }
+
     public void OnTimer(QuorumTimer timer)
     {
         if (machine.Role != QuorumRole.Electing)

@@ -1,5 +1,6 @@
 using MgrPlatform.Consensus;
 using MgrPlatform.Consensus.Members;
+using MgrPlatform.Consensus.Messages;
 using MgrPlatform.Monitor.Dispatch;
 using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Services;
@@ -95,6 +96,11 @@ internal sealed partial class QuorumDriver
     /// <summary>Proposes what is due.</summary>
     public void Propose()
     {
+        if (_monitor.IsWithdrawn && _machine.IsInQuorum)
+        {
+            Step(new QuorumInput.StepDownRequested());
+        }
+
         if (_monitor.IsSyncWanted)
         {
             _monitor.IsSyncWanted = false;
@@ -115,7 +121,7 @@ internal sealed partial class QuorumDriver
         {
             switch (effect)
             {
-                case QuorumEffect.Send send when _monitor.IsWithdrawn || !_fellows.MaySend(send.Address, send.Message):
+                case QuorumEffect.Send send when !MaySend(send):
                     break; // As if it were lost: whoever is one of ours is asked again.
                 case QuorumEffect.Send send:
                     _monitor.Effects.Add(
@@ -176,6 +182,9 @@ internal sealed partial class QuorumDriver
     private static HashSet<string> ChangedPrefixes(List<QuorumEffect> effects) => effects.OfType<QuorumEffect.Committed>()
         .SelectMany(static committed => committed.Value.Operations).Select(static operation => operation.Prefix)
         .ToHashSet(StringComparer.Ordinal);
+
+    private bool MaySend(QuorumEffect.Send send) => _fellows.MaySend(send.Address, send.Message)
+        && (!_monitor.IsWithdrawn || send.Message is ElectionMessage { Operation: ElectionOperation.StepDown });
 
     private void OnRoleChanged(QuorumEffect.RoleChanged changed)
     {

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Mkfs;
@@ -48,7 +49,7 @@ public sealed class OperatorToolTests
         _cluster.Monitors.Keys.ToList().ForEach(name => _cluster.Give(name, new MonitorInput.Slowed(10)));
         _cluster.Pass(TimeSpan.FromSeconds(3));
         var epoch = _cluster.Leader.Context.ElectionEpoch;
-        _cluster.Tell("c", "quorum exit");
+        _cluster.Unreachable.Add("c");
         _cluster.Pass(TimeSpan.FromSeconds(5));
 
         Assert.Equal(epoch, _cluster.Leader.Context.ElectionEpoch);
@@ -137,5 +138,21 @@ public sealed class OperatorToolTests
 
         Assert.Equal(
             "<pools><pool_name>&lt;a&amp;b&gt;</pool_name></pools>", admin.Run(new { prefix = "osd pool ls", format = "xml" }).Output);
+    }
+
+    [Theory]
+    [InlineData("a", "b")]
+    [InlineData("c", "b")]
+    public void The_others_form_a_quorum_immediately_when_a_monitor_exits_it(string leaving, string asked)
+    {
+        var client = _cluster.Connect(asked);
+        var before = _cluster.Elapsed;
+
+        _cluster.Tell(leaving, "quorum exit");
+
+        var names = JsonNode.Parse(client.Run("quorum_status").Output)!["quorum_names"]!.AsArray().GetValues<string>();
+        Assert.Equal(_cluster.Monitors.Keys.Except([leaving]), names);
+        Assert.InRange(_cluster.Elapsed - before, TimeSpan.Zero, TimeSpan.FromSeconds(1));
+        Assert.False(_cluster.Monitors[leaving].Context.IsReadable);
     }
 }
