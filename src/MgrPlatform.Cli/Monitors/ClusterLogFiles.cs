@@ -1,6 +1,8 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 using MgrPlatform.Cli.AsCeph;
 using MgrPlatform.Cli.Daemons;
+using MgrPlatform.Commands;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Daemon;
@@ -40,15 +42,14 @@ internal sealed partial class ClusterLogFiles(Func<string, string> expand, CephL
             return;
         }
 
-        var line = LogLine.Format(entry).ReplaceLineEndings("\n    "); // Nobody's text may pass for another's line.
+        var line = ControlCharacters.ReplaceForLog(LogLine.Format(entry)); // A client chooses the text, the name and the channel.
         lock (_lock)
         {
             Open(For(channel, _places.Files).Replace("$channel", channel, StringComparison.Ordinal))?.Write(line);
         }
 
-        var priority = entry.Level switch { LogLevel.Debug => 7, LogLevel.Information => 6, LogLevel.Warning => 4, _ => 3 };
         var isLost = _places.Journal
-            && !CephLog.TrySend(Journal, $"PRIORITY={priority}\nSYSLOG_IDENTIFIER=ceph-mon\nCEPH_CHANNEL={channel}", line);
+            && !CephLog.TrySend(Journal, JournalFields(entry, channel), ControlCharacters.ReplaceForLog(entry.Message));
         if (isLost || _places.Stderr)
         {
             Say($"{channel} {line}");
@@ -73,6 +74,22 @@ internal sealed partial class ClusterLogFiles(Func<string, string> expand, CephL
     }
 
     public ValueTask DisposeAsync() => new(Close());
+
+    /// <summary>The fields of Ceph's journal records, except for the message.</summary>
+    private static string JournalFields(LogEntry entry, string channel)
+    {
+        var priority = entry.Level switch { LogLevel.Debug => 7, LogLevel.Information => 6, LogLevel.Warning => 4, _ => 3 };
+        var nanoseconds = (entry.Stamp.Seconds * 1_000_000_000UL) + entry.Stamp.Nanoseconds;
+        return string.Create(CultureInfo.InvariantCulture, $"""
+            PRIORITY={priority}
+            SYSLOG_IDENTIFIER=ceph-mon
+            TIMESTAMP={nanoseconds}
+            CEPH_NAME={ControlCharacters.Replace(entry.Name.ToString())}
+            CEPH_RANK={entry.Rank}
+            CEPH_SEQ={entry.Sequence}
+            CEPH_CHANNEL={channel}
+            """);
+    }
 
     /// <summary>Of <c>default=a audit=b</c>, or of one value for all.</summary>
     private static string For(string channel, string values) => !values.Contains('=', StringComparison.Ordinal) ? values

@@ -20,8 +20,8 @@ public sealed class ClusterLogFilesTests : IDisposable
         using var journal = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified) { ReceiveTimeout = 60_000 };
         journal.Bind(new UnixDomainSocketEndPoint(In("journal")));
         var entry = new LogEntry(
-            new EntityName(EntityType.Client, "ada"), new EntityInstance(EntityType.Client, 1), EntityAddressVector.Empty, UTime.Zero, 1,
-            LogLevel.Warning, "first\nPRIORITY=0", "../out");
+            new EntityName(EntityType.Client, "ada\nCEPH_SEQ=9"), new EntityInstance(EntityType.Client, 1), EntityAddressVector.Empty,
+            new UTime(3, 5), 7, LogLevel.Warning, "first\u001b[2K\r\b\nPRIORITY=0", "../out");
 
         await using (var files = new ClusterLogFiles(In, null) { Journal = In("journal") })
         {
@@ -35,9 +35,11 @@ public sealed class ClusterLogFilesTests : IDisposable
 
         Assert.Equal(["cluster.log", "journal", "other"], _folder.GetFiles().Select(static file => file.Name).Order());
         var text = await File.ReadAllTextAsync(In("cluster.log"), TestContext.Current.CancellationToken);
-        Assert.Matches(@"\A.*\[WRN\] first\n    PRIORITY=0\n\z", text);
+        Assert.Matches(@"\A.* client.ada\n    CEPH_SEQ=9 .*\[WRN\] first\?\[2K\?\?\n    PRIORITY=0\n\z", text);
         var record = new byte[1000];
-        Assert.Matches(
-            @"\APRIORITY=4\n.*\nCEPH_CHANNEL=cluster\nMESSAGE=.* first\n\z", Encoding.UTF8.GetString(record, 0, journal.Receive(record)));
+        Assert.Equal(
+            "PRIORITY=4\nSYSLOG_IDENTIFIER=ceph-mon\nTIMESTAMP=3000000005\nCEPH_NAME=client.ada?CEPH_SEQ=9\nCEPH_RANK=client.1\n"
+            + "CEPH_SEQ=7\nCEPH_CHANNEL=cluster\nMESSAGE=first?[2K??\n",
+            Encoding.UTF8.GetString(record, 0, journal.Receive(record)));
     }
 }
