@@ -130,7 +130,8 @@ internal sealed class BlocklistCommands(OsdMapService service)
 
         var until = UTime.From(service.Context.Now.ToDateTimeOffset() + TimeSpan.FromSeconds(seconds));
         var isTaken = removed.Remove(address);
-        if (!isTaken && current.TryGetValue(address, out var known) && known >= until)
+        if (!isTaken && current.TryGetValue(address, out var inMap)
+            && service.BlocklistExtensions.ExpiryOf(address, inMap) is var known && known >= until)
         {
             // Whoever asked for longer still relies on it; who wants to let the client in again says "rm".
             return CommandOutcome.Answer(CommandResult.Said($"{address} is blocklisted until {known} already"));

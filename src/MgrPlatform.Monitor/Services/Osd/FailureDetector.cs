@@ -103,6 +103,22 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
         return keepFrom;
     }
 
+    public CleanEpochs CleanEpochs()
+    {
+        SortedDictionary<long, uint> byPool = [];
+        SortedDictionary<int, ulong> byOsd = [];
+        foreach (var (osd, beacon) in _beacons)
+        {
+            byOsd[osd] = beacon.MapEpoch;
+            foreach (var pool in beacon.Pools.Where(Map.Client.Pools.ContainsKey))
+            {
+                byPool[pool] = Math.Min(beacon.LastEpochClean, byPool.GetValueOrDefault(pool, uint.MaxValue));
+            }
+        }
+
+        return new CleanEpochs(OldestNeeded(Map.Epoch), byPool, byOsd);
+    }
+
     // True when it says nothing that the map has to know.
     public bool TakeBeacon(MonitorOperation operation, MOSDBeacon beacon)
     {
@@ -112,7 +128,11 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
             return true;
         }
 
-        _beacons[osd] = new OsdBeaconSeen(Monitor.Elapsed, beacon.MinLastEpochClean);
+        _beacons[osd] = new OsdBeaconSeen(Monitor.Elapsed, beacon.MinLastEpochClean)
+        {
+            MapEpoch = beacon.PaxosVersion,
+            Pools = [.. beacon.Pgs.Select(static pg => pg.Pool).Distinct()],
+        };
         if (Map.Daemons.ExtraInfos[osd].LastPurgedSnapsScrub < beacon.LastPurgedSnapsScrub)
         {
             return false;
@@ -331,5 +351,10 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
         return count > 0 && up / (double)count >= Options.MinUpRatio;
     }
 
-    private sealed record OsdBeaconSeen(TimeSpan At, uint LastEpochClean);
+    private sealed record OsdBeaconSeen(TimeSpan At, uint LastEpochClean)
+    {
+        public ulong MapEpoch { get; init; }
+
+        public IReadOnlyList<long> Pools { get; init; } = [];
+    }
 }

@@ -75,5 +75,9 @@ internal sealed class MapUpkeep(OsdMapService service)
 
     // What is removed is so although the same epoch gives it more time.
     private List<EntityAddress> Expired(IReadOnlyDictionary<EntityAddress, UTime> locks, SortedDictionary<EntityAddress, UTime> renewed) =>
-        [.. locks.Where(pair => pair.Value < Monitor.Now && !renewed.ContainsKey(pair.Key)).Select(static pair => pair.Key)];
+    [
+        .. from entry in locks
+           where service.BlocklistExtensions.ExpiryOf(entry.Key, entry.Value) < Monitor.Now && !renewed.ContainsKey(entry.Key)
+           select entry.Key,
+    ];
 }

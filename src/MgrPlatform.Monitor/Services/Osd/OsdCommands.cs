@@ -117,6 +117,7 @@ internal sealed class OsdCommands(OsdMapService service)
             throw new CommandException(Errno.NotFound, $"bucket '{from}' does not exist");
         }
 
+        Refuse.If(from is not null && map.Client.Crush?.FindItem(from) >= 0, Errno.Invalid, $"\"{from}\" is not a bucket");
         var tree = new OsdTree(map, call.Arguments.Strings("states"), from);
         return call.IsPlain ? CommandResult.Success(tree.ToText()) : call.Json(json => tree.Write(json));
     }
@@ -349,7 +350,9 @@ internal sealed class OsdCommands(OsdMapService service)
 
     private CommandResult Blocklist(CommandCall call)
     {
-        var entries = service.Map.Daemons.Blocklist.Concat(service.Map.Daemons.RangeBlocklist).ToList();
+        var entries = service.Map.Daemons.Blocklist.Concat(service.Map.Daemons.RangeBlocklist)
+            .Select(entry => (entry.Key, service.BlocklistExtensions.ExpiryOf(entry.Key, entry.Value)))
+            .ToList();
         var status = $"listed {entries.Count} entries";
         if (call.IsPlain)
         {

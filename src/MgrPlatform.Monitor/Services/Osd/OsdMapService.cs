@@ -53,6 +53,7 @@ public sealed class OsdMapService : PaxosService
         _pools = new PoolOperations(this);
         _upkeep = new MapUpkeep(this);
         _purgedSnaps = new PurgedSnaps(monitor.Store, Name);
+        BlocklistExtensions = new BlocklistExtensions(monitor.Store, Name);
         Snapshots = new SnapshotLifecycle(this, _purgedSnaps);
     }
 
@@ -97,6 +98,8 @@ public sealed class OsdMapService : PaxosService
     internal MonitorContext Context => Monitor;
 
     internal SnapshotLifecycle Snapshots { get; }
+
+    internal BlocklistExtensions BlocklistExtensions { get; }
 
     /// <summary>Which pools file systems use; the service of the file systems answers.</summary>
     internal Func<long, bool>? FilesystemUses { get; set; }
@@ -239,6 +242,8 @@ public sealed class OsdMapService : PaxosService
     /// <summary>As of the next epoch.</summary>
     internal Release? ReleaseOf(int osd) => OsdReleases.Of(_pendingMetadata.GetValueOrDefault(osd) ?? FindMetadata(osd));
 
+    internal CleanEpochs CleanEpochs() => _liveness.CleanEpochs();
+
     internal void SetMetadata(int osd, IReadOnlyDictionary<string, string> metadata)
     {
         _pendingMetadata[osd] = new SortedDictionary<string, string>(metadata.ToDictionary(), StringComparer.Ordinal);
@@ -264,6 +269,7 @@ public sealed class OsdMapService : PaxosService
         Monitor.Release = (Release)Math.Max((int)Release.Pacific, (int)Map.Daemons.RequireOsdRelease);
         _mapper = null;
         _groups.Load();
+        BlocklistExtensions.Load();
         _liveness.ForgetTheDead();
     }
 
@@ -294,6 +300,7 @@ public sealed class OsdMapService : PaxosService
 
         _groups.FinishCreations();
         PoolFullness.Apply(Pending);
+        BlocklistExtensions.Encode(transaction, Pending);
         var features = OsdReleases.Encoding(Pending.OsdRelease);
         var (incremental, next) = Pending.Build(Monitor.Now, features);
         PutVersion(transaction, WireWriter.Encode(incremental, features));

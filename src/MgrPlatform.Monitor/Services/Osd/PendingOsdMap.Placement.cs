@@ -71,7 +71,8 @@ internal sealed partial class PendingOsdMap
         }
 
         // OSDs forget the flags of a device class with the class.
-        foreach (var id in Current.Daemons.DeviceClassFlags.Keys.Where(id => NewCrush?.ClassNames.ContainsKey(id) == false))
+        var flagged = Current.Daemons.DeviceClassFlags.Keys.Union(NewDeviceClassFlags.Keys).ToList();
+        foreach (var id in flagged.Where(id => NewCrush?.ClassNames.ContainsKey(id) == false))
         {
             NewDeviceClassFlags[id] = 0;
         }

@@ -72,9 +72,9 @@ internal sealed partial class PendingOsdMap(OsdMap current)
 
     public SortedSet<PgId> OldPgUpmapPrimaries { get; } = [];
 
-    public SortedDictionary<string, OrderedDictionary<string, string>> NewProfiles { get; } = new(StringComparer.Ordinal);
+    public SortedDictionary<string, OrderedDictionary<string, string>> NewProfiles { get; } = new(Utf8Order.Instance);
 
-    public SortedSet<string> OldProfiles { get; } = new(StringComparer.Ordinal);
+    public SortedSet<string> OldProfiles { get; } = new(Utf8Order.Instance);
 
     public SortedDictionary<int, uint> NewCrushNodeFlags { get; } = [];
 

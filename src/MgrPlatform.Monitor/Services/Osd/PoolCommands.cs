@@ -13,6 +13,8 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// <summary>Commands about pools as a whole: make, rename, remove, list, quotas, applications, snapshots.</summary>
 internal sealed class PoolCommands(OsdMapService service)
 {
+    private const int LongestApplicationName = 128;
+
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
     {
         var words = new PoolCommands(service);
@@ -257,8 +259,13 @@ internal sealed class PoolCommands(OsdMapService service)
             throw new CommandException(Errno.Invalid, "application must be enabled on base tier");
         }
 
+        Refuse.If(application.Length == 0, Errno.Invalid, "application name must be provided");
         if (!pool.Applications.ContainsKey(application))
         {
+            Refuse.If(
+                application.Length > LongestApplicationName,
+                Errno.Invalid,
+                $"application name '{application}' too long; max length {LongestApplicationName}");
             if (pool.Applications.Count > 0 && !call.Arguments.Flag("yes_i_really_mean_it"))
             {
                 throw new CommandException(
@@ -303,6 +310,7 @@ internal sealed class PoolCommands(OsdMapService service)
             throw new CommandException(Errno.NotFound, $"application '{application}' is not enabled on pool '{poolName}'");
         }
 
+        Refuse.If(key.Length == 0, Errno.Invalid, "key must be provided");
         Pending.NewPools[id] = With(pool, application, Patched(metadata, key, value));
         return CommandOutcome.AfterCommit($"set application '{application}' key '{key}' to '{value}' on pool '{poolName}'");
     }
@@ -400,7 +408,7 @@ internal sealed class PoolCommands(OsdMapService service)
     private static PgPool With(PgPool pool, string application, OrderedDictionary<string, string>? metadata)
     {
         var applications = new SortedDictionary<string, OrderedDictionary<string, string>>(
-            pool.Applications.ToDictionary(), StringComparer.Ordinal);
+            pool.Applications.ToDictionary(), Utf8Order.Instance);
         if (metadata is null)
         {
             applications.Remove(application);
@@ -415,7 +423,7 @@ internal sealed class PoolCommands(OsdMapService service)
 
     private static OrderedDictionary<string, string> Patched(IReadOnlyDictionary<string, string> metadata, string key, string? value)
     {
-        var sorted = new SortedDictionary<string, string>(metadata.ToDictionary(), StringComparer.Ordinal);
+        var sorted = new SortedDictionary<string, string>(metadata.ToDictionary(), Utf8Order.Instance);
         if (value is null)
         {
             sorted.Remove(key);

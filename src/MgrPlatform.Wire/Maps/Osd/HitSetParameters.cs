@@ -30,16 +30,12 @@ public readonly record struct HitSetParameters(HitSetKind Kind, uint FalsePositi
     {
         var scope = writer.BeginStruct(Version, Version);
         writer.WriteByte((byte)Kind);
-        if (Kind != HitSetKind.None)
+        if (Kind == HitSetKind.Bloom) // The other kinds have no parameters, not even an empty structure.
         {
             var inner = writer.BeginStruct(Version, Version);
-            if (Kind == HitSetKind.Bloom)
-            {
-                writer.WriteUInt32(FalsePositiveMicro);
-                writer.WriteUInt64(TargetSize);
-                writer.WriteUInt64(Seed);
-            }
-
+            writer.WriteUInt32(FalsePositiveMicro);
+            writer.WriteUInt64(TargetSize);
+            writer.WriteUInt64(Seed);
             writer.EndStruct(inner);
         }
 

@@ -51,7 +51,7 @@ public static class OsdMapUpdate
             Pools = Patch(map.Pools, changes.NewPools.Select(pair => Touch(pair, changes.Epoch)), changes.OldPools),
             PoolNames = Patch(map.PoolNames, changes.NewPoolNames, changes.OldPools),
             PoolMax = changes.NewPoolMax == OsdIncrementalClientPart.Unchanged ? map.PoolMax : (int)changes.NewPoolMax,
-            Flags = changes.NewFlags == OsdIncrementalClientPart.Unchanged ? map.Flags : (OsdMapFlags)changes.NewFlags,
+            Flags = ApplyFlags(map.Flags, incremental),
             StructVersion = changes.StructVersion >= OsdIncrementalClientPart.ReefVersion
                 ? OsdMapClientPart.ReefVersion
                 : map.StructVersion,
@@ -70,8 +70,7 @@ public static class OsdMapUpdate
             PrimaryAffinity = osds.PrimaryAffinity,
             Crush = changes.Crush?.CountDevices() ?? map.Crush,
             CrushVersion = changes.Crush is null ? map.CrushVersion : map.CrushVersion + 1,
-            ErasureCodeProfiles = Patch(
-                map.ErasureCodeProfiles, changes.NewErasureCodeProfiles, changes.OldErasureCodeProfiles, StringComparer.Ordinal),
+            ErasureCodeProfiles = ApplyProfiles(map.ErasureCodeProfiles, changes),
             PgUpmap = Patch(map.PgUpmap, changes.NewPgUpmap, changes.OldPgUpmap),
             PgUpmapItems = Patch(map.PgUpmapItems, changes.NewPgUpmapItems, changes.OldPgUpmapItems),
             PgUpmapPrimaries = Patch(map.PgUpmapPrimaries, changes.NewPgUpmapPrimaries, changes.OldPgUpmapPrimaries),
@@ -89,7 +88,7 @@ public static class OsdMapUpdate
         {
             HeartbeatBackAddresses = osds.HeartbeatBackAddresses,
             Infos = osds.Infos,
-            Blocklist = Patch(map.Blocklist, changes.NewBlocklist, changes.OldBlocklist, EntityAddressOrder.Instance),
+            Blocklist = PatchBlocklist(map.Blocklist, changes.NewBlocklist, changes.OldBlocklist),
             ClusterAddresses = osds.ClusterAddresses,
             ClusterSnapshotEpoch = changes.ClusterSnapshot.Length > 0 ? incremental.Epoch : 0,
             ClusterSnapshot = changes.ClusterSnapshot,
@@ -103,12 +102,49 @@ public static class OsdMapUpdate
             RequireOsdRelease = Changed(changes.NewRequireOsdRelease, map.RequireOsdRelease),
             RemovedSnapsQueue = ApplySnaps(map.RemovedSnapsQueue, incremental.Client),
             CrushNodeFlags = PatchFlags(map.CrushNodeFlags, changes.NewCrushNodeFlags),
-            DeviceClassFlags = PatchFlags(map.DeviceClassFlags, changes.NewDeviceClassFlags),
+            DeviceClassFlags = ApplyClassFlags(map.DeviceClassFlags, incremental),
             Stretch = changes.Stretch.Changed ? ToStretchMode(changes.Stretch) : map.Stretch,
-            RangeBlocklist = Patch(map.RangeBlocklist, changes.NewRangeBlocklist, changes.OldRangeBlocklist, EntityAddressOrder.Instance),
+            RangeBlocklist = PatchBlocklist(map.RangeBlocklist, changes.NewRangeBlocklist, changes.OldRangeBlocklist),
             AllowCrimson = map.AllowCrimson || changes.MutateAllowCrimson != 0,
         };
         return next with { StructVersion = VersionOf(next) };
+    }
+
+    private static OsdMapFlags ApplyFlags(OsdMapFlags old, OsdMapIncremental incremental)
+    {
+        var flags = incremental.Client.NewFlags == OsdIncrementalClientPart.Unchanged ? old : (OsdMapFlags)incremental.Client.NewFlags;
+        var required = Changed(incremental.Daemons.NewRequireOsdRelease, Release.Unknown);
+        if (required >= Release.Luminous)
+        {
+            flags &= ~(OsdMapFlags.RequireJewel | OsdMapFlags.RequireKraken | OsdMapFlags.RequireLuminous);
+            flags |= OsdMapFlags.RecoveryDeletes;
+        }
+
+        return required >= Release.Nautilus ? flags | OsdMapFlags.PgLogHardLimit : flags;
+    }
+
+    // Unlike everywhere else, Ceph removes first and adds then.
+    private static IReadOnlyDictionary<string, OrderedDictionary<string, string>> ApplyProfiles(
+        IReadOnlyDictionary<string, OrderedDictionary<string, string>> profiles, OsdIncrementalClientPart changes)
+    {
+        var removed = changes.OldErasureCodeProfiles.Where(name => !changes.NewErasureCodeProfiles.ContainsKey(name)).ToList();
+        return Patch(profiles, changes.NewErasureCodeProfiles, removed, Utf8Order.Instance);
+    }
+
+    // An entry that exists keeps its expiry time, whatever the increment says.
+    private static IReadOnlyDictionary<EntityAddress, UTime> PatchBlocklist(
+        IReadOnlyDictionary<EntityAddress, UTime> list,
+        IReadOnlyDictionary<EntityAddress, UTime> added,
+        IReadOnlyList<EntityAddress> removed) =>
+        Patch(list, added.Where(entry => !list.ContainsKey(entry.Key)), removed, EntityAddressOrder.Instance);
+
+    // A new CRUSH map drops the flags of the classes that it does not have.
+    private static IReadOnlyDictionary<int, uint> ApplyClassFlags(IReadOnlyDictionary<int, uint> old, OsdMapIncremental incremental)
+    {
+        var flags = PatchFlags(old, incremental.Daemons.NewDeviceClassFlags);
+        return incremental.Client.Crush is { } crush
+            ? Patch(flags, [], [.. flags.Keys.Where(id => !crush.ClassNames.ContainsKey(id))])
+            : flags;
     }
 
     // The monitors write no newer a version than the content needs.

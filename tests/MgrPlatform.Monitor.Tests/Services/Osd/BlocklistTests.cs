@@ -132,6 +132,53 @@ public sealed class BlocklistTests
         Assert.Contains("osd.0 does not know ranges", result.Status, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_second_add_leaves_the_map_entry_unchanged_as_osds_do_and_still_extends_it(bool isRange)
+    {
+        CommandResult Add(double seconds) => isRange ? Range("add", "10.0.0.0/24", seconds) : One("add", "10.0.0.1:0/5", seconds);
+        IReadOnlyDictionary<EntityAddress, UTime> Entries() => isRange ? Map.RangeBlocklist : Map.Blocklist;
+        Add(100);
+        var first = Assert.Single(Entries());
+        var extended = UTime.From(_cluster.Leader.Context.Now.ToDateTimeOffset().AddSeconds(5000));
+
+        Add(5000);
+
+        Assert.Equal(first, Assert.Single(Entries()));
+        Assert.Equal($"{first.Key} {extended}\n", _cluster.Leader.Text("osd blocklist ls"));
+        _cluster.Leader.Pass(TimeSpan.FromSeconds(4990));
+        Assert.Single(Entries());
+        _cluster.Leader.Pass(TimeSpan.FromSeconds(11));
+        Assert.Empty(Entries());
+    }
+
+    [Fact]
+    public void An_extension_ends_when_its_entry_is_removed()
+    {
+        One("add", "10.0.0.1:0/5", 100);
+        One("add", "10.0.0.1:0/5", 5000);
+        One("rm", "10.0.0.1:0/5");
+        One("add", "10.0.0.1:0/5", 100);
+
+        _cluster.Leader.Pass(TimeSpan.FromSeconds(101));
+
+        Assert.Empty(Map.Blocklist);
+    }
+
+    [Fact]
+    public void Extensions_are_stored_in_format_1()
+    {
+        One("add", "10.0.0.1:0/5", 100);
+        One("add", "10.0.0.1:0/5", 5000);
+
+        const string Header = "010137000000" + "01000000";
+        const string Address = "0101011c000000030000000500000010000000020000000a0000010000000000000000";
+        const string Times = "64d2496b00000000" + "88e5496b00000000";
+        var stored = _cluster.Leader.Store.Get("osdmap", "blocklist_extensions");
+        Assert.Equal(Header + Address + Times, Convert.ToHexStringLower(stored ?? []));
+    }
+
     private CommandResult Range(string operation, string range, double seconds = 3600) => _cluster.Leader.Command(
         "osd blocklist", ("range", "range"), ("blocklistop", operation), ("addr", range), ("expire", seconds));
 

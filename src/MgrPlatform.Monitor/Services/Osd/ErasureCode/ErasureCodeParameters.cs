@@ -1,5 +1,6 @@
 using System.Globalization;
 using MgrPlatform.Commands;
+using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Monitor.Services.Osd.ErasureCode;
 
@@ -9,7 +10,7 @@ namespace MgrPlatform.Monitor.Services.Osd.ErasureCode;
 /// </summary>
 internal sealed class ErasureCodeParameters
 {
-    private readonly SortedDictionary<string, string> _values = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, string> _values = new(Utf8Order.Instance);
 
     public ErasureCodeParameters(IEnumerable<KeyValuePair<string, string>> given)
     {

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Configuration;
+using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Monitor.Services.Osd.ErasureCode;
 
@@ -31,6 +32,12 @@ internal sealed partial record ErasureCodeProfile(ErasureCode Code, OrderedDicti
         if (typed.TryGetValue("plugin", out var plugin) && plugin != usual.GetValueOrDefault("plugin"))
         {
             return typed;
+        }
+
+        if (usual.Count == 0)
+        {
+            throw ErasureCodeParameters.Refused(
+                $"osd_pool_default_erasure_code_profile '{options.DefaultErasureCodeProfile}' must be a JSON object or key=value pairs");
         }
 
         foreach (var (name, value) in usual)
@@ -108,7 +115,7 @@ internal sealed partial record ErasureCodeProfile(ErasureCode Code, OrderedDicti
 
     private static SortedDictionary<string, string> Pairs(IEnumerable<string> words)
     {
-        var pairs = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        var pairs = new SortedDictionary<string, string>(Utf8Order.Instance);
         foreach (var parts in words.Select(static word => word.Split('=', 2)))
         {
             pairs[parts[0]] = parts.ElementAtOrDefault(1) ?? "";
