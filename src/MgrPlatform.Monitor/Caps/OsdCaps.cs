@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Caps;
 
@@ -16,7 +17,7 @@ internal static class OsdCaps
 
     private const string Pool = $@"(?:\s+pool{Is}(?<pool>{Name}))?";
     private const string Namespace = $"""(?<part>\s+namespace{Is}(?:""|''|{Name}\*?))?""";
-    private const string Tag = $@"(?<part>\s+tag\s+{Name}\s+(?:{Name}|\*)\s*=\s*(?:{Name}|\*))";
+    private const string Tag = $@"(?<tag>\s+tag\s+{Name}\s+(?:{Name}|\*)\s*=\s*(?:{Name}|\*))";
     private const string Where = $@"(?:{Tag}|{Pool}{Namespace}(?<part>\s+object_prefix\s+{Name})?)";
 
     private static readonly GrantReader Grants = new(
@@ -27,16 +28,15 @@ internal static class OsdCaps
     public static bool TryParse(string text, out string rest) => Grants.TryRead(text, out _, out rest);
 
     /// <param name="pool">Null for one that does not exist.</param>
-    public static bool MayWrite(string text, string? pool) =>
-        Grants.TryRead(text, out var grants, out _) && grants.Any(grant => MayWrite(grant, pool));
+    /// <param name="release">Since 18.2 a grant for a namespace or an object prefix that names no pool counts for every pool.</param>
+    public static bool MayWrite(string text, string? pool, Release release = Release.Pacific) =>
+        Grants.TryRead(text, out var grants, out _) && grants.Any(grant => Writes(grant) && Covers(grant, pool, release));
 
-    private static bool MayWrite(Match grant, string? pool)
-    {
-        var writes = grant.Groups["profile"].Success
-            ? GrantReader.Unquoted(grant.Groups["profile"].Value) is "rbd" or "read-write"
-            : grant.Groups["may"].Value is "*" or "all" || grant.Groups["may"].Value.Contains('w', StringComparison.Ordinal);
-        return writes && (grant.Groups["pool"].Success
-            ? GrantReader.Unquoted(grant.Groups["pool"].Value) == pool
-            : !grant.Groups["part"].Success);
-    }
+    private static bool Writes(Match grant) => grant.Groups["profile"].Success
+        ? GrantReader.Unquoted(grant.Groups["profile"].Value) is "rbd" or "read-write"
+        : grant.Groups["may"].Value is "*" or "all" || grant.Groups["may"].Value.Contains('w', StringComparison.Ordinal);
+
+    private static bool Covers(Match grant, string? pool, Release release) => grant.Groups["pool"].Success
+        ? GrantReader.Unquoted(grant.Groups["pool"].Value) == pool
+        : !grant.Groups["tag"].Success && (release >= Release.Reef || !grant.Groups["part"].Success);
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Reflection;
 using System.Runtime.InteropServices;
 using MgrPlatform.Wire.Primitives;
 
@@ -18,10 +19,14 @@ internal static class MonitorMetadata
     public static readonly string CephVersion = $"ceph version {VersionNumber} "
         + $"(MgrPlatform {typeof(MonitorMetadata).Assembly.GetName().Version?.ToString(3)}) pacific (stable)";
 
+    /// <summary>The commit that this monitor was built from; empty when the build did not record it.</summary>
+    public static readonly string Commit = typeof(MonitorMetadata).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()
+        ?.InformationalVersion.Split('+').ElementAtOrDefault(1) ?? "";
+
     private const string Release = "/etc/os-release";
 
     public static IReadOnlyDictionary<string, string> OfThisHost(
-        EntityAddressVector addresses) => new SortedDictionary<string, string>(StringComparer.Ordinal)
+        EntityAddressVector addresses, IReadOnlyList<BlockDevice> disks) => new SortedDictionary<string, string>(StringComparer.Ordinal)
     {
         ["addrs"] = addresses.ToString(),
         ["arch"] = RuntimeInformation.OSArchitecture == Architecture.X64
@@ -32,6 +37,9 @@ internal static class MonitorMetadata
         ["ceph_version_short"] = VersionNumber,
         ["compression_algorithms"] = "none",
         ["cpu"] = FirstValue("/proc/cpuinfo", "model name", ':'),
+        ["device_ids"] = string.Join(',', from disk in disks where disk.Id.Length > 0 select $"{disk.Name}={disk.Id}"),
+        ["device_paths"] = string.Join(',', from disk in disks where disk.Path.Length > 0 select $"{disk.Name}={disk.Path}"),
+        ["devices"] = string.Join(',', disks.Select(static disk => disk.Name)),
         ["distro"] = FirstValue(Release, "ID", '='),
         ["distro_description"] = FirstValue(Release, "PRETTY_NAME", '='),
         ["distro_version"] = FirstValue(Release, "VERSION_ID", '='),

@@ -164,8 +164,11 @@ public sealed class MonitorCore
 
         var caps = identity.AllowAll ? MonitorCaps.AllowAll : MonitorCaps.Parse(identity.Caps);
         var session = new MonitorSession(
-            ready.Connection, identity.Name, identity.GlobalId, ready.Peer.Addresses, ready.Socket, ready.Peer.Features, caps);
-        session.PendingKeyStamp = identity.PendingKeyStamp;
+            ready.Connection, identity.Name, identity.GlobalId, ready.Peer.Addresses, ready.Socket, ready.Peer.Features, caps)
+        {
+            PeerType = ready.Peer.Type,
+            PendingKeyStamp = identity.PendingKeyStamp,
+        };
         _monitor.Add(session);
         _monitor.Activity.Counters["session_add"]++;
         foreach (var service in _monitor.Services)

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using System.Text;
 using System.Threading.Channels;
+using MgrPlatform.Commands;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Messenger.Transport;
@@ -117,7 +118,8 @@ public sealed partial class MonitorDaemon : IAsyncDisposable
                     $"the map of epoch {map.Epoch} has no monitor '{options.Name}'; to join, say with --public-addr where it is to listen");
             }
 
-            var identity = new MonitorIdentity(map.Fsid, options.Name, addresses, MonitorMetadata.OfThisHost(addresses));
+            var metadata = MonitorMetadata.OfThisHost(addresses, new BlockDevices().Below(options.Directory.Path));
+            var identity = new MonitorIdentity(map.Fsid, options.Name, addresses, metadata);
             var daemon = new MonitorDaemon(options, store, identity, ReadKey(options.Directory), transport, time, loggers);
             await daemon.ListenAsync(cancellationToken);
             Log.Started(daemon._logger, options.Name, addresses.ToString(), map.Epoch);
@@ -367,7 +369,7 @@ public sealed partial class MonitorDaemon : IAsyncDisposable
                 _endpoint.SetNumber(changed.Rank);
                 break;
             case MonitorEffect.Report report:
-                Log.Reported(_logger, report.Level, report.Text);
+                Log.Reported(_logger, report.Level, ControlCharacters.ReplaceForLog(report.Text));
                 break;
             case MonitorEffect.Configured configured:
                 _options.ClusterLog?.Follow(configured.Config);

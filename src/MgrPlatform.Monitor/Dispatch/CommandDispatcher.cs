@@ -146,11 +146,18 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
                 return CommandResult.Failure(Errno.Invalid, $"unknown command '{call.Arguments.Prefix}'");
             }
 
+            Refuse.If(
+                call.Arguments.Has("output-file"),
+                Errno.NotSupported,
+                "the mgrp monitor does not support --daemon-output-file; use -o FILE to save the output on the client");
+
             // Not what probes ask at the admin socket, every few seconds.
             var changes = command.Declaration.Permission != "r";
             if (changes || session.Connection != 0)
             {
-                monitor.Log(changes ? LogLevel.Information : LogLevel.Debug, $"{From(session)} cmd='{command.Prefix}': dispatch", "audit");
+                var arguments = TellArguments(command.Declaration, call.Arguments);
+                var line = $"{From(session)} cmd='{command.Prefix}' args=[{arguments}]: dispatch";
+                monitor.Log(changes ? LogLevel.Information : LogLevel.Debug, line, "audit");
             }
 
             return Run(command, call);
@@ -241,10 +248,31 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
         return CommandCatalog.Monitor.Declarations.Select(command => LaterPoolSettings.Offer(command, required));
     }
 
-    private static CommandCall Call(MonitorSession session, IReadOnlyList<string> words, ReadOnlyMemory<byte> input) =>
-        words.Count == 0
-            ? throw new CommandException(Errno.Invalid, "no command supplied")
-            : new CommandCall(session, CommandArguments.Parse(string.Concat(words)), input);
+    private static CommandCall Call(MonitorSession session, IReadOnlyList<string> words, ReadOnlyMemory<byte> input)
+    {
+        Refuse.If(words.Count == 0, Errno.Invalid, "no command supplied");
+        var text = string.Concat(words);
+        try
+        {
+            return new CommandCall(session, CommandArguments.Parse(text), input);
+        }
+        catch (CommandException) when (CommandNesting.IsTooDeep(text))
+        {
+            throw new CommandException(Errno.Invalid, $"the command's JSON is nested more than {CommandNesting.MaxDepth} levels deep");
+        }
+    }
+
+    // An option's value may be a password.
+    private static string TellArguments(CommandDeclaration command, CommandArguments arguments)
+    {
+        if (command.Traits.HasFlag(CommandTraits.Secret))
+        {
+            return "...";
+        }
+
+        var text = string.Join(", ", arguments.ToTexts().Where(static pair => pair.Key != "prefix").Select(static pair => pair.Value));
+        return text.Length <= AuditedLength ? text : text[..AuditedLength] + "...";
+    }
 
     private static string Text(MMonCommand message)
     {

@@ -44,7 +44,7 @@ internal static class TellCommands
         return call.Json(new JsonObject());
     }
 
-    /// <summary>To the quorum it is a cut in the network.</summary>
+    /// <summary>The monitor steps down at the end of this step, and then ignores the others.</summary>
     private static CommandResult Withdraw(MonitorContext monitor, bool isWithdrawn)
     {
         Refuse.If(isWithdrawn && monitor.MonMap.Ranks.Count == 1, Errno.Invalid, "this monitor is the whole quorum; stop it instead");
@@ -88,7 +88,7 @@ internal static class TellCommands
             foreach (var session in monitor.Sessions)
             {
                 json.WriteStartObject();
-                json.WriteString("name", string.Create(CultureInfo.InvariantCulture, $"{session.Type.ToName()}.{session.GlobalId}"));
+                json.WriteString("name", string.Create(CultureInfo.InvariantCulture, $"{session.PeerType.ToName()}.{session.GlobalId}"));
                 json.WriteString("entity_name", session.Name.ToString());
                 json.WriteStartObject("addrs");
                 json.WriteStartArray("addrvec");
@@ -101,7 +101,7 @@ internal static class TellCommands
                 json.WriteEndObject();
                 json.WritePropertyName("socket_addr");
                 WriteAddress(session.Socket);
-                json.WriteString("con_type", session.Type.ToName());
+                json.WriteString("con_type", session.PeerType.ToName());
                 json.WriteNumber("con_features", (ulong)session.Features);
                 json.WriteString("con_features_hex", ((ulong)session.Features).ToString("x", CultureInfo.InvariantCulture));
                 json.WriteString("con_features_release", "luminous");

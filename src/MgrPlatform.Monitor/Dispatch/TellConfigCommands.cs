@@ -115,6 +115,7 @@ internal sealed class TellConfigCommands(MonitorContext monitor)
         }
 
         monitor.Configure(Config with { Told = Config.Told.SetItems(changes) });
-        return CommandResult.Said(string.Concat(changes.Select(static change => $"{change.Key} = '{change.Value}' ")));
+        var status = string.Concat(changes.Select(static change => $"{change.Key} = '{change.Value}' "));
+        return call.Json(new JsonObject()) with { Status = status };
     }
 }

@@ -26,6 +26,9 @@ public sealed record MonitorSession(
 
     public EntityType Type => Name.Type;
 
+    /// <summary>What the peer claims to be: a CLI with a daemon's key is a client. For display only, because it is not verified.</summary>
+    public EntityType PeerType { get; init; } = Name.Type;
+
     /// <summary>Its number, when it is an OSD.</summary>
     public int? Osd =>
         Type == EntityType.Osd && int.TryParse(Name.Id, NumberStyles.None, CultureInfo.InvariantCulture, out var osd) ? osd : null;

@@ -13,6 +13,9 @@ internal static partial class Alike
     private static readonly string[] OfTheHost =
         ["container_name", "container_image", "device_ids", "device_paths", "devices", "mgrp_command_table", "feature_map"];
 
+    // mgrp monitors also list always-on modules for the managers of releases that 16.2 does not know.
+    private static readonly string[] LaterReleases = ["quincy", "reef", "squid", "tentacle"];
+
     public static string Text(string text, string folder)
     {
         text = text.Replace(folder, "FOLDER", StringComparison.Ordinal);
@@ -138,8 +141,9 @@ internal static partial class Alike
             var members = new OrderedDictionary<string, Shape>(StringComparer.Ordinal);
             // In a map of services ceph-mgr has empty places for OSDs and metadata servers, and drops them when it comes to it.
             var isServiceMap = value.TryGetProperty("services", out _) && value.TryGetProperty("modified", out _);
+            var ignored = OfTheHost.Concat(value.TryGetProperty("pacific", out _) ? LaterReleases : []);
             foreach (var member in value.EnumerateObject().Where(
-                member => !OfTheHost.Contains(member.Name) && !(isServiceMap && member.Name == "services")))
+                member => !ignored.Contains(member.Name) && !(isServiceMap && member.Name == "services")))
             {
                 var name = Text(member.Name, "\0");
                 members[name] = Merge(members.GetValueOrDefault(name), Of(member.Value));

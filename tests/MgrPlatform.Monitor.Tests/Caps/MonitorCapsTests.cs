@@ -178,6 +178,19 @@ public sealed class MonitorCapsTests
         Assert.False(caps.Allow(request));
     }
 
+    [Theory]
+    [InlineData("profile rbd namespace=foo", true)]
+    [InlineData("allow w namespace=foo", true)]
+    [InlineData("allow w object_prefix foo", true)]
+    [InlineData("allow r namespace=foo", false)]
+    [InlineData("allow w tag rbd a=b", false)]
+    [InlineData("allow w pool=other namespace=foo", false)]
+    public void Since_reef_a_write_grant_that_names_no_pool_allows_snapshots_in_every_pool(string caps, bool mayWrite)
+    {
+        Assert.False(OsdCaps.MayWrite(caps, "a", Release.Pacific));
+        Assert.Equal(mayWrite, OsdCaps.MayWrite(caps, "a", Release.Reef));
+    }
+
     private static CapPermissions Permissions(string letters) =>
         letters.Aggregate(CapPermissions.None, static (all, letter) => all | letter switch
         {

@@ -106,7 +106,7 @@ public sealed class MgrServiceTests
     [Fact]
     public void A_monitors_metadata_tell_managers_that_it_takes_their_tables() =>
         // Spelled out: a contract between two rooms that do not know each other.
-        Assert.Equal("any beacon", MonitorMetadata.OfThisHost(EntityAddressVector.Empty)["mgrp_command_table"]);
+        Assert.Equal("any beacon", MonitorMetadata.OfThisHost(EntityAddressVector.Empty, [])["mgrp_command_table"]);
 
     [Fact]
     public void The_command_table_of_a_standby_is_not_the_clusters()

@@ -45,6 +45,7 @@ public sealed class StoreFormatTests : IDisposable
         Assert.Equal("hello", client.Run("config-key get", "key", "greeting").Output);
         Assert.Contains("data", client.Run("osd pool ls").Output, StringComparison.Ordinal);
         Assert.Equal(0, client.Run("config-key set", "key", "greeting", "val", "again").Code);
+        cluster.Until(() => client.Run("mgr dump").Output.Contains("\"tentacle\"", StringComparison.Ordinal));
     }
 
     [Fact]

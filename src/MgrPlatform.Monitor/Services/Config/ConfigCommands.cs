@@ -19,7 +19,7 @@ internal static class ConfigCommands
     private static CommandOutcome Set(ConfigService config, CommandCall call)
     {
         var who = Who(call);
-        var name = call.Arguments.String("name").Replace(' ', '_');
+        var name = call.Arguments.String("name").Trim().Replace(' ', '_');
         var text = call.Arguments.String("value");
         if (!config.CanChange)
         {
@@ -60,8 +60,11 @@ internal static class ConfigCommands
 
     private static CommandOutcome Remove(ConfigService config, CommandCall call)
     {
-        var who = Who(call);
-        var name = call.Arguments.String("name").Replace(' ', '_');
+        var name = call.Arguments.String("name").Trim().Replace(' ', '_');
+
+        // Earlier releases stored a target with its blanks, and such an entry must remain removable.
+        var typed = ConfigEntry.SplitWho(call.Arguments.String("who"));
+        var who = config.Find(typed.Section, typed.Mask, name)?.Who ?? Who(call);
         if (!config.CanChange)
         {
             return CommandOutcome.Retry;
@@ -160,7 +163,7 @@ internal static class ConfigCommands
 
     private static string Who(CommandCall call)
     {
-        var who = call.Arguments.String("who");
+        var who = string.Join('/', call.Arguments.String("who").Split('/', StringSplitOptions.TrimEntries));
         return ConfigEntry.TryParseWho(who, out _, out _)
             ? who
             : throw new CommandException(Errno.Invalid, $"unrecognized config target '{who}'");

@@ -41,6 +41,7 @@ internal static class FsSettings
             change, said + " WARNING: cluster_down flag is deprecated and will be removed in a future version. Please use \"joinable\"."),
         "down" when IsTrue(value) => (
             map => map with { OldMaxMds = map.MaxMds > 0 ? map.MaxMds : map.OldMaxMds, MaxMds = 0 }, $"{now.FsName} marked down. "),
+        "down" when now.MaxMds > 0 => (static map => map, $"{now.FsName} is already online"),
         "down" => (
             map => map with { MaxMds = Math.Max(1, map.OldMaxMds), OldMaxMds = 0 },
             $"{now.FsName} marked up, max_mds = {Math.Max(1, now.OldMaxMds)}"),

@@ -99,7 +99,7 @@ public static class MonitorStatus
             json.WriteStartObject(name);
         }
 
-        var peers = monitor.Sessions.Select(static session => (session.Type, session.Features))
+        var peers = monitor.Sessions.Select(static session => (Type: session.PeerType, session.Features))
             .Concat(monitor.Quorum.Select(_ => (Type: EntityType.Monitor, monitor.QuorumFeatures)));
         foreach (var kind in peers.GroupBy(static peer => peer.Type).OrderBy(static kind => (uint)kind.Key))
         {

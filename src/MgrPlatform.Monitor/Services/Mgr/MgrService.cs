@@ -232,6 +232,12 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
             return;
         }
 
+        // A map that an earlier release created lists fewer releases.
+        if (_pending.AlwaysOnModules.Count < AlwaysOnModules.ByRelease.Count)
+        {
+            Change(_pending with { AlwaysOnModules = AlwaysOnModules.ByRelease });
+        }
+
         _judgeAt = _judgeAt <= Monitor.Elapsed ? null : _judgeAt;
         _beacons.Tick(Monitor.Elapsed, Monitor.Options.ManagerBeaconGrace - BeaconPeriod);
         foreach (var standby in _pending.Standbys.Values.ToList())

@@ -325,13 +325,24 @@ internal sealed class CrushCommands(OsdMapService service)
             return Unchanged($"device '{name}' does not appear in the crush map");
         }
 
-        if (call.Arguments.Prefix != "osd crush unlink" && (editor.Rules.IsTaken(id) || editor.Classes.IsTaken(id)))
+        var isUnlink = call.Arguments.Prefix == "osd crush unlink";
+        var isUsedByRule = editor.Rules.IsTaken(id) || editor.Classes.IsTaken(id);
+        Refuse.If(!isUnlink && isUsedByRule, Errno.Busy, "(16) Device or resource busy");
+        int? ancestor = call.Arguments.Find("ancestor") is { } above ? Existing(above, "ancestor") : null;
+        var wasLinked = editor.Detach(id, ancestor);
+        if (!wasLinked && (ancestor is not null || isUsedByRule))
         {
-            throw new CommandException(Errno.Busy, $"(16) Device or resource busy");
+            return Unchanged($"item {id} does not appear in that position");
         }
 
-        editor.Detach(id, call.Arguments.Find("ancestor") is { } ancestor ? Existing(ancestor, "ancestor") : null);
-        if (call.Arguments.Prefix != "osd crush unlink" && editor.WeightOf(id) is null)
+        if (!wasLinked && isUnlink && id >= 0)
+        {
+            return Unchanged($"device '{name}' does not appear in the crush map");
+        }
+
+        // Also when the bucket stays below another parent: only 'unlink' may move the data of a whole bucket.
+        Refuse.If(!isUnlink && editor.BucketOf(id) is { Items.Count: > 0 }, Errno.NotEmpty, "(39) Directory not empty");
+        if (!isUnlink && editor.WeightOf(id) is null)
         {
             editor.Remove(id);
         }

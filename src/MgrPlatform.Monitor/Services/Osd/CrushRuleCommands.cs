@@ -231,7 +231,10 @@ internal sealed class CrushRuleCommands(OsdMapService service)
     private CommandOutcome SetProfile(CommandCall call)
     {
         var (name, isForced) = (call.Arguments.String("name"), call.Arguments.Flag("force"));
-        var typed = ErasureCodeProfile.Parse(call.Arguments.Strings("profile"), service.Options);
+
+        // Later releases require this flag with --force. The signature of 16.2 does not have it, so it arrives as a profile key.
+        var pairs = call.Arguments.Strings("profile").Where(static word => word != "--yes-i-really-mean-it").ToList();
+        var typed = ErasureCodeProfile.Parse(pairs, service.Options);
         if (typed.TryGetValue("crush-failure-domain", out var domain) && Pending.Crush.FindType(domain) is null)
         {
             throw new CommandException(

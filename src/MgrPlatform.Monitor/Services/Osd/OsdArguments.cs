@@ -16,13 +16,12 @@ internal static class OsdArguments
     /// <summary>The OSDs that are named: <c>0</c>, <c>osd.0</c>.</summary>
     public static IReadOnlyList<int> Ids(IReadOnlyList<string> words) => [.. words.Select(Id)];
 
-    public static int Id(string word)
-    {
-        var digits = word.StartsWith("osd.", StringComparison.Ordinal) ? word[4..] : word;
-        return int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var id)
-            ? id
-            : throw new CommandException(Errno.Invalid, $"Expected option value to be integer, got '{digits}'invalid osd id-1");
-    }
+    public static int Id(string word) => TryId(word, out var id)
+        ? id
+        : throw new CommandException(Errno.Invalid, $"Expected option value to be integer, got '{Digits(word)}'invalid osd id-1");
+
+    public static bool TryId(string word, out int id) =>
+        int.TryParse(Digits(word), NumberStyles.None, CultureInfo.InvariantCulture, out id);
 
     /// <summary>A field <c>id</c>, which clients send as a number.</summary>
     public static int Osd(this CommandArguments arguments, string name = "id")
@@ -94,14 +93,16 @@ internal static class OsdArguments
         };
         if (digits == 0 || power < 0 || !long.TryParse(text[..digits], NumberStyles.None, CultureInfo.InvariantCulture, out var number))
         {
-            throw new CommandException(Errno.Invalid, $"error parsing value '{text}': strict_iecstrtoll: illegal prefix or value");
+            var reason = binary ? "strict_iecstrtoll: illegal prefix or value" : "strict_si_cast: unit prefix not recognized";
+            throw new CommandException(Errno.Invalid, $"error parsing value '{text}': {reason}");
         }
 
         for (var factor = isBinary ? 1024 : 1000; power > 0; power--)
         {
             if (number > long.MaxValue / factor)
             {
-                throw new CommandException(Errno.Invalid, $"error parsing value '{text}': strict_iecstrtoll: value seems to be too large");
+                var reason = binary ? "strict_iecstrtoll: value seems to be too large" : "strict_sistrtoll: value out of range";
+                throw new CommandException(Errno.Invalid, $"error parsing value '{text}': {reason}");
             }
 
             number *= factor;
@@ -135,4 +136,6 @@ internal static class OsdArguments
 
         throw NoSuchPool(name);
     }
+
+    private static string Digits(string word) => word.StartsWith("osd.", StringComparison.Ordinal) ? word[4..] : word;
 }

@@ -88,7 +88,7 @@ internal sealed class OsdCreationCommands(OsdMapService service)
     {
         if (wanted is { } other && other != osd)
         {
-            throw new CommandException(Taken(call), $"uuid {uuid} already in use for different id {osd}");
+            throw new CommandException(Errno.Exists, $"uuid {uuid} already in use for different id {osd}");
         }
 
         if (service.Keys?.Has(osd, uuid, secrets) == false)

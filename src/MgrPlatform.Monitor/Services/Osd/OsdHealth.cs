@@ -174,21 +174,21 @@ internal static class OsdHealth
 
     private static IEnumerable<KeyValuePair<string, HealthCheck>> CheckPools(OsdMap map)
     {
-        foreach (var (bit, code, words, severity) in ((ulong, string, string, HealthSeverity)[])
+        foreach (var (bit, code, words) in ((ulong, string, string)[])
         [
-            (FullPool, "POOL_FULL", "full", HealthSeverity.Error),
-            (BackfillFullPool, "POOL_BACKFILLFULL", "backfillfull", HealthSeverity.Warning),
-            (NearFullPool, "POOL_NEARFULL", "nearfull", HealthSeverity.Warning),
+            (FullPool, "POOL_FULL", "full"),
+            (BackfillFullPool, "POOL_BACKFILLFULL", "backfillfull"),
+            (NearFullPool, "POOL_NEARFULL", "nearfull"),
         ])
         {
             var pools = map.Client.Pools.Where(pair => (pair.Value.Flags & bit) != 0).ToList();
             if (pools.Count > 0)
             {
-                yield return new(code, new HealthCheck(
-                    severity,
+                yield return Warning(
+                    code,
                     $"{pools.Count} pool(s) {words}",
                     [.. pools.Select(pair => $"pool '{NameOf(map, pair.Key)}' is {words}{WhyFull(bit, pair.Value)}")],
-                    pools.Count));
+                    pools.Count);
             }
         }
 

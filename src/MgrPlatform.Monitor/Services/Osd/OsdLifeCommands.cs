@@ -333,7 +333,10 @@ internal sealed class OsdLifeCommands(OsdMapService service)
             : words;
         foreach (var osd in words.Where(who => Pending.Crush.FindItem(who) is not < 0 && Pending.Crush.FindClass(who) is null))
         {
-            Refuse.If(!Pending.Exists(OsdArguments.Id(osd)), Errno.NotFound, $"osd.{OsdArguments.Id(osd)} does not exist");
+            Refuse.If(
+                !OsdArguments.TryId(osd, out var id) || !Pending.Exists(id),
+                Errno.Invalid,
+                $"unable to parse osd id or crush node or device class: \"{osd}\". ");
         }
 
         foreach (var who in words)

@@ -73,7 +73,7 @@ internal sealed class PoolOperations(OsdMapService service)
         {
             Arguments = new Dictionary<string, string> { ["poolname"] = pool ?? "" },
         };
-        return session.Caps.Allow(request) || OsdCaps.MayWrite(service.Keys?.CapsOf(session.Name) ?? "", pool);
+        return session.Caps.Allow(request) || OsdCaps.MayWrite(service.Keys?.CapsOf(session.Name) ?? "", pool, Monitor.Release);
     }
 
     private CommandOutcome Apply(MPoolOp change)

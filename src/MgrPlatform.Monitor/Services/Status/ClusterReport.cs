@@ -1,6 +1,8 @@
+using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Consensus.Store;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services.Auth;
@@ -8,7 +10,9 @@ using MgrPlatform.Monitor.Services.Fs;
 using MgrPlatform.Monitor.Services.Health;
 using MgrPlatform.Monitor.Services.Mgr;
 using MgrPlatform.Monitor.Services.Osd;
+using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Frames;
+using MgrPlatform.Wire.Maps.Mon;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;
 
@@ -34,7 +38,9 @@ internal static class ClusterReport
         }
 
         json.WriteStartObject();
+        json.WriteString("cluster_fingerprint", Fingerprint(monitor.MonMap));
         json.WriteString("version", MonitorMetadata.VersionNumber);
+        json.WriteString("commit", MonitorMetadata.Commit);
         json.WriteString("timestamp", $"{monitor.Now}");
         json.WriteString("tag", tag);
         HealthText.Write(Member("health"), monitor.Service<HealthService>(), withDetail: true);
@@ -52,15 +58,49 @@ internal static class ClusterReport
             json.WriteNumber("id", OsdArguments.Id(osd.Key));
             osd.Value.ToList().ForEach(said => json.WriteString(said.Key, said.Value));
         });
+        WriteCleanEpochs(json, osds.CleanEpochs());
         osds.Map.Client.Crush?.Dump(Member("crushmap"), Release.Pacific);
         monitor.Service<FsMapService>().Map.Dump(Member("fsmap"), Release.Pacific);
-        new JsonObject { ["last_committed"] = auth.LastCommitted, ["num_secrets"] = auth.Keys.Entities.Count }.WriteTo(Member("auth"));
+        json.WriteStartObject("auth");
+        json.WriteNumber("first_committed", auth.FirstCommitted);
+        json.WriteNumber("last_committed", auth.LastCommitted);
+        json.WriteNumber("num_secrets", auth.Keys.Entities.Count);
+        json.WriteEndObject();
         if (statistics.Digest is { } digest)
         {
             WriteDigest(json, digest);
         }
 
         statistics.Services.Dump(Member("servicemap"));
+        json.WriteStartObject("paxos");
+        foreach (var key in (string[])[StoreKeys.FirstCommitted, StoreKeys.LastCommitted, StoreKeys.LastPn, StoreKeys.AcceptedPn])
+        {
+            json.WriteNumber(key, monitor.Store.GetNumber(StoreKeys.Paxos, key));
+        }
+
+        json.WriteEndObject();
+        json.WriteEndObject();
+    }
+
+    // Identifies the cluster without revealing its fsid. Ceph stores a random one; this needs no stored state.
+    private static Guid Fingerprint(MonMap map) => new(SHA256.HashData(map.Fsid.ToByteArray()).AsSpan(0, 16));
+
+    private static void WriteCleanEpochs(Utf8JsonWriter json, CleanEpochs epochs)
+    {
+        json.WriteStartObject("osdmap_clean_epochs");
+        json.WriteNumber("min_last_epoch_clean", epochs.OldestNeeded);
+        json.WriteStartObject("last_epoch_clean");
+        WriteList(json, "per_pool", epochs.ByPool, pool =>
+        {
+            json.WriteNumber("poolid", pool.Key);
+            json.WriteNumber("floor", pool.Value);
+        });
+        json.WriteEndObject();
+        WriteList(json, "osd_epochs", epochs.ByOsd, osd =>
+        {
+            json.WriteNumber("id", osd.Key);
+            json.WriteNumber("epoch", osd.Value);
+        });
         json.WriteEndObject();
     }
 
@@ -75,6 +115,15 @@ internal static class ClusterReport
         json.WriteEndObject();
         json.WriteStartObject("osd_sum");
         digest.OsdSum.DumpMembers(json, Release.Pacific);
+        json.WriteEndObject();
+        json.WriteStartObject("osd_sum_by_class");
+        foreach (var (deviceClass, sum) in digest.OsdSumByClass)
+        {
+            json.WriteStartObject(deviceClass);
+            sum.DumpMembers(json, Release.Pacific);
+            json.WriteEndObject();
+        }
+
         json.WriteEndObject();
         WriteList(json, "pool_stats", digest.Pools, pool =>
         {

@@ -87,7 +87,7 @@ public sealed class FsCommandTests : MdsScenario
         + "Add --yes-i-really-really-mean-it if you are certain you want this enabled.")]
     [InlineData("joinable", "false", 0, "cephfs marked not joinable; MDS cannot join as newly active.")]
     [InlineData("down", "true", 0, "cephfs marked down. ")]
-    [InlineData("down", "false", 0, "cephfs marked up, max_mds = 1")]
+    [InlineData("down", "false", 0, "cephfs is already online")]
     public void A_setting_takes_what_it_takes_in_ceph(string variable, string value, int code, string said)
     {
         MakeFilesystem();

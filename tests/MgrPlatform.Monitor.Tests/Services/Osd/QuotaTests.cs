@@ -1,4 +1,5 @@
 using MgrPlatform.Monitor.Services.Osd;
+using MgrPlatform.Wire.Maps.Health;
 using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Monitor.Tests.Services.Osd;
@@ -33,6 +34,7 @@ public sealed class QuotaTests
         Assert.Equal(Stopped, Flags());
         Assert.Equal(
             "pool 'p' is full (running out of quota)", Assert.Single(_cluster.Service.HealthChecks["POOL_FULL"].Detail));
+        Assert.Equal(HealthSeverity.Warning, _cluster.Service.HealthChecks["POOL_FULL"].Severity);
 
         Write(objects: 4);
         Assert.Equal(0ul, Flags());

@@ -72,7 +72,7 @@ public sealed class TiersAndWeightsTests
     [Fact]
     public void A_command_that_is_refused_half_way_leaves_nothing_for_the_next_epoch()
     {
-        _admin.Type("osd add-noout 0 99", Errno.NotFound);
+        _admin.Type("osd add-noout 0 99", Errno.Invalid);
         _admin.TypeAll("osd set noautoscale", "osd pool create later 4");
 
         Assert.False(Map.StateOf(0).HasFlag(OsdState.NoOut));

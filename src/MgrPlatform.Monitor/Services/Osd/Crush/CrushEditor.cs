@@ -183,9 +183,11 @@ internal sealed class CrushEditor
     }
 
     /// <summary>Takes an item out of one ancestor, or out of all; it stays in the map.</summary>
-    public void Detach(int item, int? ancestor)
+    /// <returns>False when it was not there.</returns>
+    public bool Detach(int item, int? ancestor)
     {
-        foreach (var bucket in Holders(item).Where(bucket => ancestor is not { } above || IsBelow(bucket.Id, above)).ToList())
+        var holders = Holders(item).Where(bucket => ancestor is not { } above || IsBelow(bucket.Id, above)).ToList();
+        foreach (var bucket in holders)
         {
             Check(bucket);
             bucket.RemoveAt(bucket.Items.IndexOf(item));
@@ -193,6 +195,7 @@ internal sealed class CrushEditor
         }
 
         Classes.RebuildShadows();
+        return holders.Count > 0;
     }
 
     /// <summary>Gives an item this weight wherever it is.</summary>

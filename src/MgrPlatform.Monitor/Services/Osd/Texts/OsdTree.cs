@@ -125,7 +125,7 @@ internal sealed class OsdTree(OsdMap map, IReadOnlyList<string> states, string? 
         }
 
         var at = nodes.Count;
-        nodes.Add(new Node(id, depth, bucket.Weight / UnitWeight, [], parent));
+        nodes.Add(new Node(id, depth, weight, [], parent));
         var children = Ordered(bucket);
         var any = false;
         foreach (var (child, childWeight) in children)

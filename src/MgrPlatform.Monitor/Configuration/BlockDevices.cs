@@ -1,0 +1,107 @@
+namespace MgrPlatform.Monitor.Configuration;
+
+/// <summary>Finds the disks below a directory, through partitions, LVM and RAID.</summary>
+/// <param name="root">The directory that has <c>proc</c>, <c>sys</c> and <c>run</c>.</param>
+internal sealed class BlockDevices(string root = "/")
+{
+    private const int MaxLayers = 8;
+
+    /// <summary>Empty for a file system without a block device, and in a container that hides them.</summary>
+    public IReadOnlyList<BlockDevice> Below(string directory)
+    {
+        try
+        {
+            if (DeviceNumberOf(Resolve(Path.GetFullPath(directory))) is not { } number)
+            {
+                return [];
+            }
+
+            var disks = Disks(Path.Combine(root, "sys/dev/block", number), MaxLayers);
+            return [.. disks.Distinct().Select(Describe).OrderBy(static disk => disk.Name, StringComparer.Ordinal)];
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return []; // The monitor works without this metadata.
+        }
+    }
+
+    private static string Resolve(string path)
+    {
+        if (Path.GetDirectoryName(path) is not { } parent)
+        {
+            return path;
+        }
+
+        var direct = new DirectoryInfo(Path.Combine(Resolve(parent), Path.GetFileName(path)));
+        return (direct.LinkTarget is null ? direct : direct.ResolveLinkTarget(returnFinalTarget: true)!).FullName;
+    }
+
+    private static IEnumerable<string> Disks(string link, int layersLeft)
+    {
+        var device = Resolve(link);
+        if (layersLeft == 0 || !Directory.Exists(device))
+        {
+            return [];
+        }
+
+        if (File.Exists(Path.Combine(device, "partition")))
+        {
+            return Disks(Path.GetDirectoryName(device)!, layersLeft - 1);
+        }
+
+        var folder = Path.Combine(device, "slaves");
+        var below = Directory.Exists(folder) ? Directory.GetFileSystemEntries(folder) : [];
+        return below.Length == 0 ? [device] : below.SelectMany(part => Disks(part, layersLeft - 1));
+    }
+
+    private static string IdOf(Dictionary<string, string> udev)
+    {
+        var vendor = udev.GetValueOrDefault("ID_VENDOR");
+        var model = udev.GetValueOrDefault("ID_MODEL");
+        var serial = udev.GetValueOrDefault("ID_SERIAL_SHORT");
+        if (vendor is not null && model is not null && (udev.GetValueOrDefault("ID_SCSI_SERIAL") ?? serial) is { } preferred)
+        {
+            return $"{vendor}_{model}_{preferred}";
+        }
+
+        return model is not null && serial is not null ? $"{model}_{serial}" : udev.GetValueOrDefault("ID_SERIAL", "");
+    }
+
+    // The longest mount point above the directory wins, and of equal ones the last.
+    private string? DeviceNumberOf(string directory)
+    {
+        string? number = null;
+        var longest = 0;
+        foreach (var line in File.ReadLines(Path.Combine(root, "proc/self/mountinfo")))
+        {
+            if (line.Split(' ') is not [_, _, var device, _, var escaped, ..])
+            {
+                continue;
+            }
+
+            var mountPoint = escaped.Replace(@"\040", " ", StringComparison.Ordinal).TrimEnd('/') + "/";
+            if (mountPoint.Length >= longest && (directory + "/").StartsWith(mountPoint, StringComparison.Ordinal))
+            {
+                (number, longest) = (device, mountPoint.Length);
+            }
+        }
+
+        return number;
+    }
+
+    private BlockDevice Describe(string disk)
+    {
+        var database = Path.Combine(root, "run/udev/data", "b" + File.ReadAllText(Path.Combine(disk, "dev")).Trim());
+        Dictionary<string, string> udev = [];
+        foreach (var line in File.Exists(database) ? File.ReadAllLines(database) : [])
+        {
+            if (line.Split('=', 2) is [['E', ':', .. var key], { Length: > 0 } value])
+            {
+                udev[key] = value;
+            }
+        }
+
+        var path = udev.TryGetValue("ID_PATH", out var name) ? $"/dev/disk/by-path/{name}" : "";
+        return new BlockDevice(Path.GetFileName(disk), IdOf(udev).Replace(' ', '_'), path);
+    }
+}
