@@ -7,13 +7,13 @@ if [ -z "${SIDE:-}" ]; then
   for side in ceph mgrp; do SIDE=$side "$0" "$@" 3> "$out/$side" > /dev/null & done
   wait
   paste "$out/ceph" "$out/mgrp" | awk -F '\t' '
-    BEGIN { print "Ceph  ours  functions" }
+    BEGIN { print "Ceph  mgrp  case" }
     $1 == "end" && $4 == "end" { whole = 1; next }
     { printf "%-5s %-5s %s%s\n", $1, $4, $2, $3 ? ": " $3 : ""
-      n = split($2, _, " "); all += n; theirs += n * ($1 == "pass"); ours += n * ($4 == "pass")
+      all++; theirs += ($1 == "pass"); ours += ($4 == "pass")
       excused = $3 ~ /^Ceph/ ? 1 : $3 ? 4 : 0
       wrong += ($1 != "pass" && excused != 1) || ($4 != "pass" && excused != 4) }
-    END { printf "%-5d %-5d of %d\n", theirs, ours, all; exit wrong || !whole }'
+    END { printf "%-5d %-5d of %d cases\n", theirs, ours, all; exit wrong || !whole }'
   exit
 fi
 
@@ -28,7 +28,7 @@ refused() {
 shows() { says "$1" ceph "${@:2}"; }
 lacks() { local said; said=$(ceph "${@:2}") && ! [[ $said =~ $1 ]]; }
 
-# check FUNCTIONS [WHY IT FAILS]: runs the function 'steps' that stands before it, and then the suite's 'tidy'.
+# check LABEL [WHY IT FAILS]: runs the function 'steps' that stands before it, and then the suite's 'tidy'.
 # A reason that begins with "Ceph" excuses that column, any other ours.
 check() {
   [[ $1 =~ $wanted ]] || return 0

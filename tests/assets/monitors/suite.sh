@@ -1,6 +1,7 @@
 #!/bin/bash
 # suite.sh MGRP [PATTERN]: the cases of ./cases on Ceph's monitors and manager, and on ours; prints the two columns.
-# They say in our words what Ceph's qa suite expects of monitors, and name its functions.
+# The cases are short checks on the topics of Ceph's qa suite. They are not that suite: a pass does not mean that its scripts pass.
+# PATTERN selects cases by their description. The last line counts the cases that ran.
 here=$(realpath "$(dirname "$0")")
 . "$here/../ceph/columns.sh"
 . "$here/../manager/common.sh"

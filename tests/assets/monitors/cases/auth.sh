@@ -9,7 +9,7 @@ steps() {
   ceph auth import -i saved
   ceph auth get client.ada | diff - saved
 }
-check test_auth
+check 'auth: export, remove and import'
 
 steps() {
   for profile in read-only read-write; do user "$profile" mon "profile $profile" mgr "profile $profile"; done
@@ -21,14 +21,14 @@ steps() {
   as definer ceph auth ls
   as definer refused 13 osd dump
 }
-check test_auth_profiles
+check 'auth: profiles'
 
 steps() {
   ceph-authtool -C blank.keyring -n client.blank --gen-key --cap mon ''
   ceph auth add client.blank -i blank.keyring
   as blank fails timeout 20 rados lspools
 }
-check test_mon_caps
+check 'auth: empty mon caps'
 
 steps() {
   for rights in r rw rx rwx; do user "$rights" mon "allow $rights"; done
@@ -43,7 +43,7 @@ steps() {
   as narrow refused 13 osd unset noup
   as narrow refused 13 fs ls
 }
-check 'test_auth_caps_sh test_caps_py'
+check 'auth: permissions and command caps'
 
 steps() {
   ceph-authtool -C odd.keyring -n client.odd --gen-key --cap mon 'no such words'
@@ -51,7 +51,7 @@ steps() {
   soon shows AUTH_BAD_CAPS health detail
   ceph auth rm client.odd
 }
-check test_caps_sh
+check 'auth: AUTH_BAD_CAPS'
 
 steps() {
   echo -n piped | ceph config-key set team/a -i -
@@ -63,7 +63,7 @@ steps() {
   ceph config-key rm team/a
   refused 2 config-key exists team/a
 }
-check 'test_mon_config_key test_config_key_caps_sh test_mon_stdin_stdout'
+check 'auth: config-key caps'
 
 steps() {
   pools images volumes
@@ -78,4 +78,14 @@ steps() {
   as cloud fails rados -p fsdata put object ceph.conf
   refused 22 osd pool mksnap images whole
 }
-check 'TEST_rbd_permissions test_pool_access_sh'
+check 'auth: rbd profiles'
+
+steps() {
+  shows 'key = ' -n mon. -k mon.a/keyring auth get client.admin
+  for id in a b c; do shows '"entity_name": "mon\."' -n mon. -k mon.a/keyring tell "mon.$id" sessions; done
+  ceph -n mon. -k mon.a/keyring auth get-or-create client.deployed mon 'allow r'
+  for daemon in mgr.x osd.0 mds.m; do shows '^epoch' -n "$daemon" -k "$daemon/keyring" osd dump; done
+  refused 13 -n osd.0 -k osd.0/keyring auth get client.admin
+  shows 'quorum a,b,c.*x\(active.*3 up' -s
+}
+check 'auth: a CLI with the key of a daemon'

@@ -7,10 +7,16 @@ steps() {
   refused 1 osd setcrushmap "$version" -i map
   ceph osd setcrushmap -i map
   lacks spare osd tree
+  crushtool -d map | sed -E '/^root default/,/^}/ s/(item .* weight) .*/\1 5.000/' > text
+  crushtool -c text -o heavy
+  ceph osd setcrushmap -i heavy
+  shows '5\.00000 +host' osd tree
+  shows '5\.00000 +host' osd crush tree
+  ceph osd setcrushmap -i map
   crushtool -c /dev/null -o empty
   refused 22 osd setcrushmap -i empty
 }
-check 'test_mon_crush TEST_crush_setmap'
+check 'crush: setcrushmap'
 
 steps() {
   crush rule create-simple flat default osd
@@ -22,7 +28,7 @@ steps() {
   crush rule rm even
   refused 2 osd crush rule dump even
 }
-check TEST_crush_rules
+check 'crush: rules'
 
 steps() {
   crush add osd.0 2 root=second host=twin
@@ -48,7 +54,7 @@ steps() {
   drop weighed
   shows '^$' osd crush weight-set ls
 }
-check test_crush_ops_sh
+check 'crush: buckets and weight sets'
 
 steps() {
   ceph osd getcrushmap -o map
@@ -66,7 +72,7 @@ steps() {
   lacks fast osd crush tree --show-shadow
   ceph osd setcrushmap -i map
 }
-check 'TEST_mon_classes TEST_reweight_vs_classes'
+check 'crush: device classes'
 
 steps() {
   crush reweight-all
@@ -80,4 +86,19 @@ steps() {
   ceph osd down 0
   soon shows '3 up' osd stat
 }
-check test_mon_osd
+check 'crush: tunables, blocklist, osd down'
+
+steps() {
+  crush add osd.0 1 host=shared root=left
+  crush add-bucket right root
+  crush link shared root=right
+  refused 39 osd crush rm shared left
+  shows '^shared$' osd crush ls left
+  crush unlink shared left
+  shows 'does not appear in that position' osd crush unlink shared left
+  shows '^shared$' osd crush ls right
+  refused 22 osd tree-from osd.0
+  crush rm osd.0 shared
+  for bucket in shared left right; do crush rm "$bucket"; done
+}
+check 'crush: a host below two roots'

@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 steps() {
+  [ "$(ceph tell mon.a injectargs -- --mon_data_avail_warn 1)" = '{}' ]
   ceph tell osd.0 injectargs -- --osd_op_history_duration 123
   shows 123 tell osd.0 config get osd_op_history_duration
   ceph tell mon.a injectargs -- --mon_pg_warn_min_objects 3K --mon-data-size-warn=20Gi
@@ -8,10 +9,12 @@ steps() {
   shows '"10000"' daemon mon.b config get mon_pg_warn_min_objects
   refused 22 tell mon.a injectargs -- --mon_data_size_warn 10F
 }
-check 'test_mon_injectargs test_mon_injectargs_SI test_mon_injectargs_IEC'
+check 'daemon: injectargs'
 
 steps() {
   shows version daemon mon.a version
+  shows '"success"' daemon mon.a config set debug_ms 13
+  shows '"13/13"' daemon mon.a config get debug_ms
   shows '"success"' daemon mon.a config set debug_ms 0/1
   shows '"debug_ms": "0/1"' daemon mon.a config show
   shows '"override": "0/1"' daemon mon.a config diff
@@ -19,7 +22,7 @@ steps() {
   shows '"num_sessions"' daemon mon.a perf dump
   shows '"num_ops"' daemon mon.a ops
 }
-check test_daemon_sh
+check 'daemon: admin socket'
 
 steps() {
   pools kept
@@ -29,29 +32,32 @@ steps() {
   ceph tell 'mon.*' injectargs -- --mon-allow-pool-delete --no-mon-debug-deprecated-as-obsolete
   drop kept
 }
-check 'TEST_no_pool_delete test_mon_deprecated_commands'
+check 'daemon: pool deletion and deprecated commands'
 
 steps() {
   ceph tell mon.b sessions
-  soon shows "DBG.*cmd='sessions'" log last 500 debug audit
+  soon shows "\\[DBG\\] [^[:cntrl:]]*cmd='sessions' args=\\[\\]: dispatch" log last 500 debug audit
   ceph osd out 0
   ceph osd in 0
   soon grep 'client.admin marked osd.0 out, while it was still marked up' a.cluster.log
 }
-check 'test_mon_tell TEST_cluster_log'
+check 'daemon: audit and cluster log'
 
 steps() { shows 'config diff get.*sync_force' tell mon.a help; }
-check test_mon_tell_help_command
+check 'daemon: tell help'
 
 steps() {
-  shows mon_status ping mon.c
   fails ceph ping mon.nobody
-  ceph daemon mon.c quorum exit
-  soon shows MON_DOWN health detail
-  ceph daemon mon.c quorum enter
-  soon shows 'quorum a,b,c' -s
+  for id in a c; do # The leader and a peon.
+    shows mon_status ping "mon.$id"
+    ceph daemon "mon.$id" quorum exit
+    lacks "\"quorum_names\":\\[[^]]*\"$id\"" quorum_status -f json # The first reply, without a retry.
+    soon shows MON_DOWN health detail
+    ceph daemon "mon.$id" quorum enter
+    soon shows 'quorum a,b,c' -s
+  done
 }
-check 'test_mon_ping test_ping_py'
+check 'daemon: ping and quorum exit'
 
 steps() {
   ceph mon feature set kraken --yes-i-really-mean-it
@@ -64,7 +70,7 @@ steps() {
   ceph mon rm disallowed_leader a
   ceph mon set election_strategy classic
 }
-check test_mon_mon
+check 'mon: election strategies'
 
 steps() {
   shows 'required: \[kraken,luminous' mon feature ls
@@ -72,18 +78,20 @@ steps() {
   shows '"weight":7' mon dump -f json
   ceph mon set-weight b 0
 }
-check 'TEST_mon_features test_mon_priority_and_weight'
+check 'mon: features and weights'
 
 steps() {
   shows '<stats><stats><total_bytes>' df -f xml
   soon shows '<df><nodes><item><id>0' osd df -f xml
   shows '"osdmap".*"crushmap".*"num_pg_by_state"' report
+  shows '"cluster_fingerprint".*"commit".*"osdmap_clean_epochs".*"osd_sum_by_class".*"paxos"' report
+  shows '"device_ids".*"device_paths".*"devices"' mon metadata a
   shows '"mon"' node ls
   shows 'OSD +HOST +NETWORK' osd numa-status
   soon shows '^[1-9]' osd last-stat-seq 0
   lacks 'osd\.1' osd df tree osd.0
 }
-check 'test_mon_misc TEST_osd_df'
+check 'mon: xml output and report'
 
 steps() {
   for daemon in osd.0 mds.m mgr; do soon shows 'config show' tell "$daemon" help; done
@@ -95,8 +103,7 @@ steps() {
   ceph tell mds.m session ls
   refused 2 device info none
 }
-check "test_osd_tell_help_command test_mds_tell_help_command test_mgr_tell test_osd_bench test_osd_compact test_admin_heap_profiler \
-test_osd_negative_filestore_merge_threshold test_mds_tell test_mgr_devices"
+check 'daemon: tell osd, mds and mgr'
 
 steps() {
   ceph config set osd osd_max_backfills 2
@@ -107,11 +114,14 @@ steps() {
   refused 22 config set osd osd_max_backfills many
   ceph config reset "$version"
   shows '^2$' config get osd.1 osd_max_backfills
+  ceph config set osd.2 debug_asok 4
+  shows 'debug_asok +4/4' config dump
+  ceph config rm osd.2 debug_asok
   shows 'Maximum: 10' config help osd_pool_default_size
   soon shows 'Balancer mode' config help mgr/balancer/mode
   shows mgr/balancer/mode config ls
 }
-check 'test_config_sh TEST_config_history'
+check 'config: set, history and help'
 
 steps() {
   ceph osd set noin
@@ -121,7 +131,7 @@ steps() {
   ceph osd unset noin
   soon lacks OSDMAP_FLAGS health
 }
-check TEST_mute
+check 'health: mute'
 
 steps() {
   now=$(date -u +%FT%T.000000Z)
@@ -131,4 +141,12 @@ steps() {
   ceph crash archive-all
   lacks osd.0 crash ls-new
 }
-check TEST_crash
+check 'mgr: crash'
+
+steps() {
+  ceph config set 'osd.0 ' osd_max_scrubs 4
+  shows '^4$' config get osd.0 osd_max_scrubs
+  ceph config rm 'osd.0 ' osd_max_scrubs
+  lacks osd_max_scrubs config dump
+}
+check 'config: blanks around a target' 'Ceph 16.2 keeps them, 20.2 does not'

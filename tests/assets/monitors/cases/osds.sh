@@ -11,7 +11,7 @@ steps() {
   shows pauserd,pausewr osd dump
   ceph osd unpause
 }
-check 'test_mon_osd_info test_mon_osd_rest test_mon_osd_misc'
+check 'osd: info and invalid arguments'
 
 steps() {
   ceph osd add-noout default
@@ -19,9 +19,10 @@ steps() {
   soon shows 'osd.2 has flags nodown,noin.*default has flags noout' health detail
   ceph osd unset-group noin,nodown all
   ceph osd rm-noout default
+  refused 22 osd rm-noup 1234567
   soon lacks OSD_FLAGS health detail
 }
-check test_mon_osd_flags
+check 'osd: group flags'
 
 steps() {
   uuid=$(< /proc/sys/kernel/random/uuid)
@@ -29,6 +30,9 @@ steps() {
   refused 22 osd create "$uuid" 0
   shows '^3$' osd new "$uuid" -i first
   shows '^3$' osd create "$uuid"
+  shows '^3$' osd create "$uuid" 3
+  refused 17 osd create "$uuid" 0
+  refused 17 osd create "$uuid" 7
   refused 17 osd new "$uuid" -i second
   ceph osd destroy 3 --yes-i-really-mean-it
   refused 2 auth get osd.3
@@ -36,7 +40,7 @@ steps() {
   ceph osd purge-new 3 --yes-i-really-mean-it
   lacks 3 osd ls
 }
-check 'test_mon_osd_create_destroy test_osd_sh'
+check 'osd: create, destroy and purge'
 
 steps() {
   ceph osd set-nearfull-ratio 0.93
@@ -50,7 +54,7 @@ steps() {
   soon lacks "$since" pg 2.0 query
   refused 1 osd force-create-pg 2.0
 }
-check test_mon_pg
+check 'pg: ratios and repeer'
 
 steps() {
   soon shows hostname mds metadata 0
@@ -75,4 +79,13 @@ steps() {
   lacks away fs get second -f json
   ceph fs rm second --yes-i-really-mean-it
 }
-check 'test_mon_mds test_mon_mds_metadata'
+check 'fs: pools, features and mirroring'
+
+steps() {
+  ceph fs set cephfs max_mds 2
+  ceph fs set cephfs down false
+  kept=$(ceph fs get cephfs -f json)
+  ceph fs set cephfs max_mds 1
+  [[ $kept == *'"max_mds":2,'* ]]
+}
+check 'fs: down false on a file system that is up' 'Ceph 16.2 resets max_mds, 20.2 does not'

@@ -7,6 +7,7 @@ steps() {
   refused 34 osd pool create huge 4096
   ceph osd pool rename one two
   refused 1 osd pool rm two
+  refused 22 osd pool application enable two ''
   ceph osd pool application enable two rgw
   refused 1 osd pool application enable two rbd
   ceph osd pool application set two rgw zone north
@@ -14,7 +15,7 @@ steps() {
   coded coded
   refused 22 osd pool set coded allow_ec_overwrites true # Not on BlueStore.
 }
-check 'test_mon_osd_pool TEST_pool_create test_pool_ops_sh test_mon_pool_application'
+check 'pool: create, rename and applications'
 
 steps() {
   pools one
@@ -33,7 +34,7 @@ steps() {
   soon shows 'Some pool\(s\) have the noscrub flag' -s
   shows 'Pool one has noscrub flag' report
 }
-check 'test_mon_osd_pool_set TEST_osd_pool_get_set test_per_pool_scrub_status'
+check 'pool: set and get'
 
 steps() {
   for wrong in k=1 crush-failure-domain=nosuch ruleset-failure-domain=host; do refused 22 osd erasure-code-profile set bad "$wrong"; done
@@ -44,7 +45,7 @@ steps() {
   shows '^size: 3$' osd pool get layered size
   refused 16 osd erasure-code-profile rm layered
 }
-check 'test_mon_osd_erasure_code TEST_ec_profile TEST_pool_lrc'
+check 'pool: erasure code profiles'
 
 steps() {
   pools small
@@ -53,11 +54,12 @@ steps() {
   head -c 16K /dev/zero | rados -p small put first -
   soon shows '"name":"small"[^}]*"stored":16384[^}]*"objects":1,' df -f json
   soon shows full_quota osd dump
+  shows '\[WRN\] POOL_FULL' health detail
   fails timeout 3 rados -p small put second ceph.conf
   ceph osd pool set-quota small max_bytes 0
   timeout 120 rados -p small put second ceph.conf
 }
-check 'test_mon_osd_pool_quota test_pool_quota_sh test_mon_cephdf_commands TEST_pool_df'
+check 'pool: quota'
 
 steps() {
   pools once
@@ -66,7 +68,7 @@ steps() {
   rbd --rbd_validate_pool=false create -s 8 once/image
   fails rbd snap create once/image@one
 }
-check test_rbd_snaps_ops_sh
+check 'pool: snapshot modes'
 
 steps() {
   pools breathing
@@ -78,4 +80,4 @@ steps() {
   done
   rados -p breathing get object - | cmp - ceph.conf
 }
-check 'TEST_pg_splitting TEST_pg_merging'
+check 'pool: PG split and merge'

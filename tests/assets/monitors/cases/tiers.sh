@@ -26,7 +26,7 @@ steps() {
   tier rm slow fast
   shows incomplete_clones osd pool ls detail
 }
-check 'test_tiering_1 test_tiering_2 test_tiering_3 test_tiering_4 test_tiering_6 test_tiering_9'
+check 'tier: add and remove'
 
 steps() {
   pools slow fast
@@ -41,7 +41,7 @@ steps() {
   tier rm-overlay slow
   tier rm slow fast
 }
-check 'test_tiering_5 test_tiering_7 test_mon_osd_tiered_pool_set'
+check 'tier: settings'
 
 steps() {
   pools slow fast
@@ -59,4 +59,4 @@ steps() {
   says after rados -p slow get object -
   says before rados -p slow -s early get object -
 }
-check 'test_tiering_agent test_tiering_8'
+check 'tier: flush and evict'
