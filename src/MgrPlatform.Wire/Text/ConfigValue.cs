@@ -25,7 +25,7 @@ public static class ConfigValue
                 : "value is not a list of addresses such as [v2:10.0.0.1:3300/0,v1:10.0.0.1:6789/0]",
             "float" => Real(option, text, ref value),
             "bool" => Truth(text, ref value),
-            ConfigOption.DebugType => DebugLevel(text),
+            ConfigOption.DebugType => DebugLevel(text, ref value),
             "uuid" => Guid.TryParse(text, out _) ? "" : "invalid uuid",
             _ => option.Choices.Count == 0 || option.Choices.Contains(text) ? ""
                 : $"'{text}' is not one of the permitted values: {string.Join(", ", option.Choices)}",
@@ -174,9 +174,10 @@ public static class ConfigValue
         return flag is not null ? "" : $"Expected option value to be integer, got '{text}'";
     }
 
-    private static string DebugLevel(string text)
+    private static string DebugLevel(string text, ref string value)
     {
         var levels = text.Split('/');
+        value = levels.Length == 1 ? $"{text.Trim()}/{text.Trim()}" : text; // One number sets the level of the log and of the memory.
         return !int.TryParse(levels[0], NumberStyles.Integer, CultureInfo.InvariantCulture, out var first)
             ? "value must take the form N or N/M, where N and M are integers"
             : first is < 0 or > 99 || (levels.Length > 1 && int.TryParse(levels[1], out var second) && second is < 0 or > 99) ? WrongLevel
