@@ -31,6 +31,9 @@ public sealed class RestTests
         var modules = await GetAsync(client, "/api/v2/command/module/ls");
         Assert.Contains(modules.GetProperty("output").EnumerateArray(), module => module.GetProperty("name").GetString() == "rest");
 
+        await AssertManagerCommandsWorkAsync(cluster, address);
+        await AssertOnlyAdministratorsGrantAccessAsync(cluster, client);
+
         await cluster.AskAsync("module reload rest");
         osds = await Eventually.SeeAsync(() => GetAsync(client, "/api/v2/cluster/osd"), answer => answer.ValueKind == JsonValueKind.Array,
             "the reloaded module answers on the same port", TestContext.Current.CancellationToken);
@@ -56,6 +59,35 @@ public sealed class RestTests
         await Assert.ThrowsAsync<HttpRequestException>(() => client.GetAsync("/api/v2", TestContext.Current.CancellationToken));
     }
 
+    private static async Task AssertManagerCommandsWorkAsync(TestCluster cluster, Uri address)
+    {
+        var key = (await cluster.AskAsync("auth_key_create guest --read-only")).Trim();
+        using var guest = await ClientAsync(cluster, address, key, "guest");
+
+        // 'webhook ls' is not on the allow list: it passes because the manager reports that its module has a manifest.
+        foreach (var prefix in (string[])["pg stat", "service dump", "webhook ls"])
+        {
+            var result = await GetAsync(guest, $"/api/v2/cluster/command?prefix={prefix}");
+            Assert.NotEqual(JsonValueKind.Null, result.GetProperty("output").ValueKind);
+        }
+    }
+
+    private static async Task AssertOnlyAdministratorsGrantAccessAsync(TestCluster cluster, HttpClient fullKey)
+    {
+        var keyring = Path.Combine(cluster.Folder, "writer.keyring");
+        var created = await cluster.MgrpCephAsync(
+            "auth", "get-or-create", "client.writer", "mon", "allow r", "mgr", "allow rw", "-o", keyring);
+        Assert.Equal(0, created.ExitCode);
+
+        var refused = await cluster.MgrpCephAsync("-n", "client.writer", "-k", keyring, "auth_key_create", "stolen");
+        using var own = await fullKey.PostAsync(
+            "/api/v2/command/auth_key_create?key_name=bob", null, TestContext.Current.CancellationToken);
+
+        Assert.Equal(13, refused.ExitCode);
+        Assert.Equal(HttpStatusCode.OK, own.StatusCode);
+        Assert.Equal(["ada", "bob", "guest"], (await cluster.JsonAsync("auth_key_list")).AsObject().Select(key => key.Key));
+    }
+
     private static async Task<Uri> MoveToFreePortAsync(TestCluster cluster)
     {
         using var probe = new TcpListener(IPAddress.Loopback, 0);
@@ -67,7 +99,7 @@ public sealed class RestTests
         return new Uri((await cluster.JsonAsync("mgr services"))["rest"]!.ToString());
     }
 
-    private static async Task<HttpClient> ClientAsync(TestCluster cluster, Uri address, string key)
+    private static async Task<HttpClient> ClientAsync(TestCluster cluster, Uri address, string key, string name = "ada")
     {
         // Nobody has signed the certificate that was generated: the client trusts just the one in the module's store.
         var trusted = X509Certificate2.CreateFromPem(await cluster.AskAsync("config-key get mgr/rest/crt"));
@@ -81,7 +113,7 @@ public sealed class RestTests
         {
             BaseAddress = address,
         };
-        client.DefaultRequestHeaders.Add("Authorization", $"Bearer ada:{key}");
+        client.DefaultRequestHeaders.Add("Authorization", $"Bearer {name}:{key}");
         return client;
     }
 
