@@ -68,7 +68,7 @@ public sealed class PrometheusModule : MgrModule
 
     [ModuleCommand("healthcheck history ls", Permission = "r", Description = "List the history of health checks")]
     public object ListHistory(CommandContext context) =>
-        context.Format is "json" or "json-pretty" or "yaml" ? JsonNode.Parse(History.ToJson())! : History.ToTable();
+        context.Format is "json" or "json-pretty" or "yaml" ? JsonNode.Parse(History.ToJson())! : CommandReply.Success(History.ToTable());
 
     [ModuleCommand("healthcheck history clear", Description = "Clear the history of health checks")]
     public async Task<string> ClearHistoryAsync(CancellationToken cancellationToken)

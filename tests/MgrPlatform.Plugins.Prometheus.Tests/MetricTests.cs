@@ -123,6 +123,23 @@ public sealed class MetricTests
                 .Select(static check => (check.Severity, check.Count, check.Active)));
     }
 
+    [Fact]
+    public async Task The_history_is_listed_as_a_table_or_as_JSON()
+    {
+        const string Stored = """{"A":{"name":"A","severity":"HEALTH_WARN","first_seen":0,"last_seen":60,"count":2,"active":false}}""";
+        await using var exporter = await ExporterFixture.StartAsync(static setup => setup.Store["health_history"] = Stored);
+
+        Assert.Equal(
+            """
+            Healthcheck Name          First Seen (UTC)      Last seen (UTC)       Count  Active
+            A                         1970/01/01 00:00:00   1970/01/01 00:01:00       2    No
+            1 health check(s) listed
+
+            """,
+            (await exporter.Host.CommandAsync("healthcheck history ls")).Output);
+        Assert.Equal(Stored, (await exporter.Host.CommandAsync("healthcheck history ls", format: "json")).Output);
+    }
+
     [Theory]
     [InlineData("rbd", "", true)]
     [InlineData("rbd\r\n", "inner", true)]
