@@ -49,7 +49,7 @@ internal static class ByteBinding
         "utf8" or "utf-8" => Encoding.UTF8,
         "latin1" or "binary" or "ascii" => Encoding.Latin1,
         "utf16le" or "utf-16le" or "ucs2" => Encoding.Unicode,
-        _ => throw new FormatException($"there is no encoding '{name}'"),
+        _ => throw new FormatException($"unknown encoding '{name}'"),
     };
 
     private static void Fill(Span<byte> bytes, ReadOnlySpan<byte> pattern)

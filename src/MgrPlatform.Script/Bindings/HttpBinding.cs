@@ -5,26 +5,22 @@ using Jint.Runtime.Interop;
 
 namespace MgrPlatform.Script.Bindings;
 
-/// <summary>URLs, and HTTP as a client. As in Node there is no proxy, no cookie and no time limit but the script's.</summary>
+/// <summary>URLs, and HTTP as a client. As in Node there are no cookies, no proxy from the environment and no default timeout.</summary>
 internal static class HttpBinding
 {
-    private static readonly Lazy<HttpMessageInvoker> Direct = new(static () => Client(follows: false));
-    private static readonly Lazy<HttpMessageInvoker> Following = new(static () => Client(follows: true));
-
     public static void AddTo(NativeModule native)
     {
         native.Function("parseUrl", args => Parse(args[0].ToString(), args.At(1)) is { } url
             ? native.List(
-                url.Scheme, url.UserInfo, url.Host, url.IsDefaultPort ? "" : $"{url.Port}", url.AbsolutePath, url.Query, url.Fragment)
+                url.Scheme, url.UserInfo, HostOf(url), url.IsDefaultPort ? "" : $"{url.Port}", url.AbsolutePath, url.Query, url.Fragment)
             : JsValue.Null);
-        native.Function("request", args =>
-            Send(native, Describe(args), (args[4].AsBoolean() ? Following : Direct).Value, args[5], args[6]));
+        native.Function("request", args => Send(native, Describe(args), HttpClients.For(Route(args[4])), args[5], args[6]));
     }
 
-    private static HttpMessageInvoker Client(bool follows) => new(new SocketsHttpHandler
-    {
-        AllowAutoRedirect = follows, UseCookies = false, UseProxy = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5),
-    });
+    private static HttpRoute Route(JsValue options) =>
+        new(options.Get("follows").AsBoolean(), options.Get("proxy").AsString(), options.Get("ca").AsString());
+
+    private static string HostOf(Uri url) => url.HostNameType == UriHostNameType.IPv6 ? url.Host : url.IdnHost;
 
     // To .NET a path alone is a URL.
     private static Uri? Parse(string text, JsValue against) => against.IsUndefined()
@@ -42,7 +38,7 @@ internal static class HttpBinding
         {
             if (header[1].AsSpan().ContainsAny('\r', '\n', '\0'))
             {
-                throw new FormatException($"the header {header[0]} holds a line end");
+                throw new FormatException($"the header {header[0]} contains a line break");
             }
 
             if (!request.Headers.TryAddWithoutValidation(header[0], header[1]))
@@ -65,16 +61,29 @@ internal static class HttpBinding
         {
             abort.Cancel();
             abort.Dispose();
+            client.Dispose();
             return JsValue.Undefined;
         });
 
         async Task<Stream> OpenAsync()
         {
-            var response = await client.SendAsync(request, token);
+            var response = await SendAsync(client, request, token);
             var headers = response.Headers.NonValidated.Concat(response.Content.Headers.NonValidated)
                 .SelectMany(static header => new JsValue[] { header.Key, header.Value.ToString() }).ToList();
             native.Run.Loop.Post(() => head.Call((int)response.StatusCode, response.ReasonPhrase ?? "", native.List(headers)));
             return await response.Content.ReadAsStreamAsync(token);
+        }
+    }
+
+    private static async Task<HttpResponseMessage> SendAsync(HttpMessageInvoker client, HttpRequestMessage request, CancellationToken token)
+    {
+        try
+        {
+            return await client.SendAsync(request, token);
+        }
+        catch (HttpRequestException error) when (error is { HttpRequestError: HttpRequestError.ProxyTunnelError, StatusCode: { } status })
+        {
+            throw new HttpRequestException($"CONNECT was refused with status {(int)status}");
         }
     }
 }

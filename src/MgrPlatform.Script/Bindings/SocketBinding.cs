@@ -63,7 +63,7 @@ internal sealed class SocketBinding(ScriptRun run, Socket socket, Task connectin
     {
         if (Interlocked.Read(ref _waiting) > MostWaiting)
         {
-            throw new IOException($"more than {MostWaiting >> 20} MiB wait to be sent");
+            throw new IOException($"more than {MostWaiting >> 20} MiB are queued on this socket; wait for earlier writes to finish");
         }
 
         Interlocked.Add(ref _waiting, bytes?.Length ?? 0);

@@ -12,7 +12,7 @@ class ClientRequest extends Incoming {
   #headers = new Map();
   #body = [];
 
-  /** @param {URL} url @param {import('node:http').RequestOptions & {follows?: boolean}} options */
+  /** @param {URL} url @param {import('node:https').RequestOptions & {follows?: boolean, proxy?: string}} options */
   constructor(url, options) {
     super();
     [this.#url, this.#options] = [url, options];
@@ -51,9 +51,10 @@ class ClientRequest extends Incoming {
       response = Object.assign(new Incoming(), { statusCode, statusMessage, headers }).once('close', () => this.destroy());
       this.emit('response', response.on('error', () => {}));
     };
-    const { method = 'GET', follows = false } = this.#options;
+    const { method = 'GET', follows = false, proxy = '', ca = [] } = this.#options;
+    const route = { follows, proxy: String(proxy), ca: [ca].flat().map(String).join('\n') };
     const abort = native.request(
-      method, this.#url.href, [...this.#headers].flat(), Buffer.concat(this.#body), follows, head,
+      method, this.#url.href, [...this.#headers].flat(), Buffer.concat(this.#body), route, head,
       (error, bytes) => (response ?? this).take(error, bytes));
     this.once('close', () => {
       abort();
@@ -68,7 +69,7 @@ function clientOf(usual) {
     const answered = typeof args.at(-1) === 'function' ? args.pop() : () => {};
     const hasUrl = typeof args[0] === 'string' || args[0] instanceof URL;
     const options = args[hasUrl ? 1 : 0] ?? {};
-    const lacking = ['ca', 'cert', 'pfx', 'socketPath', 'checkServerIdentity'].find((name) => options[name] !== undefined);
+    const lacking = ['cert', 'pfx', 'socketPath', 'checkServerIdentity'].find((name) => options[name] !== undefined);
     if (lacking) {
       throw new Error(`the option ${lacking} needs Node.js, and this module runs on Jint`);
     }

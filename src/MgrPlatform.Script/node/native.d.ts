@@ -32,7 +32,7 @@ export function parseUrl(text: string, base?: string): string[] | null;
 export function connect(host: string, port: number, connected: () => void, data: Done<ArrayBuffer | null>): {
   write(bytes: ArrayBufferView | string, done?: () => void): void; waiting(): number; end(done: () => void): void; close(): void;
 };
-/** Gives the function that aborts it. Headers are names and values in turn. */
+/** Gives the function that aborts it. Headers are names and values in turn. `proxy` (a URL) and `ca` (PEM) may be empty. */
 export function request(
-  method: string, url: string, headers: string[], body: ArrayBufferView, follows: boolean,
+  method: string, url: string, headers: string[], body: ArrayBufferView, route: { follows: boolean; proxy: string; ca: string },
   head: (status: number, text: string, headers: string[]) => void, data: Done<ArrayBuffer | null>): () => void;

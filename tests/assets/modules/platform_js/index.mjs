@@ -31,6 +31,7 @@ const probes = {
     url.searchParams.set('x', 'ä =');
     return [url, url.origin, url.password, [...url.searchParams], fileURLToPath(pathToFileURL('/a b/#%41ä'))];
   },
+  punycode: () => new URL('http://bücher.example/').href,
   format: () => util.format('%s %d %j %%', 'a', '2', { b: 1 }, [1, 'x', null], { 'a b': new Map([[1, 2n]]) }),
   clone: () => util.inspect(structuredClone({ at: new Date(0), set: new Set([[1]]) })),
   crypto: () => [crypto.createHmac('sha256', 'k').update('a').update(Buffer.from('b')).digest('hex'), crypto.randomUUID()[14]],
