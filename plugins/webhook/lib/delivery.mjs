@@ -15,34 +15,52 @@ export class Delivery {
   #queue = [];
   #wake = () => {};
   #failures = 0;
+  #onSettled = () => {};
 
   sent = 0;
   dropped = 0;
   lastSuccess = null;
   /** `{at, message}` of the last failure, null when the last attempt worked. */
   lastError = null;
+  /** The status and the start of the body of the last response. */
+  lastResponse = null;
 
   /**
-   * @param send posts a batch of events: gives `{status, message, retryAfter}`, or rejects.
+   * @param send posts a batch of events: returns `{status, message, body, retryAfter}`, or rejects.
    * @param settings a function: `{queueLength, retryForMs, isOneByOne}` as they are now.
    * @param delivered is called with the events that the receiver has taken.
+   * @param expired is called with events that were dropped because they were too old or the queue was full.
+   * @param refused is called with events that were dropped because a retry would not help.
    */
-  constructor({ clock, send, settings, delivered = async () => {} }) {
+  constructor({ clock, send, settings, delivered = () => {}, expired = () => {}, refused = () => {} }) {
     this.#clock = clock;
     this.#send = send;
     this.#settings = settings;
     this.delivered = delivered;
+    this.expired = expired;
+    this.refused = refused;
   }
 
   get queued() {
     return this.#queue.length;
   }
 
+  has(condition) {
+    return this.#queue.some(condition);
+  }
+
+  /** Resolves when the queue is empty or the receiver is failing. For one caller at a time. */
+  async settled() {
+    if (this.#queue.length > 0 && this.#failures === 0) {
+      await new Promise((resolve) => { this.#onSettled = resolve; });
+    }
+  }
+
   enqueue(events) {
     this.#queue.push(...events);
     const excess = this.#queue.length - this.#settings().queueLength;
     if (excess > 0) {
-      this.#queue.splice(0, excess);
+      this.expired(this.#queue.splice(0, excess));
       this.dropped += excess;
     }
     this.#wake();
@@ -57,6 +75,9 @@ export class Delivery {
         continue;
       }
       const pause = await this.#attempt(signal);
+      if (pause > 0 || this.#queue.length === 0) {
+        this.#onSettled();
+      }
       if (pause > 0 && !signal.aborted) {
         await this.#clock.sleep(pause, signal).catch(() => {});
       }
@@ -75,22 +96,23 @@ export class Delivery {
       answer = await this.#send(batch, signal);
     } catch (error) {
       if (error instanceof TemplateError) {
-        return this.#drop(batch, `${error.message}: dropped`);
+        return this.#drop(batch, `${error.message} (dropped)`);
       }
       return signal.aborted ? 0 : this.#failed(reasonOf(error), this.#backoff());
     }
+    this.lastResponse = describeResponse(answer);
     if (answer.status >= 200 && answer.status < 300) {
       this.#remove(batch);
       this.#failures = 0;
       this.sent += batch.length;
       this.lastSuccess = this.#clock.now();
       this.lastError = null;
-      await this.delivered(batch);
+      this.delivered(batch);
       return 0;
     }
-    const reason = `${answer.status} ${answer.message}`.trim();
+    const reason = this.lastResponse;
     if (!isRetried(answer.status)) {
-      return this.#drop(batch, `${reason}: dropped, for the receiver would refuse it again`);
+      return this.#drop(batch, `${reason} (dropped, not retried)`);
     }
     return this.#failed(reason, Math.max(this.#backoff(), retryAfterMs(answer.retryAfter, this.#clock.now())));
   }
@@ -100,6 +122,7 @@ export class Delivery {
     this.dropped += batch.length;
     this.#failed(message, 0);
     this.#failures = 0;
+    this.refused(batch);
     return 0;
   }
 
@@ -119,6 +142,7 @@ export class Delivery {
     const oldest = this.#clock.now() - this.#settings().retryForMs;
     const fresh = this.#queue.filter((event) => event.at >= oldest);
     this.dropped += this.#queue.length - fresh.length;
+    this.expired(this.#queue.filter((event) => event.at < oldest));
     this.#queue = fresh;
   }
 
@@ -137,9 +161,15 @@ export function retryAfterMs(header, now) {
   if (header === undefined) {
     return 0;
   }
-  const ms = /^\d+$/.test(header) ? Number(header) * 1000 : Date.parse(header) - now;
+  if (/^\d+(\.\d+)?$/.test(header)) {
+    return Number(header) * 1000;
+  }
+  // Date.parse accepts much that is not an HTTP date, and each engine something else.
+  const ms = /^[A-Z][a-z]+, .+ GMT$/.test(header) ? Date.parse(header) - now : 0;
   return Number.isFinite(ms) && ms > 0 ? ms : 0;
 }
+
+export const describeResponse = ({ status, message = '', body }) => `${status} ${message}`.trim() + (body ? `: ${body}` : '');
 
 /** What went wrong, for an operator: never with the URL, which may hold a password. */
 export const reasonOf = (error) => (error.message || error.code || String(error));

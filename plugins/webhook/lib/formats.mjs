@@ -1,14 +1,18 @@
+import { createHash } from 'node:crypto';
+
 const MAX_DETAIL_LINES = 50;
 const LOG_ALERT_MS = 5 * 60_000;
 const TEST_ALERT_MS = 60_000;
 
 /** An event of the cluster log. */
 export function logEvent(entry, level, at) {
-  return { type: 'clog', level, at, channel: entry.channel, daemon: entry.name, message: entry.message, stamp: entry.stamp };
+  const { channel, name: daemon, message, stamp, seq } = entry;
+  const id = createHash('sha256').update(JSON.stringify([daemon, stamp, seq, message])).digest('hex').slice(0, 16);
+  return { type: 'clog', level, at, channel, daemon, message, stamp, incident: `clog/${id}` };
 }
 
 /** An event that only says that the way to the receiver works. */
-export const testEvent = (at) => ({ type: 'test', level: 'info', at, message: 'A test of the Ceph webhook. Nothing is wrong.' });
+export const testEvent = (at) => ({ type: 'test', level: 'info', at, incident: 'test', message: 'A test of the Ceph webhook. Nothing is wrong.' });
 
 /** @returns the body to post for these events. */
 export function format(kind, events, { fsid, now, resendMs }) {

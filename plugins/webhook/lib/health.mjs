@@ -1,5 +1,15 @@
 import { isAtLeast, levelOfSeverity } from './levels.mjs';
 
+export const MONITORS_UNREACHABLE = 'MGR_MONITORS_UNREACHABLE';
+
+// Monitors log each change of a check, and the overall status at intervals. "Health detail" continues over several entries.
+const HEALTH_LINES = [
+  /^Health check (failed|update|cleared): /, /^(overall|Health detail:) HEALTH_/, /^(\(MUTED[^)]*\) )?\[(WRN|ERR)\] \w+: /, /^ {4}\S/,
+];
+
+/** Whether a cluster log entry only repeats what the health document reports. */
+export const isHealthLogEntry = ({ name, message }) => /^mon\./.test(name) && HEALTH_LINES.some((line) => line.test(message));
+
 /** The checks that are firing in the document `health`, by code; null when the document holds none yet. Muted checks do not fire. */
 export function firingChecks(document) {
   let health;

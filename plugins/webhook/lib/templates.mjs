@@ -14,7 +14,8 @@ export const isTemplated = ({ kind, template }) => template !== undefined || TEM
 
 /**
  * The body for one event.
- * @param {{kind: string, secret: string, template?: string}} target @param {object} happened @param {import('mgrp').Mgr} mgr
+ * @param {{kind: string, secret: string, template?: string}} target @param {{incident?: string}} happened
+ * @param {import('mgrp').Mgr} mgr
  */
 export async function render({ kind, secret, template }, happened, mgr) {
   const [event] = plain([happened], mgr.fsid, 0).events;
@@ -22,14 +23,15 @@ export async function render({ kind, secret, template }, happened, mgr) {
   const text = template ?? readFileSync(new URL(`../templates/${kind}.sbn`, import.meta.url), 'utf8');
 
   // Only our own templates get the secret: an error of another one could show it.
-  const values = { cluster: mgr.fsid, event, title, secret: template === undefined ? secret : undefined };
+  const incident = happened.incident ?? event.code;
+  const values = { cluster: mgr.fsid, event, title, incident, secret: template === undefined ? secret : undefined };
   const body = await mgr.renderTemplate(text, values).catch((error) => {
     throw error.errno === EINVAL ? new TemplateError(error.message) : error;
   });
   try {
     JSON.parse(body);
   } catch {
-    throw new TemplateError('the template gives no JSON: write a text as {{ title | object.to_json }}, without quotes around it');
+    throw new TemplateError('the template output is not valid JSON: insert text as {{ title | object.to_json }}, without quotes around it');
   }
   return body;
 }

@@ -1,14 +1,17 @@
 import { CommandError, defineModule } from 'mgrp';
-import { reasonOf } from './delivery.mjs';
+import { describeResponse, reasonOf } from './delivery.mjs';
 import { testEvent } from './formats.mjs';
 import { firingChecks } from './health.mjs';
 import { Receiver } from './receiver.mjs';
+import { parseCertificates, parseHeaders } from './settings.mjs';
+import { StateWriter } from './state-writer.mjs';
 import { table } from './table.mjs';
-import { makeTarget, shownUrl } from './target.mjs';
+import { makeTarget, shownUrl, storedTarget } from './target.mjs';
 import { render, savedText } from './templates.mjs';
 
 const TARGET = 'target/';
 const MAX_TARGETS = 32;
+const DRAIN_MS = 1500;
 
 const ADD = 'webhook add name=name,type=CephString name=url,type=CephString'
   + ' name=kind,type=CephChoices,strings=alertmanager|plain|slack|teams|pagerduty,req=false name=events,type=CephString,req=false'
@@ -18,9 +21,12 @@ const ADD = 'webhook add name=name,type=CephString name=url,type=CephString'
 export function webhook({ clock, post }) {
   const receivers = new Map();
   let serving = false;
+  let writer;
+  let standbys = new Set();
+  let lastUpdate = Promise.resolve();
 
   const open = (target, mgr) => {
-    const receiver = new Receiver(target, { mgr, clock, post });
+    const receiver = new Receiver(target, { mgr, clock, post, writer });
     receivers.set(target.name, receiver);
     if (serving) {
       receiver.start();
@@ -31,9 +37,21 @@ export function webhook({ clock, post }) {
   const find = (name) => {
     const receiver = receivers.get(name);
     if (receiver === undefined) {
-      throw new CommandError('ENOENT', `there is no webhook "${name}": see "webhook ls"`);
+      throw new CommandError('ENOENT', `webhook "${name}" does not exist: see "webhook ls"`);
     }
     return receiver;
+  };
+
+  // One at a time, so that two commands do not overwrite each other's setting in the store.
+  const update = (name, changes, mgr) => {
+    const done = lastUpdate.then(async () => {
+      const receiver = find(name);
+      const target = { ...receiver.target, ...changes };
+      await mgr.store.setJson(TARGET + name, target);
+      receiver.reconfigure(target);
+    });
+    lastUpdate = done.catch(() => {});
+    return done;
   };
 
   const look = async (mgr, some = receivers.values()) => {
@@ -45,26 +63,43 @@ export function webhook({ clock, post }) {
     }
   };
 
+  const hasNewStandby = async (mgr) => {
+    const before = standbys;
+    const map = await mgr.get('mgr_map').catch(() => null);
+    standbys = new Set((map?.standbys ?? []).map(({ gid }) => gid));
+    return [...standbys].some((gid) => !before.has(gid));
+  };
+
+  const drain = async (mgr) => {
+    const all = [...receivers.values()];
+
+    // A manager that finds the monitors again may learn that it was replaced, and its successor does not know of this alert.
+    await look(mgr, all.filter((receiver) => receiver.hasReportedLostMonitors)).catch(() => {});
+    await Promise.all(all.map((receiver) => receiver.delivery.settled()));
+    await writer.flush();
+  };
+
   return defineModule({
     options: {
-      resend_interval: { type: 'secs', default: 60, min: 1, desc: 'How often Alertmanager is told again of what still fires' },
-      change_interval: { type: 'secs', default: 60, min: 0, desc: 'How often a health check is told again when only its wording changes' },
-      retry_for: { type: 'secs', default: 3600, min: 1, desc: 'How long an event is kept for a receiver that does not answer' },
-      timeout: { type: 'secs', default: 10, min: 1, max: 300, desc: 'How long a receiver may take to answer' },
-      queue_length: { type: 'uint', default: 1000, min: 1, max: 100000, desc: 'How many events are kept for each receiver' },
+      resend_interval: { type: 'secs', default: 60, min: 1, desc: 'How often active alerts are sent to Alertmanager again' },
+      change_interval: { type: 'secs', default: 60, min: 0, desc: 'Shortest time between posts of a check whose text alone changes' },
+      retry_for: { type: 'secs', default: 3600, min: 1, desc: 'How long a failed post is retried' },
+      timeout: { type: 'secs', default: 10, min: 1, max: 300, desc: 'How long to wait for a response' },
+      queue_length: { type: 'uint', default: 1000, min: 1, max: 100000, desc: 'Maximum number of queued events per webhook' },
+      resolve_log_after: { type: 'secs', default: 3600, min: 1, desc: 'How long the PagerDuty incident of a log entry stays open' },
     },
 
     commands: {
       [ADD]: {
-        desc: 'Post health changes and cluster log entries to a URL; a secret for signatures is read with -i',
+        desc: 'Post health changes and cluster log entries to a URL; -i FILE gives a signing secret or the PagerDuty key',
         perm: 'rw',
         async handler(args, mgr, call) {
           const target = makeTarget(args, call.inbuf.toString('utf8').trim());
           if (receivers.has(target.name)) {
-            throw new CommandError('EEXIST', `there is a webhook "${target.name}" already: remove it first with "webhook rm ${target.name}"`);
+            throw new CommandError('EEXIST', `webhook "${target.name}" already exists: remove it first with "webhook rm ${target.name}"`);
           }
           if (receivers.size >= MAX_TARGETS) {
-            throw new CommandError('ENOSPC', `there are ${MAX_TARGETS} webhooks already: remove one first with "webhook rm"`);
+            throw new CommandError('ENOSPC', `the limit of ${MAX_TARGETS} webhooks is reached: remove one first with "webhook rm"`);
           }
           const receiver = open(target, mgr);
           try {
@@ -74,12 +109,13 @@ export function webhook({ clock, post }) {
             await receiver.stop();
             throw error;
           }
-          await look(mgr, [receiver]).catch((error) => mgr.log.warning('%s: what fires already is not told: %s', target.name, error.message));
+          await look(mgr, [receiver])
+            .catch((error) => mgr.log.warning('%s: cannot read the current health checks: %s', target.name, error.message));
           return `webhook ${target.name} added: try it with "webhook test ${target.name}"\n`;
         },
       },
       'webhook ls': {
-        desc: 'List the webhooks and how they are doing',
+        desc: 'List the webhooks with their delivery status',
         perm: 'r',
         handler(args, mgr, { format }) {
           const rows = [...receivers.values()].map(describe).sort((a, b) => (a.name < b.name ? -1 : 1));
@@ -87,7 +123,7 @@ export function webhook({ clock, post }) {
         },
       },
       'webhook rm name=name,type=CephString': {
-        desc: 'Stop posting to a URL',
+        desc: 'Remove a webhook',
         perm: 'rw',
         async handler({ name }, mgr) {
           const receiver = find(name);
@@ -98,37 +134,52 @@ export function webhook({ clock, post }) {
         },
       },
       'webhook template name=name,type=CephString': {
-        desc: 'Post each event through the Scriban template that is read with -i; without one, as the kind says again',
+        desc: 'Set the Scriban template of a webhook from -i FILE; without a file, restore the default format',
         perm: 'rw',
         async handler({ name }, mgr, { inbuf }) {
-          const receiver = find(name);
-          const target = { ...receiver.target, template: savedText(inbuf) || undefined };
+          const target = { ...find(name).target, template: savedText(inbuf) || undefined };
           const example = target.template && await render(target, testEvent(clock.now()), mgr).catch((error) => {
             throw new CommandError('EINVAL', error.message);
           });
-          await mgr.store.setJson(TARGET + name, target);
-          receiver.target = target;
-          return `webhook ${name} ${example ? `would post a test as\n${example}` : `posts as ${target.kind}`}\n`;
+          await update(name, { template: target.template }, mgr);
+          return `webhook ${name}: ${example ? `template set; a test would post\n${example}` : `uses the ${target.kind} format`}\n`;
         },
       },
-
+      'webhook headers name=name,type=CephString': {
+        desc: 'Set the custom HTTP headers of a webhook from -i FILE, one "Name: value" per line; without a file, remove them',
+        perm: 'rw',
+        async handler({ name }, mgr, { inbuf }) {
+          const headers = parseHeaders(savedText(inbuf));
+          await update(name, { headers }, mgr);
+          return `webhook ${name}: ${headers ? `headers set: ${Object.keys(headers).join(', ')}` : 'custom headers removed'}\n`;
+        },
+      },
+      'webhook ca name=name,type=CephString': {
+        desc: 'Set the CA certificates that a webhook trusts from -i FILE (PEM); without a file, trust the default CAs',
+        perm: 'rw',
+        async handler({ name }, mgr, { inbuf }) {
+          const ca = parseCertificates(savedText(inbuf));
+          await update(name, { ca }, mgr);
+          return `webhook ${name}: ${ca ? 'custom CA set' : 'trusts the default CAs'}\n`;
+        },
+      },
       'webhook test name=name,type=CephString': {
-        desc: 'Post a test now, and tell what the receiver answered',
+        desc: 'Post a test event now and print the response',
         perm: 'rw',
         async handler({ name }, mgr, { signal }) {
           const receiver = find(name);
           const began = clock.now();
           let answer;
           try {
-            answer = await receiver.send([testEvent(began)], signal);
+            answer = await receiver.test(signal);
           } catch (error) {
             throw new CommandError('EIO', `webhook ${name}: ${reasonOf(error)}`);
           }
-          const status = `${answer.status} ${answer.message}`.trim();
           if (answer.status < 200 || answer.status >= 300) {
-            throw new CommandError('EIO', `webhook ${name}: the receiver answered ${status}`);
+            throw new CommandError('EIO', `webhook ${name}: the receiver returned ${describeResponse(answer)}`);
           }
-          return `webhook ${name}: the receiver answered ${status} after ${clock.now() - began} ms\n`;
+          const status = describeResponse({ ...answer, body: '' });
+          return `webhook ${name}: the receiver returned ${status} after ${clock.now() - began} ms${answer.body && `: ${answer.body}`}\n`;
         },
       },
     },
@@ -143,11 +194,13 @@ export function webhook({ clock, post }) {
     },
 
     load(mgr) {
+      writer = new StateWriter(mgr);
       for (const key of mgr.store.keys(TARGET)) {
         try {
-          open(mgr.store.getJson(key), mgr);
-        } catch (error) {
-          mgr.log.error('what the store has as %s cannot be read, and is left alone: %s', key, error.message);
+          open(storedTarget(mgr.store.getJson(key)), mgr);
+        } catch {
+          // The parser's message quotes the stored text, which contains secrets.
+          mgr.log.error('the stored key %s is not a valid webhook and is ignored; add the webhook again', key);
         }
       }
     },
@@ -157,16 +210,30 @@ export function webhook({ clock, post }) {
       for (const receiver of receivers.values()) {
         receiver.start();
       }
+      const stored = [...receivers.values()];
+      await hasNewStandby(mgr);
       await look(mgr);
+      stored.forEach((receiver) => receiver.resolveLostMonitors());
       while (!signal.aborted) {
         await clock.sleep(mgr.options.resend_interval * 1000, signal).catch(() => {});
         for (const receiver of signal.aborted ? [] : receivers.values()) {
-          receiver.resend();
+          receiver.tick();
+        }
+        writer.flush();
+
+        // A manager that was cut off and replaced comes back as a standby, and can no longer resolve its own alert.
+        if (!signal.aborted && await hasNewStandby(mgr)) {
+          receivers.forEach((receiver) => receiver.resolveLostMonitors());
         }
       }
     },
 
-    async shutdown() {
+    async shutdown(mgr) {
+      if (serving) {
+        const done = new AbortController();
+        await Promise.race([drain(mgr), clock.sleep(DRAIN_MS, done.signal).catch(() => {})]);
+        done.abort();
+      }
       await Promise.all([...receivers.values()].map((receiver) => receiver.stop()));
     },
   });
@@ -175,13 +242,16 @@ export function webhook({ clock, post }) {
 function describe({ target, delivery }) {
   return {
     name: target.name,
-    url: shownUrl(target.url, target.kind),
+    url: shownUrl(target.url),
     kind: target.kind,
     events: target.events,
     min_level: target.minLevel,
     signed: target.secret !== '',
+    headers: Object.keys(target.headers ?? {}),
+    custom_ca: target.ca !== undefined,
     last_success: delivery.lastSuccess === null ? null : new Date(delivery.lastSuccess).toISOString(),
     last_error: delivery.lastError === null ? null : { at: new Date(delivery.lastError.at).toISOString(), message: delivery.lastError.message },
+    last_response: delivery.lastResponse,
     sent: delivery.sent,
     queued: delivery.queued,
     dropped: delivery.dropped,

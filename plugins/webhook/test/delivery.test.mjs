@@ -87,6 +87,8 @@ test('Retry-After is seconds or a date, and nonsense is nothing', () => {
   assert.equal(retryAfterMs('Sun, 22 Nov 2026 06:50:30 GMT', now), 30_000);
   assert.equal(retryAfterMs('Sun, 22 Nov 2026 06:49:30 GMT', now), 0);
   assert.equal(retryAfterMs('soon', now), 0);
+  assert.equal(retryAfterMs('1.5', now), 1500);
+  assert.equal(retryAfterMs('2030-01', now), 0); // Date.parse would accept it.
   assert.equal(retryAfterMs(undefined, now), 0);
 });
 
@@ -97,7 +99,7 @@ for (const status of [301, 400, 401, 404, 410]) {
     await clock.until(() => attempts.length === 1);
     await new Promise(setImmediate);
     assert.deepEqual([delivery.queued, delivery.dropped, clock.pauses], [0, 1, []]);
-    assert.match(delivery.lastError.message, new RegExp(`^${status} No: dropped`));
+    assert.match(delivery.lastError.message, new RegExp(`^${status} No \\(dropped`));
   });
 }
 

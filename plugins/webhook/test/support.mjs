@@ -5,6 +5,7 @@ import http from 'node:http';
 const { webhook } = await import('../lib/webhook.mjs');
 const { post } = await import('../lib/post.mjs');
 const { createTestHost } = await import('mgrp/testing');
+const { Mgr } = await import('../../../plugin-sdk/javascript/lib/mgr.js');
 
 const LIMIT_MS = 60_000;
 export const FSID = '00000000-0000-0000-0000-000000000000';
@@ -92,20 +93,23 @@ export class Receiver extends Changes {
       const chunks = [];
       request.on('data', (chunk) => chunks.push(chunk));
       request.on('end', () => {
-        const { status = 200, headers = {}, silent = false } = receiver.answers.shift() ?? {};
+        const { status = 200, headers = {}, silent = false, reply = '', endless = false } = receiver.answers.shift() ?? {};
         const body = Buffer.concat(chunks).toString('utf8');
         receiver.requests.push({ method: request.method, url: request.url, headers: request.headers, body, json: JSON.parse(body) });
-        if (!silent) {
-          response.writeHead(status, headers).end('{}');
+        if (endless) {
+          response.writeHead(status, headers).write(reply);
+        } else if (!silent) {
+          response.writeHead(status, headers).end(reply);
         }
         receiver.changed();
       });
     });
     await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
-    t.after(() => {
+    receiver.close = () => {
       server.closeAllConnections();
       server.close();
-    });
+    };
+    t.after(receiver.close);
     receiver.origin = `http://127.0.0.1:${server.address().port}`;
     return receiver;
   }
@@ -131,12 +135,17 @@ export const entry = (priority, message) => ({
   name: 'mon.a', rank: 'mon.0', addrs: { addrvec: [] }, stamp: '2026-11-22T06:50:15.662935+0000', seq: 181, channel: 'cluster', priority, message,
 });
 
-/** The module at work, with the given store. */
-export async function start(t, { clock = new ManualClock(), store = {}, options = {}, checks = {} } = {}) {
-  const host = await createTestHost(webhook({ clock, post }), { name: 'webhook', store, options, documents: { health: health(checks) } });
+// The test host has no Scriban, so a template yields its own input. WebhookTests.cs covers the real templates.
+Mgr.prototype.renderTemplate = async (template, values) => JSON.stringify(values);
+
+/** The module at work, with the given store and environment variables. */
+export async function start(t, { clock = new ManualClock(), store = {}, options = {}, checks = {}, env = {} } = {}) {
+  const definition = webhook({ clock, post: (target, body, settings) => post(target, body, { ...settings, env }) });
+  const host = await createTestHost(definition, { name: 'webhook', store, options, documents: { health: health(checks) } });
   host.clock = clock;
   host.add = (name, url, more = {}, inbuf = '') => host.command({ prefix: 'webhook add', name, url, ...more }, { inbuf });
   host.ls = async () => JSON.parse((await host.command({ prefix: 'webhook ls', format: 'json' })).stdout);
+  host.set = (what, name, inbuf = '') => host.command({ prefix: `webhook ${what}`, name }, { inbuf });
   host.healthIs = (now) => host.notify('health', { document: health(now) });
   host.logged = (priority, message) => host.notify('clog', { id: entry(priority, message) });
   await host.start();

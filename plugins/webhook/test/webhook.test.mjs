@@ -199,20 +199,22 @@ test('A test is posted at once, and its answer told', async (t) => {
   const host = await start(t);
   await host.add('am', receiver.origin);
   assert.deepEqual(await host.command({ prefix: 'webhook test', name: 'am' }),
-    { retval: 0, stdout: 'webhook am: the receiver answered 200 OK after 0 ms\n', stderr: '' });
+    { retval: 0, stdout: 'webhook am: the receiver returned 200 OK after 0 ms\n', stderr: '' });
   assert.equal(receiver.requests[0].json[0].labels.alertname, 'CephWebhookTest');
 
   receiver.answers.push({ status: 404 });
   assert.deepEqual(await host.command({ prefix: 'webhook test', name: 'am' }),
-    { retval: -5, stdout: '', stderr: 'webhook am: the receiver answered 404 Not Found' });
+    { retval: -5, stdout: '', stderr: 'webhook am: the receiver returned 404 Not Found' });
 });
 
 test('A test of a receiver that is not there says so', async (t) => {
+  const receiver = await Receiver.start(t);
   const host = await start(t);
-  await host.add('am', 'http://127.0.0.1:1');
+  await host.add('am', receiver.origin);
+  receiver.close();
   const answer = await host.command({ prefix: 'webhook test', name: 'am' });
   assert.equal(answer.retval, -5);
-  assert.match(answer.stderr, /^webhook am: connect ECONNREFUSED 127\.0\.0\.1:1$/);
+  assert.match(answer.stderr, /^webhook am: connect ECONNREFUSED 127\.0\.0\.1:\d+$/);
 });
 
 test('A receiver that does not answer is given up after the time that it has', async (t) => {
@@ -220,18 +222,18 @@ test('A receiver that does not answer is given up after the time that it has', a
   receiver.answers.push({ silent: true });
   const host = await start(t, { options: { timeout: '1' } });
   await host.add('am', receiver.origin);
-  assert.equal((await host.command({ prefix: 'webhook test', name: 'am' })).stderr, 'webhook am: no answer within 1 s');
+  assert.equal((await host.command({ prefix: 'webhook test', name: 'am' })).stderr, 'webhook am: no response within 1 s');
 });
 
 for (const [title, url, more, sentence] of [
-  ['another scheme', 'ftp://x/', {}, /http or https URL, and this one starts with "ftp:"/],
-  ['a file', 'file:///etc/passwd', {}, /starts with "file:"/],
-  ['no URL', 'ops', {}, /no URL: use one like https:/],
-  ['an unknown kind', 'http://x/', { kind: 'pigeon' }, /use alertmanager or plain/],
+  ['another scheme', 'ftp://x/', {}, /must use http or https, not "ftp:"/],
+  ['a file', 'file:///etc/passwd', {}, /not "file:"/],
+  ['no URL', 'ops', {}, /invalid URL: use one like https:/],
+  ['an unknown kind', 'http://x/', { kind: 'pigeon' }, /use one of alertmanager, plain/],
   ['unknown events', 'http://x/', { events: 'health,osd' }, /use health, clog or both/],
   ['no events', 'http://x/', { events: ',' }, /use health, clog or both/],
   ['an unknown level', 'http://x/', { min_level: 'high' }, /use one of debug, info/],
-  ['a strange name', 'http://x/', { name: 'a/b' }, /is no name for a webhook/],
+  ['a strange name', 'http://x/', { name: 'a/b' }, /invalid webhook name/],
 ]) {
   test(`webhook add refuses ${title}`, async (t) => {
     const host = await start(t);
@@ -261,7 +263,7 @@ test('webhook ls is a table, and says what to do when there is none', async (t) 
   await host.add('ops', 'http://user:secret@127.0.0.1:1/x', plain);
   assert.equal((await host.command('webhook ls')).stdout,
     'NAME  KIND   EVENTS       LEVEL    SENT  QUEUED  DROPPED  LAST SUCCESS  LAST ERROR  URL\n'
-    + 'ops   plain  health,clog  warning  0     0       0        never         -           http://user:***@127.0.0.1:1/x\n');
+    + 'ops   plain  health,clog  warning  0     0       0        never         -           http://127.0.0.1:1\n');
 });
 
 test('A broken entry of the store does not stop the others', async (t) => {
@@ -270,7 +272,7 @@ test('A broken entry of the store does not stop the others', async (t) => {
   const host = await start(t, { store: { 'target/bad': '{', 'target/ops': JSON.stringify(good) }, checks: DOWN });
   await receiver.received(1);
   assert.equal((await host.ls()).length, 1);
-  assert.match(host.logs[0].message, /target\/bad cannot be read/);
+  assert.match(host.logs[0].message, /target\/bad is not a valid webhook/);
 });
 
 test('A health document that is not there yet tells nothing', async (t) => {

@@ -52,7 +52,7 @@ public sealed class WebhookTests
             await cluster.AskAsync($"webhook add {kind} {listener.Url} --kind {kind} --events clog --min_level info", "key");
         }
 
-        Assert.Contains("no JSON", (await cluster.SayAsync("webhook template plain", "{{ title }}")).Status, StringComparison.Ordinal);
+        Assert.Contains("valid JSON", (await cluster.SayAsync("webhook template plain", "{{ title }}")).Status, StringComparison.Ordinal);
         Assert.Contains("line(1,", (await cluster.SayAsync("webhook template plain", "{{ for }}")).Status, StringComparison.Ordinal);
         await cluster.AskAsync("webhook template plain", "\uFEFF{\"own\": {{ event.message | object.to_json }} }\r\n");
 
@@ -65,7 +65,7 @@ public sealed class WebhookTests
         await listener.UntilAsync(
             body => (Text(body, "routing_key"), Text(body["payload"], "summary")) == ("key", $"Ceph info: {Words}"), "PagerDuty's");
         var listed = await cluster.MgrpCephAsync("webhook", "ls", "-f", "scriban={{ data[2].name }} {{ data[2].url }}");
-        Assert.Matches(@"^slack http://[\d.:]+/\*\*\*$", listed.Output);
+        Assert.Matches(@"^slack http://[\d.:]+$", listed.Output);
     }
 
     private static JsonArray Events(JsonNode body) => body["events"]?.AsArray() ?? [];
