@@ -10,24 +10,30 @@ internal static class PackageVerbs
 {
     public static Command Pack()
     {
-        var path = new Argument<string>("path") { Description = "The plugin's folder" };
+        var path = new Argument<string>("path") { Description = "The plugin directory, which contains plugin.json" };
         var folder = new Option<string>("--out", "-o")
         {
-            Description = "Where to write the package", HelpName = "dir", DefaultValueFactory = static _ => ".",
+            Description = "Directory to write the package to", HelpName = "dir", DefaultValueFactory = static _ => ".",
         };
         var python = new Option<string>("--python")
         {
-            Description = "Whose pip brings requirements.txt; of the managers' version",
+            Description = "Python interpreter whose pip installs requirements.txt; use the version that the managers run",
             HelpName = "path",
             DefaultValueFactory = static _ => "python3",
         };
+        var allowed = new Option<string[]>("--allow-key")
+        {
+            Description = "Pack this file although it contains a key; relative to the plugin directory, and may be repeated",
+            HelpName = "file",
+        };
         return Verb(
-            new Command("pack", "Make one file of a plugin and its dependencies, for 'ceph module install'") { path, folder, python },
+            new Command("pack", "Package a plugin and its dependencies for 'ceph module install'") { path, folder, python, allowed },
             async (parsed, cancellationToken) =>
             {
                 var plugin = SinglePlugin.Read(parsed.GetRequiredValue(path));
                 using var files = new PluginFiles(plugin);
                 var found = await files.CollectAsync(parsed.GetRequiredValue(python), cancellationToken);
+                files.RefuseSecrets(parsed.GetValue(allowed) ?? []);
                 Directory.CreateDirectory(parsed.GetRequiredValue(folder));
                 return Describe(PackageWriter.Write(plugin, found, parsed.GetRequiredValue(folder)), $"{found.Count} files");
             });
@@ -35,32 +41,32 @@ internal static class PackageVerbs
 
     public static Command Sign()
     {
-        var path = new Argument<string>("package") { Description = "What 'mgrp module pack' has made" };
-        var pem = new Option<string>("--key") { Description = "A private ECDSA key in PEM", HelpName = "file", Required = true };
+        var path = new Argument<string>("package") { Description = "A .mgrp file from 'mgrp module pack'; it is signed in place" };
+        var pem = new Option<string>("--key") { Description = "Private ECDSA key in PEM format", HelpName = "file", Required = true };
         return Verb(
-            new Command("sign", "Sign a package, for clusters that trust the key") { path, pem },
+            new Command("sign", "Sign a package with a private key") { path, pem },
             async (parsed, cancellationToken) =>
             {
                 using var key = PackageSignature.ReadPrivateKey(
-                    await File.ReadAllBytesAsync(parsed.GetRequiredValue(pem), cancellationToken));
+                    await File.ReadAllBytesAsync(parsed.GetRequiredValue(pem), cancellationToken), out var publicKey);
                 PackageWriter.Sign(parsed.GetRequiredValue(path), key);
-                var fingerprint = PackageSignature.Fingerprint(key.ExportSubjectPublicKeyInfo());
+                var fingerprint = PackageSignature.Fingerprint(publicKey);
                 return Describe(parsed.GetRequiredValue(path), $"signed with key {fingerprint}");
             });
     }
 
     public static Command Index()
     {
-        var folder = new Argument<string>("folder") { Description = "A folder of packages" };
+        var folder = new Argument<string>("folder") { Description = "Directory that contains .mgrp files" };
         return Verb(
-            new Command("index", "List a folder's packages in its index.json, for 'ceph module search'") { folder },
+            new Command("index", "Write the index.json of a package directory, for 'ceph module search'") { folder },
             async (parsed, cancellationToken) =>
             {
                 var index = PackageIndex.Of(parsed.GetRequiredValue(folder));
                 var file = Path.GetFullPath(Path.Combine(parsed.GetRequiredValue(folder), PackageIndex.FileName));
                 await File.WriteAllBytesAsync(file + ".new", index.ToJson(), cancellationToken);
                 File.Move(file + ".new", file, overwrite: true); // It may be served meanwhile.
-                return $"Packages in {file}: {index.Modules.Count}\n\n  ceph module index set URL    or its path on the managers' hosts";
+                return $"Packages in {file}: {index.Modules.Count}\n\n  ceph module index set URL    (or its path on the manager hosts)";
             });
     }
 
@@ -68,7 +74,7 @@ internal static class PackageVerbs
     {
         var (size, checksum) = (new FileInfo(package).Length, Checksum.OfFile(package));
         var source = size > PackageContents.MostStoredBytes
-            ? $"--url URL --sha256 {checksum}    it is too large for the monitors to keep"
+            ? $"--url URL --sha256 {checksum}    (too large to be stored by the monitors)"
             : $"-i {package}";
         return $"{package}: {what}, {(size + 1023) / 1024} KiB, sha256 {checksum}\n\n  ceph module install {source}";
     }

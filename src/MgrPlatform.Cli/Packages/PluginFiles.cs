@@ -39,11 +39,6 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
         }
 
         Add(new DirectoryInfo(plugin.Folder), "", IsLocal);
-        if (_files.FirstOrDefault(static file => IsPrivateKey(file.Value)).Key is { } key)
-        {
-            throw Failure($"{In(key)} is a private key, and whoever gets the package would have it; move it out of the folder");
-        }
-
         var libraries = new DirectoryInfo(In(PythonLibraries));
         if (plugin.Language == PluginLanguage.Python && File.Exists(In("requirements.txt")))
         {
@@ -60,6 +55,28 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
         return _files;
     }
 
+    /// <summary>Checks the collected files.</summary>
+    /// <param name="allowed">Paths in the package that the author has declared harmless.</param>
+    /// <exception cref="CommandLineException">A file contains a key.</exception>
+    public void RefuseSecrets(IEnumerable<string> allowed)
+    {
+        List<string> found = [];
+        foreach (var path in _files.Keys.Except(allowed).Order(StringComparer.Ordinal))
+        {
+            if ((IsLibrary(path) ? SecretScanner.FindInLibrary(_files[path]) : SecretScanner.Find(_files[path])) is { } secret)
+            {
+                found.Add($"  {path} contains {secret}");
+            }
+        }
+
+        if (found.Count > 0)
+        {
+            throw Failure(
+                $"cannot pack {plugin.Name}, because anyone who gets the package could read these keys:\n{string.Join('\n', found)}\n"
+                    + $"Move them out of {plugin.Folder}. If a file holds only a sample key, pass --allow-key FILE.");
+        }
+    }
+
     public void Dispose() => _built.Delete(recursive: true);
 
     private static CommandLineException Failure(string message) => new(message, ExitCode.Failure);
@@ -69,8 +86,8 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
         path is PythonLibraries or NodeLibraries || entry.Name is ['.', ..] or [.., '~'] or "__pycache__"
         || entry.Extension == PackageContents.Extension || File.Exists(Path.Combine(entry.FullName, "pyvenv.cfg"));
 
-    private static bool IsPrivateKey(string file) => Path.GetExtension(file) is ".pem" or ".key"
-        && File.ReadLines(file).Any(static line => line.Contains("PRIVATE KEY-----", StringComparison.Ordinal));
+    private bool IsLibrary(string path) =>
+        path.Split('/') is [PythonLibraries or NodeLibraries, _, ..] || (Path.GetExtension(path) == ".dll" && path != $"{plugin.Name}.dll");
 
     private void AddNodeLibraries()
     {
@@ -96,7 +113,7 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
         }
         catch (Exception error) when (error is JsonException or ArgumentException)
         {
-            throw Failure($"{In(file)} cannot be read: {error.Message}");
+            throw Failure($"cannot read {In(file)}: {error.Message}");
         }
     }
 
@@ -113,10 +130,15 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
 
             if (_files.Count >= PackageContents.MostFiles || path.AsSpan().Count('/') >= Deepest)
             {
-                throw Failure($"at {path}: a package has at most {PackageContents.MostFiles} files, {Deepest} folders deep");
+                throw Failure($"cannot add {path}: a package is limited to {PackageContents.MostFiles} files and {Deepest} folder levels");
             }
 
             var target = entry.ResolveLinkTarget(returnFinalTarget: true) ?? entry;
+            if (!target.Exists)
+            {
+                throw Failure($"{entry.FullName} is a symbolic link to {entry.LinkTarget}, which does not exist; fix or remove the link");
+            }
+
             if (target is DirectoryInfo inner)
             {
                 Add(inner, path, isLeftOut);
@@ -148,12 +170,12 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
             {
                 process.Kill(entireProcessTree: true);
                 cancellationToken.ThrowIfCancellationRequested();
-                throw Failure($"{program} has failed or did not end, see above; no package was made");
+                throw Failure($"{program} failed or timed out (see its output above); no package was written");
             }
         }
         catch (Win32Exception)
         {
-            throw Failure($"{program} is needed to pack {plugin.Name}, and is not installed");
+            throw Failure($"cannot run {program}, which is needed to pack {plugin.Name}; install it or add it to PATH");
         }
     }
 }

@@ -50,7 +50,8 @@ internal sealed class PackageCache(ModuleHostOptions options)
             var sha256 = Checksum.OfFile(archive);
             if (expected is not null && !expected.Equals(sha256, StringComparison.OrdinalIgnoreCase))
             {
-                throw new CommandException(Errno.Invalid, $"the package's checksum is {sha256}, not {PackageContents.Printable(expected)}");
+                throw new CommandException(
+                    Errno.Invalid, $"the package's checksum is {sha256}, but {PackageContents.Printable(expected)} was expected");
             }
 
             using var package = PackageReader.Open(archive);
@@ -100,12 +101,13 @@ internal sealed class PackageCache(ModuleHostOptions options)
         var plugin = PluginCatalog.Read(folder);
         var python = plugin.Language == PluginLanguage.Python ? new PythonPlanner(options).VersionFor(plugin) : null;
         var problem = plugin.Problem?.Replace(folder + "/", "", StringComparison.Ordinal)
-            ?? (plugin.Version != contents.Version ? $"it has no {PluginManifest.FileName} of that version" : null)
+            ?? (plugin.Version != contents.Version ? $"its {PluginManifest.FileName} is missing or has a different version" : null)
             ?? new PackagePlatform(RuntimeInformation.ProcessArchitecture, Environment.Version, python)
                 .FindMisfit(folder, contents.Files.Select(static file => file.Path));
         if (problem is not null)
         {
-            throw new CommandException(Errno.Invalid, $"{contents.Name} {contents.Version} cannot run on this manager: {problem}");
+            throw new CommandException(
+                Errno.Invalid, $"{contents.Name} {contents.Version} cannot run on this manager: {ControlCharacters.Replace(problem)}");
         }
     }
 

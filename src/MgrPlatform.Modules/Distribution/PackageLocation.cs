@@ -1,10 +1,13 @@
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Packages;
 
 namespace MgrPlatform.Modules.Distribution;
 
 /// <summary>Where a manager reads a package or an index: an absolute path of its host, or a URL of HTTP or HTTPS.</summary>
 internal static class PackageLocation
 {
+    private const int MostRedirects = 20;
+
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(10);
 
@@ -12,12 +15,12 @@ internal static class PackageLocation
     public static Uri Parse(string text) =>
         !Uri.TryCreate(text is ['/', ..] ? AsUrl(text) : text, UriKind.Absolute, out var uri)
         || uri.Scheme is not ("file" or "http" or "https")
-            ? throw new CommandException(Errno.Invalid, "name a URL with http or https, or an absolute path on the managers' hosts")
-            : uri.UserInfo.Length > 0 ? throw new CommandException(Errno.Invalid, "a URL may not hold a user or a password")
+            ? throw new CommandException(Errno.Invalid, "use an http or https URL, or an absolute path that exists on every manager host")
+            : uri.UserInfo.Length > 0 ? throw new CommandException(Errno.Invalid, "the URL must not contain a user name or password")
             : uri;
 
-    /// <summary>Without its query, which may be a secret.</summary>
-    public static string Show(Uri uri) => uri.IsFile ? uri.LocalPath : uri.GetLeftPart(UriPartial.Path);
+    /// <summary>Of a URL only the origin, because its path or query may contain a token.</summary>
+    public static string Show(Uri uri) => uri.IsFile ? ControlCharacters.Replace(uri.LocalPath) : $"{uri.Scheme}://{uri.Authority}";
 
     public static Uri Beside(Uri index, string file) => index.IsFile
         ? Parse(Path.Combine(Path.GetDirectoryName(index.LocalPath)!, file))
@@ -36,24 +39,29 @@ internal static class PackageLocation
             {
                 await using var file = Posix.TryStat(uri.LocalPath, followLink: true) is { IsFile: true }
                     ? File.OpenRead(uri.LocalPath)
-                    : throw new CommandException(Errno.NotFound, $"there is no file {Show(uri)} on {Environment.MachineName}");
+                    : throw new CommandException(Errno.NotFound, $"the file {Show(uri)} does not exist on host {Environment.MachineName}");
                 await PumpAsync(file, file.Length);
                 return;
             }
 
-            using var client = new HttpClient();
-            using var response = await client.GetAsync(uri, HttpCompletionOption.ResponseHeadersRead, limit.Token);
-            var content = response.EnsureSuccessStatusCode().Content;
-            await PumpAsync(await content.ReadAsStreamAsync(limit.Token), content.Headers.ContentLength ?? 0);
+            using var client = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false });
+            using var response = await GetAsync(client, uri, limit.Token);
+            await PumpAsync(await response.Content.ReadAsStreamAsync(limit.Token), response.Content.Headers.ContentLength ?? 0);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new CommandException(
-                Errno.TimedOut, $"{Show(uri)} was silent for {Silence.TotalSeconds} s, or took more than {Longest.TotalMinutes} minutes");
+            throw Failure(
+                uri,
+                whole.IsCancellationRequested ? $"it took over {Longest.TotalMinutes} minutes" : $"no data for {Silence.TotalSeconds} s",
+                Errno.TimedOut);
+        }
+        catch (HttpRequestException error) when (error is { HttpRequestError: HttpRequestError.ProxyTunnelError, StatusCode: { } status })
+        {
+            throw Failure(uri, $"the proxy returned HTTP status {(int)status}"); // The message has the proxy's URL.
         }
         catch (Exception error) when (error is HttpRequestException or IOException or UnauthorizedAccessException)
         {
-            throw new CommandException(Errno.InputOutput, $"{Show(uri)} cannot be fetched: {error.GetBaseException().Message}");
+            throw Failure(uri, PackageContents.Printable(error.GetBaseException().Message));
         }
 
         async Task PumpAsync(Stream source, long announced)
@@ -63,7 +71,7 @@ internal static class PackageLocation
             {
                 if (Math.Max(announced, copied += count) > mostBytes)
                 {
-                    throw new CommandException(Errno.FileTooBig, $"{Show(uri)} is larger than {mostBytes >> 20} MiB");
+                    throw Failure(uri, $"the file is larger than {mostBytes >> 20} MiB", Errno.FileTooBig);
                 }
 
                 await target.WriteAsync(buffer.AsMemory(0, count), limit.Token);
@@ -71,6 +79,44 @@ internal static class PackageLocation
             }
         }
     }
+
+    /// <summary>Follows redirects itself, because <see cref="HttpClient"/> does not check their scheme.</summary>
+    private static async Task<HttpResponseMessage> GetAsync(HttpClient client, Uri uri, CancellationToken cancellationToken)
+    {
+        var current = uri;
+        for (var redirects = 0; redirects <= MostRedirects; redirects++)
+        {
+            var response = await client.GetAsync(current, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
+            if (response.IsSuccessStatusCode)
+            {
+                return response;
+            }
+
+            var (status, location) = ((int)response.StatusCode, response.Headers.Location);
+            response.Dispose();
+            if (status is not (>= 300 and <= 303 or 307 or 308) || location is null)
+            {
+                throw Failure(uri, $"the server returned HTTP status {status}");
+            }
+
+            if (!Uri.TryCreate(current, location, out var next) || next.Scheme is not ("http" or "https"))
+            {
+                throw Failure(uri, "the server redirects to a URL that is not http or https");
+            }
+
+            if (current.Scheme == "https" && next.Scheme == "http")
+            {
+                throw Failure(uri, "the server redirects from https to http");
+            }
+
+            current = next;
+        }
+
+        throw Failure(uri, $"the server sent more than {MostRedirects} redirects");
+    }
+
+    private static CommandException Failure(Uri uri, string reason, int errno = Errno.InputOutput) =>
+        new(errno, $"cannot {(uri.IsFile ? "read" : "download from")} {Show(uri)}: {reason}");
 
     /// <summary>Given a bare path, <see cref="Uri"/> mangles percent signs and letters outside ASCII.</summary>
     private static string AsUrl(string path) =>

@@ -24,7 +24,7 @@ internal sealed partial class PackageMirror(
     private readonly Dictionary<string, string> _problems = [];
     private object? _keys;
     private HashSet<string>? _kept;
-    private bool _isHeld;
+    private int _holds;
 
     /// <summary>As of the last <see cref="Follow"/>.</summary>
     public MirrorState State { get; private set; } = new([], [], [], []);
@@ -68,12 +68,10 @@ internal sealed partial class PackageMirror(
     }
 
     /// <summary>While a command adds a package, nothing is swept.</summary>
-    public void Hold(bool isHeld)
+    public IDisposable Hold()
     {
-        lock (_lock)
-        {
-            (_isHeld, _kept) = (isHeld, null);
-        }
+        AddHolds(1);
+        return new Lease(() => AddHolds(-1));
     }
 
     /// <summary>A command has brought it here.</summary>
@@ -96,7 +94,7 @@ internal sealed partial class PackageMirror(
                 .. _present.Values,
                 .. foldersInUse.Select(static folder => Path.GetFileName(Path.GetDirectoryName(folder)) ?? ""),
             ];
-            if (_isHeld || _kept?.SetEquals(kept) == true || !_fetches.Values.All(static fetch => fetch.Work.IsCompleted))
+            if (_holds > 0 || _kept?.SetEquals(kept) == true || !_fetches.Values.All(static fetch => fetch.Work.IsCompleted))
             {
                 return;
             }
@@ -123,6 +121,14 @@ internal sealed partial class PackageMirror(
         lock (_lock)
         {
             return Task.WhenAll(_fetches.Values.Select(static fetch => fetch.Work));
+        }
+    }
+
+    private void AddHolds(int count)
+    {
+        lock (_lock)
+        {
+            (_holds, _kept) = (_holds + count, null);
         }
     }
 
@@ -198,10 +204,13 @@ internal sealed partial class PackageMirror(
         wake();
     }
 
-    [LoggerMessage(EventId = 4040, Level = LogLevel.Warning, Message = "No package of {Module} {Version}: {Reason}; next try in {Pause} s")]
+    [LoggerMessage(
+        EventId = 4040,
+        Level = LogLevel.Warning,
+        Message = "Cannot fetch the package of {Module} {Version}: {Reason}; retrying in {Pause} s")]
     private static partial void NotFetched(ILogger logger, string module, string version, string reason, double pause);
 
-    [LoggerMessage(EventId = 4041, Level = LogLevel.Warning, Message = "An old package stays on disk: {Reason}")]
+    [LoggerMessage(EventId = 4041, Level = LogLevel.Warning, Message = "Cannot delete an unused package from disk: {Reason}")]
     private static partial void NotSwept(ILogger logger, string reason);
 
     private sealed class Fetch

@@ -2,4 +2,11 @@ namespace MgrPlatform.Modules.Distribution;
 
 /// <summary>A package that somebody wants in the cluster: <paramref name="Input"/>, or what is at <paramref name="Url"/>.</summary>
 /// <param name="Module">Whose it must be; null for any.</param>
-internal sealed record PackageOrder(string? Module, ReadOnlyMemory<byte> Input, Uri? Url, string? Sha256, bool IsUpgrade, bool Enables);
+internal sealed record PackageOrder(string? Module, ReadOnlyMemory<byte> Input, Uri? Url, string? Sha256, bool IsUpgrade, bool Enables)
+{
+    /// <summary>The version that it must have; null for any.</summary>
+    public string? Version { get; init; }
+
+    /// <summary>The operator named neither a version nor a package, so it must not replace a newer version.</summary>
+    public bool IsNewestOfIndex { get; init; }
+}

@@ -41,7 +41,8 @@ internal sealed class PackageRecords(IReadOnlyDictionary<string, string> keys)
         return found is null
             || (PackageContents.IsName(module) && found.Packages.All(static package => PackageContents.IsChecksum(package.Sha256)))
             ? found
-            : throw new CommandException(Errno.Invalid, $"the key {key} is damaged; 'ceph module remove {module}', and install it again");
+            : throw new CommandException(
+                Errno.Invalid, $"the config-key {key} is damaged; run 'ceph module remove {module}' and install the package again");
     }
 
     public VersionReport? ReportOf(string manager)
@@ -63,18 +64,19 @@ internal sealed class PackageRecords(IReadOnlyDictionary<string, string> keys)
         if (package.Signature.IsEmpty)
         {
             return RequiresSignature
-                ? throw new CommandException(Errno.PermissionDenied, "this cluster takes signed packages only; see 'mgrp module sign'")
+                ? throw new CommandException(
+                    Errno.PermissionDenied, "this cluster accepts signed packages only; sign the package with 'mgrp module sign'")
                 : "";
         }
 
         return TrustedKeys.FirstOrDefault(trusted => PackageSignature.IsSignedBy(package, trusted.Key)).Name is { } signer
             ? $" (signed by {signer})"
-            : !RequiresSignature && !TrustedKeys.Any() ? " (signature not verified: the cluster trusts no key)"
+            : !RequiresSignature && !TrustedKeys.Any() ? " (signature not verified: no key is trusted)"
             : throw new CommandException(
                 Errno.PermissionDenied,
                 "the package was changed after it was signed, or its key is not trusted; see 'ceph module trust ls' and 'trust add'");
     }
 
     private T? Read<T>(string key, JsonTypeInfo<T> type) =>
-        keys.TryGetValue(key, out var json) ? PackageJson.Read(Encoding.UTF8.GetBytes(json), type, $"the key {key}") : default;
+        keys.TryGetValue(key, out var json) ? PackageJson.Read(Encoding.UTF8.GetBytes(json), type, $"the config-key {key}") : default;
 }

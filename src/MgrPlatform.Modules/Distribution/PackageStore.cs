@@ -80,12 +80,13 @@ internal sealed class PackageStore(IModuleBackend backend, TimeProvider time)
     }
 
     /// <summary>Removes the pieces of these packages, and of uploads that were cut off, unless a module has them.</summary>
-    public async Task SweepAsync(IEnumerable<StoredPackage> packages, CancellationToken cancellationToken)
+    /// <param name="isOnlyChange">False when a change of another module may still be undone: its old pieces only look unused.</param>
+    public async Task SweepAsync(IEnumerable<StoredPackage> packages, Func<bool> isOnlyChange, CancellationToken cancellationToken)
     {
         var keys = JsonNode.Parse((await AskAsync(new JsonObject { ["prefix"] = "config-key ls" }, default, cancellationToken)).Span)!;
         var records = await ReadAsync(cancellationToken);
         var used = records.Modules.SelectMany(module => records.Find(module)!.Packages).Select(static kept => kept.Upload).ToHashSet();
-        var old = (time.GetUtcNow() - Abandoned).ToUnixTimeSeconds();
+        var old = isOnlyChange() ? (time.GetUtcNow() - Abandoned).ToUnixTimeSeconds() : 0;
         var garbage =
             from key in keys.AsArray().GetValues<string>()
             where key.StartsWith(PiecePrefix, StringComparison.Ordinal)
@@ -107,6 +108,6 @@ internal sealed class PackageStore(IModuleBackend backend, TimeProvider time)
         var result = await backend.SendCommandAsync(new CommandTarget("mon", ""), command, input, cancellationToken);
         return result.IsSuccess
             ? result.Output
-            : throw new CommandException(-result.Code, $"the monitors refuse '{command["prefix"]}': {result.Status}");
+            : throw new CommandException(-result.Code, $"the monitors refused '{command["prefix"]}': {result.Status}");
     }
 }

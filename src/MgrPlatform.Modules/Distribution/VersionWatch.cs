@@ -54,7 +54,7 @@ internal sealed class VersionWatch(HostContext context, CancellationToken stoppi
         var self = context.Backend.Identity.ManagerId;
         foreach (var (module, problem) in own.Problems)
         {
-            yield return (module, $"Module '{module}' is not as installed on mgr.{self}: {problem}");
+            yield return (module, $"Module '{module}' does not have the installed version on mgr.{self}: {problem}");
         }
 
         var records = new PackageRecords(context.Backend.Store);
@@ -69,8 +69,8 @@ internal sealed class VersionWatch(HostContext context, CancellationToken stoppi
                 if (theirs != version && (theirs is not null || isPackage) && !own.Problems.ContainsKey(module))
                 {
                     var why = report?.Problems.GetValueOrDefault(module)
-                        ?? (!isPackage ? "give all the same with 'mgrp module pack' and 'ceph module install'"
-                            : "it is still fetching the package, or it is a ceph-mgr or an older mgrp, which take none");
+                        ?? (!isPackage ? "distribute one version to all managers with 'mgrp module pack' and 'ceph module install'"
+                            : "that manager is still fetching the package, or is a ceph-mgr or an older mgrp without package support");
                     yield return (
                         module, $"Module '{module}' is {version} on mgr.{self} and {theirs ?? "missing"} on mgr.{manager}: {why}");
                 }

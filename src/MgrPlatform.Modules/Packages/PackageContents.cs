@@ -44,13 +44,16 @@ public sealed partial record PackageContents(
     internal static bool IsChecksum(string text) => text.Length == 64 && text.All(char.IsAsciiHexDigitLower);
 
     internal static CommandException TooManyFiles() =>
-        new(Errno.FileTooBig, $"the package has more than {MostFiles} files or folders; leave out what the module does not load");
+        new(Errno.FileTooBig, $"the package has more than {MostFiles} files or folders; remove those that are not needed");
 
     internal void Check()
     {
         if (!IsName(Name) || !VersionPattern().IsMatch(Version))
         {
-            throw new CommandException(Errno.Invalid, "a package needs a name such as tape_robot and a version such as 1.2.0-rc.1");
+            throw new CommandException(
+                Errno.Invalid,
+                $"invalid name {Quote(Name)} or version {Quote(Version)}; "
+                    + "a package needs a name such as tape_robot and a version such as 1.2.0-rc.1");
         }
 
         HashSet<string> files = [], folders = [];
@@ -60,7 +63,7 @@ public sealed partial record PackageContents(
             if (file is null || !IsInside(file.Path) || !files.Add(file.Path))
             {
                 throw new CommandException(
-                    Errno.Invalid, $"the path {Quote(file?.Path ?? "")} leaves the module's folder, is too long, or is there twice");
+                    Errno.Invalid, $"the path {Quote(file?.Path ?? "")} leaves the module's folder, is too long, or is listed twice");
             }
 
             for (var folder = Path.GetDirectoryName(file.Path); folder is { Length: > 0 } && folders.Add(folder);)
@@ -86,8 +89,7 @@ public sealed partial record PackageContents(
     }
 
     /// <summary>A stranger's text, fit for a terminal.</summary>
-    internal static string Printable(string text) =>
-        string.Concat(text.Take(200).Select(static letter => char.IsControl(letter) ? '?' : letter));
+    internal static string Printable(string text) => ControlCharacters.Replace(text[..Math.Min(text.Length, 200)]);
 
     internal static string Quote(string text) => $"'{Printable(text)}'";
 

@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json;
 using MgrPlatform.Commands;
-using NuGet.Versioning;
 
 namespace MgrPlatform.Modules.Packages;
 
@@ -18,7 +17,8 @@ public sealed record PackageIndex(int Format, IReadOnlyList<IndexEntry> Modules)
         List<IndexEntry> entries = [.. Directory.GetFiles(folder, "*" + PackageContents.Extension).Order().Select(Describe)];
         return entries.GroupBy(static entry => (entry.Name, entry.Version)).FirstOrDefault(static same => same.Count() > 1) is { } twice
             ? throw new CommandException(
-                Errno.Exists, $"{string.Join(" and ", twice.Select(static entry => entry.File))} have one name and version; keep one")
+                Errno.Exists,
+                $"{string.Join(" and ", twice.Select(static entry => entry.File))} have the same name and version; remove one")
             : new PackageIndex(PackageContents.CurrentFormat, entries);
     }
 
@@ -31,13 +31,22 @@ public sealed record PackageIndex(int Format, IReadOnlyList<IndexEntry> Modules)
         return index.Modules.All(static entry => entry is not null && PackageContents.IsName(entry.Name)
             && entry.File.EndsWith(PackageContents.Extension, StringComparison.Ordinal) && entry.File.IndexOfAny(['/', '\0']) < 0)
             ? index
-            : throw new CommandException(Errno.Invalid, "the index names what is no package beside it; make it with 'mgrp module index'");
+            : throw new CommandException(
+                Errno.Invalid, "the index has an entry with an invalid module name or file name; recreate it with 'mgrp module index'");
     }
 
     /// <summary>Without a version the newest release; a pre-release only when there is nothing else.</summary>
-    internal IndexEntry? Find(string name, string? version) => Modules
-        .Where(entry => entry.Name == name && (version is null || entry.Version == version))
-        .MaxBy(static entry => NuGetVersion.TryParse(entry.Version, out var number) ? (!number.IsPrerelease, number) : (false, null));
+    internal IndexEntry? Find(string name, string? version)
+    {
+        var entries = Modules.Where(entry => entry.Name == name).ToList();
+        if (version is not null)
+        {
+            return entries.Find(entry => entry.Version == version) ?? entries.Find(entry => PackageVersion.AreSame(entry.Version, version));
+        }
+
+        var releases = entries.FindAll(static entry => PackageVersion.Of(entry.Version).IsRelease);
+        return (releases.Count > 0 ? releases : entries).MaxBy(static entry => PackageVersion.Of(entry.Version), PackageVersion.Order);
+    }
 
     private static IndexEntry Describe(string file)
     {

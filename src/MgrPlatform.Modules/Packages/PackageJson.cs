@@ -31,13 +31,13 @@ internal sealed partial class PackageJson : JsonSerializerContext
                 ? JsonSerializer.Deserialize(json, type)!
                 : throw new CommandException(
                     Errno.NotSupported,
-                    $"{what} has format {format}, and this mgrp reads {Packages.PackageContents.CurrentFormat}; upgrade mgrp");
+                    $"{what} has format {format}, but this mgrp reads format {Packages.PackageContents.CurrentFormat}; upgrade mgrp");
         }
         catch (JsonException error)
         {
             var where = Packages.PackageContents.Quote(error.Path ?? "$");
             throw new CommandException(
-                Errno.Invalid, $"{what} is not the JSON that mgrp writes: see line {(error.LineNumber ?? 0) + 1}, at {where}");
+                Errno.Invalid, $"{what} has invalid JSON or an invalid field in line {(error.LineNumber ?? 0) + 1}, at {where}");
         }
     }
 

@@ -39,7 +39,7 @@ internal sealed partial record PackagePlatform(Architecture Processor, Version D
         var own = Processor.ToString().ToLowerInvariant();
         return programs.GroupBy(static program => PlatformWord().Replace(program.File, ""))
             .FirstOrDefault(kind => kind.All(program => program.Processor != own))?.First() is { } foreign
-            ? $"'{foreign.File}' is built for {foreign.Processor}, and the processor here is {own}"
+            ? $"'{foreign.File}' is built for {foreign.Processor}, but this host's CPU is {own}"
             : null;
     }
 
@@ -52,7 +52,7 @@ internal sealed partial record PackagePlatform(Architecture Processor, Version D
         62 => "x64",
         183 => "arm64",
         243 => "riscv64",
-        _ => "an unknown processor",
+        _ => "an unknown CPU",
     };
 
     private static Version? Find(Regex pattern, string text) =>
@@ -63,7 +63,7 @@ internal sealed partial record PackagePlatform(Architecture Processor, Version D
         if (file.EndsWith(".deps.json", StringComparison.Ordinal))
         {
             return Find(Framework(), Encoding.UTF8.GetString(head)) is { } target && target > DotNet
-                ? $"is built for .NET {target}, and here is {DotNet.ToString(2)}"
+                ? $"is built for .NET {target}, but this host has {DotNet.ToString(2)}"
                 : null;
         }
 
@@ -74,12 +74,12 @@ internal sealed partial record PackagePlatform(Architecture Processor, Version D
 
         if (Find(Extension(), file) is { } exact && (exact.Major, exact.Minor) != (Python.Major, Python.Minor))
         {
-            return $"is built for Python {exact}, and here is {Python}";
+            return $"is built for Python {exact}, but this host has {Python}";
         }
 
         return file.Contains(".dist-info/", StringComparison.Ordinal) && Path.GetFileName(file) is "METADATA" or "WHEEL"
             && Find(OldestPython(), Encoding.UTF8.GetString(head)) is { } oldest && oldest > Python
-            ? $"needs Python {oldest} or later, and here is {Python}"
+            ? $"needs Python {oldest} or later, but this host has {Python}"
             : null;
     }
 

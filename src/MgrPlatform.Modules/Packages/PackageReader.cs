@@ -76,7 +76,7 @@ public sealed class PackageReader : IDisposable
     public void Dispose() => _tar.Dispose();
 
     private static CommandException Damaged(string how) =>
-        new(Errno.Invalid, $"this is no package, or a damaged one: {how}; make one with 'mgrp module pack'");
+        new(Errno.Invalid, $"not a valid package: {how}; create it with 'mgrp module pack'");
 
     // One by one: parents that .NET makes on the way get the umask's mode, with which the host may refuse them.
     private static void CreateFolder(string path)
@@ -97,7 +97,7 @@ public sealed class PackageReader : IDisposable
         catch (Exception error) when (error is InvalidDataException or EndOfStreamException or FormatException or OverflowException
             or InvalidOperationException or NotSupportedException or ArgumentException)
         {
-            throw Damaged("it is not a whole tar.gz");
+            throw Damaged("it is not a complete tar.gz archive");
         }
     }
 
@@ -108,7 +108,7 @@ public sealed class PackageReader : IDisposable
             cancellationToken.ThrowIfCancellationRequested();
             if (_next?.Name != $"{Contents.Name}/{file.Path}" || _next.Length != file.Size)
             {
-                throw Damaged($"'{file.Path}' is missing or has another size");
+                throw Damaged($"'{file.Path}' is missing or has the wrong size");
             }
 
             using var target = open(file);
@@ -122,7 +122,7 @@ public sealed class PackageReader : IDisposable
 
         if (_next is not null)
         {
-            throw Damaged($"{PackageContents.Quote(_next.Name)} is not among its contents");
+            throw Damaged($"{PackageContents.Quote(_next.Name)} is not listed in {PackageContents.EntryName}");
         }
     }
 
@@ -152,7 +152,7 @@ public sealed class PackageReader : IDisposable
         _next = Decode(() => _tar.GetNextEntry());
         if (_next is { EntryType: not TarEntryType.RegularFile })
         {
-            throw Damaged($"{PackageContents.Quote(_next.Name)} is a link or something else than a file");
+            throw Damaged($"{PackageContents.Quote(_next.Name)} is a link or a special file");
         }
     }
 }

@@ -1,3 +1,4 @@
+using System.Formats.Asn1;
 using System.Security.Cryptography;
 using MgrPlatform.Commands;
 
@@ -10,23 +11,48 @@ public static class PackageSignature
     private const int LongestFile = 64 * 1024;
     private const string PrivateMark = "PRIVATE KEY-----";
 
-    /// <exception cref="CommandException">It is none.</exception>
-    public static ECDsa ReadPrivateKey(ReadOnlyMemory<byte> pem) => Import(
-        pem,
-        isPrivate: true,
-        "this is no private ECDSA key in PEM, of 256 bits or more and without a passphrase; "
-            + "make one with 'openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out key.pem'");
+    /// <param name="publicKey">Its public key, encoded as <c>openssl pkey -pubout -outform DER</c> does.</param>
+    /// <exception cref="CommandException">The file does not hold a usable private key.</exception>
+    public static ECDsa ReadPrivateKey(ReadOnlyMemory<byte> pem, out byte[] publicKey)
+    {
+        var text = TextOf(pem);
+        var encoding = Decode(text, "PRIVATE KEY", EcKeyEncoding.ReadPkcs8) ?? Decode(text, "EC PRIVATE KEY", EcKeyEncoding.ReadPrivate);
+        var key = Import(encoding) ?? throw new CommandException(
+            Errno.Invalid,
+            "the key file must contain a private ECDSA key in PEM format, with at least 256 bits and no passphrase; "
+                + "create one with 'openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out key.pem'");
+        var point = encoding!.Point ?? EcKeyEncoding.ReadPublic(key.ExportSubjectPublicKeyInfo()).Point;
+        publicKey = (encoding with { Point = point }).ToSubjectPublicKeyInfo();
+        return key;
+    }
 
     /// <summary>Of a public key, as <c>openssl pkey -pubout -outform DER | sha256sum</c> begins.</summary>
     public static string Fingerprint(byte[] publicKey) => Convert.ToHexStringLower(SHA256.HashData(publicKey))[..32];
 
     internal static byte[] ReadPublicKey(ReadOnlyMemory<byte> pem)
     {
-        using var key = Import(
-            pem,
-            isPrivate: false,
-            "give a public ECDSA key of 256 bits or more with -i, never the private one: 'openssl pkey -in key.pem -pubout -out key.pub'");
-        return key.ExportSubjectPublicKeyInfo();
+        var text = TextOf(pem);
+        if (text.Contains(PrivateMark, StringComparison.Ordinal))
+        {
+            throw new CommandException(
+                Errno.Invalid, "this is a private key; pass its public key instead: 'openssl pkey -in key.pem -pubout -out key.pub'");
+        }
+
+        var encoding = Decode(text, "PUBLIC KEY", EcKeyEncoding.ReadPublic);
+        using var key = Import(encoding) ?? throw new CommandException(
+            Errno.Invalid,
+            "pass a public ECDSA key in PEM format, with at least 256 bits, with -i FILE; "
+                + "export one with 'openssl ec -in key.pem -pubout -param_enc named_curve -out key.pub'");
+        return encoding!.ToSubjectPublicKeyInfo();
+    }
+
+    /// <summary>Whether two public keys are the same, however they are encoded.</summary>
+    internal static bool IsSameKey(byte[] one, byte[] other)
+    {
+        using ECDsa? first = ImportPublic(one), second = ImportPublic(other);
+        return first is not null && second is not null && PointOf(first).SequenceEqual(PointOf(second));
+
+        static byte[] PointOf(ECDsa key) => EcKeyEncoding.ReadPublic(key.ExportSubjectPublicKeyInfo()).Point!;
     }
 
     internal static byte[] Sign(byte[] contents, ECDsa key) =>
@@ -34,11 +60,10 @@ public static class PackageSignature
 
     internal static bool IsSignedBy(PackageReader package, byte[] publicKey)
     {
-        using var key = ECDsa.Create();
+        using var key = ImportPublic(publicKey);
         try
         {
-            key.ImportSubjectPublicKeyInfo(publicKey, out _);
-            return key.VerifyData(
+            return key is not null && key.VerifyData(
                 package.ContentsJson.Span, package.Signature.Span, HashAlgorithmName.SHA256, DSASignatureFormat.Rfc3279DerSequence);
         }
         catch (CryptographicException)
@@ -47,24 +72,63 @@ public static class PackageSignature
         }
     }
 
-    private static ECDsa Import(ReadOnlyMemory<byte> pem, bool isPrivate, string advice)
+    private static string TextOf(ReadOnlyMemory<byte> pem) => pem.Length <= LongestFile ? SavedText.Of(pem) : "";
+
+    private static bool IsBadKey(Exception error) =>
+        error is AsnContentException or ArgumentException or CryptographicException or PlatformNotSupportedException;
+
+    /// <returns>Null unless the text has exactly one block with this label, and that is an EC key.</returns>
+    private static EcKeyEncoding? Decode(ReadOnlySpan<char> text, string label, Func<byte[], EcKeyEncoding> read)
     {
-        var text = pem.Length <= LongestFile ? SavedText.Of(pem) : "";
+        List<byte[]> blocks = [];
+        for (; PemEncoding.TryFind(text, out var block); text = text[block.Location.End..])
+        {
+            if (text[block.Label].SequenceEqual(label))
+            {
+                blocks.Add(Convert.FromBase64String(text[block.Base64Data].ToString()));
+            }
+        }
+
+        return blocks is [var der] ? Decode(der, read) : null;
+    }
+
+    private static EcKeyEncoding? Decode(byte[] der, Func<byte[], EcKeyEncoding> read)
+    {
+        try
+        {
+            return read(der);
+        }
+        catch (Exception error) when (IsBadKey(error))
+        {
+            return null;
+        }
+    }
+
+    private static ECDsa? ImportPublic(byte[] der) => Import(Decode(der, EcKeyEncoding.ReadPublic));
+
+    /// <returns>Null when the key is invalid or too short.</returns>
+    private static ECDsa? Import(EcKeyEncoding? encoding)
+    {
+        if (encoding is null)
+        {
+            return null;
+        }
+
         var key = ECDsa.Create();
         try
         {
-            key.ImportFromPem(text);
-            if (key.KeySize >= SmallestKey && text.Contains(PrivateMark, StringComparison.Ordinal) == isPrivate)
+            encoding.ImportInto(key);
+            if (key.KeySize >= SmallestKey)
             {
                 return key;
             }
         }
-        catch (Exception error) when (error is ArgumentException or CryptographicException or PlatformNotSupportedException)
+        catch (Exception error) when (IsBadKey(error))
         {
-            // The advice is the same.
+            // The caller's advice is the same for every reason.
         }
 
         key.Dispose();
-        throw new CommandException(Errno.Invalid, advice);
+        return null;
     }
 }

@@ -38,7 +38,7 @@ internal sealed class TarGuard(Stream packed) : GZipStream(packed, CompressionMo
 
         // A pax header could give the next entry another size than the one that is seen here.
         return (char)_header[156] is var type && (type is 'x' or 'g' || (type != '0' && size > LongestName))
-            ? throw new InvalidDataException("a header that no package has")
+            ? throw new InvalidDataException("unsupported tar header")
             : size;
     }
 }

@@ -26,7 +26,7 @@ public sealed class PackedPluginTests
         Write("node_modules/linter/index.js", "");
         Write("node_modules/.package-lock.json", """{"packages": {"node_modules/linter": {"dev": true}, "node_modules/word": {}}}""");
         await ShellAsync("openssl ecparam -name prime256v1 -genkey -out hello/key.pem && openssl pkey -in hello/key.pem -pubout -out pub");
-        Assert.Contains("is a private key", await MgrpAsync("module pack hello", 1), StringComparison.Ordinal);
+        Assert.Contains("key.pem contains a private key", await MgrpAsync("module pack hello", 1), StringComparison.Ordinal);
         File.Move($"{folder}/hello/key.pem", $"{folder}/key.pem");
 
         await MgrpAsync("module pack hello --out shelf");

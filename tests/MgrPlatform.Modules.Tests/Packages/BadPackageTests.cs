@@ -24,19 +24,19 @@ public sealed class BadPackageTests : IDisposable
     [InlineData("../x", "leaves the module's folder")]
     [InlineData("a/../../../x", "leaves the module's folder")]
     [InlineData("absolute", "leaves the module's folder")]
-    [InlineData("unlisted", "'../x' is not among its contents")]
+    [InlineData("unlisted", "'../x' is not listed in contents.json")]
     [InlineData("symbolic link", "is a link")]
     [InlineData("hard link", "is a link")]
-    [InlineData("twice", "is there twice")]
+    [InlineData("twice", "is listed twice")]
     [InlineData("file and folder", "as a file and as a folder")]
     [InlineData("100,000 files", "more than 20000 files")]
-    [InlineData("100,000 files, unlisted", "is not among its contents")]
+    [InlineData("100,000 files, unlisted", "is not listed in contents.json")]
     [InlineData("zeros", "does not begin with contents.json")]
     [InlineData("zeros, listed", "more than 512 MiB")]
-    [InlineData("zeros, listed as none", "has another size")]
-    [InlineData("zeros as a name", "not a whole tar.gz")]
-    [InlineData("zeros as attributes", "not a whole tar.gz")]
-    [InlineData("text", "not a whole tar.gz")]
+    [InlineData("zeros, listed as none", "has the wrong size")]
+    [InlineData("zeros as a name", "not a complete tar.gz")]
+    [InlineData("zeros as attributes", "not a complete tar.gz")]
+    [InlineData("text", "not a complete tar.gz")]
     public async Task It_is_refused_with_little_memory_and_nothing_is_left(string kind, string reason)
     {
         var package = kind switch
@@ -113,13 +113,14 @@ public sealed class BadPackageTests : IDisposable
     }
 
     [Theory]
-    [InlineData("site-packages/a.so", "arm", "is built for arm64, and the processor here is x64")]
-    [InlineData("site-packages/a.cpython-312-x86_64-linux-gnu.so", "", "is built for Python 3.12, and here is 3.11.2")]
+    [InlineData("site-packages/a.so", "arm", "is built for arm64, but this host's CPU is x64")]
+    [InlineData("site-packages/a.cpython-312-x86_64-linux-gnu.so", "", "is built for Python 3.12, but this host has 3.11.2")]
     [InlineData("site-packages/a.cpython-311-x86_64-linux-gnu.so", "", null)]
     [InlineData("site-packages/a-1.dist-info/METADATA", "Name: a\nRequires-Python: <4,>=3.13\n", "needs Python 3.13 or later")]
     [InlineData("site-packages/a-1.dist-info/WHEEL", "Tag: cp312-abi3-linux_x86_64\n", "needs Python 3.12 or later")]
     [InlineData("site-packages/a-1.dist-info/WHEEL", "Tag: cp39-abi3-linux_x86_64\n", null)]
-    [InlineData("a.deps.json", """{"runtimeTarget": {"name": ".NETCoreApp,Version=v11.0"}}""", "is built for .NET 11.0, and here is 10.0")]
+    [InlineData(
+        "a.deps.json", """{"runtimeTarget": {"name": ".NETCoreApp,Version=v11.0"}}""", "is built for .NET 11.0, but this host has 10.0")]
     [InlineData("runtimes/linux-arm64/native/b.so", "arm", null)]
     public void What_is_built_for_another_machine_is_named(string file, string text, string? reason)
     {

@@ -88,7 +88,8 @@ public sealed class InstallTests
         await using var next = await PackageHost.StartAsync(host);
 
         Assert.Equal("1.0.0", await next.AskAsync("hello"));
-        await next.UntilHealthAsync("MGR_MODULE_VERSION", "Module 'hello' is not as installed on mgr.x: the package's checksum is");
+        await next.UntilHealthAsync(
+            "MGR_MODULE_VERSION", "Module 'hello' does not have the installed version on mgr.x: the package's checksum is");
         await next.AskAsync("module upgrade hello", host.Package("2.0.0"));
         Assert.Equal("2.0.0", await next.AskAsync("hello"));
         await next.UntilHealthAsync("MGR_MODULE_VERSION", "none");

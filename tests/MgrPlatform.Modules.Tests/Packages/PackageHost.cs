@@ -44,11 +44,16 @@ internal sealed class PackageHost : IAsyncDisposable
     public byte[] Package(string version, int ballast = 0, string more = "") =>
         File.ReadAllBytes(TestPackage.Make(Test.Folder, version, ballast, more));
 
-    public async Task<CommandResult> SayAsync(string words, byte[]? input = null)
+    public async Task<CommandResult> SayAsync(string words, byte[]? input = null, Func<bool>? hasClientGone = null)
     {
         var binding = ArgumentBinder.Bind(Test.Host.Commands, words.Split(' '));
-        return binding.Command is not { } command ? binding.Failure
-            : await Test.Host.ExecuteAsync(new CommandRequest(command, input, CommandCaller.Local), CancellationToken.None);
+        if (binding.Command is not { } command)
+        {
+            return binding.Failure;
+        }
+
+        var request = new CommandRequest(command, input, CommandCaller.Local) { HasClientGone = hasClientGone ?? (static () => false) };
+        return await Test.Host.ExecuteAsync(request, CancellationToken.None);
     }
 
     public async Task<string> AskAsync(string words, byte[]? input = null)

@@ -16,7 +16,7 @@ public sealed class SourceAndTrustTests
     public async Task An_index_on_a_server_gives_the_newest_release_and_each_manager_fetches_a_large_one()
     {
         await using var host = await PackageHost.StartAsync();
-        await host.RefusesAsync("module search", null, "there is no index");
+        await host.RefusesAsync("module search", null, "no index is set");
         host.Package("1.9.0");
         host.Package("2.0.0-rc.1");
         var large = host.Package("1.10.0", PackageContents.MostStoredBytes);
@@ -25,10 +25,10 @@ public sealed class SourceAndTrustTests
         await using var server = await ServeAsync(host.Test.Folder);
         var url = server.Urls.Single();
 
-        await host.RefusesAsync("module install", large, "give --url and --sha256");
+        await host.RefusesAsync("module install", large, "pass --url and --sha256");
         await host.RefusesAsync($"module install --url {url}/hello-1.9.0.mgrp", null, "--url with --sha256");
         await host.RefusesAsync($"module install --url {url}/hello-1.9.0.mgrp --sha256 00", null, "checksum is");
-        await host.RefusesAsync($"module index set {url}/none?token=secret", null, "/none cannot be fetched");
+        await host.RefusesAsync($"module index set {url}/none?token=secret", null, $"from {url}: the server returned HTTP status 404");
         await host.AskAsync($"module index set {url}/index.json");
         await host.RefusesAsync("module install hello@3", null, "has no 'hello@3'");
         await host.AskAsync("module install hello@1.9.0");
@@ -46,7 +46,7 @@ public sealed class SourceAndTrustTests
         await using var host = await PackageHost.StartAsync();
         using ECDsa ours = ECDsa.Create(ECCurve.NamedCurves.nistP256), other = ECDsa.Create(ECCurve.NamedCurves.nistP384);
         Assert.Contains("not verified", await host.AskAsync("module install", Signed("1.0.0", other)), StringComparison.Ordinal);
-        await host.RefusesAsync("module trust add ops", Encoding.UTF8.GetBytes(ours.ExportPkcs8PrivateKeyPem()), "never the private");
+        await host.RefusesAsync("module trust add ops", Encoding.UTF8.GetBytes(ours.ExportPkcs8PrivateKeyPem()), "a private key");
         await host.AskAsync("module trust add ops", Encoding.UTF8.GetBytes(ours.ExportSubjectPublicKeyInfoPem()));
         await host.RefusesAsync("module trust add ops", Encoding.UTF8.GetBytes(other.ExportSubjectPublicKeyInfoPem()), "another key");
         await host.RefusesAsync("module upgrade hello", Signed("2.0.0", other), "its key is not trusted");
