@@ -84,7 +84,7 @@ steps() {
   shows 'key = ' -n mon. -k mon.a/keyring auth get client.admin
   for id in a b c; do shows '"entity_name": "mon\."' -n mon. -k mon.a/keyring tell "mon.$id" sessions; done
   ceph -n mon. -k mon.a/keyring auth get-or-create client.deployed mon 'allow r'
-  for daemon in mgr.x osd.0 mds.m; do shows '^epoch' -n "$daemon" -k "$daemon/keyring" osd dump; done
+  for daemon in mgr.x osd.0 mds.m; do shows 'max_osd 3' -n "$daemon" -k "$daemon/keyring" osd dump; done
   refused 13 -n osd.0 -k osd.0/keyring auth get client.admin
   shows 'quorum a,b,c.*x\(active.*3 up' -s
 }
