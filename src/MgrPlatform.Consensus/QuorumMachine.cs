@@ -264,7 +264,7 @@ public sealed class QuorumMachine
         var isInFullSync = _requester.IsInFullSync;
         if (!_log.Load() && !isInFullSync)
         {
-            Exit(ExitReason.StoreFailed, "the versions in the store contradict each other");
+            Exit(ExitReason.StoreFailed, "the Paxos versions in the store are inconsistent");
             return;
         }
 
@@ -370,13 +370,13 @@ public sealed class QuorumMachine
                 _leader.OnTimer(timer);
                 break;
             case QuorumTimer.LeaseTimeout:
-                _context.Want(Transition.Bootstrap, "the leader gave no new lease in time");
+                _context.Want(Transition.Bootstrap, "the leader did not renew the lease in time");
                 break;
             case QuorumTimer.LeaseAckTimeout or QuorumTimer.AcceptTimeout:
-                _context.Want(Transition.Bootstrap, "a peon did not answer the leader in time");
+                _context.Want(Transition.Bootstrap, "a peon did not respond to the leader in time");
                 break;
             case QuorumTimer.Sync:
-                _context.Want(Transition.Bootstrap, "the monitor that we copy did not answer in time");
+                _context.Want(Transition.Bootstrap, "the sync provider did not respond in time");
                 break;
             case QuorumTimer.ProviderSweep:
                 _provider.Sweep();
@@ -424,7 +424,7 @@ public sealed class QuorumMachine
         _context.Rank = _context.Map.RankOf(_context.Identity.Address);
         if (_context.Rank == QuorumMap.NoRank && HasJoined && _context.Map.RankOfName(_context.Identity.Name) != QuorumMap.NoRank)
         {
-            Exit(ExitReason.AddressChanged, "the monmap has another address for this member");
+            Exit(ExitReason.AddressChanged, "this monitor's address changed in the monmap; restart it");
             return;
         }
 

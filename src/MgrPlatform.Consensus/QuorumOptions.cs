@@ -113,13 +113,14 @@ public sealed record QuorumOptions
     /// <summary>Throws <see cref="ArgumentException"/> for values that contradict each other.</summary>
     public void Validate()
     {
-        Require(Lease > TimeSpan.Zero && ElectionTimeout > TimeSpan.Zero && ProbeTimeout > TimeSpan.Zero, "a wait is not above zero");
+        Require(
+            Lease > TimeSpan.Zero && ElectionTimeout > TimeSpan.Zero && ProbeTimeout > TimeSpan.Zero, "timeouts must be greater than 0");
         Require(LeaseRenewIntervalFactor is > 0 and < 1, "mon_lease_renew_interval_factor must be below 1");
         Require(LeaseAckTimeoutFactor > 1, "mon_lease_ack_timeout_factor must be above 1");
         Require(AcceptTimeoutFactor > 1, "mon_accept_timeout_factor must be above 1");
-        Require(LeaseMargin is >= 0 and < 1, "the margin of a lease is a part of it");
-        Require(PingGrace > PingInterval, "the grace must be longer than the interval of pings");
-        Require(SyncMaxPayloadKeys > 0 && SyncMaxPayloadSize > 0, "a chunk must hold something");
+        Require(LeaseMargin is >= 0 and < 1, "the lease margin must be at least 0 and below 1");
+        Require(PingGrace > PingInterval, "the ping grace period must be longer than the ping interval");
+        Require(SyncMaxPayloadKeys > 0 && SyncMaxPayloadSize > 0, "the size and key limits of a sync chunk must be greater than 0");
         Require(PaxosTrimMax > 0, "paxos_trim_max must be above 0");
         Require(
             !SyncPrefixes.Any(prefix => prefix is "paxos" or "monitor" or "mon_sync"), "a sync never copies paxos, monitor or mon_sync");

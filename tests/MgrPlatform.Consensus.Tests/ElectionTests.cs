@@ -60,7 +60,7 @@ public sealed class ElectionTests
         rig["b"].Forget();
         rig.Kill(rig["a"], isNoticed: false);
         rig.Advance(rig.Options.PingGrace + rig.Options.PingInterval);
-        Assert.Equal("mon.a was silent for too long", Reason(rig["b"]));
+        Assert.Equal("mon.a timed out", Reason(rig["b"]));
 
         static string Reason(RigNode node) => node.Log.OfType<QuorumEffect.RoleChanged>().First().Reason;
     }

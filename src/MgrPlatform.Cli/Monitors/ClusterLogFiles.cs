@@ -130,7 +130,7 @@ internal sealed partial class ClusterLogFiles(Func<string, string> expand, CephL
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            Say($"mgrp: mon_cluster_log_file cannot be opened until the next 'log reopen': {error.Message}");
+            Say($"mgrp: cannot open mon_cluster_log_file: {error.Message} Fix this, then run 'log reopen'.");
         }
 
         return _files[path] = file;

@@ -12,7 +12,7 @@ namespace MgrPlatform.Cli.Monitors;
 internal static class MonitorSocket
 {
     private static readonly Action<ILogger, string, Exception?> Complain = LoggerMessage.Define<string>(
-        LogLevel.Warning, new EventId(2007, "NoSocket"), "This monitor has no admin socket: {Reason}");
+        LogLevel.Warning, new EventId(2007, "NoSocket"), "Cannot create the admin socket; the monitor runs without it: {Reason}");
 
     /// <summary>Null when none can be had: a monitor does its work without.</summary>
     public static AdminSocketServer? Start(string path, MonitorDaemon monitor, ILoggerFactory loggers)
@@ -38,5 +38,5 @@ internal static class MonitorSocket
     private static async Task<CommandResult> AskAsync(MonitorDaemon monitor, CommandRequest request, CancellationToken stopping) =>
         await monitor.AskAsync(request.Command.ToJsonString(), stopping) is { } answer
             ? new CommandResult(answer.Result, answer.Data, answer.Status)
-            : CommandResult.Failure(Errno.TryAgain, "this monitor has ended");
+            : CommandResult.Failure(Errno.TryAgain, "the monitor has shut down");
 }

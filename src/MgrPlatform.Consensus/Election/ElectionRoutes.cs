@@ -50,7 +50,7 @@ internal sealed class ElectionRoutes(
         {
             // Ceph begins the next election at once. Probing first costs a round trip and keeps a member that nobody answers from raising
             // its epoch for ever.
-            context.Want(Transition.Bootstrap, "the election came to nothing");
+            context.Want(Transition.Bootstrap, "the election timed out");
         }
     }
 
@@ -58,7 +58,7 @@ internal sealed class ElectionRoutes(
     {
         if (elector.HasVotedFor(rank) && rank != context.Rank)
         {
-            context.Want(Transition.Bootstrap, "the candidate is gone");
+            context.Want(Transition.Bootstrap, "the candidate is unreachable");
             return;
         }
 
@@ -77,7 +77,7 @@ internal sealed class ElectionRoutes(
         if (message.Map is { } map && map.Epoch > context.Map.Epoch && machine.Role != QuorumRole.Synchronizing)
         {
             membership.Adopt(map);
-            context.Want(Transition.Bootstrap, "a newer monmap came with an election");
+            context.Want(Transition.Bootstrap, "an election message carried a newer monmap");
             return;
         }
 
@@ -110,7 +110,7 @@ internal sealed class ElectionRoutes(
             case ElectionOperation.Nak:
                 machine.Exit(
                     ExitReason.Incompatible,
-                    $"{context.NameOf(address)} refuses: the quorum needs features that this member has not");
+                    $"{context.NameOf(address)} refused this monitor: it lacks features that the quorum requires; upgrade it");
                 break;
             case ElectionOperation.StepDown:
                 OnStepDown(address, from, message);

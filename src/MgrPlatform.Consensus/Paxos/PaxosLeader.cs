@@ -144,7 +144,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
 
         if (last.FirstCommitted > log.Last + 1)
         {
-            context.Want(Transition.Bootstrap, "a peon no longer has what we lack");
+            context.Want(Transition.Bootstrap, "a peon has trimmed versions that this monitor needs");
             return;
         }
 
@@ -161,7 +161,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
 
         if (log.Last < last.LastCommitted)
         {
-            context.Want(Transition.Bootstrap, "a peon did not send all that we lack");
+            context.Want(Transition.Bootstrap, "a peon did not send all missing versions");
             return;
         }
 
@@ -199,7 +199,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
         {
             if (log.First > 1 && peerLast + 1 < log.First)
             {
-                context.Want(Transition.Bootstrap, "a peon lacks what we no longer have");
+                context.Want(Transition.Bootstrap, "a peon needs versions that this monitor has trimmed");
                 return false;
             }
 

@@ -50,7 +50,7 @@ internal sealed class PaxosPeon(MachineContext context, PaxosLog log, LeaseKeepe
     {
         if (collect.FirstCommitted > log.Last + 1)
         {
-            context.Want(Transition.Bootstrap, "the leader no longer has what we lack");
+            context.Want(Transition.Bootstrap, "the leader has trimmed versions that this monitor needs");
             return;
         }
 
@@ -100,7 +100,7 @@ internal sealed class PaxosPeon(MachineContext context, PaxosLog log, LeaseKeepe
 
         if (begin.LastCommitted != log.Last)
         {
-            context.Want(Transition.Bootstrap, "the leader's value does not follow ours");
+            context.Want(Transition.Bootstrap, "the leader proposed a version out of sequence");
             return;
         }
 
@@ -140,7 +140,7 @@ internal sealed class PaxosPeon(MachineContext context, PaxosLog log, LeaseKeepe
 
         if (commit.LastCommitted > log.Last)
         {
-            context.Want(Transition.Bootstrap, "news of a commit was lost");
+            context.Want(Transition.Bootstrap, "a commit message was lost");
             return;
         }
 
@@ -155,7 +155,7 @@ internal sealed class PaxosPeon(MachineContext context, PaxosLog log, LeaseKeepe
     {
         if (grant.LastCommitted > log.Last)
         {
-            context.Want(Transition.Bootstrap, "the leader has committed what we have not");
+            context.Want(Transition.Bootstrap, "the leader has commits that this monitor lacks");
             return;
         }
 
@@ -195,7 +195,7 @@ internal sealed class PaxosPeon(MachineContext context, PaxosLog log, LeaseKeepe
         }
         else
         {
-            context.Want(Transition.Bootstrap, "the leader uses a number that we did not promise");
+            context.Want(Transition.Bootstrap, "the leader used an unexpected proposal number");
         }
     }
 

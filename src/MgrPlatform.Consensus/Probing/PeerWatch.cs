@@ -33,7 +33,7 @@ internal sealed class PeerWatch(MachineContext context, SyncRequester requester,
 
             if (!context.Peers.IsReachable(member.Address, context.Now))
             {
-                OnUnreachable(member.Address, "was silent for too long");
+                OnUnreachable(member.Address, "timed out");
             }
 
             if (context.Peers.NeedsPing(member.Address, context.Now))

@@ -51,7 +51,9 @@ internal sealed class ProbeRoutes(
                 OnReply(from, probe);
                 break;
             case ProbeOperation.MissingFeatures:
-                machine.Exit(ExitReason.Incompatible, $"mon.{probe.Name} refuses: the quorum needs features that this member has not");
+                machine.Exit(
+                    ExitReason.Incompatible,
+                    $"mon.{probe.Name} refused this monitor: it lacks features that the quorum requires; upgrade it");
                 break;
             default:
                 context.Drop(DropReason.UnknownOperation);
@@ -76,12 +78,12 @@ internal sealed class ProbeRoutes(
         if (machine.IsInQuorum && rank != QuorumMap.NoRank && rank != context.Rank && machine.Quorum.Contains(rank))
         {
             // Who probes is in no quorum any more. It may even have lost its store: then ours must not be what it copies and joins.
-            context.Want(Transition.Bootstrap, $"{context.NameOf(from)} has begun anew");
+            context.Want(Transition.Bootstrap, $"{context.NameOf(from)} has restarted probing");
             context.SendTo(from, Message(ProbeOperation.Reply) with { Quorum = [], Leader = QuorumMap.NoRank });
         }
         else if (machine.IsInQuorum && probe.HasEverJoined && log.Last + 1 < probe.PaxosFirst)
         {
-            context.Want(Transition.Bootstrap, $"{context.NameOf(from)} is so far ahead that we must copy it");
+            context.Want(Transition.Bootstrap, $"{context.NameOf(from)} is too far ahead; a full sync is required");
         }
         else if (machine.Role != QuorumRole.Synchronizing && (membership.IsTrusted || !prober.KnowsOfQuorum))
         {
@@ -103,7 +105,7 @@ internal sealed class ProbeRoutes(
         if (reply.Map is { } map && IsBetter(map, reply.HasEverJoined))
         {
             membership.Adopt(map);
-            context.Want(Transition.Bootstrap, $"{context.NameOf(from)} knows a newer monmap");
+            context.Want(Transition.Bootstrap, $"{context.NameOf(from)} has a newer monmap");
             return;
         }
 
@@ -128,7 +130,7 @@ internal sealed class ProbeRoutes(
         var rank = context.Map.RankOf(from);
         if (rank != QuorumMap.NoRank && reply.Map is { } map && map.Epoch >= context.Map.Epoch && prober.AddSuccessor(rank))
         {
-            machine.Exit(ExitReason.Removed, "the monmap does not name this member any more");
+            machine.Exit(ExitReason.Removed, "this monitor was removed from the monmap");
         }
     }
 
@@ -204,7 +206,7 @@ internal sealed class ProbeRoutes(
             else if (prober.MayDisturb())
             {
                 prober.Disturbed();
-                context.Want(Transition.Elect, "there is a quorum without us");
+                context.Want(Transition.Elect, "joining the existing quorum");
             }
 
             return;
@@ -213,7 +215,7 @@ internal sealed class ProbeRoutes(
         // A member whose vote does not count has not answered.
         if (rank != QuorumMap.NoRank && context.Rank != QuorumMap.NoRank && prober.AddOutside(rank))
         {
-            context.Want(Transition.Elect, "enough of us are here");
+            context.Want(Transition.Elect, "a majority of monitors is reachable");
         }
         else if (rank == QuorumMap.NoRank)
         {

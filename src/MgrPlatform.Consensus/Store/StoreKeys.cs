@@ -13,7 +13,6 @@ public static class StoreKeys
 
     public const string Monitor = "monitor";
     public const string ElectionEpoch = "election_epoch";
-    public const string ElectionWriteableTest = "election_writeable_test";
     public const string Joined = "joined";
 
     /// <summary>

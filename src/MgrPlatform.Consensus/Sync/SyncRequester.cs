@@ -36,7 +36,7 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
     public void Force()
     {
         _forcedUntil = context.Now + (context.Options.SyncTimeout * context.Peers.Patience);
-        context.Want(Transition.Bootstrap, "the store is to be copied anew");
+        context.Want(Transition.Bootstrap, "a full sync was requested");
     }
 
     /// <param name="known">What to say we have: 0 when nobody can know what we ever had.</param>
@@ -72,7 +72,7 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
                 OnChunk(message);
                 break;
             case SyncOperation.NoCookie:
-                context.Want(Transition.Bootstrap, "the provider of the sync refuses");
+                context.Want(Transition.Bootstrap, "the sync provider refused the request");
                 break;
             case SyncOperation.Cookie or SyncOperation.Chunk or SyncOperation.LastChunk:
                 context.Drop(DropReason.WrongRole);
@@ -91,7 +91,7 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
         context.Pass(Failpoint.SyncRequester3CookieGot);
         if (message.Cookie == 0 || message.LastCommitted < Floor)
         {
-            context.Want(Transition.Bootstrap, "the provider of the sync has less than we had");
+            context.Want(Transition.Bootstrap, "the sync provider is older than this monitor's previous store");
             return;
         }
 
@@ -149,7 +149,7 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
         if (!context.Codec.TryDecode(message.Chunk, out var chunk) || !chunk.Operations.All(IsAllowed))
         {
             context.Drop(DropReason.Malformed);
-            context.Want(Transition.Bootstrap, "a chunk of the sync cannot be read");
+            context.Want(Transition.Bootstrap, "cannot decode a sync chunk");
             return;
         }
 
@@ -170,7 +170,7 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
         if (log.StoreState(values, message.LastCommitted) is not { } committed)
         {
             context.Drop(DropReason.Malformed);
-            context.Want(Transition.Bootstrap, "a version in the sync cannot be read");
+            context.Want(Transition.Bootstrap, "cannot decode a synced version");
             return;
         }
 
@@ -199,7 +199,7 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
         else
         {
             context.Pass(Failpoint.SyncRequester10Done);
-            context.Want(Transition.Bootstrap, "the sync is done");
+            context.Want(Transition.Bootstrap, "the sync is complete");
         }
     }
 
@@ -211,7 +211,7 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
         {
             if (log.Blob(version) is not { } bytes || !context.Codec.TryDecode(bytes, out var transaction))
             {
-                context.Want(Transition.Bootstrap, "the sync brought no version " + PaxosLog.Key(version));
+                context.Want(Transition.Bootstrap, "the sync is missing version " + PaxosLog.Key(version));
                 return;
             }
 
@@ -233,12 +233,12 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
                 context.Pass(Failpoint.SyncRequester10Done);
                 if (!log.Load())
                 {
-                    context.Emit(new QuorumEffect.Exit(ExitReason.StoreFailed, "the copied store contradicts itself"));
+                    context.Emit(new QuorumEffect.Exit(ExitReason.StoreFailed, "the synced store is inconsistent"));
                     return;
                 }
 
                 context.Emit(new QuorumEffect.Reloaded(log.Last));
-                context.Want(Transition.Bootstrap, "the sync is done");
+                context.Want(Transition.Bootstrap, "the sync is complete");
             });
     }
 

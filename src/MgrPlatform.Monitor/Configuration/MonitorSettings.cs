@@ -101,7 +101,7 @@ public static class MonitorSettings
         // Besides what Ceph takes, any plain number: parts of a second, where it knows only whole ones.
         if ((Number(text) ?? (isCephs ? Number(normal switch { "true" => "1", "false" => "0", _ => normal }) : null)) is not { } value)
         {
-            return $"the value is no number{(option.Type == "bool" ? ", 'true' or 'false'" : "")}";
+            return $"the value must be a number{(option.Type == "bool" ? ", 'true' or 'false'" : "")}";
         }
 
         quorum = OfQuorum.GetValueOrDefault(name)?.Invoke(quorum, value) ?? quorum;

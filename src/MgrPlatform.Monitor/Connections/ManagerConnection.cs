@@ -18,7 +18,7 @@ internal sealed class ManagerConnection(
     public void Open(MonitorEffect.ConnectToManager effect)
     {
         // What it has not sent yet goes to the next one.
-        _current?.Abort("another connection to the active manager takes its place");
+        _current?.Abort("replaced by a new connection to the active manager");
         _current = endpoint.Connect(
             effect.Addresses,
             new ConnectOptions(EntityType.Manager, PeerPolicy.Lossy, authenticator, this) { Tag = effect.Connection });
@@ -28,7 +28,7 @@ internal sealed class ManagerConnection(
     {
         if (_current?.Send(effect.Message, effect.TransactionId) == false)
         {
-            _current.CutOff("it does not take what it is sent");
+            _current.CutOff("the peer is not reading its messages");
         }
     }
 

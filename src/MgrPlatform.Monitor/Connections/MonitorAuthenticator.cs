@@ -26,7 +26,7 @@ internal sealed class MonitorAuthenticator(
         var current = keys();
         if (!current.IsReady)
         {
-            return new ServerAuthAnswer.NotNow("there is no quorum, and nobody's login can be decided");
+            return new ServerAuthAnswer.NotNow("cannot authenticate clients without a quorum");
         }
 
         _inner = new CephxMonitorVerifier(current, modes, now(), random);
@@ -34,7 +34,7 @@ internal sealed class MonitorAuthenticator(
     }
 
     public ServerAuthAnswer Continue(byte[] payload) =>
-        _inner?.Continue(payload) ?? new ServerAuthAnswer.NotNow("it goes on with what it has not begun");
+        _inner?.Continue(payload) ?? new ServerAuthAnswer.NotNow("the peer continued an authentication that it had not started");
 
     public ulong ReserveGlobalId() => _inner?.ReserveGlobalId() ?? 0;
 }

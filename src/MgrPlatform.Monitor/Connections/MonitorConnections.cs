@@ -34,7 +34,7 @@ internal sealed class MonitorConnections(
         if (_clients.TryGetValue(effect.Connection, out var connection)
             && !Queue(connection, effect.Message, effect.TransactionId))
         {
-            connection.CutOff("it does not take what it is sent");
+            connection.CutOff("the peer is not reading its messages");
         }
     }
 
@@ -75,7 +75,7 @@ internal sealed class MonitorConnections(
         foreach (var (address, connection) in _monitors)
         {
             _monitors.TryRemove(new(address, connection));
-            connection.Abort("our rank is another");
+            connection.Abort("this monitor's rank changed");
         }
     }
 
@@ -200,7 +200,7 @@ internal sealed class MonitorConnections(
         foreach (var other in _monitors.Where(other => other.Value != connection && MonitorAddresses.AreOfOnePort(other.Key, address)))
         {
             _monitors.TryRemove(other);
-            other.Value.Abort("this monitor has other addresses now");
+            other.Value.Abort("the peer monitor's addresses changed");
         }
     }
 

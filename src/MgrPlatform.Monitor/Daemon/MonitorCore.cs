@@ -158,7 +158,7 @@ public sealed class MonitorCore
     {
         if (ready.Peer.Identity is not { } identity)
         {
-            _monitor.Effects.Add(new MonitorEffect.Close(ready.Connection, "nobody has proved who this is"));
+            _monitor.Effects.Add(new MonitorEffect.Close(ready.Connection, "the client is not authenticated"));
             return;
         }
 
@@ -205,7 +205,7 @@ public sealed class MonitorCore
                 _subscriptions.Take(session, subscribe);
                 break;
             case MForward or MRoute or MMonElection or MMonPaxos or MMonProbe or MMonSync:
-                _monitor.Close(session, "a client speaks as if it were a monitor");
+                _monitor.Close(session, "the client sent a message that only monitors may send");
                 break;
             default:
                 _requests.Take(new MonitorOperation(session, input.Message, input.TransactionId)
@@ -266,7 +266,7 @@ public sealed class MonitorCore
         catch (WireFormatException error)
         {
             _monitor.Effects.Add(
-                new MonitorEffect.Report(LogLevel.Warning, $"a request that {address} forwards cannot be read: {error.Message}"));
+                new MonitorEffect.Report(LogLevel.Warning, $"cannot decode a request forwarded by {address}: {error.Message}"));
         }
     }
 
@@ -301,7 +301,7 @@ public sealed class MonitorCore
         {
             foreach (var session in _monitor.Sessions)
             {
-                _monitor.Close(session, "this monitor is outside of the quorum");
+                _monitor.Close(session, "this monitor is not in the quorum");
             }
         }
     }

@@ -115,7 +115,7 @@ public sealed partial class MonitorDaemon : IAsyncDisposable
             if (addresses.Msgr2?.EndPoint is null)
             {
                 throw new MonitorStoreException(
-                    $"the map of epoch {map.Epoch} has no monitor '{options.Name}'; to join, say with --public-addr where it is to listen");
+                    $"mon.{options.Name} is not in monmap epoch {map.Epoch}; to join the cluster, set its address with --public-addr");
             }
 
             var metadata = MonitorMetadata.OfThisHost(addresses, new BlockDevices().Below(options.Directory.Path));
@@ -168,7 +168,7 @@ public sealed partial class MonitorDaemon : IAsyncDisposable
         }
         catch (Exception error) when (error is IOException or FormatException or InvalidOperationException or UnauthorizedAccessException)
         {
-            throw new MonitorStoreException($"{directory.Keyring} does not hold the monitors' key: {error.Message}", error);
+            throw new MonitorStoreException($"cannot read the mon. key from {directory.Keyring}: {error.Message}", error);
         }
     }
 

@@ -73,7 +73,7 @@ public sealed record MonitorDaemonOptions
         changed = this;
         if (setting.Split('=', 2) is not [var name, var text] || ConfigSchema.Find(name) is not { } option)
         {
-            error = $"'{setting}' sets no option of a monitor; known are those of 'ceph config ls', such as "
+            error = $"'{setting}' is not NAME=VALUE with a known option; 'ceph config ls' lists the options, such as "
                 + string.Join(", ", MonitorSettings.Names.Order(StringComparer.Ordinal));
             return false;
         }

@@ -34,8 +34,8 @@ internal sealed partial class QuorumDriver
         if (IsOfAnotherOrigin(message))
         {
             Remind(
-                $"{address} has this cluster's fsid and has begun a cluster of its own: its store was made with a monmap that does not "
-                + "name this monitor. It is not listened to; stop it, delete its store, and make it anew with 'mgrp mon mkfs' and a --mon "
+                $"{address} has this cluster's fsid but formed a separate cluster: its store was created with a monmap that does not "
+                + "list this monitor. Its messages are ignored. Stop it, delete its store, and run 'mgrp mon mkfs' with one --mon "
                 + "for each monitor");
             return;
         }
@@ -51,7 +51,7 @@ internal sealed partial class QuorumDriver
         catch (WireFormatException error)
         {
             _monitor.Effects.Add(
-                new MonitorEffect.Report(LogLevel.Warning, $"{message.Kind.Type} from {address} cannot be read: {error.Message}"));
+                new MonitorEffect.Report(LogLevel.Warning, $"cannot decode {message.Kind.Type} from {address}: {error.Message}"));
         }
     }
 
@@ -67,11 +67,11 @@ internal sealed partial class QuorumDriver
         var silent = string.Join(", ", _machine.Silent.Select(static member => $"mon.{member.Name} ({member.Address})"));
         _monitor.Effects.Add(new MonitorEffect.Report(LogLevel.Warning, string.Create(
             CultureInfo.InvariantCulture,
-            $"no quorum for {outside.TotalSeconds:0} s: it takes {_machine.Map.Majority} of {_machine.Map.Members.Count} monitors, and ")
+            $"no quorum for {outside.TotalSeconds:0} s: {_machine.Map.Majority} of {_machine.Map.Members.Count} monitors are required. ")
             + (silent.Length > 0
-                ? $"nothing is heard of {silent}; start them"
-                : "all are heard; one whose store was lost counts when it has copied a quorum's")
-            + ". If too many stores are lost for good: stop this monitor, "
+                ? $"No response from {silent}; start them"
+                : "All are reachable, but a monitor that lost its store counts only after it has synced from a quorum")
+            + ". If too many stores are permanently lost, stop this monitor, run "
             + $"'mgrp mon map --data DIR --keep {_monitor.Name}', and start it"));
     }
 
@@ -88,14 +88,14 @@ internal sealed partial class QuorumDriver
             {
                 _monitor.Effects.Add(new MonitorEffect.Exit(
                     IsFailure: true,
-                    $"{who} is one of Ceph's own monitors (ceph-mon) and has a cluster, which a monitor of mgrp cannot join: it would make "
-                    + "the others abort. Nothing was changed there. Use ceph-mon here, or make a cluster of mgrp's monitors alone, with an "
-                    + "fsid of its own"));
+                    $"{who} is one of Ceph's own monitors (ceph-mon). An mgrp monitor cannot join its cluster, because that would crash "
+                    + "Ceph's monitors. That cluster was not changed. Run ceph-mon here, or create a cluster of only mgrp monitors with a "
+                    + "new fsid"));
             }
         }
         else
         {
-            Remind($"{who} is one of Ceph's own monitors (ceph-mon) and gets no answer: it cannot join mgrp's monitors; stop it there");
+            Remind($"{who} is one of Ceph's own monitors (ceph-mon) and is ignored: it cannot join mgrp monitors. Stop it");
         }
     }
 
@@ -138,6 +138,6 @@ internal sealed partial class QuorumDriver
         }
 
         _strange = strange;
-        Remind($"{address} is a monitor of another cluster; {strange} messages of such monitors were dropped");
+        Remind($"{address} is a monitor of another cluster; {strange} messages from other clusters were dropped");
     }
 }

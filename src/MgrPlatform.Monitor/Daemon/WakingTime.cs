@@ -21,7 +21,7 @@ public sealed partial class WakingTime : TimeProvider
 
     public override long GetTimestamp() => ClockGetTime(BootTime, out var time) == 0
         ? (time.Seconds * NanosecondsPerSecond) + time.Nanoseconds
-        : throw new PlatformNotSupportedException("this system has no clock that goes on while it sleeps");
+        : throw new PlatformNotSupportedException("this system has no clock that advances during suspend");
 
     [LibraryImport("libc", EntryPoint = "clock_gettime")]
     private static partial int ClockGetTime(int clock, out ClockTime time);

@@ -31,7 +31,7 @@ internal sealed class LeaderForwarder(MonitorContext monitor)
     {
         if (monitor.LeaderName is null)
         {
-            throw new InvalidOperationException("there is no leader to forward to");
+            throw new InvalidOperationException("cannot forward the request: there is no leader");
         }
 
         var session = operation.Session;
@@ -46,7 +46,7 @@ internal sealed class LeaderForwarder(MonitorContext monitor)
 
         if (session.Forwarded >= SessionLimit)
         {
-            monitor.Close(session, "too many requests wait for the leader");
+            monitor.Close(session, "too many requests are waiting for the leader");
             return;
         }
 
@@ -82,7 +82,7 @@ internal sealed class LeaderForwarder(MonitorContext monitor)
         }
         catch (WireFormatException error)
         {
-            monitor.Close(kept.Operation.Session, $"the leader's answer cannot be read: {error.Message}");
+            monitor.Close(kept.Operation.Session, $"cannot decode the leader's reply: {error.Message}");
         }
     }
 

@@ -106,7 +106,7 @@ internal sealed class ManagerForwarder(MonitorContext monitor)
         {
             _isMissed = true; // Once, not every second.
             monitor.Effects.Add(new MonitorEffect.Report(
-                LogLevel.Warning, $"clients' commands wait for the active manager at {_target}: {reason}"));
+                LogLevel.Warning, $"commands are queued because the active manager is unreachable at {_target}: {reason}"));
         }
     }
 

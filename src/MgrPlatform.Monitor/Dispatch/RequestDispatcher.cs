@@ -320,7 +320,7 @@ internal sealed class RequestDispatcher(
         }
         else
         {
-            monitor.Close(operation.Session, "too many requests wait for a quorum");
+            monitor.Close(operation.Session, "too many requests are waiting for a quorum");
         }
     }
 

@@ -64,7 +64,7 @@ internal static class TellActivityCommands
     private static CommandResult Reset(MonitorActivity activity, CommandCall call)
     {
         var group = call.Arguments.String("var");
-        Refuse.If(group is not ("all" or "mon"), Errno.NotFound, $"'{group}' has no counters that grow; say 'all'");
+        Refuse.If(group is not ("all" or "mon"), Errno.NotFound, $"cannot reset '{group}'; use 'all' or 'mon'");
         activity.Counters.Keys.ToList().ForEach(name => activity.Counters[name] = 0);
         return call.Json(new JsonObject { ["success"] = $"perf reset {group}" });
     }

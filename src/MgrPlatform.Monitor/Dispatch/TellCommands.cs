@@ -47,10 +47,11 @@ internal static class TellCommands
     /// <summary>The monitor steps down at the end of this step, and then ignores the others.</summary>
     private static CommandResult Withdraw(MonitorContext monitor, bool isWithdrawn)
     {
-        Refuse.If(isWithdrawn && monitor.MonMap.Ranks.Count == 1, Errno.Invalid, "this monitor is the whole quorum; stop it instead");
+        Refuse.If(
+            isWithdrawn && monitor.MonMap.Ranks.Count == 1, Errno.Invalid, "the only monitor cannot exit the quorum; stop it instead");
         monitor.IsWithdrawn = isWithdrawn;
         return CommandResult.Said(isWithdrawn
-            ? $"stopped responding to quorum; 'ceph daemon mon.{monitor.Name} quorum enter' or a restart ends that"
+            ? $"stopped responding to quorum; to rejoin, run 'ceph daemon mon.{monitor.Name} quorum enter' or restart it"
             : "started responding to quorum");
     }
 
@@ -59,13 +60,13 @@ internal static class TellCommands
         Refuse.If(
             monitor.Quorum.Count - 1 <= monitor.MonMap.Ranks.Count / 2,
             Errno.Busy,
-            $"no quorum is known that can do without mon.{monitor.Name}, and only a quorum is copied; see 'ceph mon stat'");
+            $"cannot sync mon.{monitor.Name}: the other monitors must have a quorum without it; see 'ceph mon stat'");
         Refuse.If(
             !call.Arguments.Flag("yes_i_really_mean_it"),
             Errno.PermissionDenied,
-            $"this replaces the store of mon.{monitor.Name} with a copy of another's; pass --yes-i-really-mean-it");
+            $"this replaces the store of mon.{monitor.Name} with a copy from another monitor; pass --yes-i-really-mean-it");
         monitor.IsSyncWanted = true;
-        return CommandResult.Said($"mon.{monitor.Name} leaves the quorum, copies the store and joins again; its log tells");
+        return CommandResult.Said($"mon.{monitor.Name} will leave the quorum, sync its store and rejoin; see its log for progress");
     }
 
     private static CommandResult Help(CommandCall call) => call.Json(

@@ -70,7 +70,7 @@ public static class MonitorMkfs
     {
         if (Path.Exists(directory.Store)) // ceph-mon's is a folder.
         {
-            throw new MonitorStoreException($"{directory.Path} holds a monitor already; its map is in its store, and mkfs changes nothing");
+            throw new MonitorStoreException($"{directory.Path} already contains a monitor store; nothing was changed");
         }
 
         var monitors = MonitorsKey(request.Keyring);
@@ -95,12 +95,13 @@ public static class MonitorMkfs
 
     internal static MonMap DecodeFile(byte[] bytes)
     {
-        var map = StoreReading.Decode("the file's", "monmap", bytes, static (ref r) => r.Read<MonMap>());
+        var map = StoreReading.Decode("file", "monmap", bytes, static (ref r) => r.Read<MonMap>());
         return map.Ranks.Count > 0 && map.Ranks.Distinct().Count() == map.Ranks.Count
             && map.Ranks.All(name => map.Monitors.GetValueOrDefault(name)?.Addresses.Msgr2?.EndPoint is not null)
             ? map
-            : throw new MonitorStoreException("the file's map has no monitors, or one without an address v2:IP:PORT. Nothing was changed; "
-                + "write each as 'monmaptool --addv NAME [v2:IP:3300]'");
+            : throw new MonitorStoreException(
+                "the monmap file has no monitors, a duplicate name, or a monitor without a v2 address. Nothing was changed; "
+                + "add each monitor with 'monmaptool --addv NAME [v2:IP:3300]'");
     }
 
     /// <summary>The monitors' key alone, as a keyring.</summary>
@@ -111,7 +112,7 @@ public static class MonitorMkfs
             var (name, auth) = AuthKeyring.Parse(keyring).FirstOrDefault(static entry => entry.Key == MonitorsName);
             if (auth is null)
             {
-                throw new MonitorStoreException("the keyring has no [mon.], the key that monitors know each other by");
+                throw new MonitorStoreException("the keyring has no [mon.] entry, which monitors need to authenticate to each other");
             }
 
             var text = new StringBuilder();
@@ -120,7 +121,7 @@ public static class MonitorMkfs
         }
         catch (FormatException error)
         {
-            throw new MonitorStoreException($"the keyring cannot be read: {error.Message}", error);
+            throw new MonitorStoreException($"cannot parse the keyring: {error.Message}", error);
         }
     }
 

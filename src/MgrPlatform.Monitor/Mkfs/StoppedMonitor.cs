@@ -59,7 +59,7 @@ public sealed class StoppedMonitor : IDisposable
         if (names.FirstOrDefault(name => !Map.Monitors.ContainsKey(name)) is { } unknown)
         {
             throw new MonitorStoreException(
-                $"the map has no monitor '{unknown}'; it has {string.Join(", ", Map.Ranks)}. Nothing was changed");
+                $"the monmap has no monitor '{unknown}'; it has {string.Join(", ", Map.Ranks)}. Nothing was changed");
         }
 
         return Write(Map.Ranks.Where(name => !names.Contains(name)).Aggregate(Map, MonMapEdit.Remove), now);
@@ -73,7 +73,8 @@ public sealed class StoppedMonitor : IDisposable
         var other = MonitorMkfs.DecodeFile(bytes);
         if (other.Fsid != Map.Fsid)
         {
-            throw new MonitorStoreException($"the file has the map of cluster {other.Fsid}, and this is {Map.Fsid}. Nothing was changed");
+            throw new MonitorStoreException(
+                $"the monmap file is for cluster {other.Fsid}, but this store belongs to {Map.Fsid}. Nothing was changed");
         }
 
         return Write(Map with { Monitors = other.Monitors, Ranks = other.Ranks, RemovedRanks = other.RemovedRanks }, now);
@@ -86,8 +87,8 @@ public sealed class StoppedMonitor : IDisposable
         if (LastChange == 0 || _store.Get(StoreKeys.MonSync, StoreKeys.InSync) is not null)
         {
             throw new MonitorStoreException(
-                $"{_directory.Path} holds no cluster, or half a copy of one: there is nothing to go on from. Take another monitor's store, "
-                + "or make this one anew with 'mgrp mon mkfs'");
+                $"{_directory.Path} is empty or only partly synced, so it cannot be used for recovery. Use another monitor's store, "
+                + "or recreate this one with 'mgrp mon mkfs'");
         }
 
         var old = Path.Combine(_directory.Path, string.Create(CultureInfo.InvariantCulture, $"monmap.{Map.Epoch}"));

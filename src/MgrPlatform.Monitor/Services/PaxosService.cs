@@ -24,7 +24,6 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
 {
     private const string FirstCommittedKey = "first_committed";
     private const string LastCommittedKey = "last_committed";
-    private const string FormatVersionKey = "format_version";
     private const string HealthPrefix = "health";
     private const ulong TrimAtLeast = 250;
     private const ulong TrimAtMost = 500;
@@ -55,9 +54,6 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
 
     /// <summary>How long changes may gather before they are proposed. A proposal of another service takes them along.</summary>
     protected virtual TimeSpan ProposeDelay => TimeSpan.Zero;
-
-    /// <summary>Stored once, so that a later release can tell how it was written.</summary>
-    protected virtual ulong FormatVersion => 0;
 
     /// <summary>The kind of daemon that this service keeps metadata of: <c>mon</c>, <c>osd</c> …; empty for none.</summary>
     public virtual string DaemonKind => "";
@@ -141,10 +137,6 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
         }
 
         transaction.Put(Name, LastCommittedKey, LastCommitted + 1);
-        if (FormatVersion > 0 && LastCommitted == 0)
-        {
-            transaction.Put(Name, FormatVersionKey, FormatVersion);
-        }
     }
 
     /// <summary>Writes the whole map of the version that is being written, and that it is the latest whole one.</summary>
@@ -169,9 +161,6 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
         where T : IWireType<T> =>
         Store.Load<T>(Name, FullKey(version));
 
-    /// <summary>The whole map that was written last; 0 when none was.</summary>
-    protected ulong LatestFull() => Store.GetNumber(Name, FullKey("latest"));
-
     /// <summary>Takes the newest committed versions from the store. True when there were any.</summary>
     internal bool Refresh()
     {
@@ -180,7 +169,7 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
         if (first > last || (first == 0) != (last == 0))
         {
             // Ceph stores grew without end after a loss of power had left such counters (PR 44511).
-            throw new MonitorStoreException($"the versions of {Name} in the store run from {first} to {last}");
+            throw new MonitorStoreException($"the store is inconsistent: {Name} has first_committed {first} and last_committed {last}");
         }
 
         if (_isLoaded && last < LastCommitted && last > 0)

@@ -64,7 +64,7 @@ public sealed class MemoryMonitorStore : IMonitorStore
             case StoreOperationKind.Compact:
                 break;
             default:
-                throw new MonitorStoreException($"no store knows an operation of kind {operation.Kind}");
+                throw new MonitorStoreException($"unknown store operation {operation.Kind}");
         }
     }
 }

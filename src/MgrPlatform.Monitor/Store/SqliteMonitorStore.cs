@@ -74,8 +74,8 @@ public sealed class SqliteMonitorStore : IMonitorStore
         File.Exists(path)
             ? Guard(path, () => new SqliteMonitorStore(path))
             : Directory.Exists(path) ? throw new MonitorStoreException(
-                $"{path} is a store of Ceph's own monitor, which this one cannot read; start Ceph's ceph-mon with it")
-            : throw new MonitorStoreException($"there is no store at {path}; 'mgrp mon mkfs' makes one");
+                $"{path} is a store of Ceph's own monitor, which mgrp cannot read; start it with Ceph's ceph-mon")
+            : throw new MonitorStoreException($"there is no store at {path}; create one with 'mgrp mon mkfs'");
 
     /// <exception cref="MonitorStoreException">There is one already, or none can be made.</exception>
     public static SqliteMonitorStore Create(string path)
@@ -87,7 +87,7 @@ public sealed class SqliteMonitorStore : IMonitorStore
         }
         catch (IOException error)
         {
-            throw new MonitorStoreException($"no store can be made at {path}: {error.Message}", error);
+            throw new MonitorStoreException($"cannot create a store at {path}: {error.Message}", error);
         }
 
         return Guard(path, () => new SqliteMonitorStore(path));
@@ -236,7 +236,7 @@ public sealed class SqliteMonitorStore : IMonitorStore
         }
         catch (SqliteException error) when (error.SqliteErrorCode == Busy)
         {
-            throw new MonitorStoreException($"another process has the store at {path}: does this monitor run already?", error);
+            throw new MonitorStoreException($"the store at {path} is locked by another process; is this monitor already running?", error);
         }
         catch (Exception error) when (error is SqliteException or IOException or WireFormatException)
         {
@@ -284,7 +284,7 @@ public sealed class SqliteMonitorStore : IMonitorStore
             case StoreOperationKind.Compact:
                 return; // SQLite reuses what is free by itself.
             default:
-                throw new MonitorStoreException($"no store knows an operation of kind {operation.Kind}");
+                throw new MonitorStoreException($"unknown store operation {operation.Kind}");
         }
 
         _gatheredBytes += operation.Key.Length + operation.Value.Length;

@@ -25,8 +25,8 @@ internal static class StoreFormat
         {
             throw new MonitorStoreException(string.Create(
                 CultureInfo.InvariantCulture,
-                $"the store at {path} is in format {found.Number}, written by {found.Release}; this is {Release}, which knows formats up "
-                + $"to {Current}. Start this monitor with {found.Release} or a later one; nothing was changed"));
+                $"the store at {path} is in format {found.Number}, written by {found.Release}; this is {Release}, which supports formats "
+                + $"up to {Current}. Start this monitor with {found.Release} or a later one; nothing was changed"));
         }
     }
 

@@ -31,7 +31,7 @@ public static class StoreReading
         }
         catch (WireFormatException error)
         {
-            throw new MonitorStoreException($"the stored value {prefix}/{key} cannot be read: {error.Message}", error);
+            throw new MonitorStoreException($"cannot decode {prefix}/{key}: {error.Message}", error);
         }
     }
 }

@@ -57,7 +57,7 @@ public sealed class CephVerbTests
 
     [Theory]
     [InlineData("no/ceph.conf", "mgr", "run", "--id", "y", "-c", "no/ceph.conf")]
-    [InlineData("'mgrp mon mkfs' makes one", "mon", "run", "--id", "a", "--data", "none")]
+    [InlineData("create one with 'mgrp mon mkfs'", "mon", "run", "--id", "a", "--data", "none")]
     public async Task A_daemon_that_lacks_what_it_lives_from_says_so_in_one_line(string told, params string[] arguments)
     {
         var run = await RunAsync(arguments);

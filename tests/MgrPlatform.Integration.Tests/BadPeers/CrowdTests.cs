@@ -67,7 +67,7 @@ public sealed class CrowdTests(Siege siege, ITestOutputHelper output) : IClassFi
     {
         var reading = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var peer = new BadPeer(siege.Monitors, reading: reading.Task);
-        var report = await siege.WithstandAsync("b", "was cut off: it does not take what it is sent", async () =>
+        var report = await siege.WithstandAsync("b", "was cut off: the peer is not reading its messages", async () =>
         {
             var before = siege.Monitors.Logged("b", "was cut off");
             List<Attempt> greedy = [await peer.EnterAsync("b"), await peer.EnterAsync("b"), await peer.EnterAsync("b")];

@@ -31,7 +31,7 @@ public sealed class LostMonitorsTests
             Token);
         var refused = await Mgrp.RunAsync(folder, "mon", "map", "--data", "a", "--keep", "a");
         Assert.Equal(1, refused.ExitCode);
-        Assert.Contains("does this monitor run already?", refused.Everything, StringComparison.Ordinal);
+        Assert.Contains("is this monitor already running?", refused.Everything, StringComparison.Ordinal);
 
         await monitors.SignalAsync("a", "TERM");
         Assert.Equal(0, await monitors.ExitAsync("a"));

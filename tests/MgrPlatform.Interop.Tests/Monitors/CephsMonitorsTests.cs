@@ -40,7 +40,7 @@ public sealed class CephsMonitorsTests
         var run = await RunAsync(["mon", "run", "--id", "x", "--data", data, "-o", "mon_data_avail_crit=0"]);
 
         Assert.True(run.ExitCode == 1, run.Everything);
-        Assert.Contains("is one of Ceph's own monitors (ceph-mon) and has a cluster", run.Everything, StringComparison.Ordinal);
+        Assert.Contains("(ceph-mon). An mgrp monitor cannot join its cluster", run.Everything, StringComparison.Ordinal);
         var after = await QuorumAsync(theirs);
         Assert.Equal(before.GetProperty("election_epoch").GetInt32(), after.GetProperty("election_epoch").GetInt32());
         Assert.Equal(1, after.GetProperty("monmap").GetProperty("mons").GetArrayLength());

@@ -120,7 +120,7 @@ public sealed partial class OfficialToolTests
         var run = await cluster.MkfsAsync("a");
 
         Assert.Equal(1, run.ExitCode);
-        Assert.Contains("holds a monitor already", run.Error, StringComparison.Ordinal);
+        Assert.Contains("already contains a monitor store", run.Error, StringComparison.Ordinal);
         Assert.Equal(cluster.Fsid + "\n", await cluster.AskAsync("fsid"));
     }
 

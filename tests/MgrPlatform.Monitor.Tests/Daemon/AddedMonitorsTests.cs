@@ -14,7 +14,7 @@ public sealed class AddedMonitorsTests
         var cluster = new TestCluster(1).Start();
         cluster.Connect("a").Run("config-key set", "key", "k", "val", "v");
 
-        Assert.EndsWith("there is no quorum until it runs", Add(cluster, "b", 1).Status, StringComparison.Ordinal);
+        Assert.EndsWith("there is no quorum until it is started", Add(cluster, "b", 1).Status, StringComparison.Ordinal);
         Start(cluster, "b", 1);
         cluster.Until(() => cluster.Monitors.Values.All(static monitor => monitor.Context is { Quorum.Count: 2, IsReadable: true }));
         Assert.Equal("v", cluster.Connect("b").Run("config-key get", "key", "k").Output);
@@ -63,7 +63,7 @@ public sealed class AddedMonitorsTests
         var refused = Add(cluster, "d", 3);
 
         Assert.Equal(-16, refused.Code);
-        Assert.Contains("first start or remove those that are not in it", refused.Status, StringComparison.Ordinal);
+        Assert.Contains("first start or remove the monitors that are down", refused.Status, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -48,7 +48,7 @@ public sealed class FellowsTests
             Run(cluster, "a", TimeSpan.FromMinutes(2)).OfType<MonitorEffect.Report>(),
             static report => report.Level == Microsoft.Extensions.Logging.LogLevel.Warning).Text;
 
-        Assert.Contains("it takes 2 of 3 monitors", warning, StringComparison.Ordinal);
+        Assert.Contains("2 of 3 monitors are required", warning, StringComparison.Ordinal);
         Assert.Contains("mon.b (v2:127.0.0.1:3301/0), mon.c (v2:127.0.0.1:3302/0)", warning, StringComparison.Ordinal);
         Assert.Contains("'mgrp mon map --data DIR --keep a'", warning, StringComparison.Ordinal);
     }

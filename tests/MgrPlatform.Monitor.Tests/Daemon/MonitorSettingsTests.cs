@@ -40,8 +40,8 @@ public sealed class MonitorSettingsTests
         Assert.All(MonitorSettings.Names, static name => Assert.NotNull(ConfigSchema.Find(name)));
 
     [Theory]
-    [InlineData("mon_allow_pool_delete=perhaps", "'mon_allow_pool_delete=perhaps': the value is no number, 'true' or 'false'")]
-    [InlineData("mon_lease=true", "'mon_lease=true': the value is no number")]
+    [InlineData("mon_allow_pool_delete=perhaps", "'mon_allow_pool_delete=perhaps': the value must be a number, 'true' or 'false'")]
+    [InlineData("mon_lease=true", "'mon_lease=true': the value must be a number")]
     public void What_is_no_value_is_refused_with_what_would_be(string setting, string expected)
     {
         Assert.False(Defaults.TryApply(setting, out _, out var error));

@@ -19,7 +19,7 @@ public sealed class SqliteMonitorStoreTests : IDisposable
 
         var error = Assert.Throws<MonitorStoreException>(() => SqliteMonitorStore.Open(path));
 
-        Assert.Contains("does this monitor run already?", error.Message, StringComparison.Ordinal);
+        Assert.Contains("is this monitor already running?", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

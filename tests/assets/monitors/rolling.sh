@@ -50,7 +50,7 @@ writer=$!
 
 turn "$mgrp" a
 turn "$mgrp" b
-soon says 'must wait until all monitors are upgraded' fails ceph osd tier add pool1 pool2 # The old one does not know the words.
+soon says 'not available until all monitors are upgraded' fails ceph osd tier add pool1 pool2 # The old one does not know the words.
 turn "$old" a
 turn "$old" b
 for name in c b a; do turn "$mgrp" $name; done

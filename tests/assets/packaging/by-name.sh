@@ -37,7 +37,7 @@ ceph-authtool --create-keyring keyring --gen-key -n mon. --cap mon 'allow *'
 ceph-authtool keyring --gen-key -n client.admin --cap mon 'allow *' --cap mgr 'allow *'
 monmaptool --create --fsid "$fsid" --addv a "[v2:$ip:3300,v1:$ip:6789]" monmap
 mkdir -p cephs/store.db
-says 'holds a monitor already' fails ./ceph-mon --mkfs -i a --monmap monmap --keyring keyring --mon-data cephs
+says 'already contains a monitor store' fails ./ceph-mon --mkfs -i a --monmap monmap --keyring keyring --mon-data cephs
 says "a store of Ceph's own monitor" fails ./ceph-mon -i a --mon-data cephs
 ./ceph-mon --mkfs -i a --fsid "$fsid" --monmap monmap --keyring keyring --mon-data mon
 ./ceph-mon -i a --public-addr "$ip"

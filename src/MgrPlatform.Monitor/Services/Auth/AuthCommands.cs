@@ -119,7 +119,7 @@ internal static class AuthCommands
 
         // One bad entry must not keep a backup from being restored.
         var fault = entries.SelectMany(CapsCheck.Faults).FirstOrDefault();
-        return CommandOutcome.AfterCommit("imported keyring" + (fault is null ? "" : $"; but this grants nothing: {fault}"));
+        return CommandOutcome.AfterCommit("imported keyring" + (fault is null ? "" : $"; warning: invalid caps grant no access: {fault}"));
     }
 
     private static CommandOutcome Add(AuthService auth, CommandCall call)
@@ -225,7 +225,7 @@ internal static class AuthCommands
         var entity = auth.FindPending(name) ?? throw new CommandException(Errno.NotFound, $"entity {name} does not exist");
         if (name.Type == EntityType.Monitor)
         {
-            throw new CommandException(Errno.Invalid, "the monitors' own key is in their keyrings and cannot be replaced here");
+            throw new CommandException(Errno.Invalid, "the mon. key is stored in the monitors' keyring files and cannot be rotated");
         }
 
         var rotated = entity with { Key = auth.NewKey(WantedType(call)), PendingKey = null };

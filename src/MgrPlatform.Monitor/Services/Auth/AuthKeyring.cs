@@ -52,7 +52,7 @@ public static class AuthKeyring
         }
         catch (FormatException error)
         {
-            throw new MonitorStoreException($"the keyring that mkfs left cannot be read: {error.Message}", error);
+            throw new MonitorStoreException($"cannot parse the initial keyring in the store: {error.Message}", error);
         }
     }
 }

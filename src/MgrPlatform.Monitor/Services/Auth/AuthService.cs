@@ -106,7 +106,7 @@ public sealed class AuthService(MonitorContext monitor) : PaxosService(monitor, 
         else
         {
             Monitor.NoReply(operation);
-            Monitor.Close(operation.Session, "a cephx request that is none, or whose proof is wrong");
+            Monitor.Close(operation.Session, "the cephx request is malformed or failed verification");
         }
 
         return true;

@@ -32,7 +32,4 @@ public sealed record EntityAuth(CephxKey Key, IReadOnlyDictionary<string, string
         PendingKey?.Encode(writer);
         writer.EndStruct(scope);
     }
-
-    public bool HasSameCaps(IReadOnlyDictionary<string, string> other) =>
-        Caps.Count == other.Count && Caps.All(cap => other.TryGetValue(cap.Key, out var text) && text == cap.Value);
 }

@@ -58,7 +58,8 @@ internal sealed class PendingKeys(AuthService auth, MonitorContext monitor)
     private CommandOutcome Create(CommandCall call)
     {
         var name = AuthCommands.Name(call);
-        Refuse.If(name.Type == EntityType.Monitor, Errno.Invalid, "the monitors' own key is in their keyrings and cannot be replaced here");
+        Refuse.If(
+            name.Type == EntityType.Monitor, Errno.Invalid, "the mon. key is stored in the monitors' keyring files and cannot be rotated");
         Change(call, entity => entity with { PendingKey = entity.PendingKey ?? auth.NewKey(entity.Key.Type) });
         return CommandOutcome.AfterCommit(AuthCommands.Created(call, name, auth.FindPending(name)!, keyOnly: false));
     }

@@ -29,7 +29,7 @@ internal static class MonitorChecks
         {
             checks["OSD_NO_DOWN_OUT_INTERVAL"] = new HealthCheck(
                 HealthSeverity.Warning, $"mon {monitor.Name} has mon_osd_down_out_interval set to 0",
-                ["what an OSD held is not copied anew when it fails, as with noout"], 1);
+                ["a failed OSD is never marked out, so its data is not recovered elsewhere (as with noout)"], 1);
         }
 
         return checks;

@@ -34,7 +34,7 @@ internal readonly record struct SlowOperations(long Count, long OldestSeconds)
         return new HealthCheck(
             HealthSeverity.Warning,
             $"{count} slow ops, oldest one blocked for {slow.Max(static member => member.OldestSeconds)} sec, {who}",
-            [.. slow.Select(static member => $"{member.Name} has {member.Count}; 'ceph tell {member.Name} ops' lists them")],
+            [.. slow.Select(static member => $"{member.Name} has {member.Count} slow ops; 'ceph tell {member.Name} ops' lists them")],
             count);
     }
 }

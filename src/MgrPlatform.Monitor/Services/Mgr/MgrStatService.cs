@@ -67,7 +67,7 @@ public sealed class MgrStatService(MonitorContext monitor) : PaxosService(monito
         }
         catch (WireFormatException error)
         {
-            Monitor.Log(Wire.Messages.Mon.LogLevel.Warning, $"A report of {operation.Session.Name} cannot be read: {error.Message}");
+            Monitor.Log(Wire.Messages.Mon.LogLevel.Warning, $"Cannot decode a report from {operation.Session.Name}: {error.Message}");
             return UpdateOutcome.Done;
         }
 

@@ -23,7 +23,7 @@ internal static class ElectionCommands
             "classic" => Classic,
             "disallow" => Disallow,
             "connectivity" => Connectivity,
-            _ => throw new CommandException(Errno.Invalid, $"'{name}' is no election strategy; take classic, disallow or connectivity"),
+            _ => throw new CommandException(Errno.Invalid, $"unknown election strategy '{name}'; use classic, disallow or connectivity"),
         };
         if (strategy != monmap.Pending.ElectionStrategy)
         {
@@ -36,7 +36,9 @@ internal static class ElectionCommands
     private static CommandOutcome SetDisallowed(MonmapService monmap, string name, bool isDisallowed)
     {
         var map = monmap.Pending;
-        Refuse.If(map.ElectionStrategy == Classic, Errno.Invalid, "any monitor may lead; first 'ceph mon set election_strategy disallow'");
+        Refuse.If(
+            map.ElectionStrategy == Classic, Errno.Invalid,
+            "the classic strategy cannot disallow leaders; first run 'ceph mon set election_strategy disallow'");
         Refuse.If(!map.Monitors.ContainsKey(name), Errno.NotFound, $"mon.{name} does not exist");
         if (map.DisallowedLeaders.Contains(name) == isDisallowed)
         {
@@ -44,7 +46,7 @@ internal static class ElectionCommands
         }
 
         var names = (isDisallowed ? map.DisallowedLeaders.Append(name) : map.DisallowedLeaders.Except([name])).ToList();
-        Refuse.If(names.Count == map.Ranks.Count, Errno.Invalid, $"mon.{name} is the last one that may lead");
+        Refuse.If(names.Count == map.Ranks.Count, Errno.Invalid, $"cannot disallow mon.{name}: no other monitor may be the leader");
         monmap.Change(map with { DisallowedLeaders = [.. names.Order(StringComparer.Ordinal)] });
         return CommandOutcome.AfterCommit("");
     }

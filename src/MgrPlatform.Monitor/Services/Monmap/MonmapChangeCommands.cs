@@ -52,12 +52,12 @@ internal static class MonmapChangeCommands
             throw new CommandException(
                 Errno.Busy,
                 $"adding mon.{name} would break quorum: {monmap.Context.Quorum.Count} of {members} are not enough; first start or remove "
-                + "those that are not in it, see 'mon stat'");
+                + "the monitors that are down; see 'ceph mon stat'");
         }
 
         monmap.Change(MonMapEdit.Add(monmap.Pending, name, addresses, monmap.Context.Now));
         return CommandOutcome.AfterCommit(CommandResult.Said(
-            $"adding mon.{name} at {addresses}" + (members == 2 ? "; there is no quorum until it runs" : "")));
+            $"adding mon.{name} at {addresses}" + (members == 2 ? "; there is no quorum until it is started" : "")));
     }
 
     private static CommandOutcome Remove(MonmapService monmap, CommandCall call)
@@ -77,7 +77,8 @@ internal static class MonmapChangeCommands
         if (!monmap.HasQuorumWithout(name))
         {
             throw new CommandException(
-                Errno.Busy, $"removing mon.{name} would break quorum; first start or remove those that are not in it, see 'mon stat'");
+                Errno.Busy,
+                $"removing mon.{name} would break quorum; first start or remove the monitors that are down; see 'ceph mon stat'");
         }
 
         monmap.Change(MonMapEdit.Remove(monmap.Pending, name));
@@ -107,7 +108,7 @@ internal static class MonmapChangeCommands
         var weight = call.Arguments.Integer("weight");
         if (weight is < 0 or > ushort.MaxValue)
         {
-            throw new CommandException(Errno.Invalid, $"weight {weight} is not in 0..65535");
+            throw new CommandException(Errno.Invalid, $"weight {weight} must be between 0 and 65535");
         }
 
         monmap.Change(MonMapEdit.Replace(monmap.Pending, monitor with { Weight = (ushort)weight }));
@@ -118,7 +119,7 @@ internal static class MonmapChangeCommands
     private static CommandOutcome SetFeature(MonmapService monmap, string name) =>
         monmap.Pending.PersistentFeatures.ToNames().Contains(name)
         ? CommandOutcome.AfterCommit($"feature '{name}' is already set")
-        : throw new CommandException(Errno.NotFound, $"not all monitors have a feature '{name}'; see 'ceph mon feature ls'");
+        : throw new CommandException(Errno.NotFound, $"feature '{name}' is not supported by all monitors; see 'ceph mon feature ls'");
 
     private static CommandOutcome Set(MonmapService monmap, CommandCall call)
     {
@@ -134,7 +135,7 @@ internal static class MonmapChangeCommands
             "auth_allowed_ciphers" => monmap.Pending with { AuthAllowedCiphers = Ciphers(value) },
             "auth_preferred_cipher" => monmap.Pending with { AuthPreferredCipher = Cipher(value) },
             "auth_service_cipher" => monmap.Pending with { AuthServiceCipher = Cipher(value) },
-            var other => throw new CommandException(Errno.Invalid, $"there is no setting '{other}'"),
+            var other => throw new CommandException(Errno.Invalid, $"unknown setting '{other}'"),
         });
         auth.OnPolicyChanged();
         return CommandOutcome.AfterCommit(CommandResult.Done);
@@ -189,7 +190,7 @@ internal static class MonmapChangeCommands
         {
             throw new CommandException(
                 Errno.Invalid,
-                $"{addresses} is no address at which a monitor can be reached; write v2:IP:PORT, with the host's own address");
+                $"{addresses} is not a valid monitor address; use v2:IP:PORT with an IP address of the monitor's host");
         }
     }
 

@@ -20,12 +20,14 @@ internal static class QuorumFormat
         if (Of(map) == 1 && members.Values.Count(static one => ((MonFeatures)one.MonFeatures).HasFlag(Supported)) == map.Ranks.Count)
         {
             monmap.Change(map with { PersistentFeatures = map.PersistentFeatures | MonFeatures.MgrpFormat2 });
-            monitor.Log(LogLevel.Information, "all monitors are upgraded: their stores go to format 2, and 0.1.0 can no longer join");
+            monitor.Log(
+                LogLevel.Information,
+                "all monitors are upgraded: their stores now use format 2, and monitors of mgrp 0.1.0 can no longer join");
         }
     }
 
     public static void Require(MonitorContext monitor, string what) => Refuse.If(
         Of(monitor.Service<MonmapService>().Map) == 1,
         Errno.PermissionDenied,
-        $"{what} must wait until all monitors are upgraded and in the quorum; see 'ceph versions' and 'ceph mon stat'");
+        $"{what} is not available until all monitors are upgraded and in the quorum; see 'ceph versions' and 'ceph mon stat'");
 }

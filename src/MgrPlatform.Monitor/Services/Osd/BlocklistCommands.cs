@@ -58,8 +58,8 @@ internal sealed class BlocklistCommands(OsdMapService service)
             {
                 throw new CommandException(
                     Errno.Invalid,
-                    $"{text} is a network, and would lock out nobody: use 'ceph osd blocklist range add {text}'. "
-                    + $"A single client has a port, too: {address.ToAddressAndNonce()}");
+                    $"{text} is a network and would not block any client: use 'ceph osd blocklist range add {text}'. "
+                    + $"To block one client, include its port: {address.ToAddressAndNonce()}");
             }
 
             return isRange
@@ -110,7 +110,7 @@ internal sealed class BlocklistCommands(OsdMapService service)
             {
                 throw new CommandException(
                     Errno.NotSupported,
-                    $"osd.{osd} does not know ranges, so nobody would be locked out there: upgrade it, or lock out single addresses");
+                    $"osd.{osd} does not support range blocklisting: upgrade it, or blocklist single addresses");
             }
         }
     }
@@ -134,7 +134,7 @@ internal sealed class BlocklistCommands(OsdMapService service)
             && service.BlocklistExtensions.ExpiryOf(address, inMap) is var known && known >= until)
         {
             // Whoever asked for longer still relies on it; who wants to let the client in again says "rm".
-            return CommandOutcome.Answer(CommandResult.Said($"{address} is blocklisted until {known} already"));
+            return CommandOutcome.Answer(CommandResult.Said($"{address} is already blocklisted until {known}"));
         }
 
         added[address] = until;

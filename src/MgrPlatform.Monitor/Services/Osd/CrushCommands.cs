@@ -419,7 +419,7 @@ internal sealed class CrushCommands(OsdMapService service)
             throw new CommandException(
                 Errno.Invalid,
                 call.Input.IsEmpty
-                    ? "Failed to parse crushmap: End of buffer. Give the file of 'crushtool -c' with -i"
+                    ? "Failed to parse crushmap: End of buffer. Pass the output of 'crushtool -c' with -i"
                     : $"Failed to parse crushmap: {error.Message}. It must be the output of 'crushtool -c' or 'ceph osd getcrushmap'");
         }
 
@@ -429,8 +429,8 @@ internal sealed class CrushCommands(OsdMapService service)
                 ? CommandOutcome.Answer(Version(current)) // It is the change that we made last, asked for again.
                 : throw new CommandException(
                     Errno.PermissionDenied,
-                    $"prior_version {prior} != crush version {current}: somebody has changed the map since. Make your change anew, on what "
-                    + "'ceph osd getcrushmap' gives now");
+                    $"prior_version {prior} != crush version {current}: the map has changed. Apply your change again to the map that "
+                    + "'ceph osd getcrushmap' returns now");
         }
 
         if (CrushMapCheck.FindFault(Pending, map) is { } fault)

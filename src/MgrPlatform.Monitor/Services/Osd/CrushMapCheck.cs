@@ -28,7 +28,7 @@ internal static class CrushMapCheck
 
         if (map.HasMsrRules)
         {
-            return "these monitors cannot keep out the clients that do not know MSR rules: use 'choose indep' and 'chooseleaf indep'";
+            return "mgrp monitors do not support MSR rules: use 'choose indep' and 'chooseleaf indep'";
         }
 
         var next = pending.Preview();
@@ -42,8 +42,8 @@ internal static class CrushMapCheck
         return allowed == Release.Unknown || needed <= allowed || needed <= next.MinimumClient()
             ? null
             : $"new crush map requires client version {ReleaseNames.ToName(needed)} but require_min_compat_client is "
-                + $"{ReleaseNames.ToName(allowed)}: older clients could not find their data. "
-                + "'ceph features' shows who is connected";
+                + $"{ReleaseNames.ToName(allowed)}: older clients would not find their data. "
+                + "'ceph features' lists the connected clients";
     }
 
     // One that was in the map before may be on its way out.
@@ -52,7 +52,7 @@ internal static class CrushMapCheck
         var known = Devices(next.Client.Crush ?? new CrushMap()).ToHashSet();
         foreach (var device in Devices(map).Where(device => !next.Exists(device) && !known.Contains(device)))
         {
-            return $"osd.{device} is in the new map and does not exist: make it first with 'ceph osd new', or leave it out";
+            return $"osd.{device} is in the new CRUSH map but does not exist: create it with 'ceph osd new', or remove it from the map";
         }
 
         return null;
@@ -93,9 +93,9 @@ internal static class CrushMapCheck
                 var found = Count(after, id, seed);
                 if (found < pool.MinSize && Count(before, id, seed) >= pool.MinSize)
                 {
-                    return $"crush smoke test failed: rule {pool.CrushRule} finds {found} OSDs for group {id}.{seed:x}, and pool "
+                    return $"crush smoke test failed: rule {pool.CrushRule} finds {found} OSDs for PG {id}.{seed:x}, and pool "
                         + $"'{next.Client.PoolNames.GetValueOrDefault(id)}' needs {pool.MinSize} to serve its clients. "
-                        + "'crushtool --test --show-bad-mappings' shows more";
+                        + "'crushtool --test --show-bad-mappings' shows details";
                 }
             }
         }

@@ -238,7 +238,7 @@ internal sealed class CrushRuleCommands(OsdMapService service)
         if (typed.TryGetValue("crush-failure-domain", out var domain) && Pending.Crush.FindType(domain) is null)
         {
             throw new CommandException(
-                Errno.Invalid, $"there is no crush type '{domain}' for crush-failure-domain; there are {Types(Pending.Crush)}");
+                Errno.Invalid, $"unknown crush type '{domain}' for crush-failure-domain; choose one of {Types(Pending.Crush)}");
         }
 
         var profile = ErasureCodeProfile.Read(typed);
@@ -281,8 +281,8 @@ internal sealed class CrushRuleCommands(OsdMapService service)
         {
             throw new CommandException(
                 Errno.Busy,
-                $"{string.Join(',', pools)} pool(s) are stored with the erasure code profile '{name}', and could not be read with another "
-                + "code; make a profile of another name");
+                $"{string.Join(',', pools)} pool(s) are stored with the erasure code profile '{name}' and would be unreadable with another "
+                + "code; create a profile with a different name");
         }
     }
 

@@ -17,7 +17,7 @@ internal static class OsdBoot
     {
         if (release >= Release.Pacific && release < map.Daemons.RequireOsdRelease)
         {
-            return $"the map says require_osd_release {ReleaseNames.ToName(map.Daemons.RequireOsdRelease)}: upgrade it";
+            return $"require_osd_release is {ReleaseNames.ToName(map.Daemons.RequireOsdRelease)}: upgrade it";
         }
 
         if (features == Features.None)
@@ -27,11 +27,11 @@ internal static class OsdBoot
 
         if (map.Daemons.RequireOsdRelease >= Release.Pacific && !features.HasFlag(Features.ServerPacific))
         {
-            return "it is older than 16.2, and the map says require_osd_release pacific: upgrade it";
+            return "it is older than 16.2, and require_osd_release is pacific: upgrade it";
         }
 
         return map.Daemons.RangeBlocklist.Count > 0 && !features.HasFlag(Features.RangeBlocklist)
-            ? "networks are locked out ('ceph osd blocklist ls'), which it would let in: upgrade it"
+            ? "it does not support the blocklisted ranges in 'ceph osd blocklist ls': upgrade it"
             : null;
     }
 

@@ -69,7 +69,7 @@ internal sealed class OsdChangeCommands(OsdMapService service)
         if (ratio is < 0 or > 1)
         {
             throw new CommandException(
-                Errno.Invalid, $"ratio {NumberFormat.Number(ratio)} must be in the range [0..1]: 0.85 for 85 per cent");
+                Errno.Invalid, $"ratio {NumberFormat.Number(ratio)} must be in the range [0..1], for example 0.85 for 85%");
         }
 
         set(Pending, (float)ratio);
@@ -121,7 +121,7 @@ internal sealed class OsdChangeCommands(OsdMapService service)
         Refuse.If(
             release >= Release.Reef && old > 0 && !call.Arguments.Flag("yes_i_really_mean_it"),
             Errno.PermissionDenied,
-            $"{old} connected client(s) are kernels, or older than {name}; see 'ceph features', or pass --yes-i-really-mean-it");
+            $"{old} connected client(s) are kernel clients or older than {name}; see 'ceph features', or pass --yes-i-really-mean-it");
         Pending.NewRequireMinCompatClient = release;
         return CommandOutcome.AfterCommit($"set require_min_compat_client to {name}");
     }

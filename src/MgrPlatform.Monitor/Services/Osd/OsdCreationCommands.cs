@@ -40,7 +40,7 @@ internal sealed class OsdCreationCommands(OsdMapService service)
         int? wanted = call.Arguments.Has("id") ? call.Arguments.Osd() : null;
         if (wanted is < 0 or >= OsdArguments.MostOsds)
         {
-            throw new CommandException(Errno.Invalid, $"invalid osd id {wanted}: at most {OsdArguments.MostOsds} OSDs are numbered from 0");
+            throw new CommandException(Errno.Invalid, $"invalid osd id {wanted}: it must be from 0 to {OsdArguments.MostOsds - 1}");
         }
 
         if (uuid != Guid.Empty && FindOsd(uuid) is { } known)
@@ -96,7 +96,7 @@ internal sealed class OsdCreationCommands(OsdMapService service)
             throw new CommandException(
                 Errno.Exists,
                 $"osd.{osd} exists but secrets do not match: nothing was stored. 'ceph auth get osd.{osd}' shows its key, "
-                + "'ceph auth import' gives it one");
+                + "and 'ceph auth import' sets one");
         }
 
         return Pending.NewUuid.ContainsKey(osd) ? CommandOutcome.AfterCommit(Id(call, osd)) : CommandOutcome.Answer(Id(call, osd));

@@ -39,7 +39,9 @@ internal static class OsdReleases
             {
                 var up = Up(pending).ToList();
                 var old = string.Join(", ", up.Where(osd => service.ReleaseOf(osd) < release).Take(10).Select(static osd => $"osd.{osd}"));
-                Refuse.If(up.Count == 0, Errno.PermissionDenied, "no OSDs are up to tell their release; pass --yes-i-really-mean-it");
+                Refuse.If(
+                    up.Count == 0, Errno.PermissionDenied,
+                    "cannot check the OSDs' release because none is up; pass --yes-i-really-mean-it");
                 Refuse.If(old.Length > 0, Errno.PermissionDenied, $"not all up OSDs are {name}: first upgrade {old}");
             }
 
@@ -57,7 +59,7 @@ internal static class OsdReleases
         {
             var summary = $"all OSDs are running {name} or later but require_osd_release < {name}";
             yield return OsdHealth.Warning(
-                "OSD_UPGRADE_FINISHED", summary, [$"end the upgrade with 'ceph osd require-osd-release {name}'"], 0);
+                "OSD_UPGRADE_FINISHED", summary, [$"finish the upgrade with 'ceph osd require-osd-release {name}'"], 0);
         }
     }
 

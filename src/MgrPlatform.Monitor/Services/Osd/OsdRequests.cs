@@ -34,8 +34,8 @@ internal sealed class OsdRequests(OsdMapService service, MapDistributor maps, Fa
         {
             Monitor.Log(
                 LogLevel.Warning,
-                $"osd.{osd} {operation.Session.Addresses} wants to get up and is not in the map: "
-                + $"'ceph osd new {boot.Superblock.OsdFsid} {osd}' makes it");
+                $"osd.{osd} {operation.Session.Addresses} cannot boot because it is not in the OSD map: "
+                + $"create it with 'ceph osd new {boot.Superblock.OsdFsid} {osd}'");
             Monitor.NoReply(operation);
             return true;
         }

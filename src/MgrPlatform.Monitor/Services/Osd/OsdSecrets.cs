@@ -11,8 +11,6 @@ internal sealed record OsdSecrets(string? Cephx, string? Lockbox, string? Dmcryp
 {
     private static readonly OsdSecrets None = new(null, null, null, null);
 
-    public bool HasKeys => Cephx is not null;
-
     /// <param name="input">Empty for none. No message repeats any of it.</param>
     public static OsdSecrets Read(ReadOnlyMemory<byte> input)
     {
@@ -28,7 +26,7 @@ internal sealed record OsdSecrets(string? Cephx, string? Lockbox, string? Dmcryp
             if (document.RootElement.ValueKind != JsonValueKind.Object
                 || document.RootElement.EnumerateObject().Any(static member => member.Value.ValueKind != JsonValueKind.String))
             {
-                throw new CommandException(Errno.Invalid, "invalid secrets: a JSON object is wanted whose values are strings");
+                throw new CommandException(Errno.Invalid, "invalid secrets: expected a JSON object whose values are strings");
             }
 
             secrets = new OsdSecrets(
@@ -39,8 +37,8 @@ internal sealed record OsdSecrets(string? Cephx, string? Lockbox, string? Dmcryp
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException) // The latter: a string that is no text.
         {
-            var line = error is JsonException { LineNumber: { } number } ? $", wrong in line {number + 1}" : "";
-            throw new CommandException(Errno.Invalid, $"invalid secrets: a JSON object is wanted{line}");
+            var line = error is JsonException { LineNumber: { } number } ? $"; syntax error in line {number + 1}" : "";
+            throw new CommandException(Errno.Invalid, $"invalid secrets: expected a JSON object{line}");
         }
 
         if (secrets.Cephx is null && (secrets.Lockbox ?? secrets.Dmcrypt) is not null)

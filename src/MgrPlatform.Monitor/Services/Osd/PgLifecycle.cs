@@ -162,7 +162,7 @@ internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
         }
         else
         {
-            Monitor.Log(LogLevel.Debug, $"{group.Pg} cannot be merged now: the pool keeps its {pool.PgCount} groups for the time being");
+            Monitor.Log(LogLevel.Debug, $"PG {group.Pg} cannot be merged yet: pg_num stays at {pool.PgCount} for now");
             Pending.NewPools[id] = pool with { PgCountPending = pool.PgCount, LastForceOpResendPrenautilus = Pending.Epoch };
         }
 

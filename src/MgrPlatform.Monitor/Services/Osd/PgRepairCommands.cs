@@ -38,7 +38,7 @@ internal static class PgRepairCommands
         Refuse.If(
             !call.Arguments.Flag("yes_i_really_mean_it"),
             Errno.PermissionDenied,
-            $"{pg} would be made anew and empty, and all its objects given up for ever. If no copy is left, pass --yes-i-really-mean-it");
+            $"This recreates PG {pg} empty and permanently discards all its objects. If no copy is left, pass --yes-i-really-mean-it");
         if (service.PendingCreations.Groups.ContainsKey(pg))
         {
             return CommandOutcome.AfterCommit($"pg {pg} already creating");

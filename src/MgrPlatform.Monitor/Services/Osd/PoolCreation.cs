@@ -163,7 +163,7 @@ internal static class PoolCreation
         if (stored is null && name != ErasureCodeProfile.Default)
         {
             throw new CommandException(
-                Errno.Invalid, $"there is no erasure code profile {name}; make it with 'osd erasure-code-profile set {name} k=2 m=1'");
+                Errno.Invalid, $"there is no erasure code profile {name}; create it with 'osd erasure-code-profile set {name} k=2 m=1'");
         }
 
         try
@@ -174,7 +174,7 @@ internal static class PoolCreation
         {
             throw new CommandException(
                 refused.Errno,
-                $"OSDs cannot use the erasure code profile {name}: {refused.Message}. Make another profile, and the pool with that");
+                $"OSDs cannot use the erasure code profile {name}: {refused.Message}. Create the pool with another profile");
         }
     }
 
@@ -223,13 +223,13 @@ internal static class PoolCreation
             throw new CommandException(
                 Errno.Invalid,
                 $"crush rule {id} is for {(type == PoolType.Erasure ? "replicated" : "erasure-coded")} pools; "
-                    + "name another one, or leave it out");
+                    + "choose another rule, or omit it");
         }
 
         if (size < rule.MinSize || size > rule.MaxSize)
         {
             throw new CommandException(
-                Errno.Invalid, $"pool size {size} is not within {rule.MinSize} to {rule.MaxSize}, for which crush rule {id} was made");
+                Errno.Invalid, $"pool size {size} is outside the range {rule.MinSize} to {rule.MaxSize} of crush rule {id}");
         }
     }
 

@@ -117,7 +117,7 @@ internal static class PoolOptionValues
             "pg_autoscale_bias" when number is < 0 or > 1000 => throw Invalid("pg_autoscale_bias must be between 0 and 1000"),
             "read_lease_interval" when number is < 0 or > LongestLease => throw Invalid(string.Create(
                 CultureInfo.InvariantCulture,
-                $"read_lease_interval must be between 0 and {LongestLease} seconds: after a failure nobody may write for so long")),
+                $"read_lease_interval must be between 0 and {LongestLease} seconds, because writes pause that long after a failure")),
             _ => number,
         };
     }
@@ -134,7 +134,7 @@ internal static class PoolOptionValues
             "pg_num_max" when number != 0 && number < pool.PgCountTarget =>
                 throw Invalid($"specified pg_num_max {number} < pg_num {pool.PgCountTarget}"),
             "read_ratio" when pool.Type == PoolType.Erasure =>
-                throw new CommandException(Errno.AccessDenied, "read_ratio is for replicated pools"),
+                throw new CommandException(Errno.AccessDenied, "read_ratio can only be set for replicated pools"),
             "read_ratio" when number is < 0 or > 100 =>
                 throw new CommandException(Errno.OutOfRange, "read_ratio must be between 0 and 100"),
             "recovery_priority" when number is < -10 or > 10 => throw Invalid("pool recovery_priority must be between -10 and 10"),

@@ -160,7 +160,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
     {
         var profile = Pending.FindProfile(pool.ErasureCodeProfile) ?? throw new CommandException(
             Errno.NotFound,
-            $"erasure code profile '{pool.ErasureCodeProfile}' is gone: without it nobody knows how many shards must be there");
+            $"erasure code profile '{pool.ErasureCodeProfile}' does not exist, so the number of required shards is unknown");
         return ErasureCodeProfile.Read(profile).Code.DataChunks;
     }
 

@@ -108,5 +108,5 @@ internal static class PoolSnapshots
         sets[pool] = SnapIntervals.Union(sets.GetValueOrDefault(pool, []), [new SnapInterval(id, 1)]);
 
     private static void RequireNoTier(PgPool pool) =>
-        Refuse.If(pool.TierOf >= 0, Errno.Invalid, "this pool is a cache tier: its snapshots are those of the pool behind it");
+        Refuse.If(pool.TierOf >= 0, Errno.Invalid, "this pool is a cache tier: manage snapshots on its base pool");
 }

@@ -126,5 +126,5 @@ internal sealed class PurgedSnaps(IMonitorStore store, string prefix)
     private static uint EpochOf(string key) =>
         uint.TryParse(key.AsSpan(EpochPrefix.Length), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var epoch)
             ? epoch
-            : throw new MonitorStoreException($"the store has a key '{key}' that names no epoch");
+            : throw new MonitorStoreException($"the store has an invalid key '{key}': it contains no epoch");
 }

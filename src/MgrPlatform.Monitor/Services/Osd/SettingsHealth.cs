@@ -18,14 +18,14 @@ internal static class SettingsHealth
         {
             yield return OsdHealth.Warning(
                 "OLD_CRUSH_TUNABLES", $"crush map has legacy tunables (require {needed.ToName()}, min is {least})",
-                ["'ceph osd crush tunables optimal' mends it, and moves much data"], 0);
+                ["to fix this, run 'ceph osd crush tunables optimal'; it moves a lot of data"], 0);
         }
 
         if (crush.Tunables.StrawCalcVersion == 0)
         {
             yield return OsdHealth.Warning(
                 "OLD_CRUSH_STRAW_CALC_VERSION", "crush map has straw_calc_version=0",
-                ["'ceph osd crush set-tunable straw_calc_version 1' mends it"], 0);
+                ["to fix this, run 'ceph osd crush set-tunable straw_calc_version 1'"], 0);
         }
 
         var pools = map.Client.Pools.Select(pair => (Name: map.Client.PoolNames[pair.Key], Pool: pair.Value)).ToList();

@@ -112,7 +112,7 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
         {
             throw new CommandException(
                 Errno.NotSupported,
-                "the pool belongs to a file system, whose snapshots are made in its directories: mkdir DIRECTORY/.snap/NAME");
+                "the pool belongs to a file system; create a CephFS snapshot instead: mkdir DIRECTORY/.snap/NAME");
         }
     }
 
@@ -207,8 +207,8 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
                 {
                     Monitor.Log(
                         LogLevel.Warning,
-                        $"pool '{Map.Client.PoolNames[id]}' had snapshots of its own before it had those of clients, which were kept "
-                        + "empty: do not roll back to any that is older than this message without a look at what it holds");
+                        $"pool '{Map.Client.PoolNames[id]}' had pool snapshots before it had self-managed snapshots, which left "
+                        + "those empty: check the contents of a snapshot older than this message before you roll back to it");
                 }
             }
         }

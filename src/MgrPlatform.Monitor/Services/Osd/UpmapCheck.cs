@@ -20,12 +20,12 @@ internal sealed class UpmapCheck(OsdMap map)
     {
         if (!map.Client.Pools.TryGetValue(pg.Pool, out var pool) || pg.Seed >= pool.PgCount)
         {
-            return "the group is gone";
+            return "the PG does not exist";
         }
 
         if (IsMerging(pool, pg.Seed))
         {
-            return "the group is about to be merged";
+            return "the PG is about to be merged";
         }
 
         var rule = _crush.FindRule(pool.CrushRule, pool.Type, pool.Size);
@@ -53,10 +53,10 @@ internal sealed class UpmapCheck(OsdMap map)
 
         if (map.Client.PgUpmap.TryGetValue(pg, out var whole) && (whole.Length != pool.Size || whole.SequenceEqual(raw)))
         {
-            return whole.Length != pool.Size ? $"the pool wants {pool.Size} OSDs" : "it lies there anyway";
+            return whole.Length != pool.Size ? $"the pool requires {pool.Size} OSDs" : "the PG is already mapped to them";
         }
 
-        return FindUseful(pg) is { Length: 0 } ? "it changes nothing" : null;
+        return FindUseful(pg) is { Length: 0 } ? "the mapping has no effect" : null;
     }
 
     /// <summary>A group's pairs without those that do nothing any more; null when all of them count.</summary>

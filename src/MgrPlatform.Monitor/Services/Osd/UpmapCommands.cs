@@ -165,7 +165,7 @@ internal sealed class UpmapCommands(OsdMapService service)
     private static CommandException Refused(PgId pg, IEnumerable<int> osds, string said, string fault) => new(
         Errno.Invalid,
         $"{said}{pg} cannot be mapped to {string.Join(", ", osds.Select(static osd => $"osd.{osd}"))}: {fault}. "
-        + $"'ceph pg map {pg}' says where it lies, 'ceph osd crush rule dump' what the pool's rule allows");
+        + $"'ceph pg map {pg}' shows its current mapping, and 'ceph osd crush rule dump' shows the pool's rule");
 
     private static int[] Osds(CommandCall call) => [.. call.Arguments.Strings("id").Select(OsdArguments.Id)];
 

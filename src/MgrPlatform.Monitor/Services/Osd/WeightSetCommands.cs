@@ -31,7 +31,7 @@ internal sealed class WeightSetCommands(OsdMapService service)
 
     private static uint Weight(string text) => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var weight)
         ? CrushEditor.ToWeight(weight)
-        : throw new CommandException(Errno.Invalid, $"'{text}' is no weight");
+        : throw new CommandException(Errno.Invalid, $"'{text}' is not a valid weight");
 
     private (long Id, PgPool Pool) PoolOf(CommandCall call) => Pending.Pool(call.Arguments.String("pool"));
 
@@ -40,7 +40,7 @@ internal sealed class WeightSetCommands(OsdMapService service)
         Refuse.If(
             (Pending.NewRequireMinCompatClient ?? Pending.Current.Daemons.RequireMinCompatClient) < Release.Luminous,
             Errno.PermissionDenied,
-            "older clients know no weight-sets of pools: first 'ceph osd set-require-min-compat-client luminous'");
+            "older clients do not support per-pool weight-sets: first run 'ceph osd set-require-min-compat-client luminous'");
         var (id, pool) = PoolOf(call);
         return Create(
             id, call.Arguments.String("mode") == "flat" ? 1 : pool.Size, $"weight-set for pool '{call.Arguments.String("pool")}'");
@@ -62,9 +62,9 @@ internal sealed class WeightSetCommands(OsdMapService service)
     private CommandOutcome Reweight(CommandCall call, long set)
     {
         var (map, name) = (Pending.Crush, call.Arguments.String("item"));
-        Refuse.If(!map.ChooseArgs.ContainsKey(set), Errno.NotFound, $"there is no such weight-set; see 'ceph {Words} ls'");
+        Refuse.If(!map.ChooseArgs.ContainsKey(set), Errno.NotFound, $"the weight-set does not exist; see 'ceph {Words} ls'");
         var item = map.FindItem(name) ?? throw new CommandException(Errno.NotFound, $"item '{name}' does not exist");
-        Refuse.If(item < 0, Errno.Invalid, $"'{name}' weighs what lies in it: reweight its devices");
+        Refuse.If(item < 0, Errno.Invalid, $"'{name}' is a bucket; its weight is the sum of its items. Reweight its devices");
         var (weights, positions) = (call.Arguments.Strings("weight"), WeightSets.Positions(map, set));
         Refuse.If(weights.Length != positions, Errno.Invalid, $"must specify exact {positions} weight values");
         return Change(WeightSets.Reweight(map, set, item, [.. weights.Select(Weight)]));

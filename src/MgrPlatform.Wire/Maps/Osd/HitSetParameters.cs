@@ -20,7 +20,7 @@ public readonly record struct HitSetParameters(HitSetKind Kind, uint FalsePositi
         {
             HitSetKind.None or HitSetKind.ExplicitHash or HitSetKind.ExplicitObject => new HitSetParameters(kind, 0, 0, 0),
             HitSetKind.Bloom => DecodeBloom(ref reader),
-            _ => throw new WireFormatException($"a hit set of kind {(int)kind}, known are 0 to 3", reader.Position),
+            _ => throw new WireFormatException($"unknown hit set type {(int)kind}; expected 0 to 3", reader.Position),
         };
         reader.EndStruct(scope);
         return parameters;

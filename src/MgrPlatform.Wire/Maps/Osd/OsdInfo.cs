@@ -15,7 +15,7 @@ public readonly record struct OsdInfo(uint LastCleanBegin, uint LastCleanEnd, ui
         var version = reader.ReadByte();
         if (version != Version)
         {
-            throw new WireFormatException($"an OSD's info of version {version}, known is {Version}", reader.Position);
+            throw new WireFormatException($"unsupported OSD info version {version}; expected {Version}", reader.Position);
         }
 
         var lastCleanBegin = reader.ReadUInt32();

@@ -15,7 +15,7 @@ internal sealed class OsdLists
         Count = newMaxOsd == OsdIncrementalClientPart.Unchanged ? map.Client.MaxOsd : newMaxOsd;
         if (Count is < 0 or > MaxOsds)
         {
-            throw new WireFormatException($"{Count} OSDs, we allow {MaxOsds}", 0);
+            throw new WireFormatException($"max_osd {Count} is outside the range 0 to {MaxOsds}", 0);
         }
 
         States = Resize(map.Client.OsdStates, 0u);
@@ -176,7 +176,7 @@ internal sealed class OsdLists
     }
 
     private int Check(int osd) =>
-        (uint)osd < (uint)Count ? osd : throw new WireFormatException($"changes to osd.{osd} where OSDs are numbered below {Count}", 0);
+        (uint)osd < (uint)Count ? osd : throw new WireFormatException($"the increment changes osd.{osd}, but max_osd is {Count}", 0);
 
     private T[] Resize<T>(IReadOnlyList<T> list, T filler)
     {

@@ -17,7 +17,7 @@ public static class OsdMapUpdate
         if (changes.Epoch != map.Epoch + 1 || changes.Fsid != map.Client.Fsid)
         {
             throw new WireFormatException(
-                $"changes to epoch {changes.Epoch} of {changes.Fsid} do not fit the map of epoch {map.Epoch} of {map.Client.Fsid}", 0);
+                $"the increment for epoch {changes.Epoch} of {changes.Fsid} does not follow epoch {map.Epoch} of {map.Client.Fsid}", 0);
         }
 
         if (changes.FullMap.Length > 0)

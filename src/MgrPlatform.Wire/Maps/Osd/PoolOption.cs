@@ -22,7 +22,7 @@ public readonly record struct PoolOption(PoolOptionKind Kind, string? Text, long
             PoolOptionKind.Text => Of(reader.ReadString()),
             PoolOptionKind.Integer => Of(reader.ReadInt64()),
             PoolOptionKind.Real => Of(reader.ReadDouble()),
-            _ => throw new WireFormatException($"a pool's option of kind {(int)kind}, known are 0 to 2", reader.Position),
+            _ => throw new WireFormatException($"unknown pool option type {(int)kind}; expected 0 to 2", reader.Position),
         };
     }
 

@@ -129,7 +129,7 @@ public sealed class BlocklistTests
         var result = Range("add", "10.0.0.0/24");
 
         Assert.Equal(-Errno.NotSupported, result.Code);
-        Assert.Contains("osd.0 does not know ranges", result.Status, StringComparison.Ordinal);
+        Assert.Contains("osd.0 does not support range blocklisting", result.Status, StringComparison.Ordinal);
     }
 
     [Theory]

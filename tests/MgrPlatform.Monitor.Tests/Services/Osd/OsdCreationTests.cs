@@ -45,9 +45,9 @@ public sealed class OsdCreationTests
             "requires both a cephx lockbox secret and a dm-crypt key.", """{"cephx_secret":"hidden","cephx_lockbox_secret":"hidden"}""");
         Invalid("requires a cephx secret.", """{"cephx_lockbox_secret":"hidden","dmcrypt_key":"hidden"}""");
         Invalid("invalid cephx secret.", """{"cephx_secret":"hidden"}""");
-        Invalid("invalid secrets: a JSON object is wanted whose values are strings", """{"cephx_secret":1,"a":"hidden"}""");
-        Invalid("invalid secrets: a JSON object is wanted whose values are strings", """["hidden"]""");
-        Invalid("invalid secrets: a JSON object is wanted, wrong in line 1", "hidden");
+        Invalid("invalid secrets: expected a JSON object whose values are strings", """{"cephx_secret":1,"a":"hidden"}""");
+        Invalid("invalid secrets: expected a JSON object whose values are strings", """["hidden"]""");
+        Invalid("invalid secrets: expected a JSON object; syntax error in line 1", "hidden");
         Assert.Equal("", _client.Run("osd ls").Output.Trim());
 
         void Invalid(string reason, string input)

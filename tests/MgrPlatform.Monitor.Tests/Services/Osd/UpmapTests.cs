@@ -63,7 +63,7 @@ public sealed class UpmapTests
 
         var refused = _cluster.Leader.Command("osd pg-upmap-items", ("pgid", $"{pg}"), ("id", new[] { $"{from}", "4" }));
         Assert.Equal(-Errno.Invalid, refused.Code);
-        Assert.Contains("osd.4 is not where the pool's CRUSH rule takes OSDs from", refused.Status, StringComparison.Ordinal);
+        Assert.Contains("osd.4 is outside the root of the pool's CRUSH rule", refused.Status, StringComparison.Ordinal);
 
         Run("osd crush move", ("name", "h4"), ("args", new[] { "root=default" }));
         (pg, _, from, _) = Choose(0);

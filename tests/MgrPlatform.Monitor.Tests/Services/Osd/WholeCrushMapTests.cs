@@ -49,7 +49,9 @@ public sealed class WholeCrushMapTests
         string[] profile = ["crush-osds-per-failure-domain=2"];
         Run(new { prefix = "osd erasure-code-profile set", name = "wide", profile });
 
-        Refuse("these monitors cannot", map with { Rules = [.. map.Rules, new CrushRule(1, CrushRule.MsrIndependent, 1, 100, [])] });
+        Refuse(
+            "mgrp monitors do not support MSR",
+            map with { Rules = [.. map.Rules, new CrushRule(1, CrushRule.MsrIndependent, 1, 100, [])] });
         Assert.Equal(-95, _client.Run(new { prefix = "osd crush rule create-erasure", name = "wide", profile = "wide" }).Code);
     }
 
@@ -80,7 +82,7 @@ public sealed class WholeCrushMapTests
         Refuse(
             "pool 1 size 3 does not fall within rule 0 min_size 1 and max_size 2", map with { Rules = [rule with { MaxSize = 2 }] });
         Refuse("crush smoke test failed: rule 0 finds 0 OSDs", map with { Rules = [rule with { Steps = [] }] });
-        Refuse("osd.9 is in the new map and does not exist", map with { Buckets = [.. map.Buckets.Select(AddStranger)] });
+        Refuse("osd.9 is in the new CRUSH map but does not exist", map with { Buckets = [.. map.Buckets.Select(AddStranger)] });
         Refuse("Failed to parse crushmap: End of buffer", null);
         Assert.Equal(version, Version);
     }

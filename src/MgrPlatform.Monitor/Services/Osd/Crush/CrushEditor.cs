@@ -238,7 +238,7 @@ internal sealed class CrushEditor
         if (BucketOf(first) is not { IsFixed: false } one || BucketOf(second) is not { IsFixed: false } other
             || IsBelow(first, second) || IsBelow(second, first))
         {
-            throw new CommandException(Errno.Invalid, "only straw2 buckets can be swapped, of which neither lies in the other");
+            throw new CommandException(Errno.Invalid, "both buckets must be straw2, and neither may contain the other");
         }
 
         Place(new EditedBucket(other.Build() with { Id = first, Type = one.Type }));
@@ -272,7 +272,7 @@ internal sealed class CrushEditor
     {
         if (name.Length == 0 || name.Any(static letter => !char.IsAsciiLetterOrDigit(letter) && letter is not ('-' or '_' or '.')))
         {
-            throw new CommandException(Errno.Invalid, $"'{name}' is no name for a bucket: letters, digits, '-', '_' and '.' make one");
+            throw new CommandException(Errno.Invalid, $"'{name}' is not a valid bucket name: use only letters, digits, '-', '_' and '.'");
         }
     }
 
@@ -308,7 +308,7 @@ internal sealed class CrushEditor
                 continue;
             }
 
-            var bucket = BucketOf(id) ?? throw new CommandException(Errno.Invalid, $"{place} is no bucket");
+            var bucket = BucketOf(id) ?? throw new CommandException(Errno.Invalid, $"{place} is not a bucket");
             if (bucket.Type != type)
             {
                 throw new CommandException(
@@ -321,7 +321,7 @@ internal sealed class CrushEditor
                 throw new CommandException(40, $"(40) Too many levels of symbolic links");
             }
 
-            Refuse.If(item >= 0 && IsBelow(item, id), Errno.Invalid, $"{name} is below {place} already; 'osd crush set' moves it");
+            Refuse.If(item >= 0 && IsBelow(item, id), Errno.Invalid, $"{name} is already below {place}; use 'osd crush set' to move it");
             if (!bucket.Items.Contains(current))
             {
                 bucket.Add(current, 0);
@@ -403,7 +403,8 @@ internal sealed class CrushEditor
     {
         if (bucket.IsFixed)
         {
-            throw new CommandException(Errno.NotSupported, $"bucket {bucket.Id} is not of algorithm straw2; only those can be changed");
+            throw new CommandException(
+                Errno.NotSupported, $"bucket {bucket.Id} is not a straw2 bucket; only straw2 buckets can be changed");
         }
     }
 

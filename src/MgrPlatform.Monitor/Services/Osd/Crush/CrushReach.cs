@@ -35,7 +35,7 @@ internal sealed class CrushReach
         {
             if (!_roots.Values.Any(root => root.TryGetValue(device, out var known) && known.Weight > 0))
             {
-                return $"osd.{device} is not where the pool's CRUSH rule takes OSDs from, or weighs nothing there";
+                return $"osd.{device} is outside the root of the pool's CRUSH rule, or has weight 0 there";
             }
         }
 

@@ -47,7 +47,7 @@ internal sealed class CrushRuleEditor(CrushEditor tree, CrushMap map)
 
         var id = _rules.FindIndex(static rule => rule is null);
         id = id < 0 ? _rules.Count : id;
-        Refuse.If(id > byte.MaxValue, Errno.NoSpace, "there are 256 rules, and a pool can name no more: remove one");
+        Refuse.If(id > byte.MaxValue, Errno.NoSpace, "the limit of 256 CRUSH rules is reached; remove a rule first");
         List<CrushStep> steps = [];
         if (independent)
         {

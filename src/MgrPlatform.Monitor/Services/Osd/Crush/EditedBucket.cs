@@ -40,7 +40,7 @@ internal sealed class EditedBucket
 
     /// <summary>For weights that would come out as others: data would go where nobody meant it to.</summary>
     public static CommandException TooHeavy() => new(
-        75, "(75) Value too large for defined data type: a device weighs less than 32768, all below one bucket less than 65536. "
+        75, "(75) Value too large for defined data type: a device's weight must be below 32768, and a bucket's below 65536. "
             + "The weight of a device is its size in TiB");
 
     public void Add(int item, uint weight)

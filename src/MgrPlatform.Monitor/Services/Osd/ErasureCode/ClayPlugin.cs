@@ -27,7 +27,7 @@ internal sealed class ClayPlugin : ErasureCodePlugin
         var missing = (q - ((k + m) % q)) % q;
         if (k + m + missing > MostNodes)
         {
-            throw ErasureCodeParameters.Refused($"k={k} m={m} d={d} are too many for plugin=clay; choose fewer");
+            throw ErasureCodeParameters.Refused($"k={k} m={m} d={d} are too large for plugin=clay; choose smaller values");
         }
 
         Inner(parameters, k + missing, m);

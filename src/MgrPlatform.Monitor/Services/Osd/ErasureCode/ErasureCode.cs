@@ -30,7 +30,7 @@ internal sealed record ErasureCode(int DataChunks, int CodingChunks, long Alignm
     public static ErasureCode Of(int dataChunks, int codingChunks, long alignment) =>
         dataChunks + codingChunks > MostChunks
             ? throw new CommandException(
-                Errno.Invalid, $"{dataChunks} data and {codingChunks} coding chunks: a placement group has at most {MostChunks} places")
+                Errno.Invalid, $"{dataChunks} data and {codingChunks} coding chunks: a PG can have at most {MostChunks} shards")
             : alignment is < 1 or > LongestStripe
                 ? throw new CommandException(
                     Errno.Invalid, $"chunks would be multiples of {alignment} bytes; choose a smaller packetsize, w, k or m")

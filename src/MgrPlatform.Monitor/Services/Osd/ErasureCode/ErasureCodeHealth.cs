@@ -24,7 +24,7 @@ internal static class ErasureCodeHealth
             {
                 var name = map.Client.PoolNames.GetValueOrDefault(id, "");
                 details.Add(
-                    $"pool '{name}': {fault}. OSDs abort on its groups, or cannot restore them. Copy what can be read to another pool, "
+                    $"pool '{name}': {fault}. OSDs crash on its PGs or cannot recover them. Copy the readable data to another pool, "
                     + "allow removal with 'ceph config set mon mon_allow_pool_delete true', "
                     + $"and remove it with 'ceph osd pool rm {name} {name} --yes-i-really-really-mean-it'");
             }
@@ -67,9 +67,9 @@ internal static class ErasureCodeHealth
         }
 
         var code = ErasureCodeProfile.Read(stored).Code;
-        return pool.Size != code.Chunks ? $"it has {pool.Size} places for {code.Chunks} chunks"
+        return pool.Size != code.Chunks ? $"its size is {pool.Size}, but its profile has {code.Chunks} chunks"
             : pool.StripeWidth == 0 || pool.StripeWidth % (code.DataChunks * code.Alignment) != 0
-                ? $"its stripes of {pool.StripeWidth} bytes do not fit its profile '{pool.ErasureCodeProfile}'"
+                ? $"its stripe width of {pool.StripeWidth} bytes does not match its profile '{pool.ErasureCodeProfile}'"
             : null;
     }
 }

@@ -23,7 +23,7 @@ internal abstract class ErasureCodePlugin
     public static ErasureCodePlugin Find(string name) => Plugins.TryGetValue(name, out var plugin)
         ? plugin
         : throw new CommandException(
-            InputOutput, $"there is no erasure-code plugin '{name}'; choose one of {string.Join(", ", Plugins.Keys)}");
+            InputOutput, $"unknown erasure-code plugin '{name}'; choose one of {string.Join(", ", Plugins.Keys)}");
 
     /// <summary>Fills in the plugin's defaults.</summary>
     /// <exception cref="CommandException">The plugin would refuse the parameters, abort, or lose data with them.</exception>

@@ -26,7 +26,7 @@ internal sealed partial record ErasureCodeProfile(ErasureCode Code, OrderedDicti
         var (typed, usual) = (Pairs(words), Usual(options));
         if (typed.Keys.FirstOrDefault(static name => name.StartsWith("ruleset-", StringComparison.Ordinal)) is { } gone)
         {
-            throw ErasureCodeParameters.Refused($"{gone} is gone since Ceph 12; use crush-{gone["ruleset-".Length..]}");
+            throw ErasureCodeParameters.Refused($"{gone} was removed in Ceph 12; use crush-{gone["ruleset-".Length..]}");
         }
 
         if (typed.TryGetValue("plugin", out var plugin) && plugin != usual.GetValueOrDefault("plugin"))
@@ -65,7 +65,7 @@ internal sealed partial record ErasureCodeProfile(ErasureCode Code, OrderedDicti
         if (unit is not null && chunk != unit)
         {
             throw ErasureCodeParameters.Refused(
-                $"stripe_unit={unit} must be a multiple of {code.Alignment} with this profile; {chunk} will do");
+                $"stripe_unit={unit} must be a multiple of {code.Alignment} with this profile, for example {chunk}");
         }
 
         if ((unit ?? StripeUnit.Default) < code.SmallestChunk)
@@ -88,7 +88,7 @@ internal sealed partial record ErasureCodeProfile(ErasureCode Code, OrderedDicti
         if (Parameters.ContainsKey("stripe_unit") && Chunk % BestUnit != 0)
         {
             throw ErasureCodeParameters.Refused(
-                $"stripe_unit={Chunk} should be a multiple of {BestUnit}; add --force to take it all the same");
+                $"stripe_unit={Chunk} should be a multiple of {BestUnit}; add --force to use it anyway");
         }
     }
 

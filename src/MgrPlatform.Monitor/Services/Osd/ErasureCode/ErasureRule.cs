@@ -15,7 +15,7 @@ internal static class ErasureRule
         {
             throw new CommandException(
                 Errno.NotSupported,
-                "crush-osds-per-failure-domain needs an MSR rule, which these monitors do not make: give the pool a rule of your own");
+                "crush-osds-per-failure-domain needs an MSR rule, which mgrp monitors do not support: create a rule for the pool");
         }
 
         var (root, domain, className) = profile.Place;

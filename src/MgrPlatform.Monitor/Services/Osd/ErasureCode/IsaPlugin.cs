@@ -15,8 +15,8 @@ internal sealed class IsaPlugin : ErasureCodePlugin
         if (technique == "reed_sol_van" && (m > 4 || k > (m == 4 ? 21 : 32)))
         {
             throw ErasureCodeParameters.Refused(
-                $"k={k} m={m}: technique=reed_sol_van of plugin=isa takes m up to 4, and k up to 32, or 21 with m=4; "
-                + "technique=cauchy takes more");
+                $"k={k} m={m}: technique=reed_sol_van of plugin=isa supports m up to 4, and k up to 32, or 21 with m=4; "
+                + "technique=cauchy supports larger values");
         }
 
         return ErasureCode.Of(k, m, Vector);

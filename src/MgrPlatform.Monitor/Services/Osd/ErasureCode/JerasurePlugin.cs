@@ -44,7 +44,7 @@ internal sealed class JerasurePlugin : ErasureCodePlugin
         if (w is < 1 or > 32 || k + m > 1L << w)
         {
             throw ErasureCodeParameters.Refused(
-                $"w={w} must be from 1 to 32, and k+m={k + (long)m} at most two to the power of w; w=8 will do");
+                $"w={w} must be from 1 to 32, and k+m={k + (long)m} at most two to the power of w; try w=8");
         }
 
         var packets = (long)w * Packet(parameters);
@@ -57,7 +57,7 @@ internal sealed class JerasurePlugin : ErasureCodePlugin
         return packets % Vector == 0
             ? PerChunk(k, m, packets)
             : throw ErasureCodeParameters.Refused(
-                $"w*packetsize={packets} must be a multiple of {Vector} with jerasure-per-chunk-alignment; packetsize=2048 will do");
+                $"w*packetsize={packets} must be a multiple of {Vector} with jerasure-per-chunk-alignment; try packetsize=2048");
     }
 
     private static ErasureCode Liberation(ErasureCodeParameters parameters)
@@ -67,7 +67,7 @@ internal sealed class JerasurePlugin : ErasureCodePlugin
         return IsPrime(w) && w > 2
             ? Packets(parameters, k, m, w, "liberation")
             : throw ErasureCodeParameters.Refused(
-                $"w={w} must be a prime number from 3 to {LargestPrime} for technique=liberation; w=7 will do");
+                $"w={w} must be a prime number from 3 to {LargestPrime} for technique=liberation; try w=7");
     }
 
     private static ErasureCode BlaumRoth(ErasureCodeParameters parameters)
@@ -79,7 +79,7 @@ internal sealed class JerasurePlugin : ErasureCodePlugin
         return w > 2 && IsPrime(w + 1L)
             ? Packets(parameters, k, m, w, "blaum_roth")
             : throw ErasureCodeParameters.Refused(
-                $"w={w} must be greater than 2 for technique=blaum_roth, and w+1 a prime number up to {LargestPrime}; w=6 will do");
+                $"w={w} must be greater than 2 for technique=blaum_roth, and w+1 a prime number up to {LargestPrime}; try w=6");
     }
 
     private static ErasureCode Liber8tion(ErasureCodeParameters parameters)
@@ -97,7 +97,8 @@ internal sealed class JerasurePlugin : ErasureCodePlugin
         if (m > 2)
         {
             // Ceph takes it; its OSDs then crash, or store parity that restores nothing.
-            throw ErasureCodeParameters.Refused($"m={m} must be 1 or 2 for technique={technique}; technique=reed_sol_van takes more");
+            throw ErasureCodeParameters.Refused(
+                $"m={m} must be 1 or 2 for technique={technique}; technique=reed_sol_van supports larger values");
         }
 
         if (k > w)
@@ -113,7 +114,7 @@ internal sealed class JerasurePlugin : ErasureCodePlugin
 
     private static int Packet(ErasureCodeParameters parameters) => parameters.Number("packetsize", PacketSize) is > 0 and var size
         ? size
-        : throw ErasureCodeParameters.Refused($"packetsize={parameters.Find("packetsize")} must be greater than 0; {PacketSize} will do");
+        : throw ErasureCodeParameters.Refused($"packetsize={parameters.Find("packetsize")} must be greater than 0; try {PacketSize}");
 
     private static int FieldWidth(ErasureCodeParameters parameters) => parameters.Number("w", 8) is (8 or 16 or 32) and var w
         ? w

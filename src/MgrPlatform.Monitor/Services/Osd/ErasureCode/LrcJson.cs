@@ -11,8 +11,8 @@ internal static class LrcJson
 
     public static IReadOnlyList<IReadOnlyList<JsonElement>> Lists(ErasureCodeParameters parameters, string name)
     {
-        var text = parameters.Find(name) ?? throw ErasureCodeParameters.Refused($"plugin=lrc wants {name}, or k, m and l");
-        var root = Parse(text) ?? throw ErasureCodeParameters.Refused($"{name}={text} is no JSON");
+        var text = parameters.Find(name) ?? throw ErasureCodeParameters.Refused($"plugin=lrc requires {name}, or k, m and l");
+        var root = Parse(text) ?? throw ErasureCodeParameters.Refused($"{name}={text} is not valid JSON");
         return root.ValueKind == JsonValueKind.Array
             && root.EnumerateArray().All(static element => element.ValueKind == JsonValueKind.Array)
             ? [.. root.EnumerateArray().Select(static element => element.EnumerateArray().ToArray())]
@@ -22,7 +22,7 @@ internal static class LrcJson
     public static string Text(IReadOnlyList<JsonElement> list, int place, string name) =>
         place < list.Count && list[place].ValueKind == JsonValueKind.String
             ? list[place].GetString()!
-            : throw ErasureCodeParameters.Refused($"{name}: element {place + 1} of each list must be a text");
+            : throw ErasureCodeParameters.Refused($"{name}: element {place + 1} of each list must be a string");
 
     /// <summary>0 when it is not there.</summary>
     public static int Count(IReadOnlyList<JsonElement> list, int place, string name) =>
@@ -30,7 +30,7 @@ internal static class LrcJson
         : list[place].ValueKind == JsonValueKind.Number
             && list[place].TryGetInt32(out var count) && count is >= 0 and <= ErasureCode.MostChunks
             ? count
-            : throw ErasureCodeParameters.Refused($"{name}: element {place + 1} of each list must be a whole number, 0 for all places");
+            : throw ErasureCodeParameters.Refused($"{name}: element {place + 1} of each list must be a whole number; 0 means all chunks");
 
     /// <summary>Null for what is no JSON.</summary>
     public static JsonElement? Parse(string text)

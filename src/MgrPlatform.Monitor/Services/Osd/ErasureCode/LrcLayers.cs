@@ -17,11 +17,11 @@ internal static class LrcLayers
     {
         var layers = LrcJson.Lists(parameters, "layers");
         var mapping = parameters.Find("mapping")
-            ?? throw ErasureCodeParameters.Refused("plugin=lrc wants a mapping with its layers: mapping=DD_");
+            ?? throw ErasureCodeParameters.Refused("plugin=lrc requires a mapping with its layers: mapping=DD_");
         if (mapping.Length > ErasureCode.MostChunks || layers.Count == 0)
         {
             throw ErasureCodeParameters.Refused(
-                $"plugin=lrc wants at least one layer, and at most {ErasureCode.MostChunks} places in its mapping");
+                $"plugin=lrc requires at least one layer, and at most {ErasureCode.MostChunks} chunks in its mapping");
         }
 
         var known = mapping.Select(static place => place == Data).ToArray();
@@ -37,14 +37,14 @@ internal static class LrcLayers
             if (chunk % code.Alignment != 0)
             {
                 throw ErasureCodeParameters.Refused(
-                    $"layer {map} wants chunks of a multiple of {code.Alignment} bytes, and the first layer makes them {chunk} bytes long; "
+                    $"layer {map} requires chunks of a multiple of {code.Alignment} bytes, but the first layer makes them {chunk} bytes; "
                     + "give both the same technique and packetsize");
             }
         }
 
         if (Array.IndexOf(known, false) is >= 0 and var missing)
         {
-            throw ErasureCodeParameters.Refused($"no layer computes chunk {missing} of mapping={mapping}: it could not be restored");
+            throw ErasureCodeParameters.Refused($"no layer computes chunk {missing} of mapping={mapping}: it would be unrecoverable");
         }
 
         return ErasureCode.Of(whole!.DataChunks, mapping.Length - whole.DataChunks, whole.Alignment) with
@@ -67,7 +67,8 @@ internal static class LrcLayers
     {
         if (map.Length != known.Length)
         {
-            throw ErasureCodeParameters.Refused($"layer {map} has {map.Length} places, the mapping {known.Length}: write _ for the others");
+            throw ErasureCodeParameters.Refused(
+                $"layer {map} has {map.Length} positions, but the mapping has {known.Length}: use _ for unused ones");
         }
 
         for (var place = 0; place < map.Length; place++)
@@ -75,8 +76,8 @@ internal static class LrcLayers
             if (map[place] == Data ? !known[place] : map[place] == Coding ? known[place] : isFirst && known[place])
             {
                 throw ErasureCodeParameters.Refused(
-                    $"layer {map} does not fit at place {place}: each layer reads (D) data or what one before has computed, computes "
-                    + "(c) what is not there yet, and the first reads all data");
+                    $"layer {map} is invalid at position {place}: D must be data or computed by an earlier layer, "
+                    + "c must be a new chunk, and the first layer must read all data");
             }
         }
 
@@ -132,7 +133,7 @@ internal static class LrcLayers
             && options.EnumerateObject().All(static pair => pair.Value.ValueKind == JsonValueKind.String)
             ? options.EnumerateObject().Select(static pair => KeyValuePair.Create(pair.Name, pair.Value.GetString()!))
             : throw ErasureCodeParameters.Refused(
-                "layers: the second element of each list must be words like technique=cauchy_good, or an object of texts");
+                "layers: the second element of each list must be key=value pairs or an object of strings");
     }
 
     private static long Chunk(ErasureCodeParameters parameters, ErasureCode code) =>

@@ -19,7 +19,7 @@ internal sealed class LrcPlugin : ErasureCodePlugin
 
         if (k == NotGiven || m == NotGiven || l == NotGiven)
         {
-            throw ErasureCodeParameters.Refused("plugin=lrc wants all of k, m and l, or none of them but mapping and layers");
+            throw ErasureCodeParameters.Refused("plugin=lrc requires all of k, m and l, or mapping and layers instead");
         }
 
         if (((string[])["mapping", "layers", "crush-steps"]).FirstOrDefault(parameters.Has) is { } extra)
@@ -37,7 +37,7 @@ internal sealed class LrcPlugin : ErasureCodePlugin
         {
             throw ErasureCodeParameters.Refused(
                 $"k={k} m={m} l={l}: l must be at least 2 and divide k+m, and k must be a multiple of (k + m) / l, as must m; "
-                    + "k=4 m=2 l=3 will do");
+                    + "try k=4 m=2 l=3");
         }
 
         // Over all chunks lies jerasure's usual code, and each group has one parity of its own.

@@ -19,7 +19,7 @@ internal sealed class ShecPlugin : ErasureCodePlugin
 
         return k < 1 || m < 1 || c < 1 || c > m || m > k || k > 12 || k + m > 20
             ? throw ErasureCodeParameters.Refused(
-                $"k={k} m={m} c={c}: plugin=shec wants 1 <= c <= m <= k <= 12, and k+m up to 20")
+                $"k={k} m={m} c={c}: plugin=shec requires 1 <= c <= m <= k <= 12, and k+m up to 20")
             : ErasureCode.Of(k, m, Width * Word);
     }
 
@@ -33,7 +33,7 @@ internal sealed class ShecPlugin : ErasureCodePlugin
 
         int Of(string name) => parameters.Find(name) is { } text
             ? ErasureCodeParameters.ToNumber(name, text)
-            : throw ErasureCodeParameters.Refused($"plugin=shec wants all of k, m and c, or none of them; {name} is missing");
+            : throw ErasureCodeParameters.Refused($"plugin=shec requires all of k, m and c, or none of them; {name} is missing");
 
         return (Of("k"), Of("m"), Of("c"));
     }
