@@ -29,7 +29,7 @@ from mgrp_runtime.commands import (CLICheckNonemptyFileInput, CLICommand, CLICom
                                    HandleCommandResult, HandlerFuncType)
 from mgrp_runtime.errors import HostError, NoClusterAccess  # noqa: F401
 from mgrp_runtime.helpers import Helpers
-from mgrp_runtime.host import current
+from mgrp_runtime.host import by_labels, current
 from mgrp_runtime.names import (API, CephReleases, CLIRequiresDB, MgrDBNotAllowed, MgrDBNotReady, MgrModuleRecoverDB,  # noqa: F401
                                 MonCommandFailed, NFS_GANESHA_SUPPORTED_FSALS, NFS_POOL_NAME, NotifyType, OptionLevel, PG_STATES)
 from mgrp_runtime.options import Option, OptionValue, to_text, with_common
@@ -92,6 +92,9 @@ class _Common:
         With `mutable` you get a copy of your own.
         """
         return current().get(data_name, mutable)
+
+    def get_hostname(self) -> str:
+        return socket.gethostname()
 
     def get_mgr_ip(self) -> str:
         ips = (self.get("mgr_ips") or {}).get("ips") or []
@@ -289,8 +292,22 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
         """The last samples of a counter, oldest first: `{path: [[time, value], …]}`."""
         return {path: current().samples(svc_type, svc_name, path)}
 
-    def get_latest_counter(self, svc_type: str, svc_name: str, path: str) -> Dict[str, Any]:
-        return self._ceph_get_latest_counter(svc_type, svc_name, path)
+    def get_latest_counter(self, svc_type: str, svc_name: str, path: str, sub_counter_name: Optional[str] = None,
+                           labels: Sequence[Tuple[str, str]] = ()) -> Dict[str, Any]:
+        """The newest sample of a counter, by its path or, as in 20.2, by its group, name and labels."""
+        return self._ceph_get_latest_counter(svc_type, svc_name, path, sub_counter_name, labels)
+
+    def get_counter_latest(self, daemon_type: str, daemon_name: str, counter_name: str, sub_counter_name: str,
+                           labels: Sequence[Tuple[str, str]]) -> int:
+        """As `get_latest`, for a counter that is named by its group, name and labels."""
+        sample = self.get_latest_counter(daemon_type, daemon_name, counter_name, sub_counter_name, labels)[counter_name]
+        return sample[1] if sample else 0
+
+    def get_counter_latest_avg(self, daemon_type: str, daemon_name: str, counter_name: str, sub_counter_name: str,
+                               labels: Sequence[Tuple[str, str]]) -> Tuple[int, int]:
+        """As `get_latest_avg`, for a counter that is named by its group, name and labels."""
+        sample = self.get_latest_counter(daemon_type, daemon_name, counter_name, sub_counter_name, labels)[counter_name]
+        return (sample[1], sample[2]) if sample else (0, 0)
 
     def get_latest(self, daemon_type: str, daemon_name: str, counter: str) -> int:
         """The newest value of a counter, 0 when there is none."""
@@ -309,6 +326,11 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
                               services: Sequence[str] = _COUNTER_SERVICES) -> Dict[str, Dict[str, Any]]:
         """Every daemon's counters of at least this priority, with schema and newest value, in one call."""
         return current().counters(prio_limit, services)
+
+    def get_perf_counters(self, prio_limit: int = PRIO_USEFUL,
+                          services: Sequence[str] = _COUNTER_SERVICES) -> Dict[str, Dict[str, Any]]:
+        """The same counters grouped as in 20.2: `{"osd.0": {"osd_scrub": [{"labels": {…}, "counters": {…}}]}}`."""
+        return by_labels(current().counters(prio_limit, services))
 
     def get_unlabeled_perf_schema(self, svc_type: str, svc_name: str) -> Dict[str, Dict[str, Dict[str, Any]]]:
         return self._ceph_get_unlabeled_perf_schema(svc_type, svc_name)
@@ -488,6 +510,11 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
     @property
     def rados(self) -> Any:
         return self._ceph_rados()
+
+    @property
+    def cephfs(self) -> Any:
+        """The module's libcephfs client, initialized but not mounted. Needs the capability "rados"."""
+        return current().librados.file_system()
 
     # -- performance queries
     def add_osd_perf_query(self, query: Dict[str, Any]) -> Optional[int]:

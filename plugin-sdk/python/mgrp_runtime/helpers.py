@@ -3,8 +3,14 @@
 from __future__ import annotations
 
 import json
-import socket
-from typing import Any, Dict, Optional, Sequence, Tuple
+from typing import Any, Dict, List, Optional, Sequence, Tuple, Union
+
+from .host import current
+
+
+def _change_pool(module: Any, action: str, **arguments: Any) -> None:
+    # Without the confirmation the monitors refuse pool names that begin with a dot, and a second application.
+    module.check_mon_command(dict(arguments, prefix="osd pool " + action, format="json", yes_i_really_mean_it=True))
 
 
 class Helpers:
@@ -28,11 +34,33 @@ class Helpers:
         rule = "+" + ("-" * (width // len(elems) - 1) + "+") * len(elems) + "\n"
         return rule + self.get_pretty_row(elems, width) + "\n" + rule
 
-    def get_hostname(self) -> str:
-        return socket.gethostname()
-
     def pool_exists(self: Any, name: str) -> bool:
         return any(pool["pool_name"] == name for pool in self.get("osd_map")["pools"])
+
+    def create_pool(self: Any, pool: str) -> None:
+        """Create a small pool for a module's own data: one PG, which the autoscaler may raise to 32. Raises MonCommandFailed."""
+        _change_pool(self, "create", pool=pool, pg_num=1, pg_num_min=1, pg_num_max=32)
+
+    def rename_pool(self: Any, srcpool: str, destpool: str) -> None:
+        _change_pool(self, "rename", srcpool=srcpool, destpool=destpool)
+
+    def appify_pool(self: Any, pool: str, app: str) -> None:
+        """Enable an application, such as "mgr", on a pool."""
+        _change_pool(self, "application enable", pool=pool, app=app)
+
+    def send_rgwadmin_command(self: Any, args: List[str], stdout_as_json: bool = True) -> Tuple[int, Union[str, Dict[str, Any]], str]:
+        """Run radosgw-admin with the manager's key: (exit code, stdout, stderr). Needs the capability "rados".
+
+        Raises subprocess.TimeoutExpired after 10 seconds.
+        """
+        import subprocess
+        login = current().rados_login()
+        identity = ["--name", login["name"], "--cluster", login["cluster"]]
+        if login["conf"]:
+            identity += ["--conf", login["conf"]]
+        identity += ["--%s=%s" % option for option in login["options"].items()]
+        done = subprocess.run(["radosgw-admin", *identity, *args], capture_output=True, encoding="utf-8", timeout=10)
+        return done.returncode, json.loads(done.stdout) if stdout_as_json and done.stdout else done.stdout, done.stderr
 
     def have_enough_osds(self: Any) -> bool:
         """Whether a new pool would be healthy: as many OSDs are up and in as it has copies."""

@@ -23,7 +23,8 @@ class Librados:
     def __init__(self, host: "Host"):
         self._host = host
         self._client: "Optional[Any]" = None
-        self._lock = threading.Lock()
+        self._file_system: "Optional[Any]" = None
+        self._lock = threading.RLock()
 
     def client(self) -> "Any":
         with self._lock:
@@ -31,9 +32,23 @@ class Librados:
                 self._client = self._connect()
             return self._client
 
+    def file_system(self) -> "Any":
+        """One `cephfs.LibCephFS` a module, on the same connection."""
+        with self._lock:
+            if self._file_system is None:
+                client = self.client()
+                import cephfs
+                file_system = cephfs.LibCephFS(rados_inst=client)
+                file_system.init()
+                self._file_system = file_system
+            return self._file_system
+
     def close(self) -> None:
         """At the module's end, whether or not its own shutdown has done it."""
         with self._lock:
+            file_system, self._file_system = self._file_system, None
+            if file_system is not None:
+                file_system.shutdown()
             client, self._client = self._client, None
             if client is not None and client.state == "connected":
                 client.shutdown()

@@ -309,6 +309,51 @@ class ClusterState(ModuleTest):
         self.assertEqual(latest("osd", "0", "scrub", "seconds", [("type", "ec"), ("level", "deep")]), {"scrub": (1.5, 10)})
         self.assertEqual(latest("osd", "0", "osd", "op", []), {"osd": (1.5, 20)})
 
+    def test_the_counter_functions_of_20_2(self):
+        cluster = FakeCluster(counters={("osd", "0", "scrub\0level\0deep\0.seconds"): [[1.5, 10, 2]]})
+        cluster.all_counters = {"osd.0": {"service": {"type": "osd", "id": "0"}, "counters": {"osd.op": {"priority": 5, "value": 1}}}}
+        module = self.bare(cluster)
+        deep = ("osd", "0", "scrub", "seconds", [("level", "deep")])
+        self.assertEqual((module.get_counter_latest(*deep), module.get_counter_latest_avg(*deep)), (10, (10, 2)))
+        unknown = ("osd", "0", "scrub", "seconds", [])
+        self.assertEqual((module.get_counter_latest(*unknown), module.get_counter_latest_avg(*unknown)), (0, (0, 0)))
+        self.assertEqual(module.get_perf_counters(), {"osd.0": {"osd": [{"labels": {}, "counters": {"op": {"priority": 5, "value": 1}}}]}})
+
+    def test_the_pool_functions_of_18_2(self):
+        from mgr_module import MonCommandFailed
+        module = self.bare(FakeCluster())
+        for prefix in ("osd pool create", "osd pool application enable"):
+            self.cluster.commands[prefix] = (0, "", "")
+        self.cluster.commands["osd pool rename"] = (-2, "", "no such pool")
+        module.create_pool(".own")
+        module.appify_pool(".own", "mgr")
+        with self.assertRaisesRegex(MonCommandFailed, "no such pool"):
+            module.rename_pool("a", "b")
+        confirmed = {"format": "json", "yes_i_really_mean_it": True}
+        self.assertEqual([sent["cmd"] for sent in self.cluster.sent], [
+            dict(confirmed, prefix="osd pool create", pool=".own", pg_num=1, pg_num_min=1, pg_num_max=32),
+            dict(confirmed, prefix="osd pool application enable", pool=".own", app="mgr"),
+            dict(confirmed, prefix="osd pool rename", srcpool="a", destpool="b")])
+
+    def test_a_standby_module_knows_its_host_name(self):
+        import socket
+        from mgr_module import MgrStandbyModule
+        self.assertEqual(MgrStandbyModule("mod").get_hostname(), socket.gethostname())
+
+    def test_radosgw_admin_and_cephfs_use_the_managers_identity(self):
+        from unittest import mock
+        from mgrp_runtime.host import current
+        module = self.bare(FakeCluster())
+        login = {"name": "mgr.x", "cluster": "ceph", "conf": "/c", "options": {"keyring": "/k"}}
+        rados, cephfs = mock.Mock(), mock.Mock()
+        rados.Rados().get_addrs.return_value = "10.0.0.1:0/1"
+        with mock.patch.object(current(), "rados_login", return_value=login), mock.patch.dict(sys.modules, rados=rados, cephfs=cephfs), \
+                mock.patch("subprocess.run", return_value=mock.Mock(returncode=0, stdout='["a"]', stderr="")) as run:
+            self.assertEqual(module.send_rgwadmin_command(["user", "list"]), (0, ["a"], ""))
+            self.assertIs(module.cephfs, module.cephfs)
+        self.assertEqual(run.call_args[0][0], "radosgw-admin --name mgr.x --cluster ceph --conf /c --keyring=/k user list".split())
+        self.assertEqual(cephfs.mock_calls, [mock.call.LibCephFS(rados_inst=rados.Rados()), mock.call.LibCephFS().init()])
+
     def test_a_command_may_be_for_one_attempt(self):
         from mgr_module import CommandResult
         module = self.bare(FakeCluster())
