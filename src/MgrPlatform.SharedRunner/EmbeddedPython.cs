@@ -9,7 +9,12 @@ namespace MgrPlatform.SharedRunner;
 /// <summary>The one CPython of this process; <c>mgrp_runtime/sharing.py</c> keeps the tenants apart in it.</summary>
 internal static class EmbeddedPython
 {
-    private const string Question = "import sysconfig as s; print(*s.get_config_vars('LIBDIR', 'INSTSONAME'), sep='/')";
+    // A statically linked interpreter, such as conda's, names an archive, although a shared library may be installed next to it.
+    private const string Question = """
+        import sysconfig
+        folder, name = sysconfig.get_config_vars('LIBDIR', 'INSTSONAME')
+        print(folder, name[:-2] + '.so.1.0' if name.endswith('.a') else name, sep='/')
+        """;
 
     private static readonly Lock Starting = new();
     private static PyObject? _sharing;
@@ -26,7 +31,7 @@ internal static class EmbeddedPython
             }
             catch (Exception error)
             {
-                _obstacle = $"{interpreter} cannot be embedded; that takes Python 3.10 or later and its libpython: {error.Message}";
+                _obstacle = $"{interpreter} cannot be embedded, which needs Python 3.11 or later and its libpython: {error.Message}";
             }
 
             return _obstacle;
