@@ -351,16 +351,17 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
 
     private void Take(MonitorEvent told)
     {
-        Backend.Apply(told);
         var now = _time.GetUtcNow();
+        if (told is MonitorEvent.OsdMapChanged osdMap && _isActive)
+        {
+            // First, as in ceph-mgr: a module that is notified of a new pool finds it in "df" too.
+            _pgDocuments.Map = _pgMap.Follow(osdMap.Map, UTime.From(now));
+        }
+
+        Backend.Apply(told);
         switch (told)
         {
             case MonitorEvent.OsdMapChanged changed:
-                if (_isActive)
-                {
-                    _pgDocuments.Map = _pgMap.Follow(changed.Map, UTime.From(now));
-                }
-
                 Cull("osd", Osds(changed.Map));
                 Have("osdmap");
                 break;
