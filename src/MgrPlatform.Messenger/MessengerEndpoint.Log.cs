@@ -11,5 +11,8 @@ public sealed partial class MessengerEndpoint
             Level = LogLevel.Warning,
             Message = "Timed out closing {Count} connections at shutdown: their handlers are still running")]
         internal static partial void StoppedLate(ILogger logger, int count);
+
+        [LoggerMessage(EventId = 1004, Level = LogLevel.Critical, Message = "Internal error: a background task of the messenger failed")]
+        internal static partial void TaskFailed(ILogger logger, Exception error);
     }
 }

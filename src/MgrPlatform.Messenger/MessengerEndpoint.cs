@@ -34,8 +34,9 @@ public sealed partial class MessengerEndpoint : IAsyncDisposable
         _us = us;
         _transport = transport;
         var desk = new SessionDesk(us, options, RandomNumberGenerator.Fill);
+        var tasks = new RunningTasks(error => Log.TaskFailed(logger, error));
         _context = new LinkContext(
-            options, time, logger, new GlobalSequence((ulong)time.GetUtcNow().ToUnixTimeMilliseconds()), desk, new RunningTasks(logger));
+            options, time, logger, new GlobalSequence((ulong)time.GetUtcNow().ToUnixTimeMilliseconds()), desk, tasks);
         _halfOpen = new HalfOpenConnections(options);
         _ticking = TickAsync();
     }
@@ -174,6 +175,7 @@ public sealed partial class MessengerEndpoint : IAsyncDisposable
         try
         {
             await _context.Tasks.WhenAllAsync().WaitAsync(_context.Options.StopLimit, _context.Time);
+            _context.Tasks.ThrowIfAnyFailed();
         }
         catch (TimeoutException)
         {

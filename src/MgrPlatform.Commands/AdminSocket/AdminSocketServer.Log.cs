@@ -19,5 +19,8 @@ public sealed partial class AdminSocketServer
         [LoggerMessage(EventId = 4213, Level = LogLevel.Warning,
             Message = "{Count} commands at {Path} did not finish in time and were cancelled")]
         internal static partial void StopOverdue(ILogger logger, string path, int count);
+
+        [LoggerMessage(EventId = 4214, Level = LogLevel.Error, Message = "Internal error while serving a client of {Path}")]
+        internal static partial void ConnectionFailed(ILogger logger, string path, Exception error);
     }
 }

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 
@@ -17,7 +16,7 @@ public sealed partial class AdminSocketServer : IAsyncDisposable
     private readonly AdminSocketWords _words;
     private readonly TimeProvider _time;
     private readonly ILogger<AdminSocketServer> _logger;
-    private readonly ConcurrentDictionary<AdminSocketConnection, Task> _connections = [];
+    private readonly RunningTasks _connections;
     private readonly CancellationTokenSource _closing = new();
     private readonly CancellationTokenSource _stopping = new();
     private Socket? _listener;
@@ -37,6 +36,7 @@ public sealed partial class AdminSocketServer : IAsyncDisposable
         _handler = handler;
         _words = new AdminSocketWords(options.CephVersion, table);
         _logger = logger;
+        _connections = new RunningTasks(error => Log.ConnectionFailed(logger, options.Path, error));
         _time = time ?? TimeProvider.System;
     }
 
@@ -75,7 +75,7 @@ public sealed partial class AdminSocketServer : IAsyncDisposable
         await _closing.CancelAsync();
         await _accepting;
         _listener?.Dispose();
-        var all = Task.WhenAll(_connections.Values);
+        var all = _connections.WhenAllAsync();
         try
         {
             await all.WaitAsync(_options.StopTime, _time);
@@ -111,7 +111,8 @@ public sealed partial class AdminSocketServer : IAsyncDisposable
                 }
                 else
                 {
-                    Track(connection);
+                    // On the pool: a handler that computes must not keep the next client waiting.
+                    _connections.Run(() => connection.RunAsync(_closing.Token, _stopping.Token));
                 }
             }
             catch (OperationCanceledException)
@@ -124,28 +125,6 @@ public sealed partial class AdminSocketServer : IAsyncDisposable
                 Log.AcceptFailed(_logger, _options.Path, error);
                 await Task.Delay(PauseAfterError, _time, CancellationToken.None);
             }
-        }
-    }
-
-    private void Track(AdminSocketConnection connection)
-    {
-        // Counted before it runs: one that ends at once must find itself here to remove.
-        var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        _connections[connection] = started.Task;
-        _ = RunAsync(connection, started); // Stop awaits what is counted.
-    }
-
-    private async Task RunAsync(AdminSocketConnection connection, TaskCompletionSource ended)
-    {
-        try
-        {
-            await Task.Yield(); // A handler that computes must not keep the next client waiting.
-            await connection.RunAsync(_closing.Token, _stopping.Token);
-        }
-        finally
-        {
-            _connections.TryRemove(connection, out _);
-            ended.SetResult();
         }
     }
 }
