@@ -11,7 +11,7 @@ using MgrPlatform.Modules.Services;
 
 namespace MgrPlatform.Modules;
 
-/// <summary>The host's own words: <c>module ls|info|reload|logs|options|purge|attach</c>, advertised like any module's.</summary>
+/// <summary>The host's own words: <c>module ls|info|reload|logs|options|purge|attach|detach</c>, listed like a module's.</summary>
 internal sealed class HostCommands(ModuleHost host, HostContext context)
 {
     public async Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken)
@@ -32,11 +32,13 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
             "module ls" => WantsJson(request)
                 ? Json(new JsonArray([.. host.Modules.Select(status => (JsonNode)Describe(status))]), request.Format)
                 : CommandResult.Success(Table(host.Modules)),
+            "module info" when request.Format == "plain" => CommandResult.Success(ModuleSummary.Of(host.FindAgent(module)!)),
             "module info" => Info(host.FindAgent(module)!, request.Format),
             "module logs" => Logs(host.FindAgent(module)!, request),
             "module options" => StoredSettings.List(context.Backend, host.FindAgent(module)!, request),
             "module reload" => await ReloadAsync(module, cancellationToken),
-            "module attach" => await AttachAsync(host.FindAgent(module)!, cancellationToken),
+            "module attach" => await AttachCommands.AttachAsync(context, host.FindAgent(module)!, cancellationToken),
+            "module detach" => await AttachCommands.DetachAsync(host.FindAgent(module)!, cancellationToken),
             CommandDescriptions.Prefix => DescribeForModules(),
             _ => CommandResult.Failure(Errno.Invalid, $"the host does not know '{request.Prefix}'"),
         };
@@ -71,22 +73,6 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
 
     private static bool WantsJson(CommandRequest request) =>
         request.Format.StartsWith("json", StringComparison.Ordinal) || request.Format == "yaml";
-
-    private static async Task<CommandResult> AttachAsync(ModuleAgent agent, CancellationToken cancellationToken)
-    {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(TimeSpan.FromSeconds(30));
-        try
-        {
-            return CommandResult.Success(
-                await agent.Runs.AttachAsync(patience.Token), "start this within 15 minutes; the running code answers until then");
-        }
-        catch (OperationCanceledException)
-        {
-            return CommandResult.Failure(
-                Errno.TryAgain, $"module '{agent.Name}' cannot be attached now: {agent.Status().Reason}; see 'module logs {agent.Name}'");
-        }
-    }
 
     private static CommandResult Json(JsonNode json, string format) =>
         new(0, JsonBytes.Write(writer => json.WriteTo(writer), isPretty: format == "json-pretty"), "");

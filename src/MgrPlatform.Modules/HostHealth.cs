@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Options;
 using MgrPlatform.Modules.Runtimes.Sharing;
 using MgrPlatform.Modules.Services;
 
@@ -12,7 +12,7 @@ namespace MgrPlatform.Modules;
 /// Names in the cluster's health every module that fails, was restarted, could not be reloaded, or is over a limit, with the reason.
 /// A module that cannot run on this machine is no fault of the cluster: <c>module ls</c> shows it.
 /// </summary>
-internal sealed class HostHealth(HostContext context, VersionWatch versions, SharedGroup group)
+internal sealed class HostHealth(HostContext context, VersionWatch versions, SharedGroup group, PackageMirror mirror)
 {
     private static readonly TimeSpan RecentRestart = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan RecentLoss = TimeSpan.FromMinutes(1);
@@ -80,7 +80,7 @@ internal sealed class HostHealth(HostContext context, VersionWatch versions, Sha
             status.State is ModuleState.Unsupported or ModuleState.Failed
                 ? status.Reason
                 : agent.Plugin?.Problem ?? agent.Declarations.Reason,
-            OperatorLimits.Join(status.Options),
+            HostOptions.AddTo(status.Options),
             status.Commands);
     }
 
@@ -107,16 +107,9 @@ internal sealed class HostHealth(HostContext context, VersionWatch versions, Sha
             .Select(module => (
                 module.Name,
                 $"Module '{module.Name}' runs its old code, because the new does not load: {module.Status.ReloadProblem}")));
-        Add(checks, "MGR_MODULE_DEPENDENCY", HealthSeverity.Warning, "have failed dependencies", agents
-            .Where(static agent => agent.Current is { Declarations.CanRun: false })
-            .Select(static agent => (agent.Name, $"Module '{agent.Name}' has failed dependency: {agent.Declarations.Reason}")));
-
+        Add(checks, "MGR_MODULE_DEPENDENCY", HealthSeverity.Warning, "have failed dependencies", agents.SelectMany(FailedDependencies));
         Add(checks, "MGR_MODULE_LIMIT", HealthSeverity.Warning, "are over a limit", agents.SelectMany(OverLimits));
-        Add(checks, "MGR_MODULE_MISSING", HealthSeverity.Warning, "are enabled and not installed", context.Missing.Select(name => (
-            name,
-            $"Module '{name}' is enabled, and mgr.{context.Backend.Identity.ManagerId}, which is active, does not have it: install it in "
-                + $"{string.Join(" or ", context.Options.PluginPaths)} there, give it to all managers with "
-                + $"'ceph module install', or 'ceph mgr module disable {name}'")));
+        Add(checks, "MGR_MODULE_MISSING", HealthSeverity.Warning, "are enabled but missing", context.Missing.Select(DescribeMissing));
         Add(checks, "MGR_MODULE_SHARED", HealthSeverity.Warning, "may have broken their shared process", group.Culprits);
         Add(checks, "MGR_MODULE_VERSION", HealthSeverity.Warning, "differ between managers", versions.Differences);
         if (context.Options.CephModulesAdvice is { } advice && MissingOfCeph is { Length: > 0 } lacking)
@@ -147,6 +140,34 @@ internal sealed class HostHealth(HostContext context, VersionWatch versions, Sha
             var summary = lines.Count == 1 ? lines[0].Text : $"{lines.Count} mgr modules {what}";
             checks[code] = new HealthCheck(severity, summary, lines.Count, [.. lines.Select(line => line.Text)]);
         }
+    }
+
+    private static IEnumerable<(string Module, string Text)> FailedDependencies(ModuleAgent agent)
+    {
+        if (agent.Current is { Declarations.CanRun: false })
+        {
+            yield return (agent.Name, $"Module '{agent.Name}' has failed dependency: {agent.Declarations.Reason}");
+        }
+        else if (agent.BlockedBy is { Length: > 0 } reason)
+        {
+            // Without the file's name, which differs for each attempt.
+            yield return (
+                agent.Name, $"Module '{agent.Name}' cannot start: {reason.Split(':')[0]}. It starts automatically when there is space");
+        }
+    }
+
+    private (string Module, string Text) DescribeMissing(string name)
+    {
+        var manager = $"mgr.{context.Backend.Identity.ManagerId}";
+        if (mirror.State.Problems.TryGetValue(name, out var problem))
+        {
+            return (name, $"Module '{name}' is installed as a package, but the active manager {manager} cannot use it: "
+                + $"{ModuleText.OneLine(problem)}. The manager keeps retrying");
+        }
+
+        return (name, $"Module '{name}' is enabled, but the active manager {manager} does not have it. Install it on all managers with "
+            + $"'ceph module install', copy it to {string.Join(" or ", context.Options.PluginPaths)} on that host, "
+            + $"or run 'ceph mgr module disable {name}'");
     }
 
     private bool WasRestarted(string module, ModuleStatus status)

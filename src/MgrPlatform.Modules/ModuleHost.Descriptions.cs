@@ -26,7 +26,7 @@ public sealed partial class ModuleHost
     private void DescribeDisabled()
     {
         if (_context.Options.DescribesDisabled && _describing.IsCompleted
-            && !_agents.Values.Any(static agent => agent.State == ModuleState.Starting))
+            && !_agents.Values.Any(static agent => agent is { State: ModuleState.Starting, IsAttaching: false }))
         {
             ModuleAgent[] unknown = [.. _agents.Values.Where(static agent => agent.IsUnknown)];
             if (unknown.Length > 0)

@@ -35,6 +35,10 @@ public sealed partial class ModuleHost
             _registry.Apply();
         }
 
+        _context.IsTakingOver = true;
+        _health.MarkChanged();
+        _wake.Writer.TryWrite(true);
+
         return Task.CompletedTask;
     }
 
@@ -54,9 +58,17 @@ public sealed partial class ModuleHost
         }
     }
 
-    /// <summary>The module that answers the command is coming up.</summary>
-    public bool IsOnItsWay(CommandEntry entry) => _agents.TryGetValue(entry.Owner, out var agent)
-        && agent.Current is null && (agent.State is ModuleState.Discovered or ModuleState.Starting || _registry.IsAboutToStart(agent));
+    /// <summary>The module that handles the command is starting.</summary>
+    public bool IsOnItsWay(CommandEntry entry)
+    {
+        if (entry.Owner == CommandTable.MissingOwner)
+        {
+            return _context.IsTakingOver;
+        }
+
+        return _agents.TryGetValue(entry.Owner, out var agent) && agent is { Current: null, IsAttaching: false }
+            && (_registry.IsAboutToStart(agent) || agent.State is ModuleState.Discovered or ModuleState.Starting);
+    }
 
     /// <summary>Completes when the command's module has come up, or never will.</summary>
     public async Task WhenArrivedAsync(CommandEntry entry, CancellationToken cancellationToken)
@@ -64,12 +76,32 @@ public sealed partial class ModuleHost
         while (true)
         {
             var changed = Volatile.Read(ref _changed).Task;
-            if (!IsOnItsWay(entry))
+            if (Commands.Find(entry.Prefix) is not { } current)
+            {
+                await WhenDescribedAsync(cancellationToken); // The previous manager listed it: it may belong to a disabled module.
+                return;
+            }
+
+            if (!IsOnItsWay(current))
             {
                 return;
             }
 
             await changed.WaitAsync(cancellationToken);
+        }
+    }
+
+    // In this order: a module that goes from disabled to starting between the two checks must fail one of them.
+    private bool AreModulesSettled() =>
+        !_registry.IsFetching && _agents.Values.All(agent => !_registry.IsAboutToStart(agent) && agent.IsSettled);
+
+    private void FinishTakeover()
+    {
+        if (_context.IsTakingOver)
+        {
+            _context.IsTakingOver = false;
+            _health.MarkChanged(); // The list of commands has changed.
+            SignalChange();
         }
     }
 
@@ -86,5 +118,5 @@ public sealed partial class ModuleHost
 
     private string MissingModule(string command) =>
         $"no module on mgr.{_context.Backend.Identity.ManagerId} has the command '{command}'. Enabled, but not there: "
-            + $"{string.Join(", ", _context.Missing)}. Install what is missing there, or let a manager that has it take over";
+            + $"{string.Join(", ", _context.Missing)}. See 'ceph health detail' for the remedy";
 }

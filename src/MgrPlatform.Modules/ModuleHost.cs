@@ -61,7 +61,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
         _packageCommands = new PackageCommands(_context, store, _mirror, new PackageInstaller(this, _context, store, cache, _mirror));
         _versions = new VersionWatch(_context, _stopping.Token);
         var group = new SharedGroup(_context, _runFolder.FullName);
-        _health = new HostHealth(_context, _versions, group);
+        _health = new HostHealth(_context, _versions, group, _mirror);
         _registry = new ModuleRegistry(_context, _agents, _mirror, _health);
         _runtimes = new ModuleRuntimes(_context, _runFolder.FullName, group, _health.AddLeak);
         _commands = new HostCommands(this, _context);
@@ -89,8 +89,9 @@ public sealed partial class ModuleHost : IAsyncDisposable
         while (true)
         {
             var changed = Volatile.Read(ref _changed).Task;
-            if (!_registry.IsFetching && _agents.Values.All(agent => agent.IsSettled && !_registry.IsAboutToStart(agent)))
+            if (AreModulesSettled())
             {
+                FinishTakeover();
                 _health.Report(_agents.Values); // Whoever waited may set a module's option next: the cluster must know it.
                 return;
             }
@@ -106,6 +107,21 @@ public sealed partial class ModuleHost : IAsyncDisposable
     /// <summary>The same for whoever has looked it up in <see cref="Commands"/>; null when it is not there.</summary>
     public async Task<CommandResult> ExecuteAsync(CommandEntry? entry, CommandRequest request, CancellationToken cancellationToken)
     {
+        if (CommandShape.FindProblem(request.Command) is { } problem)
+        {
+            return CommandResult.Failure(Errno.Invalid, problem);
+        }
+
+        if (entry?.Owner == CommandTable.MissingOwner)
+        {
+            if (_context.IsTakingOver)
+            {
+                return CommandResult.Failure(Errno.TryAgain, "the manager is still loading its modules; try again in a moment");
+            }
+
+            entry = Commands.Find(request.Prefix); // Its module may have loaded since it was looked up.
+        }
+
         if (entry?.Owner == CommandTable.MissingOwner || (entry is null && request.Prefix.Length > 0 && !_context.Missing.IsEmpty))
         {
             return CommandResult.Failure(Errno.NotSupported, MissingModule(request.Prefix));
@@ -295,6 +311,11 @@ public sealed partial class ModuleHost : IAsyncDisposable
             await _registry.ForgetGoneAsync();
             _mirror.Sweep(_agents.Values.SelectMany(static agent => agent.Runs.Folders));
             _versions.Look(_agents.Values, _mirror.State);
+            if (_context.IsTakingOver && AreModulesSettled())
+            {
+                FinishTakeover();
+            }
+
             SignalChange(); // A package that fails to come changes no module.
             DescribeDisabled();
             _context.Crashes.Post(_context, _stopping.Token);

@@ -2,6 +2,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Options;
 
 namespace MgrPlatform.Modules;
 
@@ -11,7 +12,7 @@ internal static class StoredSettings
     public static CommandResult List(IModuleBackend backend, ModuleAgent agent, CommandRequest request) => HostCommands.Rows(
         request,
         ["name", "type", "value", "default", "allowed", "description"],
-        OperatorLimits.Join(agent.Declarations.Options).Select(option => (string[])
+        HostOptions.AddTo(agent.Declarations.Options).Select(option => (string[])
         [
             option.Name,
             option.Type,

@@ -37,6 +37,35 @@ public sealed class RunnerTests
     }
 
     [Fact]
+    public async Task A_request_that_is_nested_too_deeply_gets_an_error_response()
+    {
+        await using var child = await StartedAsync();
+        var nested = new JsonArray();
+        for (var level = 0; level < 62; level++)
+        {
+            nested = new JsonArray(nested);
+        }
+
+        var response = await child.AskAsync("command", Command("hello", new JsonObject { ["x"] = nested }));
+
+        Assert.Contains("64 levels", response.GetProperty("error").GetProperty("message").GetString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_option_that_changes_while_the_module_loads_is_not_lost()
+    {
+        await using var child = await ChildRunner.StartAsync(Folder);
+        await child.SeenAsync("hello");
+
+        var (_, initialized) = await child.SendAsync("initialize", Initialize());
+        await child.TellAsync("options", new JsonObject { ["set"] = new JsonObject { ["place"] = "moon" } });
+        await initialized;
+
+        var reply = await child.AskAsync("command", Command("hello"));
+        Assert.Equal("Hello, moon!", reply.GetProperty("result").GetProperty("stdout").GetString());
+    }
+
+    [Fact]
     public async Task A_child_says_hello_loads_its_plugin_answers_and_leaves()
     {
         await using var child = await ChildRunner.StartAsync(Folder);

@@ -69,6 +69,10 @@ internal sealed class Connection : IHostChannel, IDisposable
         {
             _outgoing.Send(message);
         }
+        else
+        {
+            Console.Error.WriteLine($"discarded a '{method}' message of {message.Length} bytes; the limit is {MessageBytes}");
+        }
     }
 
     public void Answer(ReadOnlyMemory<byte> message) => _outgoing.Send(message);
@@ -84,7 +88,7 @@ internal sealed class Connection : IHostChannel, IDisposable
         {
             if (!Message.TryParse(line, out var message))
             {
-                Answer(Message.Error(null, -32700, "the line is no JSON object", null));
+                Refuse(line);
                 continue;
             }
 
@@ -124,6 +128,23 @@ internal sealed class Connection : IHostChannel, IDisposable
     }
 
     public void Dispose() => _socket.Dispose();
+
+    /// <summary>Fails the call that an unreadable line belongs to. If there is none, the host logs the error.</summary>
+    private void Refuse(ReadOnlySpan<byte> line)
+    {
+        if (DeepMessage.Read(line) is not { } deep)
+        {
+            Answer(Message.Error(null, -32700, "the line is not a JSON object", null));
+        }
+        else if (deep is { IsResponse: true, Id: { } id } && _calls.TryRemove(id, out var waiting))
+        {
+            waiting.TrySetException(new ModuleCallException(-ErrorCode.Invalid, DeepMessage.Problem));
+        }
+        else
+        {
+            Answer(Message.Error(deep.IsResponse ? null : deep.Id, -32602, DeepMessage.Problem, null));
+        }
+    }
 
     private static void Complete(TaskCompletionSource<JsonElement> waiting, JsonElement message)
     {

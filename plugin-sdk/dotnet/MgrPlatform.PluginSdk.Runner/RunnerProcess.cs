@@ -19,6 +19,7 @@ internal sealed class RunnerProcess : IDisposable
     private readonly RunnerSettings _settings;
     private readonly Connection _connection;
     private readonly ConcurrentDictionary<long, CancellationTokenSource> _running = new();
+    private readonly List<(string Method, JsonElement Parameters)> _beforeInstance = []; // Changes pushed while the assembly loads.
     private SemaphoreSlim _commandSlots = new(DefaultConcurrency);
     private int _waitingCommands;
     private ModuleInstance? _instance;
@@ -138,7 +139,17 @@ internal sealed class RunnerProcess : IDisposable
             return;
         }
 
-        Volatile.Read(ref _instance)?.HandleNotification(method, parameters);
+        lock (_beforeInstance)
+        {
+            if (_instance is { } instance)
+            {
+                instance.HandleNotification(method, parameters);
+            }
+            else
+            {
+                _beforeInstance.Add((method, parameters));
+            }
+        }
     }
 
     private static void Cancel(CancellationTokenSource running)
@@ -186,6 +197,11 @@ internal sealed class RunnerProcess : IDisposable
         {
             _connection.Answer(Message.Error(id, -32000, error.Message, ErrorData(error)));
         }
+        catch (Exception error)
+        {
+            // For example a result that cannot be serialized. Without a response the host would kill the module as hung.
+            _connection.Answer(Message.Error(id, -32000, $"cannot respond to {method}: {error.Message}", null));
+        }
         finally
         {
             _running.TryRemove(id, out _);
@@ -230,7 +246,13 @@ internal sealed class RunnerProcess : IDisposable
         }
 
         var instance = ModuleInstance.Create(LoadPlugin(Answers.Text(parameters, "entry")), _connection);
-        Volatile.Write(ref _instance, instance);
+        lock (_beforeInstance)
+        {
+            _beforeInstance.ForEach(change => instance.HandleNotification(change.Method, change.Parameters));
+            _beforeInstance.Clear();
+            Volatile.Write(ref _instance, instance);
+        }
+
         return await instance.HandleAsync("initialize", parameters, cancellationToken).ConfigureAwait(false);
     }
 

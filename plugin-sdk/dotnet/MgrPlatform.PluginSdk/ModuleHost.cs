@@ -43,6 +43,8 @@ public sealed class ModuleHost
     /// <summary>The module's progress events.</summary>
     public ModuleProgress Progress { get; }
 
+    internal TaggedCommands TaggedCommands { get; } = new();
+
     /// <summary>
     /// Reads a document of the cluster (<c>osd_map</c>, <c>health</c> …). Asking again for one that has not changed costs next to nothing.
     /// </summary>
@@ -156,10 +158,16 @@ public sealed class ModuleHost
     /// <param name="command">The command map: <c>{"prefix": "osd tree", "format": "json"}</c>. The callee owns it from now on.</param>
     /// <param name="cancellationToken">Ends the wait; the command may still be carried out.</param>
     /// <param name="input">What the tool would pass with <c>-i</c>.</param>
-    /// <param name="tag">When given, modules that asked for <see cref="NotifyType.Command"/> are told of the completion.</param>
+    /// <param name="tag">When given, modules that asked for <see cref="NotifyType.Command"/> are notified after the reply.</param>
     /// <returns>The command's outcome.</returns>
-    public async ValueTask<CommandReply> SendCommandAsync(
-        CephTarget target, JsonObject command, CancellationToken cancellationToken, string input = "", string? tag = null)
+    public ValueTask<CommandReply> SendCommandAsync(
+        CephTarget target, JsonObject command, CancellationToken cancellationToken, string input = "", string? tag = null) =>
+        new(tag is null
+            ? SendAsync(target, command, input, tag, cancellationToken)
+            : TaggedCommands.SendAsync(tag, () => SendAsync(target, command, input, tag, cancellationToken)));
+
+    private async Task<CommandReply> SendAsync(
+        CephTarget target, JsonObject command, string input, string? tag, CancellationToken cancellationToken)
     {
         var answer = await _channel.CallAsync(
             "send_command",

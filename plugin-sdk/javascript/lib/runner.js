@@ -194,6 +194,10 @@ class Runner {
   }
 
   async #notify({ type, id, version }) {
+    if (type === 'command') {
+      // The command's result may have come in the same read: let the code that awaits it run first.
+      await new Promise(setImmediate);
+    }
     const handler = this.#declared?.notify?.[type];
     if (handler !== undefined) {
       await this.#inModule(() => this.#handlerOf(handler, `notify.${type}`)({ type, id, version }, this.#mgr));

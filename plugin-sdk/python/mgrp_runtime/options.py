@@ -26,8 +26,8 @@ class Option(Dict[str, Any]):
 def with_common(options: List[Any]) -> List[Any]:
     """The module's options and, where it does not declare them itself, the ones about its log."""
     common = [
-        Option("log_level", "", enum_allowed=_LOG_LEVELS, runtime=True, desc="Lowest level that the module's log keeps"),
-        Option("log_to_file", False, "bool", runtime=True, desc="Also log to a file in the module's data directory"),
+        Option("log_level", "", enum_allowed=_LOG_LEVELS, runtime=True, desc="Lowest level that the module logs"),
+        Option("log_to_file", False, "bool", runtime=True, desc="Also log to a separate file in the manager's log directory"),
         Option("log_to_cluster", False, "bool", runtime=True, desc="Also log to the cluster log"),
         Option("log_to_cluster_level", "info", enum_allowed=_LOG_LEVELS, runtime=True,
                desc="Lowest level that goes to the cluster log"),

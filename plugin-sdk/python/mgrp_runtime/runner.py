@@ -278,7 +278,12 @@ class Runner:
         return reply
 
     def _on_notify(self, number: int, params: "Any") -> None:
+        # As in ceph-mgr, a command's result is complete before the module is notified of it.
+        completed = self._completions.checkpoint() if params.get("type") == "command" else None
+
         def job() -> "Dict[str, Any]":
+            while completed is not None and not completed.wait(1) and not self._stopping:
+                pass
             try:
                 self._module.notify(params["type"], params.get("id", ""))
             except Exception:

@@ -37,6 +37,15 @@ class Workers:
         self._jobs.put(job)
         return True
 
+    def checkpoint(self) -> threading.Event:
+        """An event that is set when the jobs submitted so far have run. For workers with one thread."""
+        passed = threading.Event()
+        with self._lock:
+            idle = not (self._waiting or self._busy)
+        if idle or not self.submit(passed.set):
+            passed.set()
+        return passed
+
     def close(self) -> None:
         """Each thread ends after the job that it has."""
         self._closed = True

@@ -3,8 +3,10 @@ using System.CommandLine;
 using System.Diagnostics;
 using MgrPlatform.Cli.Dev;
 using MgrPlatform.Cli.Dev.Cluster;
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Runtimes.JavaScript;
 using Microsoft.Extensions.Logging;
 
@@ -78,10 +80,15 @@ internal static class CheckVerb
     /// <summary>What can be seen without running it, every problem by itself.</summary>
     private static List<string> FindProblems(Plugin plugin)
     {
-        var file = Path.Combine(plugin.Folder, PluginManifest.FileName);
-        if (plugin.Problem is null || !File.Exists(file))
+        if (plugin.Problem is null)
         {
-            return plugin.Problem is null ? [] : [plugin.Problem];
+            return [.. DocumentNames.FindUnknown(plugin.Capabilities).Select(static problem => $"{PluginManifest.FileName}: {problem}")];
+        }
+
+        var file = Path.Combine(plugin.Folder, PluginManifest.FileName);
+        if (!File.Exists(file))
+        {
+            return [plugin.Problem];
         }
 
         var problems = ManifestReader.ReadFile(file).Problems;
@@ -94,7 +101,7 @@ internal static class CheckVerb
         LocalCluster cluster, Plugin plugin, TextWriter output, CancellationToken cancellationToken)
     {
         ConcurrentQueue<string> remarks = new();
-        var remark = $"{plugin.Name}: host: ";
+        var remark = ModuleLog.PrefixOf(plugin.Name, ModuleLog.HostSource);
         cluster.Managers.Echo = (level, _, line) =>
         {
             if (level >= LogLevel.Warning && line.StartsWith(remark, StringComparison.Ordinal))
@@ -121,7 +128,7 @@ internal static class CheckVerb
         Print(plugin, status with { Commands = [.. commands.Select(static entry => entry.Declaration)] }, output);
         foreach (var warning in JintAdvice.For(plugin, computes: status.CpuPercent > MuchCpuPercent))
         {
-            await Console.Error.WriteLineAsync($"mgrp: {plugin.Name}: warning: {warning}");
+            await Console.Error.WriteLineAsync($"mgrp: {plugin.Name}: warning: {ControlCharacters.Replace(warning)}");
         }
 
         return [.. remarks];
@@ -137,9 +144,8 @@ internal static class CheckVerb
 
         foreach (var option in status.Options)
         {
-            output.WriteLine(
-                $"  option   {option.Name} "
-                    + $"({option.Type}{(option.Default is null ? "" : $", default {option.Default}")})  {option.Description}");
+            var value = option.Default is null ? "" : $", default {ControlCharacters.Replace(option.Default.ToString())}";
+            output.WriteLine($"  option   {option.Name} ({option.Type}{value})  {option.Description}");
         }
 
         foreach (var type in status.NotifyTypes)

@@ -2,6 +2,7 @@ using System.CommandLine;
 using MgrPlatform.Cli.Dev;
 using MgrPlatform.Cli.Dev.Cluster;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Logs;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Plugins;
@@ -62,12 +63,10 @@ internal static class ModuleDevVerb
 
     private static void Echo(DevTerminal terminal, string module, LogLevel level, string category, string line)
     {
-        // What the host remarks of a module in passing is shown as the module's news already.
-        var isEcho = category == module && line.StartsWith($"{category}: ", StringComparison.Ordinal)
-            && !line.StartsWith($"{category}: host: ", StringComparison.Ordinal);
-        var isToldTwice = line.StartsWith($"Module {module}", StringComparison.Ordinal); // Its own log has it, and what to do.
-        isToldTwice |= line.StartsWith($"{module}: host: the new code does not load", StringComparison.Ordinal);
-        if (isEcho || (level >= LogLevel.Warning && !isToldTwice))
+        // State changes and failed reloads are shown from the module's status, so the host's log lines about them are left out.
+        bool IsFrom(string source) => line.StartsWith(ModuleLog.PrefixOf(module, source), StringComparison.Ordinal);
+        var isModules = category == module && line.StartsWith($"{module}: ", StringComparison.Ordinal) && !IsFrom(ModuleLog.HostSource);
+        if ((isModules || level >= LogLevel.Warning) && !IsFrom(ModuleLog.ReloadSource))
         {
             terminal.Say(level, line.StartsWith($"{category}: ", StringComparison.Ordinal) ? line : $"{category}: {line}");
         }

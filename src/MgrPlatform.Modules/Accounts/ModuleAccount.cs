@@ -87,14 +87,14 @@ public sealed class ModuleAccount
     public void CountDenied(string what)
     {
         Interlocked.Increment(ref _denied);
-        Volatile.Write(ref _lastDenial, what);
+        Volatile.Write(ref _lastDenial, ModuleText.OneLine(what));
     }
 
     public void SetLastError(string error, DateTimeOffset time)
     {
         lock (_lock)
         {
-            _lastError = error;
+            _lastError = ModuleText.OneLine(error);
             _lastErrorTime = time;
         }
     }

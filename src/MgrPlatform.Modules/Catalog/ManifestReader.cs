@@ -104,8 +104,8 @@ public static partial class ManifestReader
             var standby = Choice(root, "standby", required: false, "cold", "warm", "serve");
             var manifest = new PluginManifest(
                 name,
-                Text(root, "version", required: false, longest: LongestVersion) ?? "0.0.0",
-                Text(root, "description", required: false, shortest: 0) ?? "",
+                ModuleText.OneLine(Text(root, "version", required: false, longest: LongestVersion) ?? "0.0.0"),
+                ModuleText.OneLine(Text(root, "description", required: false, shortest: 0) ?? ""),
                 language,
                 entry,
                 interpreter,
@@ -119,7 +119,7 @@ public static partial class ManifestReader
                 ServesStandby = standby == "serve",
                 Engine = engine,
             };
-            return _problems.Count == 0 ? (manifest, []) : (null, [.. _problems]);
+            return _problems.Count == 0 ? (manifest, []) : (null, [.. _problems.Select(ModuleText.OneLine)]);
         }
 
         private (string Isolation, ScriptEngine Engine) Placement(JsonElement root, PluginLanguage language)

@@ -38,7 +38,7 @@ public static class PluginCatalog
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            return new Plugin(name, folder, null, $"{folder} cannot be read: {error.Message}", 0);
+            return new Plugin(name, folder, null, ModuleText.OneLine($"{folder} cannot be read: {error.Message}"), 0);
         }
     }
 
@@ -80,7 +80,7 @@ public static class PluginCatalog
         var stamp = FolderStamp.Of(folder);
         if (FolderTrust.FindProblem(folder) is { } distrust)
         {
-            return new Plugin(name, folder, null, distrust, stamp);
+            return new Plugin(name, folder, null, ModuleText.OneLine(distrust), stamp);
         }
 
         var file = Path.Combine(folder, PluginManifest.FileName);

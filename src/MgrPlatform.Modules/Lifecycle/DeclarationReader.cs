@@ -49,7 +49,7 @@ internal static class DeclarationReader
 
         warnings.AddRange(new OptionTable("", options).Contradictions());
         return new ModuleDeclarations(
-            commands, options, [.. types], Flag(json, "can_run", "", true), Text(json, "can_run_reason", "", ""),
+            commands, options, [.. types], Flag(json, "can_run", "", true), ModuleText.OneLine(Text(json, "can_run_reason", "", "")),
             Flag(json, "serve", "", false), warnings.ToImmutable())
         {
             RunsAnyway = Flag(json, "runs_anyway", "", false),
@@ -59,7 +59,7 @@ internal static class DeclarationReader
     private static CommandDeclaration ReadCommand(JsonElement command, int index)
     {
         var where = $"commands[{index}].";
-        var signature = Text(command, "cmd", where);
+        var signature = ModuleText.OneLine(Text(command, "cmd", where));
         var permission = Text(command, "perm", where, "rw");
         var traits = CommandTraits.None;
         if (permission == CommandPermission.Everything)
@@ -140,7 +140,8 @@ internal static class DeclarationReader
             return fallback ?? throw new FormatException($"'{where}{name}' is missing");
         }
 
-        return value.ValueKind == JsonValueKind.String ? Bounded(value.GetString()!, name, where)
+        return value.ValueKind == JsonValueKind.String
+            ? ControlCharacters.ReplaceKeepingLines(Bounded(value.GetString()!, name, where))
             : throw new FormatException($"'{where}{name}' is not text");
     }
 

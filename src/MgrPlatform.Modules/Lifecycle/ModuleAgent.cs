@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Text.Json;
-using System.Threading.Channels;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Accounts;
 using MgrPlatform.Modules.Backend;
@@ -20,15 +19,11 @@ namespace MgrPlatform.Modules.Lifecycle;
 /// </summary>
 internal sealed partial class ModuleAgent : IAsyncDisposable
 {
-    private const int InboxLength = 1024;
-
     private readonly HostContext _context;
     private readonly ILogger _logger;
     private readonly ModuleMachine _machine;
-    private readonly Channel<Action<List<ModuleEffect>>> _inbox = Channel.CreateBounded<Action<List<ModuleEffect>>>(
-        new BoundedChannelOptions(InboxLength) { SingleReader = true });
-
-    private readonly List<(int AtLeast, TaskCompletionSource<string?> Done)> _loadWaiters = [];
+    private readonly ModuleInbox _inbox = new();
+    private readonly PendingReplies _replies = new();
     private readonly Task _loop;
     private Plugin? _plugin;
     private Route _route = new(null, "it has not been started yet");
@@ -78,10 +73,18 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
 
     public bool ServesStandby => _machine.ServesStandby;
 
-    public bool IsSettled =>
-        State is not (ModuleState.Discovered or ModuleState.Starting or ModuleState.Draining or ModuleState.Warm) && !_isStandby;
+    /// <summary>Nothing is starting or stopping. A run that is to be started by hand is not waited for.</summary>
+    public bool IsSettled => !_isStandby
+        && (IsAttaching || State is not (ModuleState.Discovered or ModuleState.Starting or ModuleState.Draining or ModuleState.Warm));
 
-    public bool HasReloadProblem => _machine.ReloadProblem.Length > 0;
+    /// <inheritdoc cref="ModuleMachine.IsAttaching"/>
+    public bool IsAttaching => _standing.IsAttaching;
+
+    /// <inheritdoc cref="ModuleMachine.AttachLine"/>
+    public string? AttachLine => _standing.AttachLine;
+
+    /// <inheritdoc cref="ModuleMachine.BlockedBy"/>
+    public string BlockedBy => _standing.BlockedBy;
 
     /// <summary>The folder's limits, but for those that an operator has set.</summary>
     public PluginLimits LimitsOf(Plugin plugin, ModuleDeclarations declarations) =>
@@ -89,28 +92,14 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
 
     public void SetPlugin(Plugin? plugin) => Volatile.Write(ref _plugin, plugin);
 
-    public void Post(ModuleInput input) =>
-        Enqueue(effects => _machine.Step(input, _context.Clock(), effects));
+    public void Post(ModuleInput input) => _inbox.Add(input);
 
     /// <summary>Loads what is on disk, beside what runs. Null when it answers now, otherwise why it does not.</summary>
-    public async Task<string?> ReloadAsync(CancellationToken cancellationToken)
-    {
-        var done = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var taken = Enqueue(effects =>
-        {
-            _loadWaiters.Add((_machine.LastRun + 1, done));
-            RefreshPlugin();
-            if (Plugin is { Problem: { } problem })
-            {
-                _machine.Step(new ModuleInput.Refused(problem), _context.Clock(), effects);
-            }
-            else
-            {
-                _machine.Step(new ModuleInput.Reload(), _context.Clock(), effects);
-            }
-        });
-        return taken ? await done.Task.WaitAsync(cancellationToken) : $"module '{Name}' takes no more orders; try again in a moment";
-    }
+    public Task<string?> ReloadAsync(CancellationToken cancellationToken) => RequestAsync(new ModuleInput.Reload(), cancellationToken);
+
+    /// <inheritdoc cref="ModuleInbox.Add"/>
+    public Task<string?> RequestAsync(ModuleInput input, CancellationToken cancellationToken) =>
+        _inbox.Add(input).WaitAsync(cancellationToken);
 
     public async Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken)
     {
@@ -179,7 +168,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     public void Fault(int run, string reason)
     {
         Account.SetLastError(reason, _context.Time.GetUtcNow());
-        Post(new ModuleInput.RunFaulted(run, reason));
+        Post(new ModuleInput.RunFaulted(run, ModuleText.OneLine(reason)));
     }
 
     public ModuleStatus Status()
@@ -230,7 +219,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        _inbox.Writer.TryComplete();
+        _inbox.Close();
         await _loop;
         await Runs.DisposeAsync();
     }
@@ -246,6 +235,8 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
 
     private string Unavailable(string reason) => State switch
     {
+        ModuleState.Starting when IsAttaching =>
+            $"module '{Name}' is waiting for a runner to be started by hand; to start it normally, run 'ceph module detach {Name}'",
         ModuleState.Starting or ModuleState.Discovered => $"module '{Name}' is starting; try again in a moment{Because(reason)}",
         ModuleState.Warm => $"module '{Name}' waits for this manager to become active",
         ModuleState.Backoff => $"module '{Name}' is being restarted; try again in a moment{Because(reason)}",
@@ -259,47 +250,67 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
 
     public static string Because(string reason) => reason.Length == 0 ? "" : $" ({reason})";
 
-    private bool Enqueue(Action<List<ModuleEffect>> step)
-    {
-        var taken = _inbox.Writer.TryWrite(step);
-        if (!taken && !_inbox.Reader.Completion.IsCompleted)
-        {
-            Logs.InboxFull(_logger, Name);
-        }
-
-        return taken;
-    }
-
     private async Task RunAsync()
     {
-        List<ModuleEffect> effects = [];
-        await foreach (var step in _inbox.Reader.ReadAllAsync())
+        await foreach (var (input, reply) in _inbox.ReadAllAsync())
         {
-            try
+            if (input is ModuleInput.Reload)
             {
-                effects.Clear();
-                step(effects);
-                _isStandby = _machine.IsHeld;
-                foreach (var effect in effects)
-                {
-                    Execute(effect);
-                }
-
-                PublishState(); // Last: whoever sees "running" finds the commands there.
+                _replies.AddReload(_machine.LastRun + 1, reply);
             }
-            catch (Exception error)
+            else if (input is ModuleInput.Attach)
             {
-                Logs.StepFailed(_logger, error, Name); // A mistake of ours costs this step; the module must still be stoppable.
+                _replies.AddAttach(reply);
+            }
+
+            Step(input);
+            if (input is not (ModuleInput.Reload or ModuleInput.Attach))
+            {
+                reply.TrySetResult(null);
+            }
+
+            if (_machine.AttachLine is not null || !_machine.IsAttaching)
+            {
+                _replies.CompleteAttaches(_machine.IsAttaching ? null : WhyNotAttaching());
             }
         }
 
-        Complete(int.MaxValue, "the manager is stopping");
+        _replies.CompleteReloads(int.MaxValue, ModuleInbox.Closed);
+        _replies.CompleteAttaches(ModuleInbox.Closed);
     }
+
+    private void Step(ModuleInput input)
+    {
+        try
+        {
+            if (input is ModuleInput.Reload)
+            {
+                RefreshPlugin();
+                input = Plugin is { Problem: { } problem } ? new ModuleInput.Refused(problem) : input;
+            }
+
+            List<ModuleEffect> effects = [];
+            _machine.Step(input, _context.Clock(), effects);
+            _isStandby = _machine.IsHeld;
+            effects.ForEach(Execute);
+            PublishState(); // Last: whoever sees "running" finds the commands there.
+        }
+        catch (Exception error)
+        {
+            Logs.StepFailed(_logger, error, Name); // A mistake of ours costs this step; the module must still be stoppable.
+        }
+    }
+
+    private string WhyNotAttaching() =>
+        ((string[])[_machine.ReloadProblem, _machine.Reason]).FirstOrDefault(static reason => reason.Length > 0, "it was cancelled");
 
     private void PublishState()
     {
         var former = State;
-        _standing = new Standing(_machine.State, _machine.Reason);
+        _standing = new Standing(_machine.State, _machine.Reason)
+        {
+            IsAttaching = _machine.IsAttaching, AttachLine = _machine.AttachLine, BlockedBy = _machine.BlockedBy,
+        };
         if (State != former)
         {
             _since = _context.Time.GetUtcNow();
@@ -330,7 +341,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         switch (effect)
         {
             case ModuleEffect.StartRun start:
-                Runs.Start(start.Run, start.IsStandby);
+                Runs.Start(start);
                 break;
             case ModuleEffect.Hold held:
                 Volatile.Write(ref _held, Runs.TryFind(held.Run, out var warm) ? warm : null);
@@ -369,28 +380,20 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
                 Runs.Arm(backoff);
                 break;
             case ModuleEffect.LoadDone done:
-                Complete(done.Run, null);
+                _replies.CompleteReloads(done.Run, null);
                 break;
             case ModuleEffect.LoadFailed failed:
                 if (_machine.CurrentRun is not null)
                 {
                     Account.SetLastError($"not reloaded: {failed.Reason}", _context.Time.GetUtcNow());
-                    Log.Write(LogLevel.Error, "host", $"the new code does not load, the old code answers on: {failed.Reason}");
+                    Log.Write(
+                        LogLevel.Error, ModuleLog.ReloadSource, $"the new code failed to load; the old code still runs: {failed.Reason}");
                 }
 
-                Complete(failed.Run, failed.Reason);
+                _replies.CompleteReloads(failed.Run, failed.Reason);
                 break;
             default:
                 break; // Of a run that has ended meanwhile: its end is in the queue.
-        }
-    }
-
-    private void Complete(int run, string? problem)
-    {
-        foreach (var waiter in _loadWaiters.Where(waiter => waiter.AtLeast <= run).ToList())
-        {
-            waiter.Done.TrySetResult(problem);
-            _loadWaiters.Remove(waiter);
         }
     }
 
@@ -403,7 +406,14 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     }
 
     /// <summary>Published as one: the machine is ahead while its effects are carried out, and has the reason of the next state.</summary>
-    private sealed record Standing(ModuleState State, string Reason);
+    private sealed record Standing(ModuleState State, string Reason)
+    {
+        public bool IsAttaching { get; init; }
+
+        public string? AttachLine { get; init; }
+
+        public string BlockedBy { get; init; } = "";
+    }
 
     private sealed record Route(ModuleRun? Run, string Reason);
 
@@ -411,9 +421,6 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     {
         [LoggerMessage(EventId = 4001, Level = LogLevel.Information, Message = "Module {Module} is {State} {Reason}")]
         internal static partial void StateChanged(ILogger logger, string module, ModuleState state, string reason);
-
-        [LoggerMessage(EventId = 4002, Level = LogLevel.Error, Message = "Module {Module}: more inputs than its queue holds; one was lost")]
-        internal static partial void InboxFull(ILogger logger, string module);
 
         [LoggerMessage(
             EventId = 4003,

@@ -8,7 +8,7 @@ public abstract record ModuleEffect
     }
 
     /// <summary>Start a run and report <see cref="ModuleInput.RunReady"/>, RunUnable or RunNotStarted.</summary>
-    public sealed record StartRun(int Run, bool IsStandby = false) : ModuleEffect;
+    public sealed record StartRun(int Run, bool IsStandby = false, bool IsAttached = false) : ModuleEffect;
 
     /// <summary>This run is loaded and waits for the host to become active; nobody is sent to it.</summary>
     public sealed record Hold(int Run) : ModuleEffect;

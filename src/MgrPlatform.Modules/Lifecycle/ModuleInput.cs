@@ -23,6 +23,21 @@ public abstract record ModuleInput
     /// <summary>The code on disk changed, or an operator asks for a reload.</summary>
     public sealed record Reload : ModuleInput;
 
+    /// <summary>The next run is to be started by hand, for example under a debugger.</summary>
+    public sealed record Attach : ModuleInput;
+
+    /// <summary>Stop waiting for a run that is to be started by hand.</summary>
+    public sealed record Detach : ModuleInput;
+
+    /// <summary>The host is listening for this run, which the command line starts.</summary>
+    public sealed record AttachReady(int Run, string CommandLine) : ModuleInput;
+
+    /// <summary>Nobody started this run in time.</summary>
+    public sealed record AttachExpired(int Run) : ModuleInput;
+
+    /// <summary>The run cannot start for a reason that is not the module's and may pass, such as a full disk.</summary>
+    public sealed record RunBlocked(int Run, string Reason) : ModuleInput;
+
     /// <summary>The folder may not be loaded (its manifest is wrong, somebody else can write to it).</summary>
     public sealed record Refused(string Reason) : ModuleInput;
 

@@ -7,6 +7,8 @@ namespace MgrPlatform.Modules.Lifecycle;
 /// </summary>
 public sealed class ModuleMachine(RestartBudget budget)
 {
+    private const string AwaitsAttach = "waiting for a runner to be started by hand ('module attach')";
+
     private readonly Queue<TimeSpan> _failures = new();
     private int _lastRun;
     private int? _candidate;   // Coming up.
@@ -15,6 +17,9 @@ public sealed class ModuleMachine(RestartBudget budget)
     private int? _serving;     // The last run whose serve was started.
     private int _lastBackoff;
     private bool _reloadAgain; // A reload was asked for when none could begin.
+    private bool _attachNext;  // An attach was requested while another run was starting or stopping.
+    private int? _attachedRun; // The last run that was to be started by hand.
+    private string? _attachLine;
     private bool _wanted;
     private bool _isHeld;      // Wanted on a standby: what is loaded takes no commands and does not serve.
     private bool _stopping;
@@ -44,6 +49,17 @@ public sealed class ModuleMachine(RestartBudget budget)
 
     /// <summary>The newest run that was started; a reload that is asked for now gets a higher number.</summary>
     public int LastRun => _lastRun;
+
+    /// <summary>An attach was requested, and its run is not ready yet.</summary>
+    public bool IsAttaching => _attachNext || IsCandidateAttached;
+
+    /// <summary>The command line that starts the awaited run; null while the host is not listening for one.</summary>
+    public string? AttachLine => IsCandidateAttached ? _attachLine : null;
+
+    /// <summary>Why no run can start for now, although the module is not at fault; empty otherwise.</summary>
+    public string BlockedBy { get; private set; } = "";
+
+    private bool IsCandidateAttached => _candidate is not null && _candidate == _attachedRun;
 
     public void Step(ModuleInput input, TimeSpan now, ICollection<ModuleEffect> effects)
     {
@@ -75,11 +91,27 @@ public sealed class ModuleMachine(RestartBudget budget)
                 End(ModuleState.Stopped, effects);
                 break;
             case ModuleInput.Refused refused:
+                CancelAttach(effects);
                 OnRefused(refused.Reason, effects);
                 break;
             case ModuleInput.Reload:
                 _refusal = null;
+                CancelAttach(effects);
                 OnReload(effects);
+                break;
+            case ModuleInput.Attach when _wanted && _refusal is null && !IsAttaching:
+                _attachNext = true;
+                ReloadOnceMore(effects);
+                break;
+            case ModuleInput.AttachReady listening when listening.Run == _candidate:
+                _attachLine = listening.CommandLine;
+                break;
+            case ModuleInput.AttachExpired expired when expired.Run == _candidate:
+            case ModuleInput.Detach:
+                OnDetach(effects);
+                break;
+            case ModuleInput.RunBlocked blocked when blocked.Run == _candidate:
+                OnNotStarted(blocked.Reason, ModuleState.Backoff, now, effects, isBlocked: true);
                 break;
             case ModuleInput.RunReady ready when ready.Run == _candidate:
                 OnReady(ready.Run, effects);
@@ -149,6 +181,40 @@ public sealed class ModuleMachine(RestartBudget budget)
         effects.Add(new ModuleEffect.StartRun(_candidate.Value, ServesStandby));
     }
 
+    private void StartAttached(ICollection<ModuleEffect> effects)
+    {
+        _attachNext = false;
+        _attachLine = null;
+        _attachedRun = _candidate = ++_lastRun;
+        if (_current is null)
+        {
+            _failures.Clear();
+            Become(ModuleState.Starting, AwaitsAttach);
+        }
+
+        effects.Add(new ModuleEffect.StartRun(_lastRun, ServesStandby, IsAttached: true));
+    }
+
+    private void CancelAttach(ICollection<ModuleEffect> effects)
+    {
+        _attachNext = false;
+        if (IsCandidateAttached)
+        {
+            effects.Add(new ModuleEffect.Kill(_candidate!.Value, "the attach was cancelled"));
+            _candidate = null;
+        }
+    }
+
+    private void OnDetach(ICollection<ModuleEffect> effects)
+    {
+        var needsRun = IsCandidateAttached && _current is null;
+        CancelAttach(effects);
+        if (needsRun)
+        {
+            Begin(effects);
+        }
+    }
+
     private void OnRefused(string reason, ICollection<ModuleEffect> effects)
     {
         _refusal = reason;
@@ -191,7 +257,7 @@ public sealed class ModuleMachine(RestartBudget budget)
         var former = _current;
         _candidate = null;
         _current = run;
-        ReloadProblem = "";
+        ReloadProblem = BlockedBy = "";
         if (former is { } old)
         {
             _leaving.Add(old);
@@ -234,10 +300,11 @@ public sealed class ModuleMachine(RestartBudget budget)
         }
     }
 
-    private void OnNotStarted(string reason, ModuleState otherwise, TimeSpan now, ICollection<ModuleEffect> effects)
+    private void OnNotStarted(string reason, ModuleState otherwise, TimeSpan now, ICollection<ModuleEffect> effects, bool isBlocked = false)
     {
         var run = _candidate!.Value;
         _candidate = null;
+        BlockedBy = isBlocked && _current is null ? reason : "";
         effects.Add(new ModuleEffect.Kill(run, reason));
         effects.Add(new ModuleEffect.LoadFailed(run, reason));
         if (_current is not null)
@@ -247,6 +314,12 @@ public sealed class ModuleMachine(RestartBudget budget)
         else if (_reloadAgain)
         {
             Become(ModuleState.Starting, reason);
+        }
+        else if (isBlocked)
+        {
+            Become(ModuleState.Backoff, reason);
+            effects.Add(new ModuleEffect.Withdraw(reason));
+            effects.Add(new ModuleEffect.ArmBackoff(++_lastBackoff, budget.BlockedDelay));
         }
         else if (otherwise == ModuleState.Backoff)
         {
@@ -314,11 +387,21 @@ public sealed class ModuleMachine(RestartBudget budget)
         }
     }
 
+    /// <summary>Starts what had to wait. A reload goes before an attach, so that it never waits for a person.</summary>
     private void ReloadOnceMore(ICollection<ModuleEffect> effects)
     {
-        if (_reloadAgain && _candidate is null && _leaving.Count == 0)
+        if (_candidate is not null || _leaving.Count > 0)
+        {
+            return;
+        }
+
+        if (_reloadAgain)
         {
             OnReload(effects);
+        }
+        else if (_attachNext)
+        {
+            StartAttached(effects);
         }
     }
 
@@ -355,7 +438,7 @@ public sealed class ModuleMachine(RestartBudget budget)
     private void End(ModuleState state, ICollection<ModuleEffect> effects)
     {
         var reason = _stopping ? "the manager is stopping" : _wanted ? "the manager takes over" : "the module is disabled";
-        _isHeld = ServesStandby = false;
+        _isHeld = ServesStandby = _attachNext = false;
         if (_candidate is { } candidate)
         {
             _candidate = null;
@@ -369,7 +452,7 @@ public sealed class ModuleMachine(RestartBudget budget)
             effects.Add(new ModuleEffect.LoadFailed(ModuleEffect.LoadFailed.AnyRun, reason));
         }
 
-        ReloadProblem = "";
+        ReloadProblem = BlockedBy = "";
         effects.Add(new ModuleEffect.Withdraw(reason));
         if (_current is { } current)
         {

@@ -311,13 +311,14 @@ internal sealed class ModuleRun
         catch (ModuleCallException error)
         {
             _account.CountFailure($"'{request.Prefix}': {error.Message}", _time.GetUtcNow());
-            return new CommandResult(error.Errno < 0 ? error.Errno : -Errno.Invalid, default, error.Traceback ?? error.Message);
+            var status = ControlCharacters.ReplaceKeepingLines(error.Traceback ?? error.Message);
+            return new CommandResult(error.Errno < 0 ? error.Errno : -Errno.Invalid, default, status);
         }
         catch (RpcException)
         {
             var reason = await _runner.Ended.WaitAsync(TimeSpan.FromSeconds(3), _time, CancellationToken.None)
                 .ContinueWith(
-                    ended => ended.IsCompletedSuccessfully ? ended.Result : "it ended",
+                    ended => ended.IsCompletedSuccessfully ? ModuleText.OneLine(ended.Result) : "it ended",
                     CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
             _account.CountFailure($"'{request.Prefix}': {reason}", _time.GetUtcNow());
             return CommandResult.Failure(
@@ -390,7 +391,9 @@ internal sealed class ModuleRun
             && TryReadOutput(answer, out var output)
             && answer.TryGetProperty("stderr", out var status) && status.ValueKind == JsonValueKind.String)
         {
-            return new CommandResult(code, _plugin.IsCephPlugin ? CephOutput.Normalize(output) : output, status.GetString()!);
+            // The output is data and stays as it is; the status is a message.
+            var message = ControlCharacters.ReplaceKeepingLines(status.GetString()!);
+            return new CommandResult(code, _plugin.IsCephPlugin ? CephOutput.Normalize(output) : output, message);
         }
 
         var text = $"module '{_plugin.Name}' answered '{prefix}' with something that is no command result";

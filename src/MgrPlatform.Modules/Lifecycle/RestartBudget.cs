@@ -12,6 +12,9 @@ public sealed record RestartBudget
 
     public TimeSpan Window { get; init; } = TimeSpan.FromMinutes(10);
 
+    /// <summary>How often a start is retried while the manager's disk is full. These attempts are not counted as failures.</summary>
+    public TimeSpan BlockedDelay { get; init; } = TimeSpan.FromSeconds(10);
+
     /// <summary>The delay before the restart after <paramref name="failures"/> failures in the window: doubles each time.</summary>
     public TimeSpan DelayAfter(int failures)
     {

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
-using System.Threading.Channels;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Runtimes.Child;
@@ -14,55 +13,45 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Modules.Lifecycle;
 
 /// <summary>The runs of a module: their start, their serve, their end.</summary>
-internal sealed class RunSupervisor(ModuleAgent agent, HostContext context) : IAsyncDisposable
+internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext context) : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<int, ModuleRun> _runs = new();
     private readonly ConcurrentDictionary<int, CancellationTokenSource> _starting = new();
-    private readonly ConcurrentDictionary<int, Task> _work = new();
+    private readonly RunningTasks _work = new(error => TaskFailed(context.Logger, error, agent.Name));
     private readonly CancellationTokenSource _disposed = new();
-    private int _lastWork;
-    private volatile bool _attachNext;
-    private TaskCompletionSource<string>? _attachLine;
+
+    // A change that is pushed while a run's 'initialize' is being written must not be sent ahead of it: the runner would ignore it.
+    private readonly Lock _pushOrder = new();
 
     /// <summary>From which code runs, that which is being retired too.</summary>
     public IEnumerable<string> Folders => _runs.Values.Select(static run => run.Plugin.Folder);
 
     public bool TryFind(int number, [NotNullWhen(true)] out ModuleRun? run) => _runs.TryGetValue(number, out run);
 
-    public void Start(int number, bool isStandby)
+    public void Start(ModuleEffect.StartRun order)
     {
         var cancel = CancellationTokenSource.CreateLinkedTokenSource(_disposed.Token);
-        _starting[number] = cancel;
-        Track(StartRunAsync(number, isStandby, cancel));
+        _starting[order.Run] = cancel;
+        _work.Add(StartRunAsync(order, cancel));
     }
 
-    public void StartServe(ModuleRun run) => Track(StartServeAsync(run));
+    public void StartServe(ModuleRun run) => _work.Add(StartServeAsync(run));
 
-    public void Retire(ModuleRun run) => Track(RetireAsync(run));
+    public void Retire(ModuleRun run) => _work.Add(RetireAsync(run));
 
-    public void Arm(ModuleEffect.ArmBackoff backoff) => Track(PostLaterAsync(backoff));
-
-    /// <summary>The next run is not started, but awaited: returns the command that starts it by hand.</summary>
-    public async Task<string> AttachAsync(CancellationToken cancellationToken)
-    {
-        var line = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _attachLine = line;
-        _attachNext = true;
-        agent.Post(new ModuleInput.Reload());
-        return await line.Task.WaitAsync(cancellationToken);
-    }
+    public void Arm(ModuleEffect.ArmBackoff backoff) => _work.Add(PostLaterAsync(backoff));
 
     /// <summary>Pushes changed options or keys to every run, one that is coming up too.</summary>
     public void Push(string method, Action<Utf8JsonWriter> writeParameters)
     {
-        foreach (var run in _runs.Values)
+        lock (_pushOrder)
         {
-            run.Runner.Notify(method, writeParameters);
-        }
-
-        foreach (var runner in context.Candidates(agent.Name))
-        {
-            runner.Notify(method, writeParameters);
+            // Candidates first: a run is added to the runs before it is removed from the candidates.
+            IRunner[] candidates = [.. context.Candidates(agent.Name)];
+            foreach (var runner in candidates.Union(_runs.Values.Select(static run => run.Runner)))
+            {
+                runner.Notify(method, writeParameters);
+            }
         }
     }
 
@@ -106,7 +95,7 @@ internal sealed class RunSupervisor(ModuleAgent agent, HostContext context) : IA
             var runtime = context.RuntimeFor(plugin);
             if (runtime.FindObstacle(start) is { } obstacle)
             {
-                return obstacle;
+                return ModuleText.OneLine(obstacle);
             }
 
             await using var runner = await runtime.StartAsync(start, cancellationToken);
@@ -134,7 +123,12 @@ internal sealed class RunSupervisor(ModuleAgent agent, HostContext context) : IA
                 declarations = declarations with { CanRun = false, Reason = error.Message };
             }
 
-            return error.Message;
+            return ModuleText.OneLine(error.Message);
+        }
+        catch (Exception error) when (!cancellationToken.IsCancellationRequested)
+        {
+            TaskFailed(context.Logger, error, agent.Name);
+            return Unexpected(error);
         }
         finally
         {
@@ -146,19 +140,15 @@ internal sealed class RunSupervisor(ModuleAgent agent, HostContext context) : IA
     public async ValueTask DisposeAsync()
     {
         await _disposed.CancelAsync();
-        await Task.WhenAll(_work.Values);
+        await _work.WhenAllAsync();
         _disposed.Dispose();
     }
 
-    /// <summary>Work of the agent is awaited when it is disposed; none of it throws.</summary>
-    private void Track(Task work)
-    {
-        var id = Interlocked.Increment(ref _lastWork);
-        _work[id] = work;
-        work.ContinueWith(
-            _ => _work.TryRemove(id, out var _),
-            CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
-    }
+    /// <summary>ENOSPC or EDQUOT: on Linux, .NET puts the errno into the HResult.</summary>
+    private static bool IsDiskFull(Exception error) => error is IOException { HResult: 28 or 122 };
+
+    private static string Unexpected(Exception error) =>
+        ModuleText.OneLine($"internal error while starting the module: {error.GetType().Name}: {error.Message}");
 
     private async Task PostLaterAsync(ModuleEffect.ArmBackoff backoff)
     {
@@ -173,15 +163,14 @@ internal sealed class RunSupervisor(ModuleAgent agent, HostContext context) : IA
         }
     }
 
-    private async Task StartRunAsync(int number, bool isStandby, CancellationTokenSource cancel)
+    private async Task StartRunAsync(ModuleEffect.StartRun order, CancellationTokenSource cancel)
     {
+        var (number, isStandby, attach) = order;
         IRunner? runner = null;
         var registered = false;
         var isRestart = agent.State == ModuleState.Backoff; // It shows its new state when this effect is carried out.
         try
         {
-            var attach = _attachNext;
-            _attachNext = false;
             if (!attach)
             {
                 await context.StartGate.WaitAsync(cancel.Token); // Whoever starts a runner by hand takes his time.
@@ -203,14 +192,15 @@ internal sealed class RunSupervisor(ModuleAgent agent, HostContext context) : IA
                 }
 
                 var calls = new ModuleCalls(context, agent, plugin, number) { IsStandbyRun = isStandby };
-                var start = new RunnerStart(plugin, number, calls, agent.Log, attach, line => _attachLine?.TrySetResult(line))
+                var start = new RunnerStart(plugin, number, calls, agent.Log, attach)
                 {
+                    TellAttachLine = line => agent.Post(new ModuleInput.AttachReady(number, line)),
                     IsRestart = isRestart,
                 };
                 var runtime = context.RuntimeFor(plugin);
                 if (runtime.FindObstacle(start) is { } obstacle)
                 {
-                    agent.Post(new ModuleInput.RunUnable(number, obstacle));
+                    agent.Post(new ModuleInput.RunUnable(number, ModuleText.OneLine(obstacle)));
                     return;
                 }
 
@@ -238,7 +228,7 @@ internal sealed class RunSupervisor(ModuleAgent agent, HostContext context) : IA
                 cancel.Token.ThrowIfCancellationRequested();
                 _runs[number] = run;
                 registered = true;
-                Track(WatchAsync(run));
+                _work.Add(WatchAsync(run));
                 agent.Post(new ModuleInput.RunReady(number));
                 if (cancel.IsCancellationRequested)
                 {
@@ -258,17 +248,31 @@ internal sealed class RunSupervisor(ModuleAgent agent, HostContext context) : IA
                 }
             }
         }
-        catch (OperationCanceledException)
+        catch (OperationCanceledException) when (cancel.IsCancellationRequested)
         {
             // Not wanted any more.
+        }
+        catch (RunnerStartException error) when (error.IsAttachExpired)
+        {
+            agent.Log.Write(LogLevel.Warning, "host", error.Message);
+            agent.Post(new ModuleInput.AttachExpired(number));
         }
         catch (RunnerStartException error)
         {
             agent.Post(new ModuleInput.RunNotStarted(number, error.Message, error.IsPermanent));
         }
+        catch (IOException error) when (IsDiskFull(error))
+        {
+            agent.Post(new ModuleInput.RunBlocked(number, ModuleText.OneLine($"the manager's disk is full: {error.Message}")));
+        }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            agent.Post(new ModuleInput.RunNotStarted(number, error.Message, IsPermanent: false));
+            agent.Post(new ModuleInput.RunNotStarted(number, ModuleText.OneLine(error.Message), IsPermanent: false));
+        }
+        catch (Exception error)
+        {
+            TaskFailed(context.Logger, error, agent.Name);
+            agent.Post(new ModuleInput.RunNotStarted(number, Unexpected(error), IsPermanent: false));
         }
         finally
         {
@@ -294,9 +298,13 @@ internal sealed class RunSupervisor(ModuleAgent agent, HostContext context) : IA
         try
         {
             var entry = (runner as ChildRunner)?.Entry;
-            var answer = await runner.Begin("initialize", writer => context.WriteInitialize(writer, start.Plugin, entry, purpose))
-                .WaitAsync(deadline.Token);
-            return ModuleDeclarations.Read(answer);
+            RunnerCall call;
+            lock (_pushOrder)
+            {
+                call = runner.Begin("initialize", writer => context.WriteInitialize(writer, start.Plugin, entry, purpose));
+            }
+
+            return ModuleDeclarations.Read(await call.WaitAsync(deadline.Token));
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -375,11 +383,21 @@ internal sealed class RunSupervisor(ModuleAgent agent, HostContext context) : IA
     /// <summary>Sees a run's end, removes all that is left of it, and only then says that it has ended.</summary>
     private async Task WatchAsync(ModuleRun run)
     {
-        var reason = await run.Runner.Ended;
-        await run.Runner.DisposeAsync();
-        _runs.TryRemove(run.Number, out _);
-        context.Told.Forget(agent.Name, run.Number);
-        agent.Log.Write(LogLevel.Information, "host", $"run {run.Number} ended{ModuleAgent.Because(reason)}");
-        agent.Post(new ModuleInput.RunEnded(run.Number, reason.Length > 0 ? reason : "it ended", run.Runner.IsBlameless));
+        var reason = ModuleText.OneLine(await run.Runner.Ended);
+        try
+        {
+            await run.Runner.DisposeAsync();
+        }
+        finally
+        {
+            // Even if the cleanup failed: the machine starts no successor until it has this input.
+            _runs.TryRemove(run.Number, out _);
+            context.Told.Forget(agent.Name, run.Number);
+            agent.Log.Write(LogLevel.Information, "host", $"run {run.Number} ended{ModuleAgent.Because(reason)}");
+            agent.Post(new ModuleInput.RunEnded(run.Number, reason.Length > 0 ? reason : "it ended", run.Runner.IsBlameless));
+        }
     }
+
+    [LoggerMessage(EventId = 4004, Level = LogLevel.Error, Message = "Module {Module}: internal error while starting or stopping a run")]
+    private static partial void TaskFailed(ILogger logger, Exception error, string module);
 }

@@ -1,3 +1,4 @@
+using MgrPlatform.Commands;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Logs;
@@ -18,6 +19,14 @@ public sealed class ModuleLog(string module, ILogger logger, TimeProvider time)
     public const int Burst = 4 * 1024 * 1024;
     public const int PerSecond = 512 * 1024;
 
+    /// <summary>The source of the host's own lines about a module.</summary>
+    public const string HostSource = "host";
+
+    /// <summary>The source of the line that reports a failed reload.</summary>
+    public const string ReloadSource = "reload";
+
+    private const int SourceLength = 256;
+
     private readonly Lock _lock = new();
     private readonly Queue<ModuleLogLine> _lines = new();
     private double _tokens = Burst;
@@ -34,9 +43,13 @@ public sealed class ModuleLog(string module, ILogger logger, TimeProvider time)
     /// <summary>Called with each kept line, on the writer's thread: must be quick.</summary>
     public Action<ModuleLogLine>? OnLine { get; set; }
 
+    /// <summary>How the lines from one source of a module begin in the manager's log.</summary>
+    public static string PrefixOf(string module, string source) => $"{module}: {source}: ";
+
     public void Write(LogLevel level, string source, string text)
     {
-        var line = new ModuleLogLine(time.GetUtcNow(), level, source, Clean(text));
+        var line = new ModuleLogLine(
+            time.GetUtcNow(), level, ModuleText.OneLine(source[..Math.Min(source.Length, SourceLength)]), Clean(text));
         ModuleLogLine? loss = null;
         lock (_lock)
         {
@@ -96,7 +109,7 @@ public sealed class ModuleLog(string module, ILogger logger, TimeProvider time)
     private static string Clean(string text)
     {
         var cut = text.Length > LineLength ? string.Concat(text.AsSpan(0, LineLength), $"… ({text.Length} characters)") : text;
-        return cut.TrimEnd('\n', '\r');
+        return ControlCharacters.ReplaceKeepingLines(cut.TrimEnd('\n', '\r'));
     }
 
     private bool TryPay(int length)

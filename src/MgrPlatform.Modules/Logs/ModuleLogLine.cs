@@ -1,3 +1,4 @@
+using MgrPlatform.Commands;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Logs;
@@ -6,7 +7,8 @@ namespace MgrPlatform.Modules.Logs;
 /// <param name="Source">The logger's name, or <c>stdout</c>, <c>stderr</c>, <c>host</c>.</param>
 public sealed record ModuleLogLine(DateTimeOffset Time, LogLevel Level, string Source, string Text)
 {
-    public override string ToString() => $"{Time:yyyy-MM-ddTHH:mm:ss.fffzzz} {Name(Level),-7} {Source}: {Text}";
+    public override string ToString() =>
+        $"{Time:yyyy-MM-ddTHH:mm:ss.fffzzz} {Name(Level),-7} {Source}: {ControlCharacters.ReplaceForLog(Text)}";
 
     public static string Name(LogLevel level) => level switch
     {

@@ -26,10 +26,10 @@ public sealed class OptionTable
     /// <summary>What Ceph adds to every module that does not declare it itself.</summary>
     public static ImmutableArray<OptionDeclaration> EveryModule { get; } =
     [
-        Builtin("log_level", "str", "", LogLevels),
-        Builtin("log_to_file", "bool", false, []),
-        Builtin("log_to_cluster", "bool", false, []),
-        Builtin("log_to_cluster_level", "str", "info", LogLevels),
+        Builtin("log_level", "str", "", LogLevels, "Lowest level that the module logs"),
+        Builtin("log_to_file", "bool", false, [], "Also log to a separate file in the manager's log directory"),
+        Builtin("log_to_cluster", "bool", false, [], "Also log to the cluster log"),
+        Builtin("log_to_cluster_level", "str", "info", LogLevels, "Lowest level that goes to the cluster log"),
     ];
 
     public ImmutableArray<OptionDeclaration> Declarations { get; }
@@ -130,6 +130,6 @@ public sealed class OptionTable
 
     private static string Shorten(string text) => text.Length <= 100 ? text : text[..97] + "...";
 
-    private static OptionDeclaration Builtin(string name, string type, JsonNode value, ImmutableArray<string> allowed) =>
-        new(name, type, value, "", "", null, null, allowed, [], [], Runtime: true);
+    private static OptionDeclaration Builtin(string name, string type, JsonNode value, ImmutableArray<string> allowed, string help) =>
+        new(name, type, value, help, "", null, null, allowed, [], [], Runtime: true);
 }

@@ -23,6 +23,12 @@ internal static class CallParameters
     public static string? OptionalText(JsonElement parameters, string name) =>
         !parameters.TryGetProperty(name, out var value) || value.ValueKind == JsonValueKind.Null ? null : Text(parameters, name);
 
+    /// <summary>Null unless there is such a string. Never throws.</summary>
+    public static string? TextOrNull(JsonElement parent, string name) =>
+        parent.ValueKind == JsonValueKind.Object && parent.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.String
+            ? value.GetString()
+            : null;
+
     public static long Number(JsonElement parameters, string name) =>
         parameters.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.Number && value.TryGetInt64(out var number)
             ? number
@@ -30,6 +36,12 @@ internal static class CallParameters
 
     public static bool Flag(JsonElement parameters, string name) =>
         parameters.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.True;
+
+    /// <summary>Text that is shown on one line: shortened, and without control characters.</summary>
+    public static string Line(string text) => ModuleText.OneLine(Cut(text));
+
+    /// <summary>Text that may have several lines: shortened, without other control characters, continuation lines indented.</summary>
+    public static string Lines(string text) => ControlCharacters.ReplaceForLog(Cut(text).TrimEnd('\n'));
 
     public static string Cut(string text) => text.Length > LongestMessage ? text[..LongestMessage] : text;
 }

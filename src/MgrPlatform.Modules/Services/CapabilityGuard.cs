@@ -12,7 +12,7 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Modules.Services;
 
 /// <summary>What is denied to a module is counted, and says what to add to its manifest.</summary>
-internal sealed partial class CapabilityGuard(HostContext context, ModuleAgent agent, Plugin plugin)
+internal sealed class CapabilityGuard(ModuleAgent agent, Plugin plugin)
 {
     public void RequireDocument(string name)
     {
@@ -25,12 +25,8 @@ internal sealed partial class CapabilityGuard(HostContext context, ModuleAgent a
     public ModuleCallException Deny(string what, string add)
     {
         agent.Account.CountDenied(what);
-        Denied(context.Logger, agent.Name, what, null);
         agent.Log.Write(LogLevel.Warning, "host", $"denied: {what}; add {add} to \"capabilities\" in plugin.json if it should be allowed");
         return new ModuleCallException(
             -Errno.AccessDenied, $"module '{agent.Name}' may not {what}; add {add} to \"capabilities\" in its plugin.json");
     }
-
-    [LoggerMessage(EventId = 4020, Level = LogLevel.Warning, Message = "Module {Module} was denied: {What}")]
-    private static partial void Denied(ILogger logger, string module, string what, Exception? error);
 }

@@ -34,7 +34,8 @@ internal sealed class CrashReports(ClusterIdentity identity, TimeProvider time)
 
         _told[(module, caller)] = now;
         var stamp = now.ToString("yyyy-MM-ddTHH:mm:ss.ffffffZ", CultureInfo.InvariantCulture);
-        var lines = traceback.TrimEnd().Split('\n').Select(static line => line[..Math.Min(line.Length, LongestLine)]).ToList();
+        var lines = ControlCharacters.ReplaceKeepingLines(traceback).TrimEnd().Split('\n')
+            .Select(static line => line[..Math.Min(line.Length, LongestLine)]).ToList();
 
         // Python names the exception last, the others first.
         var isPython = lines[0].StartsWith("Traceback", StringComparison.Ordinal);

@@ -17,9 +17,27 @@ internal sealed partial class HostContext
     private FrozenSet<string> _monitors = []; // What the monitors answer themselves.
     private ImmutableSortedSet<string> _missing = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
     private CommandTable _table = CommandTable.Empty;
+    private volatile bool _isTakingOver;
 
     /// <summary>The host's own commands and those of all modules, enabled or not.</summary>
     public CommandTable Table => Volatile.Read(ref _table);
+
+    /// <summary>
+    /// The manager has become active and its modules are still loading. It publishes its commands after a few seconds in any case, so
+    /// those of the previous manager stay listed meanwhile: clients would otherwise refuse them as unknown.
+    /// </summary>
+    public bool IsTakingOver
+    {
+        get => _isTakingOver;
+        set
+        {
+            lock (_tableLock)
+            {
+                _isTakingOver = value;
+                Join();
+            }
+        }
+    }
 
     /// <summary>Modules that an operator has enabled and this manager does not have.</summary>
     public ImmutableSortedSet<string> Missing
@@ -160,9 +178,10 @@ internal sealed partial class HostContext
             table = new CommandTable(table.Entries.Where(entry => !IsHidden(entry)));
         }
 
-        Volatile.Write(ref _table, _missing.IsEmpty ? table : table.Or(_elsewhere));
+        Volatile.Write(ref _table, _missing.IsEmpty && !_isTakingOver ? table : table.Or(_elsewhere));
     }
 
-    [LoggerMessage(EventId = 4010, Level = LogLevel.Error, Message = "Module {Module}: a command was refused: {Reason}")]
+    // Not an error here, because the module's own log has it as one.
+    [LoggerMessage(EventId = 4010, Level = LogLevel.Information, Message = "Module {Module}: a command was refused: {Reason}")]
     private static partial void CommandRefused(ILogger logger, string module, string reason);
 }

@@ -166,13 +166,14 @@ internal sealed partial class HostContext(
         }
 
         var level = line.Level >= LogLevel.Error ? "error" : ModuleLogLine.Name(line.Level);
+        var text = ControlCharacters.ReplaceForLog(line.Text);
         if (agent.Plugin is not { IsCephPlugin: true })
         {
-            Backend.WriteClusterLog(new ClusterLogEntry("cluster", level, $"{agent.Name}: {line.Text}"));
+            Backend.WriteClusterLog(new ClusterLogEntry("cluster", level, $"{agent.Name}: {text}"));
         }
-        else if (line.Source is not ("host" or "stdout" or "stderr"))
+        else if (line.Source is not (ModuleLog.HostSource or ModuleLog.ReloadSource or "stdout" or "stderr"))
         {
-            Backend.WriteClusterLog(new ClusterLogEntry(agent.Name, level, line.Text));
+            Backend.WriteClusterLog(new ClusterLogEntry(agent.Name, level, text));
         }
     }
 

@@ -53,7 +53,7 @@ internal sealed partial class ModuleCalls
 
         var addresses = Text(parameters, "addresses");
         return addresses.Length <= LongestMessage && AddressText.CheckVector(addresses) is not { Length: > 0 } error
-            ? new ModuleClient(name, addresses)
+            ? new ModuleClient(Line(name), addresses)
             : throw new ModuleCallException(-Errno.Invalid, $"'{Cut(addresses)}' are no addresses of a client; write 10.0.0.1:0/123");
     }
 

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
@@ -18,16 +17,15 @@ namespace MgrPlatform.Modules.Services;
 /// </summary>
 internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent, Plugin plugin, int run) : IRpcHandler
 {
-    private const int MostChecks = 100;
-    private const int MostDetails = 1000;
-
-    private readonly CapabilityGuard _guard = new(context, agent, plugin);
+    private readonly CapabilityGuard _guard = new(agent, plugin);
 
     private ReadCalls Reads => field ??= new(context, _guard);
 
     private PlacementCalls Placement => field ??= new(context, _guard);
 
     private PerfQueryCalls Queries => field ??= new(context, _guard, agent.Name, run);
+
+    private ReportCalls Reports => field ??= new(context, _guard, plugin, run);
 
     private TemplateCall Templates { get; } = new();
 
@@ -64,11 +62,11 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
             "get_module_option" => GetModuleOption(parameters),
             "set_module_option" => await SetModuleOptionAsync(parameters, cancellationToken),
             "set_store" => await SetStoreAsync(parameters, cancellationToken),
-            "set_health_checks" => SetHealthChecks(parameters),
-            "progress_update" => UpdateProgress(parameters),
-            "progress_complete" => CompleteProgress(parameters),
-            "progress_clear" => ClearProgress(),
-            "cluster_log" => WriteClusterLog(parameters),
+            "set_health_checks" => Reports.SetHealthChecks(parameters),
+            "progress_update" => Reports.UpdateProgress(parameters),
+            "progress_complete" => Reports.CompleteProgress(parameters),
+            "progress_clear" => Reports.ClearProgress(),
+            "cluster_log" => Reports.WriteClusterLog(parameters),
             "send_command" => await SendCommandAsync(parameters, cancellationToken),
             "remote" => await RemoteAsync(parameters, cancellationToken),
             "set_uri" => SetUri(parameters),
@@ -85,6 +83,31 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
             _ => throw new ModuleCallException(-Errno.NotImplemented, $"the host does not know {method}"),
         };
     }
+
+    /// <summary>As in ceph-mgr, a tagged command is announced after its sender has the result, also when that is an error.</summary>
+    public void OnResponseSent(string method, JsonElement parameters)
+    {
+        if (method != "send_command" || TextOrNull(parameters, "tag") is not { } tag)
+        {
+            return;
+        }
+
+        var completed = new BackendEvent.Notified(NotifyTypes.Command, JsonValue.Create(tag), 0);
+        var prefix = parameters.TryGetProperty("cmd", out var command) ? TextOrNull(command, "prefix") : null;
+        var wasAllowed = run != ModuleAgent.DescribingRun && prefix is not null && Capabilities.AllowsCommand(prefix);
+        if (wasAllowed)
+        {
+            context.Notify(completed);
+        }
+
+        // Only current runs were notified above. A run that is being replaced may be waiting for this to finish a command.
+        if (!IsStandbyRun && !agent.IsStandby && agent.Runs.TryFind(run, out var sender) && (!wasAllowed || sender != agent.Current))
+        {
+            sender.Notifications.Offer(completed);
+        }
+    }
+
+    public void OnDiscarded(string reason) => agent.Log.Write(LogLevel.Warning, ModuleLog.HostSource, reason);
 
     public void Notify(string method, JsonElement parameters)
     {
@@ -183,104 +206,15 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
         return null;
     }
 
-    private Action<Utf8JsonWriter>? SetHealthChecks(JsonElement parameters)
-    {
-        if (!Capabilities.Health)
-        {
-            throw _guard.Deny("raise health checks", "\"health\": true");
-        }
-
-        var checks = ImmutableSortedDictionary.CreateBuilder<string, HealthCheck>(StringComparer.Ordinal);
-        foreach (var check in parameters.GetProperty("checks").EnumerateObject().Take(MostChecks))
-        {
-            if (check.Name.Length is 0 or > LongestName)
-            {
-                throw new ModuleCallException(-Errno.Invalid, $"the code of a health check has 1 to {LongestName} characters");
-            }
-
-            var body = check.Value;
-            var details = body.TryGetProperty("detail", out var given) && given.ValueKind == JsonValueKind.Array
-                ? given.EnumerateArray().Where(line => line.ValueKind == JsonValueKind.String).Take(MostDetails)
-                    .Select(line => Cut(line.GetString()!)).ToImmutableArray()
-                : [];
-            var severity = OptionalText(body, "severity") switch
-            {
-                "error" => HealthSeverity.Error,
-                "warning" or null => HealthSeverity.Warning,
-                var other => throw new ModuleCallException(
-                    -Errno.Invalid, $"{check.Name}: severity '{other}' is not one of warning, error"),
-            };
-            var count = Number(body, "count");
-            checks[check.Name] = new HealthCheck(
-                severity, Cut(OptionalText(body, "summary") ?? check.Name), count > 0 ? count : Math.Max(1, details.Length), details);
-        }
-
-        context.Told.SetHealthChecks(agent.Name, run, checks.ToImmutable());
-        return null;
-    }
-
-    private Action<Utf8JsonWriter>? UpdateProgress(JsonElement parameters)
-    {
-        RequireProgress();
-        var fraction = parameters.TryGetProperty("fraction", out var value) && value.ValueKind == JsonValueKind.Number
-            ? value.GetDouble()
-            : 0;
-        var id = Cut(Text(parameters, "id"));
-        var message = Cut(OptionalText(parameters, "message") ?? "");
-        context.Told.UpdateProgress(
-            run, new ProgressEvent(agent.Name, id, message, Math.Clamp(fraction, 0, 1), Flag(parameters, "add_to_ceph_s")));
-        return null;
-    }
-
-    private Action<Utf8JsonWriter>? CompleteProgress(JsonElement parameters)
-    {
-        RequireProgress();
-        context.Told.CompleteProgress(agent.Name, Cut(Text(parameters, "id")));
-        return null;
-    }
-
-    private Action<Utf8JsonWriter>? ClearProgress()
-    {
-        RequireProgress();
-        context.Told.ClearProgress(agent.Name);
-        return null;
-    }
-
-    private void RequireProgress()
-    {
-        if (!Capabilities.Progress)
-        {
-            throw _guard.Deny("report progress", "\"progress\": true");
-        }
-    }
-
-    private Action<Utf8JsonWriter>? WriteClusterLog(JsonElement parameters)
-    {
-        if (!Capabilities.ClusterLog)
-        {
-            throw _guard.Deny("write to the cluster log", "\"cluster_log\": true");
-        }
-
-        var level = OptionalText(parameters, "level") ?? "info";
-        if (level is not ("debug" or "info" or "sec" or "warning" or "error"))
-        {
-            throw new ModuleCallException(-Errno.Invalid, $"level '{Cut(level)}' is not one of debug, info, sec, warning, error");
-        }
-
-        var channel = OptionalText(parameters, "channel") ?? "cluster";
-        if (channel.Length is 0 or > LongestName)
-        {
-            throw new ModuleCallException(-Errno.Invalid, $"a channel has 1 to {LongestName} characters");
-        }
-
-        Backend.WriteClusterLog(new ClusterLogEntry(channel, level, Cut(Text(parameters, "message"))));
-        return null;
-    }
-
     private async Task<Action<Utf8JsonWriter>> SendCommandAsync(JsonElement parameters, CancellationToken cancellationToken)
     {
         var command = JsonNode.Parse(parameters.GetProperty("cmd").GetRawText()) as JsonObject
             ?? throw new ModuleCallException(-Errno.Invalid, "'cmd' must be an object with a 'prefix'");
+        if (CommandShape.FindProblem(command) is { } problem)
+        {
+            throw new ModuleCallException(-Errno.Invalid, problem);
+        }
+
         var input = parameters.TryGetProperty("inbuf_base64", out var encoded) && encoded.ValueKind == JsonValueKind.String
             ? encoded.GetBytesFromBase64()
             : System.Text.Encoding.UTF8.GetBytes(OptionalText(parameters, "inbuf") ?? "");
@@ -299,11 +233,6 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
         var result = target.Type == "mgr"
             ? await context.ExecuteAsync(request, cancellationToken)
             : await Backend.SendCommandAsync(target, command, input, cancellationToken);
-        if (OptionalText(parameters, "tag") is { } tag)
-        {
-            context.Notify(new BackendEvent.Notified(NotifyTypes.Command, JsonValue.Create(tag), 0));
-        }
-
         return writer =>
         {
             writer.WriteNumber("retval", result.Code);
@@ -378,7 +307,7 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
             throw new ModuleCallException(-Errno.Invalid, "a service is named in small letters, digits and _, and not as another module");
         }
 
-        context.Told.SetUri(agent.Name, run, name, uri);
+        context.Told.SetUri(agent.Name, run, name, uri is null ? null : Line(uri));
         return null;
     }
 

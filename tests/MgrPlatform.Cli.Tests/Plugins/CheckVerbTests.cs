@@ -23,6 +23,20 @@ public sealed class CheckVerbTests
     }
 
     [Fact]
+    public async Task An_unknown_document_in_the_manifest_is_reported()
+    {
+        await File.WriteAllTextAsync(
+            Path.Combine(_folder, "plugin.json"),
+            """{"name": "hello", "language": "python", "capabilities": {"documents": ["osdmap"]}}""",
+            TestContext.Current.CancellationToken);
+
+        var run = await CheckAsync();
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains("unknown document 'osdmap'; did you mean 'osd_map'?", run.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_syntax_error_is_told_with_file_and_line()
     {
         await File.AppendAllTextAsync(Path.Combine(_folder, "module.py"), "def broken(:\n", TestContext.Current.CancellationToken);

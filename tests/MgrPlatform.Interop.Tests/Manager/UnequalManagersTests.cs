@@ -64,7 +64,7 @@ public sealed class UnequalManagersTests
 
         await cluster.UntilAsync(
             static health => health.Contains(
-                "Module 'slowosds' is enabled, and mgr.y, which is active, does not have it", StringComparison.Ordinal),
+                "Module 'slowosds' is enabled, but the active manager mgr.y does not have it", StringComparison.Ordinal),
             "health names the module and where it is missing", "health", "detail");
         Assert.Matches(
             "MGR_CEPH_MODULES_MISSING: mgr.y serves without Ceph's modules balancer, crash.*\n.*apt install ceph-mgr-modules-core",

@@ -59,7 +59,7 @@ public sealed class GreeterTests
         await test.Backend.UntilAsync(
             backend => backend.Checks.ContainsKey("MGR_MODULE_RELOAD"), "health names the reload", TimeSpan.FromSeconds(10));
         Assert.Contains(module, test.Backend.Checks["MGR_MODULE_RELOAD"].Summary, StringComparison.Ordinal);
-        Assert.Contains("the old code answers on", test.Logs(module), StringComparison.Ordinal);
+        Assert.Contains("the old code still runs", test.Logs(module), StringComparison.Ordinal);
     }
 
     private static async Task<TestModuleHost> StartAsync(string module)

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using MgrPlatform.Modules.Runtimes.Child;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 using Microsoft.Extensions.Logging;
@@ -88,6 +89,27 @@ public sealed class LeftoverTests
         await child.WaitForExitAsync(TestContext.Current.CancellationToken)
             .WaitAsync(Eventually.Limit, TestContext.Current.CancellationToken);
         Assert.Empty(warnings);
+    }
+
+    [Fact]
+    public async Task When_the_manager_dies_the_reaper_kills_the_groups_of_its_last_list_whatever_their_environment()
+    {
+        var token = TestContext.Current.CancellationToken;
+        using var module = OwnProcess.Spawn("/bin/sh", ["-c", "env -i /bin/sleep 600 & echo started"], OwnProcess.Inherited, "/");
+        using var former = OwnProcess.Spawn("/bin/cat", [], [], "/");
+        Assert.Equal("started", await module.StandardOutput.ReadLineAsync(token));
+        await module.WaitForExitAsync(token);
+        using var reaper = OwnProcess.Spawn("/bin/sh", ["-c", OrphanReaper.Script], [], "/");
+
+        await reaper.StandardInput.WriteAsync($"{former.Id} {module.Id}\n{module.Id}\n");
+        reaper.StandardInput.Close();
+
+        // The orphan holds the other end of this pipe for as long as it lives.
+        Assert.Null(await module.StandardOutput.ReadLineAsync(token).AsTask().WaitAsync(Eventually.Limit, token));
+        await reaper.WaitForExitAsync(token);
+        await former.StandardInput.WriteLineAsync("alive");
+        Assert.Equal("alive", await former.StandardOutput.ReadLineAsync(token));
+        former.StandardInput.Close();
     }
 
     /// <summary>Where a folder is filled: under its own name, any manager that starts on this machine may take it away.</summary>

@@ -32,7 +32,7 @@ public sealed class MissingModuleTests
 
         await Eventually.SeeAsync(
             () => test.Backend.Checks, static checks => checks.Count > 0, "health names it", TestContext.Current.CancellationToken);
-        Assert.Contains("'greeter_py' is enabled, and mgr.", Text(test), StringComparison.Ordinal);
+        Assert.Contains("'greeter_py' is enabled, but the active manager mgr.", Text(test), StringComparison.Ordinal);
         Assert.DoesNotContain("balancer", Text(test), StringComparison.Ordinal);
         foreach (var command in (string[])["greet py", "osd slow ls"])
         {
@@ -67,6 +67,41 @@ public sealed class MissingModuleTests
         Assert.Null(test.Host.Commands.Find("greet py"));
         Assert.Contains("'greet py' is a command of the cluster itself", test.Module("greeter_py").LastError, StringComparison.Ordinal);
         Assert.Equal("0", (await test.CallAsync("greet py seen")).OutputText);
+    }
+
+    [Fact]
+    public async Task After_a_failover_the_previous_managers_commands_stay_listed_until_the_modules_have_loaded()
+    {
+        const string Slow = """
+            import time
+            from mgr_module import CLIReadCommand, MgrModule
+            class Module(MgrModule):
+                def __init__(self, *args, **kwargs):
+                    super().__init__(*args, **kwargs)
+                    while not self.get_store("go"):
+                        time.sleep(0.01)
+                @CLIReadCommand("slow")
+                def slow(self):
+                    return 0, "loaded", ""
+            """;
+        var token = TestContext.Current.CancellationToken;
+        await using var test = await TestModuleHost.StandByAsync(static (plugins, backend) =>
+        {
+            TestModuleHost.WriteFile(plugins, "slow", "module.py", Slow);
+            backend.Enable("slow");
+        });
+        test.Host.SetClusterCommands(Described("slow", CommandFlags.Manager).Or(Described("gone", CommandFlags.Manager)));
+        await test.Host.StartAsync(token);
+
+        var entry = test.Host.Commands.Find("slow");
+        Assert.NotNull(entry);
+        Assert.True(test.Host.IsOnItsWay(entry));
+        await test.Backend.SetStoreAsync("mgr/slow/go", "yes", token);
+        await test.Host.WhenArrivedAsync(entry, token);
+
+        Assert.Equal("loaded\n", (await test.CallAsync("slow")).OutputText);
+        await test.Host.WhenSettledAsync(token);
+        Assert.Null(test.Host.Commands.Find("gone"));
     }
 
     private static CommandTable Described(string prefix, CommandFlags flags)

@@ -149,12 +149,14 @@ public sealed class ReloadUnderLoadTests
 
     private static int Threads() => Directory.GetDirectories("/proc/self/task").Length;
 
-    /// <summary>Python's forking parent is none.</summary>
+    /// <summary>Runners only: not Python's forking parent, nor the one shell that kills orphans.</summary>
     private static int Children() => ChildFamily.Descendants(Environment.ProcessId).Skip(1).Count(static id =>
     {
         try
         {
-            return !File.ReadAllText($"/proc/{id}/cmdline").Contains("mgrp_parent.py", StringComparison.Ordinal);
+            var command = File.ReadAllText($"/proc/{id}/cmdline");
+            return !command.Contains("mgrp_parent.py", StringComparison.Ordinal)
+                && !command.Contains("mgrp-reaper", StringComparison.Ordinal);
         }
         catch (IOException)
         {

@@ -44,6 +44,9 @@ internal sealed class MachineScenario
             "disabled" => new ModuleInput.Disabled(),
             "stop" => new ModuleInput.Stop(),
             "reload" => new ModuleInput.Reload(),
+            "attach" => new ModuleInput.Attach(),
+            "detach" => new ModuleInput.Detach(),
+            "attach-expired" => new ModuleInput.AttachExpired(Number(words)),
             "refused" => new ModuleInput.Refused(command["refused ".Length..]),
             "ready" => new ModuleInput.RunReady(Number(words)),
             "unable" => new ModuleInput.RunUnable(Number(words), reason),
@@ -60,6 +63,7 @@ internal sealed class MachineScenario
 
     private static string Show(ModuleEffect effect) => effect switch
     {
+        ModuleEffect.StartRun { IsAttached: true } awaited => $"await run {awaited.Run}",
         ModuleEffect.StartRun start => $"start run {start.Run}",
         ModuleEffect.Hold held => $"hold {held.Run}",
         ModuleEffect.Switch to => $"switch to {to.Run}",

@@ -92,7 +92,7 @@ internal sealed class MachineWalk
         var starting = _runs.Values.Where(run => run.Phase == Phase.Starting).ToList();
         var up = _runs.Values.Where(run => run.Phase == Phase.Up).ToList();
         var stray = _random.Next(1, Math.Max(2, _machine.LastRun + 1));
-        switch (_random.Next(25))
+        switch (_random.Next(27))
         {
             case 0 or 1:
                 return new ModuleInput.Enabled();
@@ -120,6 +120,12 @@ internal sealed class MachineWalk
                 return new ModuleInput.RunEnded(Any(up).Number, "it crashed");
             case 17 when _runs.Values.FirstOrDefault(run => run.Phase == Phase.Gone && run.Number == stray) is { } gone:
                 return _random.Next(2) == 0 ? new ModuleInput.RunReady(gone.Number) : new ModuleInput.RunFaulted(gone.Number, "late news");
+            case 19:
+                return new ModuleInput.Attach();
+            case 20 when _random.Next(2) == 0:
+                return new ModuleInput.Detach();
+            case 20 when starting.Count > 0:
+                return new ModuleInput.RunBlocked(Any(starting).Number, "the disk is full");
             case 18:
                 return new ModuleInput.Warmed();
             default:
@@ -178,6 +184,9 @@ internal sealed class MachineWalk
             case ModuleInput.RunNotStarted failed:
                 _runs[failed.Run].Phase = Phase.Gone;
                 break;
+            case ModuleInput.RunBlocked blocked:
+                _runs[blocked.Run].Phase = Phase.Gone;
+                break;
             case ModuleInput.RunEnded ended:
                 _runs[ended.Run].Phase = Phase.Gone;
                 break;
@@ -193,6 +202,7 @@ internal sealed class MachineWalk
             case ModuleEffect.StartRun start:
                 Require(!_stopped && _wanted, "a run was started of a module that nobody wants");
                 Require(_runs.TryAdd(start.Run, new Run(start.Run)), "a run's number was used twice");
+                _runs[start.Run].IsAttached = start.IsAttached;
                 break;
             case ModuleEffect.Hold held:
                 Require(_isStandby, "a run is held back of a module that should be in charge");
@@ -228,7 +238,8 @@ internal sealed class MachineWalk
                 break;
             case ModuleEffect.ArmBackoff backoff:
                 Require(
-                    Enumerable.Range(1, _budget.Restarts).Any(failures => _budget.DelayAfter(failures) == backoff.Delay),
+                    Enumerable.Range(1, _budget.Restarts).Any(failures => _budget.DelayAfter(failures) == backoff.Delay)
+                        || backoff.Delay == _budget.BlockedDelay,
                     "a delay that the budget does not give");
                 _backoffs.Add(backoff.Number);
                 break;
@@ -259,6 +270,9 @@ internal sealed class MachineWalk
         Require(
             input is not ModuleInput.BackoffElapsed elapsed || elapsed.Number == _backoffs[^1] || candidates == _candidatesBefore,
             "an old timer started a run");
+        Require(
+            _waiters.Count == 0 || !_runs.Values.Any(static run => run is { IsAttached: true, Phase: Phase.Starting, IsKilled: false }),
+            "a reload waits for an attach");
         _candidatesBefore = candidates;
     }
 
@@ -281,6 +295,8 @@ internal sealed class MachineWalk
         public bool IsRetired { get; set; }
 
         public bool IsKilled { get; set; }
+
+        public bool IsAttached { get; set; }
 
         public bool Served { get; set; }
     }

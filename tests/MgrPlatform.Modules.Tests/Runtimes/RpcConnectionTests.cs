@@ -152,6 +152,26 @@ public sealed class RpcConnectionTests : IAsyncDisposable
         await Assert.ThrowsAsync<RpcException>(() => call.Answer.WaitAsync(Patience, TestContext.Current.CancellationToken));
     }
 
+    [Fact]
+    public async Task A_message_that_is_nested_too_deeply_fails_only_its_own_call()
+    {
+        var deep = new string('[', 100_000) + new string(']', 100_000);
+        var connection = Start();
+        var call = connection.Begin("remote", static _ => { });
+        var id = (await ReadAsync())["id"];
+
+        await SendAsync($$"""{"method":"log","params":{{deep}}}""");
+        await SendAsync($$"""{"result":{{deep}},"id":{{id}}}""");
+        await SendAsync($$"""{"params":{{deep}},"id":7,"method":"echo"}""");
+
+        var refusal = await ReadAsync();
+        Assert.Equal((7, -22), ((int)refusal["id"]!, (int)refusal["error"]!["data"]!["errno"]!));
+        var error = await Assert.ThrowsAsync<ModuleCallException>(() => call.Answer);
+        Assert.Equal("the message is nested more than 64 levels deep", error.Message);
+        Assert.Contains(error.Message, Assert.Single(_handler.Discarded), StringComparison.Ordinal);
+        Assert.False(connection.Ended.IsCompleted);
+    }
+
     [Theory]
     [InlineData("[1,2]", "it sent a line that is not JSON (a message must be an object)")]
     [InlineData("""{"id":3}""", "it sent a line that is not JSON (a message is a request, a notification or an answer)")]

@@ -13,6 +13,10 @@ internal sealed class ScriptedHandler : IRpcHandler
 
     public ConcurrentQueue<(string Method, JsonElement Parameters)> Notified { get; } = new();
 
+    public ConcurrentQueue<string> Discarded { get; } = new();
+
+    public void OnDiscarded(string reason) => Discarded.Enqueue(reason);
+
     public async ValueTask<RpcAnswer> CallAsync(string method, JsonElement parameters, CancellationToken cancellationToken)
     {
         switch (method)

@@ -51,6 +51,9 @@ internal sealed class FakeHost : IRuntime, IAsyncDisposable
 
     public HostContext Context { get; }
 
+    /// <summary>Called before each run is started, on the agent's loop; may throw.</summary>
+    public Action? Starting { get; set; }
+
     public ModuleAgent Add(string name, PluginCapabilities? capabilities = null)
     {
         var manifest = new PluginManifest(
@@ -106,6 +109,7 @@ internal sealed class FakeHost : IRuntime, IAsyncDisposable
     {
         var calls = new ModuleCalls(Context, caller, caller.Plugin!, run);
         var answer = await calls.CallAsync(method, JsonElement.Parse(parameters), CancellationToken.None);
+        calls.OnResponseSent(method, JsonElement.Parse(parameters));
         using var buffer = new MemoryStream();
         using (var writer = new Utf8JsonWriter(buffer))
         {
@@ -117,8 +121,11 @@ internal sealed class FakeHost : IRuntime, IAsyncDisposable
 
     public string? FindObstacle(RunnerStart start) => null;
 
-    public Task<IRunner> StartAsync(RunnerStart start, CancellationToken cancellationToken) =>
-        Task.FromResult<IRunner>(new FakeRunner { Script = _scripts[start.Plugin.Name] });
+    public Task<IRunner> StartAsync(RunnerStart start, CancellationToken cancellationToken)
+    {
+        Starting?.Invoke();
+        return Task.FromResult<IRunner>(new FakeRunner { Script = _scripts[start.Plugin.Name] });
+    }
 
     public async ValueTask DisposeAsync()
     {

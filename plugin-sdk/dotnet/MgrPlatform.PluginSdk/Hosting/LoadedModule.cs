@@ -41,7 +41,7 @@ internal sealed class LoadedModule
     public Task ConfigChanges => _tell.Last;
 
     /// <summary>Completes when the properties have the values that were told of: what the host asks later sees the change.</summary>
-    private Task OptionsApplied => _apply.Last;
+    public Task OptionsApplied => _apply.Last;
 
     public JsonObject Declare()
     {

@@ -20,6 +20,7 @@ public sealed class ModuleInstance : IAsyncDisposable
     private readonly LogBatch _log;
     private readonly CancellationTokenSource _stopping = new();
     private readonly Lock _gate = new();
+    private readonly List<(string Method, JsonElement Parameters)> _whileLoading = []; // Bounded by the host's start timeout.
     private ReplyLimit _replyLimit = new();
     private LoadedModule? _loaded;
     private Task _serve = Task.CompletedTask;
@@ -105,11 +106,21 @@ public sealed class ModuleInstance : IAsyncDisposable
     /// <param name="parameters">Its params.</param>
     public void HandleNotification(string method, JsonElement parameters)
     {
-        if (Volatile.Read(ref _loaded) is not { } loaded)
+        lock (_gate)
         {
-            return;
+            if (_loaded is { } loaded)
+            {
+                Apply(loaded, method, parameters);
+            }
+            else if (!_disposed)
+            {
+                _whileLoading.Add((method, parameters.Clone()));
+            }
         }
+    }
 
+    private void Apply(LoadedModule loaded, string method, JsonElement parameters)
+    {
         var set = Answers.Pairs(parameters, "set");
         var removed = Answers.Texts(parameters, "removed");
         switch (method)
@@ -180,7 +191,13 @@ public sealed class ModuleInstance : IAsyncDisposable
         _log.Minimum = LogBatch.Level(options.Find("log_level"));
         var loaded = new LoadedModule(_type, host, _log.Logger(identity.Module));
         var declarations = loaded.Declare();
-        Volatile.Write(ref _loaded, loaded);
+        lock (_gate)
+        {
+            _whileLoading.ForEach(change => Apply(loaded, change.Method, change.Parameters));
+            _whileLoading.Clear();
+            Volatile.Write(ref _loaded, loaded);
+        }
+
         return declarations;
     }
 
@@ -240,7 +257,14 @@ public sealed class ModuleInstance : IAsyncDisposable
             id.ValueKind == JsonValueKind.String ? id.GetString()! : "",
             Answers.Integer(parameters, "version"),
             id.ValueKind == JsonValueKind.Object ? id : default);
-        await Loaded().Module.RunNotifyAsync(notification, cancellationToken).ConfigureAwait(false);
+        var loaded = Loaded();
+        if (notification.Type == NotifyType.Command)
+        {
+            await loaded.Host.TaggedCommands.WhenDeliveredAsync(notification.Id, cancellationToken).ConfigureAwait(false);
+        }
+
+        await loaded.OptionsApplied.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await loaded.Module.RunNotifyAsync(notification, cancellationToken).ConfigureAwait(false);
         return [];
     }
 

@@ -151,6 +151,16 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
         }
     }
 
+    void IRpcHandler.OnResponseSent(string method, JsonElement parameters)
+    {
+        if (_hello.Task.IsCompleted)
+        {
+            launch.Start.Calls.OnResponseSent(method, parameters);
+        }
+    }
+
+    void IRpcHandler.OnDiscarded(string reason) => launch.Start.Calls.OnDiscarded(reason);
+
     /// <summary>
     /// These runners leave out the answer to a cancelled call. They read in order: who answers a ping has read what was sent before it.
     /// </summary>

@@ -53,6 +53,14 @@ internal sealed class ChildRuntime(
             await runner.ConnectAsync(listener, token, options.Connection, deadline.Token);
             return runner;
         }
+        catch (OperationCanceledException) when (start.Attach && !cancellationToken.IsCancellationRequested)
+        {
+            await runner.DisposeAsync();
+            throw new RunnerStartException($"'module attach' timed out: no runner connected within {patience.TotalMinutes:0} minutes")
+            {
+                IsAttachExpired = true,
+            };
+        }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             runner.DumpStacks();

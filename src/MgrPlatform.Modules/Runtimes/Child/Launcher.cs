@@ -30,6 +30,7 @@ internal sealed class Launcher : IAsyncDisposable
         var process = OwnProcess.Spawn(
             plan.Program, plan.Arguments, OwnProcess.Inherited.SetItems(plan.Environment).Add(ChildFamily.Mark, _mark), "/");
         Id = process.Id;
+        OrphanReaper.Add(Id);
         var (input, output, error) =
             (process.StandardInput.BaseStream, process.StandardOutput.BaseStream, process.StandardError.BaseStream);
         _exited = OwnProcess.ExitOfAsync(process);
@@ -81,6 +82,7 @@ internal sealed class Launcher : IAsyncDisposable
         var how = await _exited;
         _orders.Writer.TryComplete();
         await ChildFamily.EndMarkedAsync(_mark, Id);
+        OrphanReaper.Remove(Id);
         await Task.WhenAny(pipes, Task.Delay(TimeSpan.FromMilliseconds(200)));
         return how + errors.LastWords;
     }

@@ -17,6 +17,7 @@ internal sealed class OwnProcess : IRunProcess
     public OwnProcess(RunLaunch launch, int id, Task<string> exited, Stream output, Stream errors)
     {
         (_launch, _id, _pipes, Exited) = (launch, id, [output, errors], exited);
+        OrphanReaper.Add(id);
         Drained = Task.WhenAll(launch.Output.PumpAsync(output), launch.Errors.PumpAsync(errors));
     }
 
@@ -95,6 +96,7 @@ internal sealed class OwnProcess : IRunProcess
         Kill();
         await Task.WhenAny(Exited, Task.Delay(LeaveTime));
         await ChildFamily.EndMarkedAsync(_launch.Environment[ChildFamily.Mark], _id);
+        OrphanReaper.Remove(_id);
         await Task.WhenAny(Drained, Task.Delay(LeaveTime));
         Array.ForEach(_pipes, static pipe => pipe.Dispose());
     }

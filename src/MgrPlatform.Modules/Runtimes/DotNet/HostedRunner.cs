@@ -118,8 +118,15 @@ internal sealed class HostedRunner : IRunner, IHostChannel
     async ValueTask<JsonElement> IHostChannel.CallAsync(string method, JsonObject parameters, CancellationToken cancellationToken)
     {
         var given = Parse(writer => parameters.WriteTo(writer));
-        var result = await _start.Calls.CallAsync(method, given, cancellationToken);
-        return Parse(result.WriteTo);
+        try
+        {
+            var result = await _start.Calls.CallAsync(method, given, cancellationToken);
+            return Parse(result.WriteTo);
+        }
+        finally
+        {
+            _start.Calls.OnResponseSent(method, given); // The SDK holds a notification back until the caller has the result.
+        }
     }
 
     void IHostChannel.Notify(string method, JsonObject parameters) =>
@@ -134,7 +141,14 @@ internal sealed class HostedRunner : IRunner, IHostChannel
         }
 
         var reader = new Utf8JsonReader(buffer.WrittenSpan);
-        return JsonElement.ParseValue(ref reader);
+        try
+        {
+            return JsonElement.ParseValue(ref reader);
+        }
+        catch (JsonException)
+        {
+            throw new ModuleCallException(-Errno.Invalid, DeepMessage.Problem);
+        }
     }
 
     private static async Task<JsonElement> HandleAsync(

@@ -95,7 +95,21 @@ internal sealed class PluginBuilds(ModuleHostOptions options) : IDisposable
         }
     }
 
+    /// <summary>Leaves no partial copy behind: on a full disk it would hold the last free space.</summary>
     private static void Copy(string from, string to)
+    {
+        try
+        {
+            CopyFiles(from, to);
+        }
+        catch (IOException) when (Directory.Exists(to))
+        {
+            Directory.Delete(to, recursive: true);
+            throw;
+        }
+    }
+
+    private static void CopyFiles(string from, string to)
     {
         long copied = 0;
         foreach (var entry in Catalog.FolderFiles.Enumerate(from))

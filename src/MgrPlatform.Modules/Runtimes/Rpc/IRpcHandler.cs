@@ -11,4 +11,14 @@ public interface IRpcHandler
 
     /// <summary>Takes a notification. Must not block.</summary>
     void Notify(string method, JsonElement parameters);
+
+    /// <summary>The result or error of a request is queued: whatever is sent from now on arrives after it. Must not block.</summary>
+    void OnResponseSent(string method, JsonElement parameters)
+    {
+    }
+
+    /// <summary>One side discarded a message, and there is no caller to report that to. Must not block.</summary>
+    void OnDiscarded(string reason)
+    {
+    }
 }

@@ -9,8 +9,6 @@ public readonly record struct RpcAnswer(Action<Utf8JsonWriter>? Write, bool IsWh
 {
     public static implicit operator RpcAnswer(Action<Utf8JsonWriter>? write) => new(write);
 
-    public static RpcAnswer FromAction(Action<Utf8JsonWriter>? write) => new(write);
-
     /// <summary>Writes the result as the writer's next value.</summary>
     public void WriteTo(Utf8JsonWriter writer)
     {

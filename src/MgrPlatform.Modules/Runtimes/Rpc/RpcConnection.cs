@@ -6,6 +6,7 @@ using System.Text.Unicode;
 using System.Threading.Channels;
 using MgrPlatform.Commands;
 using MgrPlatform.PluginSdk;
+using MgrPlatform.PluginSdk.Runner;
 
 namespace MgrPlatform.Modules.Runtimes.Rpc;
 
@@ -315,8 +316,41 @@ public sealed class RpcConnection : IAsyncDisposable
         }
 
         HalfCharacters.Replace(json);
-        using var document = JsonDocument.Parse(json.AsMemory());
-        var message = document.RootElement;
+        JsonDocument document;
+        try
+        {
+            document = JsonDocument.Parse(json.AsMemory());
+        }
+        catch (JsonException) when (DeepMessage.Read(json) is { } deep)
+        {
+            OnTooDeep(deep);
+            return;
+        }
+
+        using (document)
+        {
+            OnMessage(document.RootElement);
+        }
+    }
+
+    private void OnTooDeep(DeepMessage message)
+    {
+        if (message is { Id: { } request, IsResponse: false })
+        {
+            TryEnqueueError(request, InvalidParams, DeepMessage.Problem, -Errno.Invalid, null);
+        }
+        else if (message.Id is { } answered && _calls.TryRemove(answered, out var call))
+        {
+            call.TrySetException(new ModuleCallException(-Errno.Invalid, DeepMessage.Problem));
+        }
+        else
+        {
+            _handler.OnDiscarded($"discarded a message from the module: {DeepMessage.Problem}");
+        }
+    }
+
+    private void OnMessage(JsonElement message)
+    {
         if (message.ValueKind != JsonValueKind.Object)
         {
             throw new JsonException("a message must be an object");
@@ -334,6 +368,10 @@ public sealed class RpcConnection : IAsyncDisposable
         else if (id is { } answered && _calls.TryRemove(answered, out var call))
         {
             OnAnswer(call, message);
+        }
+        else if (id is null && message.TryGetProperty("error", out var error))
+        {
+            _handler.OnDiscarded($"the module's runner discarded a message from the manager: {error}");
         }
         else if (!message.TryGetProperty("result", out _) && !message.TryGetProperty("error", out _))
         {
@@ -434,6 +472,7 @@ public sealed class RpcConnection : IAsyncDisposable
         finally
         {
             Interlocked.Decrement(ref _requestsUnderWay);
+            _handler.OnResponseSent(method, parameters);
         }
     }
 

@@ -88,7 +88,8 @@ internal sealed partial class SharedGroup(HostContext context, string runDirecto
         {
             var count = _breaks.GetValueOrDefault(module).Count + 1;
             var text = $"Module '{module}' {(modules.Length == 1 ? "has" : $"is one of {modules.Length} that may have")} broken {Name}, "
-                + $"and {(count >= Chances ? "has a process of its own now" : "is moved out the next time")}: {reason}";
+                + $"and {(count >= Chances ? "has a process of its own now" : "is moved out the next time")}: "
+                + ModuleText.OneLine(reason);
             _breaks[module] = (count, context.Clock(), text);
             Broken(context.Logger, text);
         }

@@ -1,0 +1,62 @@
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Services;
+
+namespace MgrPlatform.Modules;
+
+/// <summary><c>module attach</c> and <c>module detach</c>: a run that its author starts by hand, for example under a debugger.</summary>
+internal static class AttachCommands
+{
+    private static readonly TimeSpan PrepareTimeout = TimeSpan.FromSeconds(30);
+
+    public static async Task<CommandResult> AttachAsync(HostContext context, ModuleAgent agent, CancellationToken cancellationToken)
+    {
+        var name = agent.Name;
+        if (!context.Backend.EnabledModules.Contains(name))
+        {
+            return CommandResult.Failure(Errno.TryAgain, $"module '{name}' is not enabled; run 'ceph mgr module enable {name}' first");
+        }
+
+        if (agent.Plugin is { IsInHost: true, Language: PluginLanguage.DotNet })
+        {
+            return CommandResult.Failure(
+                Errno.NotSupported, $"module '{name}' runs inside the manager; set \"isolation\": \"child\" in plugin.json to debug it");
+        }
+
+        string? problem;
+        try
+        {
+            problem = await agent.RequestAsync(new ModuleInput.Attach(), cancellationToken)
+                .WaitAsync(PrepareTimeout, context.Time, cancellationToken);
+        }
+        catch (TimeoutException)
+        {
+            return CommandResult.Failure(
+                Errno.TryAgain,
+                $"module '{name}' is not ready to be attached yet; repeat this command, or cancel it with 'ceph module detach {name}'");
+        }
+
+        if (problem is not null || agent.AttachLine is not { } line)
+        {
+            return CommandResult.Failure(Errno.TryAgain, $"cannot attach module '{name}': {problem ?? "it was cancelled"}");
+        }
+
+        return CommandResult.Success(line, $"run this command line within 15 minutes, or cancel with 'ceph module detach {name}'");
+    }
+
+    public static async Task<CommandResult> DetachAsync(ModuleAgent agent, CancellationToken cancellationToken)
+    {
+        var wasWaiting = agent.IsAttaching;
+        await agent.RequestAsync(new ModuleInput.Detach(), cancellationToken);
+        if (agent.Current is not { IsAttached: true })
+        {
+            return CommandResult.Success(
+                wasWaiting ? $"module '{agent.Name}' is no longer waiting for a runner" : $"module '{agent.Name}' is not attached");
+        }
+
+        return await agent.ReloadAsync(cancellationToken) is { } problem
+            ? CommandResult.Failure(Errno.Invalid, $"module '{agent.Name}' stays attached, because it failed to load: {problem}")
+            : CommandResult.Success($"module '{agent.Name}' is detached and runs normally again");
+    }
+}

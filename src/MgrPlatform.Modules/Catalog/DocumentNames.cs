@@ -1,0 +1,37 @@
+using System.Collections.Immutable;
+using MgrPlatform.Commands;
+
+namespace MgrPlatform.Modules.Catalog;
+
+/// <summary>The names that a manifest can list under <c>capabilities.documents</c>.</summary>
+public static class DocumentNames
+{
+    /// <summary>What a module can read with <c>get</c>.</summary>
+    public static ImmutableArray<string> Documents { get; } =
+    [
+        "active_clean_pgs", "config", "config_options", "daemon_health_metrics", "devices", "df", "fs_map", "have_local_config_map",
+        "health", "io_rate", "mds_metadata", "mgr_ips", "mgr_map", "modified_config_options", "mon_map", "mon_status", "osd_map",
+        "osd_map_crush", "osd_map_tree", "osd_metadata", "osd_ping_times", "osd_pool_stats", "osd_stats", "osd_usage",
+        "osdmap_crush_map_text", "pg_dump", "pg_progress", "pg_ready", "pg_stats", "pg_status", "pg_summary", "pool_stats", "service_map",
+    ];
+
+    /// <summary>Also the names that grant other calls.</summary>
+    private static ImmutableArray<string> All { get; } =
+        [.. Documents, "counters", "device", "metadata", "perf_queries", "servers", PluginCapabilities.Everything];
+
+    /// <summary>An error message for each listed name that grants nothing.</summary>
+    public static IEnumerable<string> FindUnknown(PluginCapabilities capabilities)
+    {
+        foreach (var name in capabilities.Documents)
+        {
+            if (!All.Contains(name) && !name.StartsWith("device ", StringComparison.Ordinal))
+            {
+                var nearest = All.MinBy(known => EditDistance.Between(known, name))!;
+                var hint = EditDistance.Between(nearest, name) <= 2
+                    ? $"did you mean '{nearest}'?"
+                    : $"valid names are {string.Join(", ", All)}";
+                yield return $"capabilities.documents: unknown document '{ModuleText.OneLine(name)}'; {hint}";
+            }
+        }
+    }
+}

@@ -1,0 +1,119 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.PluginSdk;
+using static MgrPlatform.Modules.Services.CallParameters;
+
+namespace MgrPlatform.Modules.Services;
+
+/// <summary>The calls by which a run reports to operators: health checks, progress and the cluster log.</summary>
+internal sealed class ReportCalls(HostContext context, CapabilityGuard guard, Plugin plugin, int run)
+{
+    private const int MostChecks = 100;
+    private const int MostDetails = 1000;
+
+    public Action<Utf8JsonWriter>? SetHealthChecks(JsonElement parameters)
+    {
+        if (!plugin.Capabilities.Health)
+        {
+            throw guard.Deny("raise health checks", "\"health\": true");
+        }
+
+        var checks = ImmutableSortedDictionary.CreateBuilder<string, HealthCheck>(StringComparer.Ordinal);
+        foreach (var check in parameters.GetProperty("checks").EnumerateObject().Take(MostChecks))
+        {
+            if (check.Name.Length is 0 or > LongestName)
+            {
+                throw new ModuleCallException(-Errno.Invalid, $"the code of a health check has 1 to {LongestName} characters");
+            }
+
+            var body = check.Value;
+            var details = body.TryGetProperty("detail", out var given) && given.ValueKind == JsonValueKind.Array
+                ? given.EnumerateArray().Where(line => line.ValueKind == JsonValueKind.String).Take(MostDetails)
+                    .Select(line => Lines(line.GetString()!)).ToImmutableArray()
+                : [];
+            var severity = OptionalText(body, "severity") switch
+            {
+                "error" => HealthSeverity.Error,
+                "warning" or null => HealthSeverity.Warning,
+                var other => throw new ModuleCallException(
+                    -Errno.Invalid, $"{check.Name}: severity '{other}' is not one of warning, error"),
+            };
+            var count = Number(body, "count");
+            checks[Line(check.Name)] = new HealthCheck(
+                severity, Line(OptionalText(body, "summary") ?? check.Name), count > 0 ? count : Math.Max(1, details.Length), details);
+        }
+
+        context.Told.SetHealthChecks(plugin.Name, run, checks.ToImmutable());
+        return null;
+    }
+
+    public Action<Utf8JsonWriter>? UpdateProgress(JsonElement parameters)
+    {
+        RequireProgress();
+        var fraction = parameters.TryGetProperty("fraction", out var value) && value.ValueKind == JsonValueKind.Number
+            ? value.GetDouble()
+            : 0;
+        var id = Line(Text(parameters, "id"));
+        var message = Line(OptionalText(parameters, "message") ?? "");
+        context.Told.UpdateProgress(
+            run, new ProgressEvent(plugin.Name, id, message, Math.Clamp(fraction, 0, 1), Flag(parameters, "add_to_ceph_s")));
+        return null;
+    }
+
+    public Action<Utf8JsonWriter>? CompleteProgress(JsonElement parameters)
+    {
+        RequireProgress();
+        context.Told.CompleteProgress(plugin.Name, Line(Text(parameters, "id")));
+        return null;
+    }
+
+    public Action<Utf8JsonWriter>? ClearProgress()
+    {
+        RequireProgress();
+        context.Told.ClearProgress(plugin.Name);
+        return null;
+    }
+
+    private void RequireProgress()
+    {
+        if (!plugin.Capabilities.Progress)
+        {
+            throw guard.Deny("report progress", "\"progress\": true");
+        }
+    }
+
+    public Action<Utf8JsonWriter>? WriteClusterLog(JsonElement parameters)
+    {
+        if (!plugin.Capabilities.ClusterLog)
+        {
+            throw guard.Deny("write to the cluster log", "\"cluster_log\": true");
+        }
+
+        var level = OptionalText(parameters, "level") ?? "info";
+        if (level is not ("debug" or "info" or "sec" or "warning" or "error"))
+        {
+            throw new ModuleCallException(-Errno.Invalid, $"level '{Cut(level)}' is not one of debug, info, sec, warning, error");
+        }
+
+        var channel = OptionalText(parameters, "channel") ?? "cluster";
+        if (channel.Length is 0 or > LongestName)
+        {
+            throw new ModuleCallException(-Errno.Invalid, $"a channel has 1 to {LongestName} characters");
+        }
+
+        // The name keeps a line from passing as another sender's. A module without a manifest has the manager's key and could send
+        // any line itself, and Ceph's tests expect its lines unchanged.
+        var message = Lines(Text(parameters, "message"));
+        var name = $"{plugin.Name}: ";
+        if (!plugin.IsCephPlugin && !message.StartsWith(name, StringComparison.Ordinal))
+        {
+            message = name + message;
+        }
+
+        context.Backend.WriteClusterLog(new ClusterLogEntry(Line(channel), level, message));
+        return null;
+    }
+}

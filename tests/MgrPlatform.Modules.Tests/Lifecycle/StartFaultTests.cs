@@ -1,0 +1,84 @@
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Tests.Services;
+using MgrPlatform.TestKit;
+
+namespace MgrPlatform.Modules.Tests.Lifecycle;
+
+/// <summary>Failures on the manager's side while a module starts.</summary>
+public sealed class StartFaultTests : IAsyncDisposable
+{
+    private const int NoSpace = 28;
+
+    private readonly FakeHost _host = new();
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    public ValueTask DisposeAsync() => _host.DisposeAsync();
+
+    [Theory]
+    [InlineData(typeof(InvalidOperationException))]
+    [InlineData(typeof(OperationCanceledException))]
+    public async Task An_unexpected_exception_fails_the_run_with_its_reason(Type type)
+    {
+        _host.Starting = () => throw (Exception)Activator.CreateInstance(type, "on purpose")!;
+        var agent = _host.Add("hello");
+
+        agent.Post(new ModuleInput.Enabled());
+
+        await _host.UntilAsync(agent, ModuleState.Backoff);
+        Assert.Contains($"{type.Name}: on purpose", agent.Status().Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_full_disk_is_not_the_modules_failure_and_the_module_starts_when_there_is_space()
+    {
+        var failures = 2 * _host.Context.Options.Restarts.Restarts;
+        _host.Starting = () =>
+        {
+            if (failures-- > 0)
+            {
+                throw new IOException("No space left on device", NoSpace);
+            }
+        };
+
+        var running = _host.RunAsync("hello", "{}", static _ => { });
+        await Eventually.SeeAsync(
+            () =>
+            {
+                _host.Time.Advance(TimeSpan.FromSeconds(10));
+                return running.IsCompleted;
+            },
+            static isOver => isOver,
+            "the module runs",
+            Token);
+
+        Assert.Equal(0, (await running).Status().Restarts);
+    }
+
+    [Fact]
+    public async Task No_input_is_lost_however_many_arrive_while_the_agent_is_busy()
+    {
+        using var busy = new ManualResetEventSlim();
+        using var release = new ManualResetEventSlim();
+        _host.Starting = () =>
+        {
+            busy.Set();
+            release.Wait(Token);
+            throw new IOException("on purpose");
+        };
+        var agent = _host.Add("hello");
+        agent.Post(new ModuleInput.Enabled());
+        busy.Wait(Token);
+
+        for (var i = 0; i < 5000; i++)
+        {
+            agent.Post(new ModuleInput.Enabled());
+        }
+
+        agent.Post(new ModuleInput.Stop());
+        release.Set();
+
+        await _host.UntilAsync(agent, ModuleState.Stopped);
+        Assert.Equal(1, agent.Status().Runs);
+    }
+}
