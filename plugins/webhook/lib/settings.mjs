@@ -17,7 +17,7 @@ export function parseHeaders(text) {
   checkSize(text, MAX_HEADER_BYTES);
   /** @type {Map<string, [string, string]>} */
   const headers = new Map();
-  for (const [index, line] of text.split('\n').map((one) => one.trim()).entries()) {
+  for (const [index, line] of text.split(/\r\n?|\n/).map((one) => one.trim()).entries()) {
     if (line === '' || line.startsWith('#')) {
       continue;
     }

@@ -44,7 +44,7 @@ test('Custom headers are sent, survive a restart, and their values are never sho
   const receiver = await Receiver.start(t);
   const before = await start(t);
   await before.add('ops', receiver.origin.replace('//', '//user:password@'), plain);
-  const set = await before.set('headers', 'ops', '\uFEFF# comment\r\nAuthorization: Bearer swordfish\r\n\r\nX-Scope-OrgID:a:b\r\n');
+  const set = await before.set('headers', 'ops', '\uFEFF# comment\rAuthorization: Bearer swordfish\r\n\r\nX-Scope-OrgID:a:b\r\n');
   await before.stop();
 
   const host = await start(t, { store: before.store });

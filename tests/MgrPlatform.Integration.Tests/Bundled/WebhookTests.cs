@@ -24,7 +24,7 @@ public sealed class WebhookTests
             "and posted again when it is over");
         var listed = await cluster.UntilAsync(
             "webhook ls --format json", result => Sent(result.OutputText) > 0, "webhook ls counts what was sent");
-        Assert.Contains(listener.Url, listed.OutputText, StringComparison.Ordinal);
+        Assert.Contains($"\"url\":\"http://{new Uri(listener.Url).Authority}\"", listed.OutputText, StringComparison.Ordinal);
     }
 
     [Fact]
