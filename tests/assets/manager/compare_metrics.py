@@ -6,8 +6,17 @@ import sys
 OTHERWISE = re.compile(
     r'mgrp_|ceph_prometheus_collect_|ceph_mgr_module_\w+ name=(fsstatus|rest|webhook)$')
 
-# Gauges that can differ by this much even when Ceph's two scrapes agree: decaying loads, and sessions that depend on the manager.
-NOISE = {'ceph_mds_load_cent': 200, 'ceph_mds_sessions_average_load': 10, 'ceph_mds_sessions_total_load': 30, 'ceph_mon_num_sessions': 5}
+MIB = 1024 * 1024
+
+# Gauges that can differ by this much even when Ceph's two scrapes agree.
+NOISE = {
+    # Loads that decay within seconds.
+    'ceph_mds_load_cent': 200, 'ceph_mds_sessions_average_load': 10, 'ceph_mds_sessions_total_load': 30,
+    # Memory that the allocator returns to the system and takes again. The MDS counts in KiB.
+    'ceph_prioritycache_mapped_bytes': 8 * MIB, 'ceph_prioritycache_unmapped_bytes': 8 * MIB, 'ceph_mds_mem_rss': 8 * 1024,
+    # The two managers open different numbers of sessions.
+    'ceph_mon_num_sessions': 5,
+}
 
 
 def read(path: str) -> dict[str, tuple[str, float]]:
