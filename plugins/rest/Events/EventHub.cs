@@ -20,7 +20,7 @@ internal sealed class EventHub
 
     /// <summary>A listener; dispose it when the client has left.</summary>
     /// <param name="types">The types of events to send; empty for all.</param>
-    public EventListener Listen(Caller caller, IReadOnlySet<string> types)
+    public EventListener Listen(Caller caller, HashSet<string> types)
     {
         lock (_gate)
         {

@@ -7,12 +7,12 @@ namespace MgrPlatform.Plugins.Rest.Events;
 internal sealed class EventListener : IDisposable
 {
     private readonly Channel<string> _events;
-    private readonly IReadOnlySet<string> _types;
+    private readonly HashSet<string> _types;
     private readonly Action<EventListener> _forget;
     private long _dropped;
 
     /// <param name="types">The types of events that the client wants; empty for all.</param>
-    public EventListener(Caller caller, IReadOnlySet<string> types, int maxWaiting, Action<EventListener> forget)
+    public EventListener(Caller caller, HashSet<string> types, int maxWaiting, Action<EventListener> forget)
     {
         (Caller, _types, _forget) = (caller, types, forget);
         var options = new BoundedChannelOptions(maxWaiting) { SingleReader = true, FullMode = BoundedChannelFullMode.DropOldest };
