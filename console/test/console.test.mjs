@@ -171,8 +171,8 @@ test('a read-only key sees all pages, on a phone and in the dark, until it is de
   await page.emulateMedia({ colorScheme: 'dark' });
   await logIn(page, `guest:${await dev.ceph('auth_key_create', 'guest', '--read-only')}`);
   for (const [hash, sign] of Object.entries({
-    cluster: 'placement groups', osds: /^2$/, pools: 'fsdata', modules: 'greeter', 'commands/osd+out': 'This command requires a full API key.',
-    'modules/greeter': 'How often to greet',
+    cluster: 'placement groups', osds: /^2$/, pools: 'fsdata', modules: 'greeter',
+    'commands/osd+out': 'This command requires a full API key.', 'modules/greeter': 'How often to greet',
   })) {
     await go(page, hash);
     await see(page, sign);
