@@ -13,9 +13,13 @@ public sealed class ManualTests
     [InlineData("python")]
     [InlineData("javascript")]
     [InlineData("dotnet")]
-    [InlineData("README")]
     public Task The_commands_of_a_guide_print_what_it_shows(string guide) =>
         FollowAsync($"docs/module-authors/{guide}.md", isInstalled: true);
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public Task The_commands_of_the_overview_for_authors_print_what_it_shows() =>
+        FollowAsync("docs/module-authors/README.md", isInstalled: true);
 
     private static async Task FollowAsync(string page, bool isInstalled)
     {
