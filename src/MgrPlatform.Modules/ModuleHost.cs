@@ -177,7 +177,6 @@ public sealed partial class ModuleHost : IAsyncDisposable
             await agent.DisposeAsync();
         }
 
-        _packageCommands.Dispose();
         await _runtimes.DisposeAsync();
         _context.Dispose();
         _stopping.Dispose();

@@ -8,7 +8,6 @@ namespace MgrPlatform.Modules.Distribution;
 
 /// <summary><c>module install|upgrade|rollback|remove|search|index|trust</c>. Changes are written to the audit log.</summary>
 internal sealed class PackageCommands(HostContext context, PackageStore store, PackageMirror mirror, PackageInstaller installer)
-    : IDisposable
 {
     private static readonly TimeSpan SlotTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(20);
@@ -46,11 +45,6 @@ internal sealed class PackageCommands(HostContext context, PackageStore store, P
             var errno = (error as CommandException)?.Errno ?? Errno.InputOutput;
             return CommandResult.Failure(errno, ControlCharacters.ReplaceKeepingLines(error.Message));
         }
-    }
-
-    public void Dispose()
-    {
-        // Nothing to release: a command that is still running must be able to leave its gate.
     }
 
     private static string? Text(CommandRequest request, string name) => request.Command[name]?.GetValue<string>();
