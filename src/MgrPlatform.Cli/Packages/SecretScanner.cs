@@ -1,7 +1,7 @@
-using System.Buffers.Binary;
 using System.Formats.Asn1;
 using System.Text;
 using System.Text.RegularExpressions;
+using MgrPlatform.Wire.Cephx;
 
 namespace MgrPlatform.Cli.Packages;
 
@@ -67,21 +67,8 @@ internal static partial class SecretScanner
         }
     }
 
-    /// <summary>A key is the base64 of its type (2 bytes), its creation time (8), the length of its secret (2), and the secret.</summary>
-    private static bool HasCephKey(string text)
-    {
-        Span<byte> key = stackalloc byte[48];
-        foreach (var match in CephKeyCandidate().EnumerateMatches(text))
-        {
-            if (Convert.TryFromBase64Chars(text.AsSpan(match.Index, match.Length), key, out var length)
-                && BinaryPrimitives.ReadUInt16LittleEndian(key[10..]) == length - 12)
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
+    private static bool HasCephKey(string text) =>
+        CephKeyCandidate().Matches(text).Any(static candidate => CephxKey.TryParse(candidate.Value, out _));
 
     private static bool IsBinaryPrivateKey(byte[] file)
     {
