@@ -204,6 +204,19 @@ public sealed class CephCompatibilityTests
             ["quincy", "reef", "squid", "tentacle"], release => Assert.True(JsonNode.DeepEquals(modules["pacific"], modules[release])));
     }
 
+    [Fact]
+    public void A_crush_map_with_very_uneven_weights_is_accepted()
+    {
+        _admin.TypeAll(
+            $"osd create {SecondUuid}", "osd crush add osd.0 0.001 host=h0 root=default", "osd crush add osd.1 0.001 host=h1 root=default");
+        var root = Crush.FindItem("default");
+        var buckets = Crush.Buckets.Select(bucket => bucket?.Id == root ? bucket! with { Weights = [100 * 0x10000, 65] } : bucket);
+
+        var result = _admin.Run(new { prefix = "osd setcrushmap" }, WireWriter.Encode(Crush with { Buckets = [.. buckets] }));
+
+        Assert.True(result.Code == 0, result.Status);
+    }
+
     private MCommandReply Tell(string command)
     {
         _admin.Send(new MCommand(TestCluster.Fsid, [command]));

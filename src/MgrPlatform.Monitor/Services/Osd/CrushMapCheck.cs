@@ -86,12 +86,13 @@ internal static class CrushMapCheck
     {
         var before = new PgMapper(next);
         var after = new PgMapper(next with { Client = next.Client with { Crush = map } });
+        var levelled = new PgMapper(next with { Client = next.Client with { Crush = WithEqualWeights(map) } });
         foreach (var (id, pool) in next.Client.Pools)
         {
             for (var seed = 0u; seed < Math.Min(pool.PgCount, Tried); seed++)
             {
                 var found = Count(after, id, seed);
-                if (found < pool.MinSize && Count(before, id, seed) >= pool.MinSize)
+                if (found < pool.MinSize && Count(before, id, seed) >= pool.MinSize && Count(levelled, id, seed) < pool.MinSize)
                 {
                     return $"crush smoke test failed: rule {pool.CrushRule} finds {found} OSDs for PG {id}.{seed:x}, and pool "
                         + $"'{next.Client.PoolNames.GetValueOrDefault(id)}' needs {pool.MinSize} to serve its clients. "
@@ -101,6 +102,16 @@ internal static class CrushMapCheck
         }
 
         return null;
+    }
+
+    // Very uneven weights also make CRUSH give up, but they are the operator's choice: Ceph and 'osd crush reweight' accept them.
+    private static CrushMap WithEqualWeights(CrushMap map)
+    {
+        const uint UnitWeight = 0x10000;
+        var buckets = map.Buckets.Select(static bucket => bucket is { Algorithm: CrushAlgorithm.Straw2 }
+            ? bucket with { Weights = [.. bucket.Weights.Select(static weight => weight == 0 ? 0 : UnitWeight)] }
+            : bucket);
+        return map with { Buckets = [.. buckets] };
     }
 
     private static int Count(PgMapper mapper, long pool, uint seed) =>
