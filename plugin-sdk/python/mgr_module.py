@@ -59,7 +59,7 @@ class CommandResult:
 
     def wait(self, timeout: Optional[float] = None) -> Tuple[int, str, str]:
         if not self.ev.wait(timeout):
-            return -errno.ETIMEDOUT, "", "no answer within %g seconds" % (timeout or 0)
+            return -errno.ETIMEDOUT, "", "no response within %g seconds" % (timeout or 0)
         return self.r, self.outb, self.outs
 
 
@@ -145,7 +145,7 @@ class MgrStandbyModule(ceph_module.BaseMgrStandbyModule, _Common):
         self.module_name = module_name
 
     def serve(self) -> None:
-        raise NotImplementedError("a standby module implements serve()")
+        raise NotImplementedError("a standby module must implement serve()")
 
     def shutdown(self) -> None:
         pass

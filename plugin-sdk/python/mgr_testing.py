@@ -199,7 +199,7 @@ class FakeCluster:
         if function is None:
             if any(name.startswith(module + ".") for name in self.remotes):
                 raise HostError("module %s has no method '%s'" % (module, method), errno.EOPNOTSUPP)
-            raise HostError("module %s does not run" % module, errno.ENOENT)
+            raise HostError("module %s is not running" % module, errno.ENOENT)
         from mgrp_runtime import transfer
         args, kwargs = transfer.unpack_arguments({"pickle": pickle, "args": args, "kwargs": kwargs})
         return transfer.pack_result(function(*args, **kwargs))
@@ -210,18 +210,18 @@ class FakeCluster:
 
     def _do_get_placement(self, pool: int, draft: Any, seed: Optional[int] = None, epoch: int = 0) -> Any:
         if pool not in self.placement:
-            raise HostError("this cluster is made up for a test: set FakeCluster.placement", errno.EOPNOTSUPP)
+            raise HostError("this is a fake cluster: set FakeCluster.placement", errno.EOPNOTSUPP)
         groups = [{"up": osds, "up_primary": osds[0], "acting": osds, "acting_primary": osds[0]} for osds in self.placement[pool]]
         return {"groups": groups if seed is None else [groups[seed]]}
 
     def _do_get_upmaps(self, **params: Any) -> Any:
         if self.upmaps is None:
-            raise HostError("this cluster is made up for a test: set FakeCluster.upmaps", errno.EOPNOTSUPP)
+            raise HostError("this is a fake cluster: set FakeCluster.upmaps", errno.EOPNOTSUPP)
         return {"moves": len(self.upmaps), "upmap_items": self.upmaps}
 
     def _do_get_rados(self) -> Any:
         if self.rados_login is None:
-            raise HostError("there is no cluster that librados could reach: this one is made up for a test", errno.EOPNOTSUPP)
+            raise HostError("librados is not available, because this is a fake cluster", errno.EOPNOTSUPP)
         return self.rados_login
 
     def _do_register_client(self, name: Optional[str], addresses: str, replace: bool) -> Any:
@@ -289,7 +289,7 @@ class LoadedModule:
             if self._failure is not None:
                 raise self._failure
             if time.monotonic() > end:
-                raise TimeoutError("the condition did not come true within %g seconds" % timeout)
+                raise TimeoutError("the condition was not met within %g seconds" % timeout)
             time.sleep(0.005)
 
     def stop(self) -> None:

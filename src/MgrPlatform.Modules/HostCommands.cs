@@ -40,7 +40,7 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
             "module attach" => await AttachCommands.AttachAsync(context, host.FindAgent(module)!, cancellationToken),
             "module detach" => await AttachCommands.DetachAsync(host.FindAgent(module)!, cancellationToken),
             CommandDescriptions.Prefix => DescribeForModules(),
-            _ => CommandResult.Failure(Errno.Invalid, $"the host does not know '{request.Prefix}'"),
+            _ => CommandResult.Failure(Errno.Invalid, $"unknown command '{request.Prefix}'"),
         };
     }
 
@@ -88,7 +88,7 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
 
         var text = string.Join('\n', agent.Log.Tail(count));
         return CommandResult.Success(
-            text, agent.Log.Dropped > 0 ? $"{agent.Log.Dropped} lines were dropped: the module writes too much" : "");
+            text, agent.Log.Dropped > 0 ? $"{agent.Log.Dropped} lines were dropped because the module exceeded its log rate limit" : "");
     }
 
     private static CommandResult Info(ModuleAgent agent, string format)
@@ -214,7 +214,7 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
         var problem = await host.ReloadAsync(module, cancellationToken);
         if (problem is not null)
         {
-            var answering = host.FindAgent(module)?.Current is null ? "" : "; the old code answers on";
+            var answering = host.FindAgent(module)?.Current is null ? "" : "; the old code still runs";
             return CommandResult.Failure(Errno.Invalid, $"module '{module}' was not reloaded: {problem}{answering}");
         }
 

@@ -101,20 +101,20 @@ internal sealed class HostHealth(HostContext context, VersionWatch versions, Sha
             .Select(module => (
                 module.Name,
                 $"Module '{module.Name}' has failed: {module.Status.RestartReason}; "
-                    + $"it was ended and restarted ({module.Status.Restarts} times in all)")));
-        Add(checks, "MGR_MODULE_RELOAD", HealthSeverity.Warning, "have new code that does not load", states
+                    + $"it was restarted (restarts so far: {module.Status.Restarts})")));
+        Add(checks, "MGR_MODULE_RELOAD", HealthSeverity.Warning, "failed to load their new code", states
             .Where(module => module.Status.ReloadProblem.Length > 0)
             .Select(module => (
                 module.Name,
-                $"Module '{module.Name}' runs its old code, because the new does not load: {module.Status.ReloadProblem}")));
+                $"Module '{module.Name}' still runs its old code, because the new code failed to load: {module.Status.ReloadProblem}")));
         Add(checks, "MGR_MODULE_DEPENDENCY", HealthSeverity.Warning, "have failed dependencies", agents.SelectMany(FailedDependencies));
         Add(checks, "MGR_MODULE_LIMIT", HealthSeverity.Warning, "are over a limit", agents.SelectMany(OverLimits));
         Add(checks, "MGR_MODULE_MISSING", HealthSeverity.Warning, "are enabled but missing", context.Missing.Select(DescribeMissing));
-        Add(checks, "MGR_MODULE_SHARED", HealthSeverity.Warning, "may have broken their shared process", group.Culprits);
+        Add(checks, "MGR_MODULE_SHARED", HealthSeverity.Warning, "may have crashed their shared process", group.Culprits);
         Add(checks, "MGR_MODULE_VERSION", HealthSeverity.Warning, "differ between managers", versions.Differences);
         if (context.Options.CephModulesAdvice is { } advice && MissingOfCeph is { Length: > 0 } lacking)
         {
-            var summary = $"mgr.{context.Backend.Identity.ManagerId} serves without Ceph's modules {string.Join(", ", lacking)}";
+            var summary = $"mgr.{context.Backend.Identity.ManagerId} is running without Ceph's modules {string.Join(", ", lacking)}";
             checks["MGR_CEPH_MODULES_MISSING"] = new HealthCheck(HealthSeverity.Warning, summary, lacking.Length, [advice]);
         }
 
@@ -188,21 +188,21 @@ internal sealed class HostHealth(HostContext context, VersionWatch versions, Sha
         {
             yield return (
                 agent.Name,
-                $"Module '{agent.Name}' computes without a pause, "
-                    + $"for more than {context.Options.BusyPatience.TotalSeconds:0} s now (an endless loop?)");
+                $"Module '{agent.Name}' has kept a CPU busy "
+                    + $"for more than {context.Options.BusyPatience.TotalSeconds:0} s (possibly an infinite loop)");
         }
 
         if (IsLosing(agent))
         {
             yield return (
-                agent.Name, $"Module '{agent.Name}' writes more log than it may; lines are being dropped ('module ls' counts them)");
+                agent.Name, $"Module '{agent.Name}' exceeds its log rate limit; lines are being dropped ('module logs' counts them)");
         }
 
         if (agent.Current?.Notifications.Oldest() is { } oldest && oldest.Since > context.Options.NotificationPatience)
         {
             yield return (
                 agent.Name,
-                $"Module '{agent.Name}' has not finished with a notification ({oldest.Type}) "
+                $"Module '{agent.Name}' has been handling one notification ({oldest.Type}) "
                     + $"for more than {context.Options.NotificationPatience.TotalSeconds:0} s");
         }
     }

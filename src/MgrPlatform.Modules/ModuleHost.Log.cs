@@ -9,7 +9,7 @@ public sealed partial class ModuleHost
         [LoggerMessage(
             EventId = 4033,
             Level = LogLevel.Information, // Mostly of another manager, and nobody has anything to do about it.
-            Message = "{Folder} is of a manager that was killed: ended {Count} of its children")]
+            Message = "Killed {Count} processes left behind by a manager that did not shut down cleanly ({Folder})")]
         internal static partial void LeftoversRemoved(ILogger logger, string folder, int count);
     }
 }

@@ -117,6 +117,6 @@ public sealed partial class ModuleHost
     public void SetClusterCommands(CommandTable commands) => _context.SetClusterCommands(commands);
 
     private string MissingModule(string command) =>
-        $"no module on mgr.{_context.Backend.Identity.ManagerId} has the command '{command}'. Enabled, but not there: "
+        $"no module on mgr.{_context.Backend.Identity.ManagerId} has the command '{command}'. Enabled but missing: "
             + $"{string.Join(", ", _context.Missing)}. See 'ceph health detail' for the remedy";
 }

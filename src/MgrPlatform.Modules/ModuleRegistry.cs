@@ -141,6 +141,6 @@ internal sealed partial class ModuleRegistry
     [LoggerMessage(
         EventId = 4034,
         Level = LogLevel.Information,
-        Message = "The cluster wants module {Plugin}, which no plugin path has; it does not run here")]
+        Message = "Module {Plugin} is enabled but was not found in any plugin path, so it does not run on this manager")]
     private static partial void PluginMissing(ILogger logger, string plugin);
 }

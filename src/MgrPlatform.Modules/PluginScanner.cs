@@ -129,7 +129,7 @@ internal sealed partial class PluginScanner(HostContext context, PackageMirror m
         [LoggerMessage(
             EventId = 4031,
             Level = LogLevel.Warning,
-            Message = "Module {Plugin} is stopped: its folder {Folder} is gone. It starts again when that is back")]
+            Message = "Module {Plugin} was stopped because its folder {Folder} no longer exists. It restarts when the folder is restored")]
         internal static partial void PluginGone(ILogger logger, string plugin, string folder);
 
         [LoggerMessage(EventId = 4032, Level = LogLevel.Warning, Message = "The plugin paths cannot be read: {Reason}")]

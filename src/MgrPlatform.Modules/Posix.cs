@@ -12,7 +12,6 @@ internal static partial class Posix
     private const int StatxLength = 256;
 
     public const int SignalKill = 9;
-    public const int SignalTerminate = 15;
     public const int SignalUser1 = 10;
 
     public static uint EffectiveUser { get; } = GetEffectiveUser();

@@ -27,12 +27,12 @@ internal static class StoredSettings
     {
         if (!ManifestReader.NamePattern().IsMatch(module))
         {
-            return CommandResult.Failure(Errno.Invalid, $"'{module}' is no name of a module");
+            return CommandResult.Failure(Errno.Invalid, $"'{module}' is not a valid module name");
         }
 
         if (backend.EnabledModules.Contains(module))
         {
-            return CommandResult.Failure(Errno.Busy, $"module '{module}' is enabled; first: ceph mgr module disable {module}");
+            return CommandResult.Failure(Errno.Busy, $"module '{module}' is enabled; run 'ceph mgr module disable {module}' first");
         }
 
         bool IsIts(string key) => key.StartsWith($"mgr/{module}/", StringComparison.Ordinal);
@@ -40,7 +40,7 @@ internal static class StoredSettings
         var what = $"{options.Count} option(s) and {keys.Count} key(s) of module '{module}'";
         if (request.Command["yes_i_really_mean_it"]?.GetValue<bool>() != true)
         {
-            return CommandResult.Failure(Errno.PermissionDenied, $"this deletes {what} for good; add --yes-i-really-mean-it");
+            return CommandResult.Failure(Errno.PermissionDenied, $"this permanently deletes {what}; add --yes-i-really-mean-it");
         }
 
         foreach (var option in options)

@@ -79,7 +79,7 @@ public sealed class ModuleTests
 
         Assert.Equal(5, host.Module.Interval);
         Assert.Contains(
-            "option interval: the stored value 'often' is no int",
+            "option interval: 'often' is not a valid int",
             host.Log.First(line => line.Level == "warning").Message,
             StringComparison.Ordinal);
     }

@@ -46,7 +46,7 @@ internal sealed class Connection : IHostChannel, IDisposable
             if (message.Length > MessageBytes)
             {
                 throw new ModuleCallException(
-                    -7, $"{method}: the message is larger than {MessageBytes} bytes, which the host would not read");
+                    -7, $"{method}: the message is larger than {MessageBytes} bytes, which is the limit");
             }
 
             _outgoing.Send(message);
@@ -54,7 +54,8 @@ internal sealed class Connection : IHostChannel, IDisposable
         }
         catch (TimeoutException)
         {
-            throw new ModuleCallException(-ErrorCode.TimedOut, $"the host did not answer {method} within {CallLimit.TotalMinutes} minutes");
+            throw new ModuleCallException(
+                -ErrorCode.TimedOut, $"the manager did not respond to {method} within {CallLimit.TotalMinutes} minutes");
         }
         finally
         {

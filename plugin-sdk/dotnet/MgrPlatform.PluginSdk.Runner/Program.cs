@@ -6,7 +6,7 @@ if (settings is null)
 {
     Console.Error.WriteLine(
         "This program runs one module for a manager, which starts it with MGRP_SOCKET, MGRP_TOKEN, MGRP_MODULE and MGRP_PATH set. "
-        + "To start it by hand, take these four from: mgrp ceph module attach NAME");
+        + "To start it by hand, get their values from: mgrp ceph module attach NAME");
     return 2;
 }
 

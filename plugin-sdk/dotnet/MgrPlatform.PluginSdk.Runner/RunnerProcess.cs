@@ -190,7 +190,7 @@ internal sealed class RunnerProcess : IDisposable
                 _ => await Instance().HandleAsync(method, parameters, cancellation.Token).ConfigureAwait(false),
             };
             _connection.Answer(result is null
-                ? Message.Error(id, -32601, $"this runner does not know {method}", null)
+                ? Message.Error(id, -32601, $"this runner has no method '{method}'", null)
                 : Message.Result(id, result));
         }
         catch (ModuleCallException error)
@@ -272,7 +272,7 @@ internal sealed class RunnerProcess : IDisposable
         catch (Exception error) when (error is BadImageFormatException or FileLoadException or IOException or InvalidOperationException)
         {
             throw new ModuleCallException(
-                -ErrorCode.Invalid, $"{path} is no .NET assembly that this runner can load: {error.Message}", error.ToString());
+                -ErrorCode.Invalid, $"{path} is not a .NET assembly that this runner can load: {error.Message}", error.ToString());
         }
     }
 
@@ -281,7 +281,7 @@ internal sealed class RunnerProcess : IDisposable
         if (Interlocked.Increment(ref _waitingCommands) > MaxWaitingCommands)
         {
             Interlocked.Decrement(ref _waitingCommands);
-            throw new ModuleCallException(-ErrorCode.TryAgain, "too many commands wait for this module; try again later");
+            throw new ModuleCallException(-ErrorCode.TryAgain, "too many commands are queued for this module; try again later");
         }
 
         var slots = _commandSlots;
@@ -293,7 +293,7 @@ internal sealed class RunnerProcess : IDisposable
         {
             return new JsonObject
             {
-                ["retval"] = -ErrorCode.Canceled, ["stdout"] = "", ["stderr"] = "the command was given up before its turn came"
+                ["retval"] = -ErrorCode.Canceled, ["stdout"] = "", ["stderr"] = "the command was cancelled while it was queued"
             };
         }
         finally

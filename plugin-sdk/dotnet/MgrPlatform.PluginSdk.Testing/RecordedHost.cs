@@ -175,7 +175,7 @@ internal sealed class RecordedHost(TestHostSetup setup) : IHostChannel
             case "is_authorized":
                 return new JsonObject { ["allowed"] = true };
             default:
-                throw new ModuleCallException(-ErrorCode.NotSupported, $"the test host does not know {method}");
+                throw new ModuleCallException(-ErrorCode.NotSupported, $"the test host does not support {method}");
         }
 
         return new JsonObject();
@@ -244,7 +244,7 @@ internal sealed class RecordedHost(TestHostSetup setup) : IHostChannel
         SentCommands = SentCommands.Add(new SentCommand(target, command));
         var reply = setup.AnswerCommand?.Invoke(target, command)
             ?? CommandReply.Failure(
-                ErrorCode.Invalid, $"the test host has no answer to '{command["prefix"]}': set TestHostSetup.AnswerCommand");
+                ErrorCode.Invalid, $"the test host has no reply for '{command["prefix"]}': set TestHostSetup.AnswerCommand");
         return new JsonObject { ["retval"] = reply.Code, ["stdout"] = reply.Output, ["stderr"] = reply.Status };
     }
 

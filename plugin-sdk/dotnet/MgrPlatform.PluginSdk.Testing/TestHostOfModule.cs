@@ -77,7 +77,7 @@ public sealed class TestHost<TModule> : IAsyncDisposable
     {
         if (!Declarations["notify_types"]!.AsArray().Any(declared => (string?)declared == type))
         {
-            throw new InvalidOperationException($"the module did not ask for '{type}': add it to [NotifyTypes]");
+            throw new InvalidOperationException($"the module is not subscribed to '{type}': add it to [NotifyTypes]");
         }
 
         var what = new JsonObject { ["type"] = type, ["id"] = type == NotifyType.ClusterLog ? JsonNode.Parse(id) : id, ["version"] = 1 };
@@ -133,7 +133,7 @@ public sealed class TestHost<TModule> : IAsyncDisposable
             catch (TimeoutException)
             {
                 throw new TimeoutException(
-                    $"the condition did not come true within {Limit.TotalSeconds} seconds; serve error: {ServeError ?? "none"}");
+                    $"the condition was not met within {Limit.TotalSeconds} seconds; serve error: {ServeError ?? "none"}");
             }
         }
     }

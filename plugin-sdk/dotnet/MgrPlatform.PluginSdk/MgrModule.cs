@@ -93,5 +93,5 @@ public abstract class MgrModule
     }
 
     private static InvalidOperationException NotYet(string what) =>
-        new($"{what} is not there in the constructor; use it from ServeAsync, a command or any other method that the manager calls");
+        new($"{what} is not available in the constructor; use it from ServeAsync, a command or any other method that the manager calls");
 }

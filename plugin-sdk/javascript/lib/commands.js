@@ -13,10 +13,10 @@ function parseSignature(signature) {
   const prefix = (first === -1 ? words : words.slice(0, first)).join(' ');
   const args = (first === -1 ? [] : words.slice(first)).map((word) => /(?:^|,)name=([^,]+)/.exec(word)?.[1]);
   if (prefix === '') {
-    throw new TypeError(`command "${signature}": a declaration starts with the command's words`);
+    throw new TypeError(`command "${signature}": a declaration must start with the command's name`);
   }
   if (args.includes(undefined)) {
-    throw new TypeError(`command "${signature}": each argument is name=…,type=…; Ceph's declarations have no blanks around "=" or ","`);
+    throw new TypeError(`command "${signature}": each argument is name=…,type=…; do not put spaces around "=" or ","`);
   }
   return { prefix, args };
 }
@@ -31,7 +31,7 @@ function declareCommands(commands, handlerOf) {
     }
     const perm = command.perm ?? 'rw';
     if (!/^(r?w?x?|[*])$/.test(perm) || perm === '') {
-      throw new TypeError(`command "${prefix}": perm is "${perm}"; it is one of "r", "w", "rw", one of these with "x", or "*"`);
+      throw new TypeError(`command "${prefix}": perm is "${perm}"; it must be one of "r", "w", "rw", one of these with "x", or "*"`);
     }
     byPrefix.set(prefix, {
       handler: handlerOf(command, `command "${prefix}"`),
@@ -72,7 +72,7 @@ function answerOf(value, format) {
 
 function explicitAnswer({ retval, stdout = '', stderr = '' }) {
   if (!Number.isInteger(retval) || retval > 0x7fffffff || retval < -0x80000000) {
-    return fault(`the handler returned retval ${String(retval)}: it is 0 or a negative errno value`);
+    return fault(`the handler returned retval ${String(retval)}: it must be 0 or a negative errno value`);
   }
   if (typeof stdout !== 'string' && !(stdout instanceof Uint8Array)) {
     return fault('the handler returned a stdout that is neither a string nor a Buffer');
@@ -85,17 +85,17 @@ function explicitAnswer({ retval, stdout = '', stderr = '' }) {
 
 function formatted(value, format) {
   if (format !== undefined && !['json', 'json-pretty', 'plain', 'yaml'].includes(format)) {
-    return fault(`format "${format}" is not known here: use json or json-pretty`);
+    return fault(`format "${format}" is not supported: use json or json-pretty`);
   }
   let text;
   try {
     // Who did not ask for json reads it himself. Indented JSON is valid YAML too.
     text = JSON.stringify(value, null, format === 'json' ? undefined : 4);
   } catch (error) {
-    return fault(`the handler returned what JSON cannot carry: ${error.message}`);
+    return fault(`the handler's result cannot be serialized as JSON: ${error.message}`);
   }
   if (text === undefined) {
-    return fault('the handler returned what JSON cannot carry: its toJSON gave nothing');
+    return fault('the result of the handler cannot be serialized as JSON: its toJSON returned undefined');
   }
   return { retval: 0, stdout: text, stderr: '' };
 }
@@ -124,7 +124,7 @@ function withinLimit(answer, limit) {
   const bytes = Buffer.byteLength(answer.stdout ?? answer.stdout_base64) + Buffer.byteLength(answer.stderr);
   return bytes <= limit
     ? answer
-    : fault(`the answer has ${bytes} bytes, and the limit is ${limit}: answer with less`);
+    : fault(`the reply has ${bytes} bytes, and the limit is ${limit}: return less data`);
 }
 
 module.exports = { parseSignature, declareCommands, argumentsOf, answerOf, answerOfThrown, withinLimit, fault };

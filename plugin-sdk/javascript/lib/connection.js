@@ -50,7 +50,7 @@ class Connection {
       return Promise.reject(this.#closed);
     }
     if (this.#waiting.size >= MAX_CALLS_WAITING) {
-      return Promise.reject(new HostError('EAGAIN', `${MAX_CALLS_WAITING} calls wait for the host already: await them before you make more`));
+      return Promise.reject(new HostError('EAGAIN', `${MAX_CALLS_WAITING} calls to the manager are already pending: await them before you make more`));
     }
     const id = this.#nextId++;
     let line;
@@ -62,7 +62,7 @@ class Connection {
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => {
         this.#waiting.delete(id);
-        reject(new HostError('ETIMEDOUT', `the host did not answer ${method} within ${timeout} ms`));
+        reject(new HostError('ETIMEDOUT', `the manager did not respond to ${method} within ${timeout} ms`));
       }, timeout);
       timer.unref();
       this.#waiting.set(id, { resolve, reject, timer });
@@ -89,11 +89,11 @@ class Connection {
     try {
       line = JSON.stringify(message);
     } catch (error) {
-      throw new HostError('EINVAL', `${message.method ?? 'the answer'} holds what JSON cannot carry: ${error.message}`);
+      throw new HostError('EINVAL', `${message.method ?? 'the response'} cannot be serialized as JSON: ${error.message}`);
     }
     // A UTF-16 unit is at most three bytes: only a line that might be too long is measured.
     if (line.length * 3 > this.messageBytes && Buffer.byteLength(line) >= this.messageBytes) {
-      throw new HostError('E2BIG', `${message.method ?? 'the answer'} is larger than the ${this.messageBytes} bytes that a message may have`);
+      throw new HostError('E2BIG', `${message.method ?? 'the response'} is larger than the ${this.messageBytes} bytes that a message may have`);
     }
     return line + '\n';
   }
@@ -126,7 +126,7 @@ class Connection {
       return;
     }
     if (message === null || typeof message !== 'object' || Array.isArray(message)) {
-      this.#answer(null, new RpcError(-32600, 'a message is a JSON object'));
+      this.#answer(null, new RpcError(-32600, 'a message must be a JSON object'));
     } else if (typeof message.method !== 'string') {
       this.#settle(message);
     } else if (message.id === undefined) {

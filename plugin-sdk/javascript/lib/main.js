@@ -60,7 +60,7 @@ async function main() {
 
 // Also what a forgotten promise rejects with: Node turns that into an uncaught exception.
 function uncaught(runner, error) {
-  process.stderr.write(`nothing in the module caught this; the module restarts\n${traceback(error)}\n`);
+  process.stderr.write(`uncaught exception; the module will be restarted\n${traceback(error)}\n`);
   runner.fault(error);
 }
 

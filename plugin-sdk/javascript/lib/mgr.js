@@ -115,7 +115,7 @@ class Mgr {
   async remote(module, method, args = [], { kwargs = {}, timeout } = {}) {
     const answer = await this.#call('remote', { module, method, args, kwargs }, { timeout });
     if (answer.value === undefined) {
-      throw new HostError('EOPNOTSUPP', `${module}.${method} gave a Python object that JSON cannot carry`);
+      throw new HostError('EOPNOTSUPP', `${module}.${method} returned a Python object that cannot be serialized as JSON`);
     }
     return answer.value;
   }

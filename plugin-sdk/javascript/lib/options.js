@@ -62,7 +62,7 @@ function seconds(text) {
 function declareOptions(options) {
   return Object.entries(options ?? {}).map(([name, option]) => {
     if (!/^[A-Za-z][\w.-]*$/.test(name)) {
-      throw new TypeError(`option "${name}": a name starts with a letter and has only letters, digits, "_", "-" and "."`);
+      throw new TypeError(`option "${name}": a name must start with a letter and contain only letters, digits, "_", "-" and "."`);
     }
     const type = option.type ?? 'str';
     if (!TYPES.has(type)) {

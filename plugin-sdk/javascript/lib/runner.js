@@ -112,7 +112,7 @@ class Runner {
         options,
         notify_types: Object.keys(this.#declared.notify ?? {}),
         can_run: reason === true,
-        can_run_reason: reason === true ? '' : String(reason || 'the module says that it cannot run here, and gives no reason'),
+        can_run_reason: reason === true ? '' : String(reason || 'the module reports that it cannot run here, without a reason'),
         serve: typeof this.#target[this.#work] === 'function',
         warnings,
       };
@@ -126,7 +126,7 @@ class Runner {
   #warnOfUnknown(warnings) {
     if (this.#target === this.#declared) {
       for (const name of Object.keys(this.#declared).filter((key) => !KNOWN.has(key))) {
-        warnings.push(`defineModule does not know "${name}": known are ${[...KNOWN].join(', ')}`);
+        warnings.push(`defineModule has no property "${name}": valid properties are ${[...KNOWN].join(', ')}`);
       }
     }
     for (const name of ['notify', 'methods']) {
@@ -207,7 +207,7 @@ class Runner {
 
   async #remote({ caller, method, args, kwargs = {} }, signal) {
     if (args === undefined) { // Only a pickle, of what JSON cannot carry.
-      throw new RpcError(-32000, `${this.#mgr.name} is written in JavaScript: call it with values that JSON can carry`, { errno: -95 });
+      throw new RpcError(-32000, `${this.#mgr.name} is written in JavaScript: call it with JSON-serializable values`, { errno: -95 });
     }
     const methods = this.#declared?.methods ?? {};
     if (!Object.hasOwn(methods, method)) {
@@ -263,7 +263,7 @@ class Runner {
       timer = setTimeout(resolve, graceMs, true);
     });
     if (await Promise.race([this.#serving, late])) {
-      this.#mgr.log.warning('serve did not end when its signal was aborted: pass the signal on to what it waits for');
+      this.#mgr.log.warning('serve did not return when its signal was aborted: pass the signal to the operations that it awaits');
     }
     clearTimeout(timer);
   }

@@ -35,7 +35,7 @@ class Store {
 
   set(key, value) {
     if (typeof value !== 'string') {
-      return Promise.reject(new TypeError(`store.set("${key}"): a value is a string; use setJson for anything else`));
+      return Promise.reject(new TypeError(`store.set("${key}"): the value must be a string; use setJson for anything else`));
     }
     return this.#write(key, value);
   }

@@ -28,7 +28,7 @@ class TestHost {
   clusterLog = [];
   sentCommands = [];
   /** Answers to `sendCommand` and `remote`: functions that a test replaces. */
-  onCommand = ({ cmd }) => ({ retval: -22, stdout: '', stderr: `the test has no answer to "${cmd.prefix}"` });
+  onCommand = ({ cmd }) => ({ retval: -22, stdout: '', stderr: `the test has no reply for "${cmd.prefix}"` });
   onRemote = ({ module, method }) => { throw new HostError('ENOENT', `the test has no ${module}.${method}`); };
   isAuthorized = () => true;
   /** What `serve` ended with: undefined while it runs, null without an error, else `{message, traceback}`. */
@@ -135,7 +135,7 @@ class TestHost {
       case 'is_authorized': return { allowed: this.isAuthorized(params) };
       case 'send_command': this.sentCommands.push(params.cmd); return this.onCommand(params);
       case 'remote': return Promise.resolve(this.onRemote(params)).then((value) => ({ value: value ?? null }));
-      default: throw new HostError('EOPNOTSUPP', `the test host does not answer ${method}`);
+      default: throw new HostError('EOPNOTSUPP', `the test host does not support ${method}`);
     }
   }
 

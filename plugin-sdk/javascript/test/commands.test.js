@@ -59,13 +59,13 @@ test('Bytes that are not UTF-8 are answered in base64', async (t) => {
 for (const [cmd, sentence] of [
   ['probe throw', /^TypeError: a bug\n {4}at .*index\.mjs:14:\d+\)/],
   ['probe throw text', /Thrown, and not an Error: only text/],
-  ['probe bad retval', /retval x: it is 0 or a negative errno/],
+  ['probe bad retval', /retval x: it must be 0 or a negative errno/],
   ['probe bad stdout', /stdout that is neither a string nor a Buffer/],
-  ['probe circular', /what JSON cannot carry: .*circular/],
-  ['probe bigint', /what JSON cannot carry: .*BigInt/],
+  ['probe circular', /cannot be serialized as JSON: .*circular/],
+  ['probe bigint', /cannot be serialized as JSON: .*BigInt/],
   ['probe symbol', /returned a symbol/],
   ['probe unheard of', /no command "probe unheard of"/],
-  [{ prefix: 'probe echo', text: 'a', format: 'xml' }, /format "xml" is not known here: use json/],
+  [{ prefix: 'probe echo', text: 'a', format: 'xml' }, /format "xml" is not supported: use json/],
 ]) {
   test(`A command answers -22 and says why: ${cmd.prefix ?? cmd}${cmd.format ? ' with a strange format' : ''}`, async (t) => {
     const host = await running(t);

@@ -45,7 +45,7 @@ test('A serve that ignores its signal does not hold up shutdown, and is named in
   const host = await FakeHost.running(t, module_('serve: () => new Promise(() => {}),'));
   assert.deepEqual(await host.request('shutdown', { deadline_ms: 200 }), {});
   assert.deepEqual(await limited(host.exited, 'exit'), { code: 0, signal: null });
-  assert.match(host.logs[0].message, /serve did not end/);
+  assert.match(host.logs[0].message, /serve did not return/);
 });
 
 test('A serve that returns has ended without an error', async (t) => {

@@ -69,7 +69,7 @@ for (const [title, source, sentence] of [
   ['a command has no handler', "import { defineModule } from 'mgrp'; export default defineModule({ commands: { 'a b': {} } });", /command "a b" has no handler/],
   ['a permission is unknown', "import { defineModule } from 'mgrp'; export default defineModule({ commands: { 'a': { perm: 'q', handler() {} } } });", /perm is "q"/],
   ['a command is declared twice', "import { defineModule } from 'mgrp'; const handler = () => {}; export default defineModule({ commands: { 'a': { handler }, 'a name=x,type=CephInt': { handler } } });", /command "a" is declared twice/],
-  ['an argument is malformed', "import { defineModule } from 'mgrp'; export default defineModule({ commands: { 'a name=x, type=CephInt': { handler() {} } } });", /no blanks/],
+  ['an argument is malformed', "import { defineModule } from 'mgrp'; export default defineModule({ commands: { 'a name=x, type=CephInt': { handler() {} } } });", /do not put spaces/],
   ['an option has an unknown type', "import { defineModule } from 'mgrp'; export default defineModule({ options: { a: { type: 'number' } } });", /option "a": type "number" is not one of uint/],
 ]) {
   test(`A module is refused when ${title}`, async (t) => {
@@ -85,7 +85,7 @@ test('An empty folder is refused with the names that were looked for', async (t)
 
 test('A misspelt member is a warning', async (t) => {
   const host = await FakeHost.running(t, { 'index.mjs': "import { defineModule } from 'mgrp'; export default defineModule({ comands: {} });" });
-  assert.match(host.declarations.warnings[0], /does not know "comands"/);
+  assert.match(host.declarations.warnings[0], /has no property "comands"/);
 });
 
 test('canRun gives the reason why a module cannot run', async (t) => {

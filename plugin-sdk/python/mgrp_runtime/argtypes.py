@@ -75,7 +75,7 @@ def without_none(hint: "Any") -> "Tuple[Any, bool]":
     if _is_union(hint):
         kinds = [kind for kind in typing.get_args(hint) if kind is not _NONE]
         if len(kinds) != 1:
-            raise TypeError("a command's argument has one type, or Optional of one; not %s" % hint)
+            raise TypeError("a command argument must have one type, or be Optional of one type; got %s" % hint)
         return kinds[0], True
     return hint, False
 

@@ -161,7 +161,7 @@ def CLICheckNonemptyFileInput(desc: str = "input") -> Callable[[_F], _F]:
             if isinstance(text, str):
                 text = text.rstrip("\r\n")
             if not text or not text.strip():
-                return HandleCommandResult(-errno.EINVAL, "", "%s: it should hold the %s" % (ERROR_MSG_EMPTY_INPUT_FILE, desc))
+                return HandleCommandResult(-errno.EINVAL, "", "%s: it should contain the %s" % (ERROR_MSG_EMPTY_INPUT_FILE, desc))
             kwargs["inbuf"] = text
             return func(*args, **kwargs)
         return check  # type: ignore[return-value]

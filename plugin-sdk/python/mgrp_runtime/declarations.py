@@ -75,8 +75,8 @@ class Declarations:
         if declared:
             return [str(kind.value) if isinstance(kind, enum.Enum) else str(kind) for kind in declared]
         if self._overrides("notify"):
-            self.warnings.append("%s has notify() but no NOTIFY_TYPES: it is told of everything. "
-                                 "Name what it needs, for example NOTIFY_TYPES = [NotifyType.osd_map]." % self._cls.__name__)
+            self.warnings.append("%s has notify() but no NOTIFY_TYPES: it is notified of everything. "
+                                 "List the types that it needs, for example NOTIFY_TYPES = [NotifyType.osd_map]." % self._cls.__name__)
             return list(_ALL_NOTIFY_TYPES)
         return []
 

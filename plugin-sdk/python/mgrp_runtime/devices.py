@@ -21,14 +21,14 @@ def set_wear_level(host: "Host", device: str, level: float) -> None:
     key = "device/" + device
     retval, text, problem = host.mon_command("config-key get", key=key)
     if retval not in (0, -errno.ENOENT):
-        log.warning("the wear level of %s is not kept: config-key get %s: %s", device, key, problem)
+        log.warning("the wear level of %s was not stored: config-key get %s: %s", device, key, problem)
         return
     try:
         record = json.loads(text) if retval == 0 else {}
     except ValueError:
         record = None
     if not isinstance(record, dict):
-        log.warning("the wear level of %s is not kept: config-key %s holds something else than a device's record", device, key)
+        log.warning("the wear level of %s was not stored: config-key %s does not contain a device record", device, key)
         return
     before = dict(record)
     if level >= 0:
@@ -38,4 +38,4 @@ def set_wear_level(host: "Host", device: str, level: float) -> None:
     if record != before:
         retval, _, problem = host.mon_command("config-key set", json.dumps(record), key=key)
         if retval != 0:
-            log.warning("the wear level of %s is not kept: config-key set %s: %s", device, key, problem)
+            log.warning("the wear level of %s was not stored: config-key set %s: %s", device, key, problem)

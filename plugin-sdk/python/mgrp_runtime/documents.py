@@ -89,7 +89,7 @@ class Documents:
             fresh = (version, None, marshal.dumps(value)) if private and not self._shared else (version, value, None)
             self._keep(key, fresh)
             return value if fresh[1] is None else self._hand_out(key, fresh, private)
-        raise FileNotFoundError("%s: the host's file was gone four times in a row" % (params,))
+        raise FileNotFoundError("%s: the document's file was replaced four times while it was being read" % (params,))
 
     def _hand_out(self, key: "Any", kept: "Tuple[int, Any, Optional[bytes]]", private: bool) -> "Any":
         if not private:

@@ -21,7 +21,7 @@ class HostError(RuntimeError):
     @staticmethod
     def from_wire(method: str, error: object) -> "HostError":
         if not isinstance(error, dict):
-            return HostError("the host answered %s with a malformed error" % method)
+            return HostError("the manager responded to %s with a malformed error" % method)
         data = error.get("data")
         number = data.get("errno") if isinstance(data, dict) else None
         return HostError(str(error.get("message") or "%s failed" % method),

@@ -182,7 +182,7 @@ class Host:
 
     def set_store(self, key: str, value: "Optional[str]") -> None:
         if value is not None and not isinstance(value, str):
-            raise TypeError("the store keeps text: set_store(%r, …) was given %s" % (key, type(value).__name__))
+            raise TypeError("store values must be strings: set_store(%r, …) was given %s" % (key, type(value).__name__))
         self.store.write(key, value, lambda accepted: self._write("set_store", {"key": key, "value": value}, accepted))
 
     def _write(self, method: str, params: "Any", accepted: "Callable[[], None]") -> None:
@@ -199,7 +199,7 @@ class Host:
 
         self._channel.post(method, params, done)
         if not ready.acquire(timeout=CALL_TIMEOUT):
-            raise HostError("the host did not answer %s within %g seconds" % (method, CALL_TIMEOUT), errno.ETIMEDOUT)
+            raise HostError("the manager did not respond to %s within %g seconds" % (method, CALL_TIMEOUT), errno.ETIMEDOUT)
         if outcome[0] is not None:
             raise HostError.from_wire(method, outcome[0])
 
@@ -339,7 +339,7 @@ def current() -> Host:
     """The host of the calling module."""
     host = scope.current().host
     if host is None:
-        raise RuntimeError("there is no host yet: modules may call it from their constructor on, not while they are imported")
+        raise RuntimeError("the manager is not available while a module is being imported; call it from the constructor or later")
     return host
 
 

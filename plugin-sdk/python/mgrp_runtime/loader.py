@@ -139,7 +139,7 @@ class Plugin:
             for found in vars(module).values():
                 if isinstance(found, type) and issubclass(found, BaseMgrStandbyModule) and self._own(found):
                     return found
-        raise ProtocolFailure("no class for a standby in %s; write: class StandbyModule(MgrStandbyModule): …" % self.path, errno=-22)
+        raise ProtocolFailure("no standby class in %s; write: class StandbyModule(MgrStandbyModule): …" % self.path, errno=-22)
 
     def _own(self, cls: type) -> bool:
         file = getattr(sys.modules.get(cls.__module__), "__file__", None)

@@ -38,7 +38,7 @@ def _proposes_nothing(what: str, why: str) -> int:
     """
     if what not in _told:
         _told.add(what)
-        logging.getLogger(current().module).warning("%s proposes no change: %s. This is said once.", what, why)
+        logging.getLogger(current().module).warning("%s proposes no change: %s. This is logged only once.", what, why)
     return 0
 
 
@@ -213,7 +213,7 @@ class BasePyOSDMap:
             if e.errno == errno.ENOENT:
                 return [] if seed is None else [{"up": [], "up_primary": -1, "acting": [], "acting_primary": -1}]
             if _is_missing(e):
-                raise NotImplementedError("where placement groups lie is not known here: %s" % e) from None
+                raise NotImplementedError("PG mappings are not available: %s" % e) from None
             raise
 
 

@@ -46,5 +46,5 @@ class PerfQueries:
 
 def _rows(answer: Dict[str, Any]) -> List[Dict[str, Any]]:
     if answer["dropped"]:
-        log.warning("performance query: %d rows did not fit; ask more often, or give the query a limit", answer["dropped"])
+        log.warning("performance query: %d rows were dropped; read the query more often, or give the query a limit", answer["dropped"])
     return [{"k": row["key"], "c": row["counters"]} for row in answer["rows"]]

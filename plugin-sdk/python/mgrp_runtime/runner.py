@@ -94,20 +94,20 @@ class Runner:
                 try:
                     handler(params)
                 except Exception:
-                    log.exception("the host's notification '%s' could not be understood", method)
+                    log.exception("the host's notification '%s' is malformed", method)
             return
         request = self._requests.get(method)
         if request is None:
             self.connection.fail(number, "this runner has no method '%s'" % method, METHOD_NOT_FOUND)
         elif not isinstance(params, dict):
-            self.connection.fail(number, "the parameters of '%s' are an object" % method, BAD_PARAMS)
+            self.connection.fail(number, "the parameters of '%s' must be an object" % method, BAD_PARAMS)
         else:
             try:
                 request(number, params)
             except HostError:
                 raise  # the connection is gone
             except Exception as e:
-                self.connection.fail(number, "'%s' could not be understood: %s: %s" % (method, type(e).__name__, e), BAD_PARAMS)
+                self.connection.fail(number, "'%s' is malformed: %s: %s" % (method, type(e).__name__, e), BAD_PARAMS)
 
     def _work(self, workers: Workers, number: int, job: "Callable[[], Any]") -> None:
         """Run `job` on a worker and answer with its result; a cancelled one is not started, or not answered."""
@@ -120,7 +120,7 @@ class Runner:
                 if not isinstance(result, bytes):
                     result = encode(result)
                 if len(result) > self.connection.message_bytes - _ENVELOPE:
-                    raise ProtocolFailure("the answer has %d bytes; the limit for one message is %d"
+                    raise ProtocolFailure("the response has %d bytes; the limit for one message is %d"
                                           % (len(result), self.connection.message_bytes), errno=-errno.E2BIG)
             except ProtocolFailure as e:
                 if self._take(number):
@@ -136,7 +136,7 @@ class Runner:
         self._open.add(number)
         if not workers.submit(run):
             self._take(number)
-            self.connection.fail(number, "%d calls wait in this runner already" % workers.bound, data={"errno": -errno.EAGAIN})
+            self.connection.fail(number, "%d calls are already queued in this runner" % workers.bound, data={"errno": -errno.EAGAIN})
 
     def _take(self, number: int) -> bool:
         """Whether the answer is still wanted; from now on it is not."""
@@ -183,7 +183,7 @@ class Runner:
 
     def _on_initialize(self, number: int, params: "Any") -> None:
         if self._host is not None:
-            self.connection.fail(number, "this runner has its module already", BAD_PARAMS)
+            self.connection.fail(number, "initialize was sent twice", BAD_PARAMS)
             return
         limits = params.get("limits") or {}
         self.connection.message_bytes = limits.get("message_bytes") or self.connection.message_bytes
@@ -273,8 +273,8 @@ class Runner:
         finally:
             host.session = None
         if len(reply) > self._reply_bytes:
-            reply = _failed("The answer of '%s' has %d bytes; the limit is %d. Let the command "
-                            "answer less." % (params["cmd"].get("prefix"), len(reply), self._reply_bytes))
+            reply = _failed("The reply to '%s' has %d bytes; the limit is %d. Make the command "
+                            "return less data." % (params["cmd"].get("prefix"), len(reply), self._reply_bytes))
         return reply
 
     def _on_notify(self, number: int, params: "Any") -> None:
@@ -309,7 +309,7 @@ class Runner:
 
     def _on_shutdown(self, number: int, params: "Any") -> None:
         if self._stopping:
-            self.connection.fail(number, "this runner is leaving already")
+            self.connection.fail(number, "this runner is already shutting down")
             return
         self._stopping = True
         threading.Thread(target=self._shutdown, args=(number, params.get("deadline_ms") or 5000), name="mgr.shutdown",
@@ -374,10 +374,10 @@ def _input(params: "Any") -> "Any":
 def _reply(result: "Any") -> "Dict[str, Any]":
     """A command's (retval, stdout, stderr) for the wire."""
     if not isinstance(result, (tuple, list)) or len(result) != 3:
-        return _wrong("answered %s" % _describe(result))
+        return _wrong("returned %s" % _describe(result))
     retval, stdout, stderr = result
     if not isinstance(retval, int):
-        return _wrong("answered with %s as its return value" % _describe(retval))
+        return _wrong("returned %s as its return value" % _describe(retval))
     reply: "Dict[str, Any]" = {"retval": int(retval), "stdout": "", "stderr": ""}
     for name, text in (("stdout", stdout), ("stderr", stderr)):
         if isinstance(text, str):
@@ -389,7 +389,7 @@ def _reply(result: "Any") -> "Dict[str, Any]":
             except UnicodeEncodeError:
                 text = text.encode("utf-8", "surrogateescape" if name == "stdout" else "backslashreplace")
         if not isinstance(text, (bytes, bytearray)):
-            return _wrong("answered with %s as its %s" % (_describe(text), name))
+            return _wrong("returned %s as its %s" % (_describe(text), name))
         try:
             reply[name] = bytes(text).decode()
         except UnicodeDecodeError:
@@ -408,7 +408,7 @@ def _describe(value: "Any") -> str:
 
 def _wrong(what: str) -> "Dict[str, Any]":
     return {"retval": -errno.EINVAL, "stdout": "",
-            "stderr": "The module %s. A command answers (int, str, str): retval, stdout, stderr." % what}
+            "stderr": "The module %s. A command must return (int, str, str): retval, stdout, stderr." % what}
 
 
 def _failed(text: str) -> bytes:

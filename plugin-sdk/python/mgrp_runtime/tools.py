@@ -14,11 +14,11 @@ def run_tool(args: List[str], timeout: float, stdin: Optional[bytes]) -> Tuple[i
     try:
         done = subprocess.run(args, input=stdin, stdout=subprocess.PIPE, stderr=subprocess.PIPE, timeout=timeout)
     except subprocess.TimeoutExpired:
-        message = "%s did not end within %g seconds" % (args[0], timeout)
+        message = "%s timed out after %g seconds" % (args[0], timeout)
         log.error(message)
         return -errno.ETIMEDOUT, "", message
     except OSError as e:
         return -(e.errno or errno.EIO), "", "cannot run %s: %s" % (args[0], e.strerror or e)
     if done.returncode:
-        log.error("%s ended with %d: %s", args[0], done.returncode, done.stderr.decode("utf-8", "replace").strip())
+        log.error("%s exited with code %d: %s", args[0], done.returncode, done.stderr.decode("utf-8", "replace").strip())
     return done.returncode, done.stdout.decode("utf-8", "replace"), done.stderr.decode("utf-8", "replace")

@@ -60,12 +60,12 @@ class Connection:
     def request(self, method: str, params: "Any", timeout: float = CALL_TIMEOUT) -> "Any":
         """Call the host and wait. Raises HostError when it refuses, or does not answer in time."""
         if threading.get_ident() == self._reader:
-            raise RuntimeError("%s would wait on the thread that reads its answer" % method)
+            raise RuntimeError("%s cannot be called on the thread that reads responses: it would deadlock" % method)
         call = _Call(method, None)
         number = self._start(call, params)
         if not call.lock.acquire(timeout=timeout):
             self._calls.pop(number, None)
-            raise HostError("the host did not answer %s within %g seconds" % (method, timeout), errno.ETIMEDOUT)
+            raise HostError("the manager did not respond to %s within %g seconds" % (method, timeout), errno.ETIMEDOUT)
         if call.error is not None:
             raise HostError.from_wire(method, call.error)
         return call.result

@@ -206,7 +206,7 @@ class WornDisks(unittest.TestCase):
             runner.initialize(documents="private")
             self.assertEqual(runner.command("device scrape-health-metrics"), {"retval": 0, "stdout": "", "stderr": ""})
             self.assertEqual(runner.stdout().split("\n"), ["recorded ssd", "recorded nvme", "recorded disk", ""])
-            self.assertIn("holds something else", runner.log_line("wear level of nvme")["message"])
+            self.assertIn("does not contain a device record", runner.log_line("wear level of nvme")["message"])
         written = [(sent["cmd"]["key"], json.loads(sent["inbuf"])) for sent in cluster.sent
                    if sent["cmd"]["prefix"] == "config-key set"]
         self.assertEqual(written, [("device/ssd", {"life_expectancy_max": "2027-01-01", "wear_level": "0.03"})])

@@ -101,7 +101,7 @@ class Installed(unittest.TestCase):
                 declared = runner.initialize(documents="private")
                 self.assertEqual(declared["can_run"], False)
                 self.assertRegex(declared["can_run_reason"],
-                                 r"no cluster that librados could reach.*%s:\d+\)$" % file)
+                                 r"librados is not available.*%s:\d+\)$" % file)
 
     def test_snap_schedule_needs_a_file_system_map(self):
         with RunnerProcess(os.path.join(CEPH, "snap_schedule"), python=PYTHON) as runner:

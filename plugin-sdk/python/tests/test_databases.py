@@ -41,7 +41,7 @@ class Databases(unittest.TestCase):
     def test_without_a_cluster_it_cannot_run(self):
         declared = self.start(MODULE + "\nURI = 'file:///p:/x.db?vfs=ceph'\n", None)
         self.assertEqual(declared["can_run"], False)
-        self.assertRegex(declared["can_run_reason"], "no cluster that librados could reach.*made up for a test$")
+        self.assertRegex(declared["can_run_reason"], "librados is not available.*fake cluster$")
 
     def test_databases_elsewhere_need_neither(self):
         self.start(MODULE, None)

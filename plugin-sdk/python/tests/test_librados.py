@@ -92,7 +92,7 @@ class ModulesOwnClient(unittest.TestCase):
         self.assertEqual(runner.stdout(), "closed 1\n")
 
     def test_without_a_cluster_or_the_package_it_says_so(self):
-        self.assertIn("NoClusterAccess: there is no cluster that librados could reach", self.start().command("open")["stderr"])
+        self.assertIn("NoClusterAccess: librados is not available", self.start().command("open")["stderr"])
         runner = self.start(LOGIN, {"rados.py": "from mgrp_standin import stand_in\n__getattr__ = stand_in('rados')\n"})
         self.assertIn("needs the Python package 'rados', which is not installed", runner.command("open")["stderr"])
 

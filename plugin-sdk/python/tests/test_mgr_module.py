@@ -166,7 +166,7 @@ class Module(MgrModule):
         self.assertEqual(self.commands(loaded)[0], "take name=name,req=false,type=CephString")
         self.assertEqual(loaded.command("take", inbuf="text\n").stdout, "ntext")
         self.assertIn("give the file with the certificate as -i", loaded.command("take").stderr)
-        self.assertIn("it should hold the certificate", loaded.command("take", inbuf=" \n").stderr)
+        self.assertIn("it should contain the certificate", loaded.command("take", inbuf=" \n").stderr)
         self.assertEqual(loaded.command("must"), (-22, "", "'must' needs an input file: -i FILE"))
         self.assertEqual(loaded.command("none", inbuf="x"), (-22, "", "'none' takes no input file (-i)"))
 
@@ -266,7 +266,7 @@ class OptionsAndStore(ModuleTest):
         self.assertEqual((module.get_store("b"), module.get_localized_store("b"), module.get_store("c", "d")), ("z", "here", "d"))
         module.set_store("b", None)
         self.assertIsNone(module.get_store("b"))
-        with self.assertRaisesRegex(TypeError, "the store keeps text"):
+        with self.assertRaisesRegex(TypeError, "store values must be strings"):
             module.set_store("b", 5)
 
 

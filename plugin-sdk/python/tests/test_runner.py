@@ -196,7 +196,7 @@ class Module(MgrModule):
 ''', initialize=False)
         declared = runner.initialize()
         self.assertEqual(declared["can_run"], False)
-        self.assertRegex(declared["can_run_reason"], r"no cluster that librados could reach.*hello/module\.py:6\)$")
+        self.assertRegex(declared["can_run_reason"], r"librados is not available.*hello/module\.py:6\)$")
 
     def test_a_syntax_error_names_file_and_line(self):
         runner = self.start("import os\n\ndef f(:\n    pass\n", initialize=False)
@@ -302,7 +302,7 @@ class Commands(RunnerTest):
         for kind in ("none", "two", "text", "list"):
             answer = runner.command("wrong", kind=kind)
             self.assertEqual(answer["retval"], -22, kind)
-            self.assertIn("A command answers (int, str, str)", answer["stderr"])
+            self.assertIn("A command must return (int, str, str)", answer["stderr"])
 
     def test_bytes_that_are_not_text_go_as_base64(self):
         runner = self.start()

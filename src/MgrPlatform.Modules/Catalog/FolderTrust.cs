@@ -21,7 +21,7 @@ internal static class FolderTrust
         {
             if (++seen > mostFiles)
             {
-                return $"{folder} has more than {mostFiles} files: is it a plugin? Data belongs into the module's data directory";
+                return $"{folder} has more than {mostFiles} files, too many for a plugin; keep data in the module's data directory";
             }
 
             if (FindProblemOf(path, isParent: path == parent) is { } problem)

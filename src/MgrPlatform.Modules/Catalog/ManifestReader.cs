@@ -21,7 +21,7 @@ public static partial class ManifestReader
     {
         if (Posix.TryStat(path, followLink: true) is { IsFile: false })
         {
-            return (null, [$"{PluginManifest.FileName} is no file"]);
+            return (null, [$"{PluginManifest.FileName} is not a regular file"]);
         }
 
         using var file = File.OpenRead(path);
@@ -52,7 +52,7 @@ public static partial class ManifestReader
         }
         catch (InvalidOperationException)
         {
-            return (null, [$"{PluginManifest.FileName} holds a text that is not Unicode; save it as UTF-8"]);
+            return (null, [$"{PluginManifest.FileName} contains a string that is not valid Unicode; save it as UTF-8"]);
         }
     }
 
@@ -67,7 +67,7 @@ public static partial class ManifestReader
         {
             if (root.ValueKind != JsonValueKind.Object)
             {
-                return (null, [$"{PluginManifest.FileName} must hold an object"]);
+                return (null, [$"{PluginManifest.FileName} must contain a JSON object"]);
             }
 
             RefuseUnknown(
@@ -77,7 +77,7 @@ public static partial class ManifestReader
             var name = Text(root, "name", required: true) ?? "";
             if (name.Length > 0 && !NamePattern().IsMatch(name))
             {
-                _problems.Add($"name: '{name}' must be small letters, digits and _, and begin with a letter");
+                _problems.Add($"name: '{name}' must consist of lowercase letters, digits and _, and begin with a letter");
             }
 
             var hasCommand = root.TryGetProperty("command", out var command);
@@ -129,12 +129,14 @@ public static partial class ManifestReader
             var isJint = language == PluginLanguage.JavaScript && (engine == "jint" || isolation != "child");
             var problem = (isolation, language) switch
             {
-                (not "child", PluginLanguage.Executable) => "isolation: a 'command' has a process of its own; leave it out",
-                ("host", PluginLanguage.Python) => "isolation: 'host' is not for Python, which could stop the manager; take 'shared'",
-                (_, not PluginLanguage.JavaScript) when engine is not null => "engine: is for language 'javascript' only; leave it out",
-                _ when isJint && engine == "node" => $"engine: with isolation '{isolation}' it is Jint; leave one out",
+                (not "child", PluginLanguage.Executable) => "isolation: a 'command' always runs in its own process; remove this field",
+                ("host", PluginLanguage.Python) =>
+                    "isolation: 'host' is not supported for Python, which could stall the manager; use 'shared'",
+                (_, not PluginLanguage.JavaScript) when engine is not null =>
+                    "engine: applies only to language 'javascript'; remove this field",
+                _ when isJint && engine == "node" => $"engine: isolation '{isolation}' always uses Jint; remove one of the two fields",
                 _ when (isJint || isolation == "shared") && root.TryGetProperty("interpreter", out _) =>
-                    "interpreter: is for a module with a process of its own, and not for Jint; leave it out",
+                    "interpreter: cannot be used with Jint or in a shared process; remove this field",
                 _ => null,
             };
             _problems.AddRange(problem is null ? [] : [problem]);
@@ -145,7 +147,7 @@ public static partial class ManifestReader
         {
             _problems.AddRange(((string[])["language", "entry", "interpreter"])
                 .Where(name => root.TryGetProperty(name, out _))
-                .Select(static name => $"{name}: is for the runners of the SDKs, and 'command' starts a program itself; leave one out"));
+                .Select(static name => $"{name}: cannot be combined with 'command'; remove one of the two fields"));
             if (command.ValueKind != JsonValueKind.Array || command.GetArrayLength() == 0
                 || command.EnumerateArray().Any(static word => word.ValueKind != JsonValueKind.String || word.GetString()!.Contains('\0'))
                 || command[0].GetString() is not { Length: > 0 } program)
@@ -215,7 +217,7 @@ public static partial class ManifestReader
             foreach (var property in section.EnumerateObject().Where(property => !known.Contains(property.Name)))
             {
                 _problems.Add(
-                    $"{path}{property.Name}: no such field; known are {string.Join(", ", known.Where(field => field[0] != '$'))}");
+                    $"{path}{property.Name}: unknown field; valid fields are {string.Join(", ", known.Where(field => field[0] != '$'))}");
             }
         }
 
@@ -254,7 +256,7 @@ public static partial class ManifestReader
                 return text;
             }
 
-            _problems.Add($"{name}: must be a text of {shortest} to {longest} characters");
+            _problems.Add($"{name}: must be a string of {shortest} to {longest} characters");
             return null;
         }
 

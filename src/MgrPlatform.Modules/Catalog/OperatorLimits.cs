@@ -22,11 +22,11 @@ internal static class OperatorLimits
             Deadline,
             "float",
             LongestDeadline,
-            "Seconds after which a command of this module is answered ETIMEDOUT; 0: never",
-            "Without it the module's manifest counts. Modules without a manifest, those of ceph-mgr, have no deadline."),
+            "Seconds after which a command of this module fails with ETIMEDOUT; 0 means never",
+            "The default comes from the module's manifest. Modules without a manifest, such as Ceph's, have no deadline."),
         Option(
-            Memory, "uint", MostMemory, "MiB of memory above which this module is ended and restarted; 0: no limit",
-            "Without it the manifest counts."),
+            Memory, "uint", MostMemory, "Memory in MiB above which this module is killed and restarted; 0 means no limit",
+            "The default comes from the module's manifest."),
     ];
 
     /// <summary>The module's own options and these; one that the module declares itself is the module's.</summary>

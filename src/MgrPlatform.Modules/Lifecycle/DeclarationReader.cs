@@ -36,7 +36,7 @@ internal static class DeclarationReader
         var names = new HashSet<string>(StringComparer.Ordinal);
         foreach (var twice in options.Where(option => !names.Add(option.Name)))
         {
-            warnings.Add($"the option '{twice.Name}' is declared twice; the first one counts");
+            warnings.Add($"the option '{twice.Name}' is declared twice; the first declaration is used");
         }
 
         options = [.. options.DistinctBy(static option => option.Name)];
@@ -44,7 +44,7 @@ internal static class DeclarationReader
         foreach (var unknown in types.Except(KnownNotifyTypes).ToList())
         {
             types.Remove(unknown);
-            warnings.Add($"there is no notify type '{unknown}'; the types are {string.Join(", ", KnownNotifyTypes)}");
+            warnings.Add($"unknown notify type '{unknown}'; valid types are {string.Join(", ", KnownNotifyTypes)}");
         }
 
         warnings.AddRange(new OptionTable("", options).Contradictions());
@@ -94,7 +94,7 @@ internal static class DeclarationReader
         {
             // As in Ceph, one of whose own modules has an option of type 'count'.
             var types = string.Join(", ", OptionTypes.All);
-            warnings.Add($"'{where}type' is '{type}', which is no type, so it is taken as str; the types are {types}");
+            warnings.Add($"'{where}type' is '{type}', which is unknown, so str is used; valid types are {types}");
             type = "str";
         }
 
@@ -117,7 +117,7 @@ internal static class DeclarationReader
         var list = List(parent, name, where, most);
         return list.TrueForAll(static element => element.ValueKind == JsonValueKind.String)
             ? [.. list.Select(element => Bounded(element.GetString()!, name, where))]
-            : throw new FormatException($"'{where}{name}' has an entry that is not text");
+            : throw new FormatException($"'{where}{name}' has an entry that is not a string");
     }
 
     private static List<JsonElement> List(JsonElement parent, string name, string where, int most)
@@ -142,7 +142,7 @@ internal static class DeclarationReader
 
         return value.ValueKind == JsonValueKind.String
             ? ControlCharacters.ReplaceKeepingLines(Bounded(value.GetString()!, name, where))
-            : throw new FormatException($"'{where}{name}' is not text");
+            : throw new FormatException($"'{where}{name}' is not a string");
     }
 
     // Ceph's own modules write "poll": "true".
@@ -155,7 +155,7 @@ internal static class DeclarationReader
     private static JsonNode? Scalar(JsonElement parent, string name, string where) =>
         !TryGet(parent, name, out var value) ? null
         : value.ValueKind is JsonValueKind.Object or JsonValueKind.Array
-            ? throw new FormatException($"'{where}{name}' is neither text nor a number nor true or false")
+            ? throw new FormatException($"'{where}{name}' must be a string, a number or a boolean")
         : JsonNode.Parse(Bounded(value.GetRawText(), name, where));
 
     private static bool TryGet(JsonElement parent, string name, out JsonElement value) =>

@@ -150,11 +150,11 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             throw new ModuleCallException(
-                -Errno.TimedOut, $"module '{Name}' did not answer within {run.Limits.CommandDeadline.TotalSeconds:0.#} s");
+                -Errno.TimedOut, $"module '{Name}' did not respond within {run.Limits.CommandDeadline.TotalSeconds:0.#} s");
         }
         catch (RpcException error)
         {
-            throw new ModuleCallException(-Errno.InputOutput, $"module '{Name}' ended while it was called: {error.Message}");
+            throw new ModuleCallException(-Errno.InputOutput, $"module '{Name}' exited during the call: {error.Message}");
         }
         finally
         {
@@ -238,7 +238,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         ModuleState.Starting when IsAttaching =>
             $"module '{Name}' is waiting for a runner to be started by hand; to start it normally, run 'ceph module detach {Name}'",
         ModuleState.Starting or ModuleState.Discovered => $"module '{Name}' is starting; try again in a moment{Because(reason)}",
-        ModuleState.Warm => $"module '{Name}' waits for this manager to become active",
+        ModuleState.Warm => $"module '{Name}' is waiting for this manager to become active",
         ModuleState.Backoff => $"module '{Name}' is being restarted; try again in a moment{Because(reason)}",
         ModuleState.Failed => $"module '{Name}' has failed{Because(reason)}",
         _ => $"module '{Name}' is not running{Because(reason)}",
@@ -425,7 +425,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         [LoggerMessage(
             EventId = 4003,
             Level = LogLevel.Error,
-            Message = "Module {Module}: the manager failed at a change of its state, and goes on")]
+            Message = "Module {Module}: internal error during a state change")]
         internal static partial void StepFailed(ILogger logger, Exception error, string module);
     }
 }

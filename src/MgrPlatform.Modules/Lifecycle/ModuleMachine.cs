@@ -150,7 +150,7 @@ public sealed class ModuleMachine(RestartBudget budget)
         }
         else
         {
-            Become(ModuleState.Starting, "waits for its former run to end");
+            Become(ModuleState.Starting, "waiting for its previous run to exit");
         }
     }
 
@@ -437,12 +437,12 @@ public sealed class ModuleMachine(RestartBudget budget)
 
     private void End(ModuleState state, ICollection<ModuleEffect> effects)
     {
-        var reason = _stopping ? "the manager is stopping" : _wanted ? "the manager takes over" : "the module is disabled";
+        var reason = _stopping ? "the manager is stopping" : _wanted ? "the manager is becoming active" : "the module is disabled";
         _isHeld = ServesStandby = _attachNext = false;
         if (_candidate is { } candidate)
         {
             _candidate = null;
-            effects.Add(new ModuleEffect.Kill(candidate, "it is no longer wanted"));
+            effects.Add(new ModuleEffect.Kill(candidate, "it is no longer needed"));
             _reloadAgain = true; // Somebody may wait for it.
         }
 
@@ -457,7 +457,7 @@ public sealed class ModuleMachine(RestartBudget budget)
         if (_current is { } current)
         {
             // Two would be draining: the older goes its way, this one need not be asked.
-            effects.Add(_leaving.Count == 0 ? new ModuleEffect.Retire(current) : new ModuleEffect.Kill(current, "it is no longer wanted"));
+            effects.Add(_leaving.Count == 0 ? new ModuleEffect.Retire(current) : new ModuleEffect.Kill(current, "it is no longer needed"));
             _leaving.Add(current);
             _current = null;
         }

@@ -153,7 +153,7 @@ internal sealed class ModuleRun
         {
             Interlocked.Decrement(ref _waiting);
             return CommandResult.Failure(
-                Errno.TryAgain, $"module '{_plugin.Name}' has {_plugin.Limits.QueueLength} commands waiting already; try again later");
+                Errno.TryAgain, $"module '{_plugin.Name}' has {_plugin.Limits.QueueLength} commands queued; try again later");
         }
 
         var arrived = _time.GetTimestamp();
@@ -165,8 +165,8 @@ internal sealed class ModuleRun
             {
                 return CommandResult.Failure(
                     Errno.TryAgain,
-                    $"module '{_plugin.Name}' is busy with '{overdue.Prefix}' "
-                        + $"since {_time.GetElapsedTime(overdue.Started).TotalSeconds:0} s, past its deadline; try again later");
+                    $"module '{_plugin.Name}' has been running '{overdue.Prefix}' "
+                        + $"for {_time.GetElapsedTime(overdue.Started).TotalSeconds:0} s, past its deadline; try again later");
             }
 
             await _permits.WaitAsync(either.Token);
@@ -174,8 +174,8 @@ internal sealed class ModuleRun
         catch (OperationCanceledException)
         {
             return cancellationToken.IsCancellationRequested
-                ? CommandResult.Failure(Errno.Canceled, "the caller went away")
-                : TimedOut(request.Prefix, limit, "it was still waiting for its turn");
+                ? CommandResult.Failure(Errno.Canceled, "the client cancelled the command")
+                : TimedOut(request.Prefix, limit, "the command was still queued");
         }
         finally
         {
@@ -211,7 +211,7 @@ internal sealed class ModuleRun
             var elapsed = _time.GetElapsedTime(stuck.Started);
             if (elapsed > deadline + TimeSpan.FromSeconds(Math.Max(options.StuckGrace.TotalSeconds, Math.Min(deadline.TotalSeconds, 60))))
             {
-                return $"command '{stuck.Prefix}' did not end {elapsed.TotalSeconds:0} s after it began "
+                return $"command '{stuck.Prefix}' was still running after {elapsed.TotalSeconds:0} s "
                     + $"(deadline {deadline.TotalSeconds:0.#} s)";
             }
 
@@ -242,11 +242,11 @@ internal sealed class ModuleRun
         var silence = _time.GetElapsedTime(sent);
         if (silence > patience / 2 && !_stacksDumped)
         {
-            DumpStacks($"no answer to a ping for {silence.TotalSeconds:0} s");
+            DumpStacks($"no response to a ping for {silence.TotalSeconds:0} s");
         }
 
         return silence > patience
-            ? $"it does not answer for {silence.TotalSeconds:0} s (an endless loop, or a call that blocks)"
+            ? $"it has not responded for {silence.TotalSeconds:0} s (possibly an infinite loop or a blocking call)"
             : null;
     }
 
@@ -276,7 +276,7 @@ internal sealed class ModuleRun
             _underWay.TryRemove(id, out _);
             _permits.Release();
             return CommandResult.Failure(
-                Errno.TryAgain, $"module '{_plugin.Name}' has just ended and is being restarted; try again in a moment");
+                Errno.TryAgain, $"module '{_plugin.Name}' has exited and is being restarted; try again in a moment");
         }
 
         // The permit comes back with the module's answer, however late: until then its place is taken.
@@ -301,12 +301,12 @@ internal sealed class ModuleRun
             DumpStacks($"command '{request.Prefix}' passed its deadline");
             return TimedOut(
                 request.Prefix, Limits.CommandDeadline,
-                $"the module is still busy with it. The option mgr/{_plugin.Name}/command_deadline_s gives it more time");
+                $"the command is still running. To allow more time, set the option mgr/{_plugin.Name}/command_deadline_s");
         }
         catch (OperationCanceledException)
         {
             call.Cancel();
-            return CommandResult.Failure(Errno.Canceled, "the caller went away");
+            return CommandResult.Failure(Errno.Canceled, "the client cancelled the command");
         }
         catch (ModuleCallException error)
         {
@@ -318,12 +318,12 @@ internal sealed class ModuleRun
         {
             var reason = await _runner.Ended.WaitAsync(TimeSpan.FromSeconds(3), _time, CancellationToken.None)
                 .ContinueWith(
-                    ended => ended.IsCompletedSuccessfully ? ModuleText.OneLine(ended.Result) : "it ended",
+                    ended => ended.IsCompletedSuccessfully ? ModuleText.OneLine(ended.Result) : "it exited",
                     CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
             _account.CountFailure($"'{request.Prefix}': {reason}", _time.GetUtcNow());
             return CommandResult.Failure(
                 Errno.InputOutput,
-                $"module '{_plugin.Name}' ended while it answered '{request.Prefix}': {reason}; it may have been carried out in part");
+                $"module '{_plugin.Name}' exited while running '{request.Prefix}': {reason}; the command may have been partly applied");
         }
     }
 
@@ -343,7 +343,7 @@ internal sealed class ModuleRun
 
     private CommandResult TimedOut(string prefix, TimeSpan limit, string detail)
     {
-        var text = $"'{prefix}' got no answer from module '{_plugin.Name}' within {limit.TotalSeconds:0.#} s; {detail}";
+        var text = $"module '{_plugin.Name}' did not respond to '{prefix}' within {limit.TotalSeconds:0.#} s; {detail}";
         _account.CountTimeout(text, _time.GetUtcNow());
         _log.Write(LogLevel.Error, "host", text);
         return CommandResult.Failure(Errno.TimedOut, text);
@@ -352,7 +352,7 @@ internal sealed class ModuleRun
     private void DumpStacks(string why)
     {
         _stacksDumped = true;
-        _log.Write(LogLevel.Warning, "host", $"{why}: the stacks follow where the language can show them");
+        _log.Write(LogLevel.Warning, "host", $"{why}: stack traces follow if the runtime can print them");
         _runner.DumpStacks();
     }
 
@@ -396,7 +396,7 @@ internal sealed class ModuleRun
             return new CommandResult(code, _plugin.IsCephPlugin ? CephOutput.Normalize(output) : output, message);
         }
 
-        var text = $"module '{_plugin.Name}' answered '{prefix}' with something that is no command result";
+        var text = $"module '{_plugin.Name}' returned an invalid result for '{prefix}'";
         _account.CountFailure(text, _time.GetUtcNow());
         return CommandResult.Failure(Errno.Invalid, text);
     }

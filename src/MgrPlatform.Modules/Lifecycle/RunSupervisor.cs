@@ -71,7 +71,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
 
         if (_runs.TryGetValue(kill.Run, out var run))
         {
-            agent.Log.Write(LogLevel.Warning, "host", $"ending run {kill.Run}: {kill.Reason}");
+            agent.Log.Write(LogLevel.Warning, "host", $"killing run {kill.Run}: {kill.Reason}");
             run.Runner.Kill(kill.Reason);
         }
     }
@@ -83,7 +83,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
     {
         if (agent.Plugin is not { } plugin)
         {
-            return "its folder is gone";
+            return "its folder no longer exists";
         }
 
         await context.DescribeGate.WaitAsync(cancellationToken);
@@ -117,7 +117,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
         }
         catch (Exception error) when (error is RunnerStartException or IOException or UnauthorizedAccessException)
         {
-            agent.Log.Write(LogLevel.Debug, "host", $"it is not enabled, and would not load: {error.Message}");
+            agent.Log.Write(LogLevel.Debug, "host", $"the module is disabled, and would fail to load if enabled: {error.Message}");
             if (error is RunnerStartException { IsPermanent: true })
             {
                 declarations = declarations with { CanRun = false, Reason = error.Message };
@@ -232,7 +232,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
                 agent.Post(new ModuleInput.RunReady(number));
                 if (cancel.IsCancellationRequested)
                 {
-                    runner.Kill("it is no longer wanted"); // Said between the last look and the entry among the runs.
+                    runner.Kill("it is no longer needed"); // Said between the last look and the entry among the runs.
                 }
             }
             finally
@@ -309,7 +309,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             runner.DumpStacks();
-            throw new RunnerStartException($"it did not answer initialize within {start.Plugin.Limits.StartTimeout.TotalSeconds:0} s");
+            throw new RunnerStartException($"it did not finish loading within {start.Plugin.Limits.StartTimeout.TotalSeconds:0} s");
         }
         catch (ModuleCallException error)
         {
@@ -326,12 +326,12 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
         }
         catch (FormatException error)
         {
-            throw new RunnerStartException($"what it declares is wrong: {error.Message}", isPermanent: true);
+            throw new RunnerStartException($"its declarations are invalid: {error.Message}", isPermanent: true);
         }
         catch (RpcException)
         {
             var reason = await runner.Ended;
-            throw new RunnerStartException($"it ended while it was loading: {reason}");
+            throw new RunnerStartException($"it exited while loading: {reason}");
         }
     }
 
@@ -356,7 +356,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
         await run.DrainAsync(context.Options.DrainPatience);
         var patience = run.Plugin.Limits.ShutdownTimeout;
         using var deadline = new CancellationTokenSource(patience, context.Time);
-        var reason = "it was retired";
+        var reason = "it was shut down";
         try
         {
             await run.Runner.Begin("shutdown", writer => writer.WriteNumber("deadline_ms", (long)patience.TotalMilliseconds))
@@ -366,7 +366,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
         catch (OperationCanceledException)
         {
             reason = $"it did not shut down within {patience.TotalSeconds:0.#} s";
-            agent.Log.Write(LogLevel.Warning, "host", $"run {run.Number} is killed: {reason}");
+            agent.Log.Write(LogLevel.Warning, "host", $"killing run {run.Number}: {reason}");
         }
         catch (ModuleCallException error)
         {
@@ -393,8 +393,8 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
             // Even if the cleanup failed: the machine starts no successor until it has this input.
             _runs.TryRemove(run.Number, out _);
             context.Told.Forget(agent.Name, run.Number);
-            agent.Log.Write(LogLevel.Information, "host", $"run {run.Number} ended{ModuleAgent.Because(reason)}");
-            agent.Post(new ModuleInput.RunEnded(run.Number, reason.Length > 0 ? reason : "it ended", run.Runner.IsBlameless));
+            agent.Log.Write(LogLevel.Information, "host", $"run {run.Number} exited{ModuleAgent.Because(reason)}");
+            agent.Post(new ModuleInput.RunEnded(run.Number, reason.Length > 0 ? reason : "it exited", run.Runner.IsBlameless));
         }
     }
 

@@ -62,7 +62,7 @@ public sealed class ModuleLog(string module, ILogger logger, TimeProvider time)
             if (_dropped != _announced)
             {
                 loss = new ModuleLogLine(
-                    line.Time, LogLevel.Warning, "host", $"{_dropped - _announced} lines dropped: the module writes too much");
+                    line.Time, LogLevel.Warning, "host", $"{_dropped - _announced} lines dropped: log rate limit exceeded");
                 _announced = _dropped;
                 Keep(loss);
             }

@@ -51,7 +51,7 @@ public sealed class OptionTable
         var value = text.Length <= LongestText ? OptionText.Read(option.Type, text) : null;
         if (value is null || !IsWithin(option, value))
         {
-            error = $"option '{name}' of module {_module} cannot be '{Shorten(text)}'; allowed is {Allowed(option)}";
+            error = $"option '{name}' of module {_module} cannot be '{Shorten(text)}'; expected {Allowed(option)}";
             return null;
         }
 
@@ -75,7 +75,7 @@ public sealed class OptionTable
             if (option.Default is { } given && Text(given).Length > 0
                 && (OptionText.Read(option.Type, Text(given)) is not { } value || !IsWithin(option, value)))
             {
-                yield return $"option '{option.Name}' has the default '{Shorten(Text(given))}', but allowed is {Allowed(option)}";
+                yield return $"option '{option.Name}' has the default '{Shorten(Text(given))}'; expected {Allowed(option)}";
             }
 
             if (OptionTypes.IsNumber(option.Type) && option.Min is { } min && option.Max is { } max
@@ -111,7 +111,7 @@ public sealed class OptionTable
     {
         if (!option.EnumAllowed.IsEmpty)
         {
-            return "one of " + string.Join(", ", option.EnumAllowed.Select(static word => word.Length == 0 ? "'' (nothing)" : word));
+            return "one of " + string.Join(", ", option.EnumAllowed.Select(static word => word.Length == 0 ? "'' (empty)" : word));
         }
 
         var text = OptionText.Describe(option.Type);

@@ -18,7 +18,7 @@ internal static class CallParameters
     public static string Text(JsonElement parameters, string name) =>
         parameters.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.String
             ? value.GetString()!
-            : throw new ModuleCallException(-Errno.Invalid, $"'{name}' must be a text");
+            : throw new ModuleCallException(-Errno.Invalid, $"'{name}' must be a string");
 
     public static string? OptionalText(JsonElement parameters, string name) =>
         !parameters.TryGetProperty(name, out var value) || value.ValueKind == JsonValueKind.Null ? null : Text(parameters, name);

@@ -149,7 +149,7 @@ internal sealed partial class HostContext
     }
 
     private static string TakenByCluster(string prefix) =>
-        $"'{prefix}' is a command of the cluster itself and is not announced for this module; choose other words";
+        $"'{prefix}' is a built-in cluster command, so a module cannot provide it; choose another name";
 
     private bool IsHidden(CommandEntry entry) => entry.Owner != CommandTable.HostOwner
         && (_monitors.Contains(entry.Prefix) || CommandCatalog.Manager.Table.Find(entry.Prefix) is not null);

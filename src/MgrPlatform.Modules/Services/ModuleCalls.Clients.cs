@@ -13,7 +13,7 @@ internal sealed partial class ModuleCalls
     {
         RequireRados();
         var login = context.Options.Rados ?? throw new ModuleCallException(
-            -Errno.NotSupported, "there is no cluster that librados could reach");
+            -Errno.NotSupported, "librados is not available, because this host has no cluster");
         return writer =>
         {
             writer.WriteString("name", login.Name);
@@ -48,20 +48,20 @@ internal sealed partial class ModuleCalls
         var name = OptionalText(parameters, "name") ?? agent.Name;
         if (name.Length is 0 or > LongestName)
         {
-            throw new ModuleCallException(-Errno.Invalid, $"the name of a client has 1 to {LongestName} characters");
+            throw new ModuleCallException(-Errno.Invalid, $"a client name must have 1 to {LongestName} characters");
         }
 
         var addresses = Text(parameters, "addresses");
         return addresses.Length <= LongestMessage && AddressText.CheckVector(addresses) is not { Length: > 0 } error
             ? new ModuleClient(Line(name), addresses)
-            : throw new ModuleCallException(-Errno.Invalid, $"'{Cut(addresses)}' are no addresses of a client; write 10.0.0.1:0/123");
+            : throw new ModuleCallException(-Errno.Invalid, $"'{Cut(addresses)}' is not a client address such as 10.0.0.1:0/123");
     }
 
     private void RequireRados()
     {
         if (!Capabilities.Rados)
         {
-            throw _guard.Deny("be a client of the cluster itself", "\"rados\": true");
+            throw _guard.Deny("connect to the cluster with librados", "\"rados\": true");
         }
     }
 }

@@ -44,8 +44,8 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
         {
             throw new ModuleCallException(
                 -Errno.TryAgain,
-                "this manager stands by, or does not want the module: "
-                    + $"until 'start' it may look and change nothing, so not '{method}'");
+                $"'{method}' is not allowed on a standby manager "
+                    + "or before the module is enabled");
         }
 
         return method switch
@@ -80,7 +80,7 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
             "get_rados" => GetRados(),
             "register_client" => RegisterClient(parameters),
             "unregister_client" => UnregisterClient(parameters),
-            _ => throw new ModuleCallException(-Errno.NotImplemented, $"the host does not know {method}"),
+            _ => throw new ModuleCallException(-Errno.NotImplemented, $"unknown method '{method}'"),
         };
     }
 
@@ -185,7 +185,7 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
         var key = Text(parameters, "key");
         if (key.Length is 0 or > 512)
         {
-            throw new ModuleCallException(-Errno.Invalid, "a key has 1 to 512 characters");
+            throw new ModuleCallException(-Errno.Invalid, "a key must have 1 to 512 characters");
         }
 
         // What is kept for one manager (set_localized_store) has its name before the key, and a manifest cannot know that.
@@ -199,7 +199,7 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
         var value = OptionalText(parameters, "value");
         if (value?.Length > context.Options.Connection.MessageBytes / 4)
         {
-            throw new ModuleCallException(-Errno.TooLong, "the value is too long");
+            throw new ModuleCallException(-Errno.TooLong, $"the value of '{key}' is too long");
         }
 
         await Backend.SetStoreAsync($"mgr/{agent.Name}/{key}", value, cancellationToken);
@@ -281,7 +281,7 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
             cancellationToken);
         if (answer.ValueKind != JsonValueKind.Object)
         {
-            throw new ModuleCallException(-Errno.InputOutput, $"module '{module}' answered {method} with something that is no object");
+            throw new ModuleCallException(-Errno.InputOutput, $"module '{module}' returned an invalid response to {method}");
         }
 
         return writer =>
@@ -298,13 +298,14 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
         var uri = OptionalText(parameters, "uri");
         if (uri?.Length > LongestMessage)
         {
-            throw new ModuleCallException(-Errno.TooLong, $"a uri has at most {LongestMessage} characters");
+            throw new ModuleCallException(-Errno.TooLong, $"a URI may have at most {LongestMessage} characters");
         }
 
         var name = OptionalText(parameters, "name") ?? agent.Name;
         if (name != agent.Name && (!ManifestReader.NamePattern().IsMatch(name) || context.FindModule(name) is not null))
         {
-            throw new ModuleCallException(-Errno.Invalid, "a service is named in small letters, digits and _, and not as another module");
+            throw new ModuleCallException(
+                -Errno.Invalid, "a service name must be lowercase letters, digits and _, and not another module's name");
         }
 
         context.Told.SetUri(agent.Name, run, name, uri is null ? null : Line(uri));
@@ -314,7 +315,7 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
     private Action<Utf8JsonWriter> IsAuthorized(JsonElement parameters)
     {
         var request = context.Sessions.Find(Number(parameters, "session"))
-            ?? throw new ModuleCallException(-Errno.NotFound, "that command is over; ask while it is being answered");
+            ?? throw new ModuleCallException(-Errno.NotFound, "that command has finished; check authorization while it is running");
         var arguments = parameters.TryGetProperty("args", out var given) && given.ValueKind == JsonValueKind.Object
             ? given.EnumerateObject().ToDictionary(argument => argument.Name, argument => argument.Value.ToString(), StringComparer.Ordinal)
             : [];
@@ -360,7 +361,7 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
         agent.Fault(
             run,
             agent.Plugin is { IsCephPlugin: true } && message.Split(": ", 2) is [var type, { Length: > 0 } words]
-                ? $"{words} ({type} in its serve)"
-                : $"its serve failed: {message}");
+                ? $"{words} ({type} in serve)"
+                : $"serve failed: {message}");
     }
 }

@@ -36,7 +36,7 @@ internal static partial class PerfQueryReader
         {
             "osd" => (OsdKeys, OsdCounters),
             "mds" => (MdsKeys, MdsCounters),
-            _ => throw Wrong("queries are for 'osd' or 'mds'"),
+            _ => throw Wrong("the service of a query must be 'osd' or 'mds'"),
         };
         RequireMembers(query, "key_descriptor", "performance_counter_descriptors", "limit");
         ImmutableArray<(byte, string)> keys = [.. Entries(query, "key_descriptor", 1).Select(key => Key(key, keyNames))];

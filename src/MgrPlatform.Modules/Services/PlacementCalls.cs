@@ -93,7 +93,7 @@ internal sealed class PlacementCalls(HostContext context, CapabilityGuard guard)
     {
         guard.RequireDocument("osd_map");
         return Backend.Placement ?? throw new ModuleCallException(
-            -Errno.NotSupported, "there is no OSD map to reckon with");
+            -Errno.NotSupported, "no OSD map is available");
     }
 
     private async Task<T> ReckonAsync<T>(Func<T> reckon, CancellationToken cancellationToken)
@@ -139,7 +139,7 @@ internal sealed class PlacementCalls(HostContext context, CapabilityGuard guard)
             if (!int.TryParse(member.Name, NumberStyles.None, CultureInfo.InvariantCulture, out var osd)
                 || member.Value.ValueKind != JsonValueKind.Number)
             {
-                throw new ModuleCallException(-Errno.Invalid, $"'{name}' must have weights by the numbers of OSDs");
+                throw new ModuleCallException(-Errno.Invalid, $"'{name}' must map OSD ids to weights");
             }
 
             weights[osd] = member.Value.GetDouble();
@@ -156,7 +156,7 @@ internal sealed class PlacementCalls(HostContext context, CapabilityGuard guard)
         }
         catch (Exception error) when (error is InvalidOperationException or FormatException or IndexOutOfRangeException)
         {
-            throw new ModuleCallException(-Errno.Invalid, "'upmap_items' must have pairs of OSDs by placement group");
+            throw new ModuleCallException(-Errno.Invalid, "'upmap_items' must map each PG to pairs of OSD ids");
         }
     }
 

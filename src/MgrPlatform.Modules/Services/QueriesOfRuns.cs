@@ -14,7 +14,7 @@ internal sealed class QueriesOfRuns(IModuleBackend backend)
     private readonly Dictionary<long, (string Module, int Run)> _owners = [];
 
     private IPerfQueries Queries =>
-        backend.PerfQueries ?? throw new ModuleCallException(-Errno.NotSupported, "there are no daemons that could answer a query");
+        backend.PerfQueries ?? throw new ModuleCallException(-Errno.NotSupported, "performance queries need a cluster");
 
     public long Add(string module, int run, PerfQuery query)
     {

@@ -26,7 +26,7 @@ internal sealed class ReportCalls(HostContext context, CapabilityGuard guard, Pl
         {
             if (check.Name.Length is 0 or > LongestName)
             {
-                throw new ModuleCallException(-Errno.Invalid, $"the code of a health check has 1 to {LongestName} characters");
+                throw new ModuleCallException(-Errno.Invalid, $"a health check code must have 1 to {LongestName} characters");
             }
 
             var body = check.Value;
@@ -101,7 +101,7 @@ internal sealed class ReportCalls(HostContext context, CapabilityGuard guard, Pl
         var channel = OptionalText(parameters, "channel") ?? "cluster";
         if (channel.Length is 0 or > LongestName)
         {
-            throw new ModuleCallException(-Errno.Invalid, $"a channel has 1 to {LongestName} characters");
+            throw new ModuleCallException(-Errno.Invalid, $"a channel name must have 1 to {LongestName} characters");
         }
 
         // The name keeps a line from passing as another sender's. A module without a manifest has the manager's key and could send

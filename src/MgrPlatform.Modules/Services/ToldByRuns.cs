@@ -41,7 +41,8 @@ internal sealed class ToldByRuns(IModuleBackend backend)
                 : _uris.Values.Count(other => other.Module == module) >= MostServices;
             if (isRefused && name != module)
             {
-                throw new ModuleCallException(-Errno.Exists, $"'{name}' is another module's service, or one more than {MostServices}");
+                throw new ModuleCallException(
+                    -Errno.Exists, $"'{name}' belongs to another module, or this module has {MostServices} services already");
             }
 
             _uris[name] = (module, run);

@@ -66,10 +66,10 @@ public sealed class CheckVerbTests
 
         Assert.Equal(1, run.ExitCode);
         Assert.Contains("is 'CephFoo'", run.Error, StringComparison.Ordinal);
-        Assert.Contains("'osd tree' is a command of the cluster itself", run.Error, StringComparison.Ordinal);
+        Assert.Contains("'osd tree' is a built-in cluster command", run.Error, StringComparison.Ordinal);
         Assert.Contains("'module ls' is already provided by the manager itself", run.Error, StringComparison.Ordinal);
         Assert.Contains("option 'size' has the default 'abc'", run.Error, StringComparison.Ordinal);
-        Assert.Contains("there is no notify type 'osdmap'", run.Error, StringComparison.Ordinal);
+        Assert.Contains("unknown notify type 'osdmap'", run.Error, StringComparison.Ordinal);
         Assert.DoesNotContain("CephFoo", run.Output, StringComparison.Ordinal);
         Assert.Contains("command  good", run.Output, StringComparison.Ordinal);
     }
@@ -86,7 +86,7 @@ public sealed class CheckVerbTests
 
         Assert.Equal(1, run.ExitCode);
         Assert.Contains(
-            "its serve failed: AttributeError: 'Module' object has no attribute 'nonsense'", run.Error, StringComparison.Ordinal);
+            "serve failed: AttributeError: 'Module' object has no attribute 'nonsense'", run.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -100,7 +100,7 @@ public sealed class CheckVerbTests
         var run = await CheckAsync();
 
         Assert.Equal(1, run.ExitCode);
-        Assert.Contains("colour: no such field; known are name", run.Error, StringComparison.Ordinal);
+        Assert.Contains("colour: unknown field; valid fields are name", run.Error, StringComparison.Ordinal);
         Assert.Contains("language: 'perl' is not one of python, javascript, dotnet", run.Error, StringComparison.Ordinal);
         Assert.Equal(2, run.Error.TrimEnd().Split('\n').Length);
     }

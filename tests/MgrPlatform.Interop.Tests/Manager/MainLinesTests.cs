@@ -167,7 +167,8 @@ public sealed class MainLinesTests
 
     /// <summary>Ours names the modules that this test has kept from it, and no others.</summary>
     private static Dictionary<string, string> WithoutLeftOut(Dictionary<string, string> seen) => Without(seen, static checks =>
-        (string?)checks["MGR_CEPH_MODULES_MISSING"]?["summary"]!["message"] == "mgr.y serves without Ceph's modules rbd_support, volumes"
+        (string?)checks["MGR_CEPH_MODULES_MISSING"]?["summary"]!["message"]
+            == "mgr.y is running without Ceph's modules rbd_support, volumes"
         && checks.Remove("MGR_CEPH_MODULES_MISSING"));
 
     private static Dictionary<string, string> Without(Dictionary<string, string> seen, Func<JsonObject, bool> remove)

@@ -54,7 +54,7 @@ public sealed class UnequalManagersTests
         Assert.Equal(Path.Combine(cluster.Folder, "ours.x", "keyring"), (await cluster.AskAsync("osd", "slow", "keyring")).Trim());
         Assert.StartsWith("HEALTH_", await cluster.AskAsync("health"), StringComparison.Ordinal);
         Assert.Contains(
-            "'health' is a command of the cluster itself", await cluster.AskAsync("module", "ls"), StringComparison.Ordinal);
+            "'health' is a built-in cluster command", await cluster.AskAsync("module", "ls"), StringComparison.Ordinal);
 
         await cluster.StartOwnManagerAsync("y", Directory.CreateDirectory(Path.Combine(cluster.Folder, "without")).FullName);
         await cluster.UntilManagerAsync(static map => map.GetProperty("standbys").GetArrayLength() == 1, "y stands by");
@@ -67,12 +67,12 @@ public sealed class UnequalManagersTests
                 "Module 'slowosds' is enabled, but the active manager mgr.y does not have it", StringComparison.Ordinal),
             "health names the module and where it is missing", "health", "detail");
         Assert.Matches(
-            "MGR_CEPH_MODULES_MISSING: mgr.y serves without Ceph's modules balancer, crash.*\n.*apt install ceph-mgr-modules-core",
+            "MGR_CEPH_MODULES_MISSING: mgr.y is running without Ceph's modules balancer, crash.*\n.*apt install ceph-mgr-modules-core",
             await cluster.AskAsync("health", "detail"));
         var answer = await cluster.CephAsync(["osd", "slow", "ls"]);
         Assert.Equal(95, answer.ExitCode);
         Assert.Contains(
-            "no module on mgr.y has the command 'osd slow ls'. Enabled, but not there: slowosds.",
+            "no module on mgr.y has the command 'osd slow ls'. Enabled but missing: slowosds.",
             answer.Everything,
             StringComparison.Ordinal);
     }

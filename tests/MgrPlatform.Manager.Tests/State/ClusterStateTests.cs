@@ -2,8 +2,11 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Client.Monitors;
+using MgrPlatform.Manager.Daemons;
+using MgrPlatform.Manager.Pg.Documents;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Fs;
@@ -62,6 +65,14 @@ public sealed class ClusterStateTests
     [InlineData("modified_config_options", "{\"options\":[]}")]
     public void Small_documents_are_as_ceph_mgr_gives_them(string name, string expected) =>
         Assert.Equal(expected, System.Text.Encoding.UTF8.GetString(_state.FindDocument(name)!.Json.Span));
+
+    [Fact]
+    public void Module_check_accepts_the_name_of_every_document()
+    {
+        string[] names = [.. _state.Documents.Names, .. PgDocuments.Names, DaemonStateIndex.HealthMetricsName];
+
+        Assert.Empty(names.Except(DocumentNames.Documents));
+    }
 
     [Fact]
     public void A_name_that_there_is_not_is_nothing() => Assert.Null(_state.FindDocument("mon_metadata"));

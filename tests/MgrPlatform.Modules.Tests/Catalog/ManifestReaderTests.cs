@@ -57,19 +57,19 @@ public sealed class ManifestReaderTests
     }
 
     [Theory]
-    [InlineData("\"name\": \"Hello\"", "name: 'Hello' must be small letters, digits and _, and begin with a letter")]
-    [InlineData("\"name\": 5", "name: must be a text of 1 to 1000 characters")]
+    [InlineData("\"name\": \"Hello\"", "name: 'Hello' must consist of lowercase letters, digits and _, and begin with a letter")]
+    [InlineData("\"name\": 5", "name: must be a string of 1 to 1000 characters")]
     [InlineData("\"language\": \"perl\"", "language: 'perl' is not one of python, javascript, dotnet")]
-    [InlineData("\"version\": \"\"", "version: must be a text of 1 to 64 characters")]
-    [InlineData("\"description\": []", "description: must be a text of 0 to 1000 characters")]
+    [InlineData("\"version\": \"\"", "version: must be a string of 1 to 64 characters")]
+    [InlineData("\"description\": []", "description: must be a string of 0 to 1000 characters")]
     [InlineData("\"entry\": \"/etc/passwd\"", "entry: '/etc/passwd' must be a file inside the plugin's folder")]
     [InlineData("\"entry\": \"a/../../b\"", "entry: 'a/../../b' must be a file inside the plugin's folder")]
     [InlineData("\"interpreter\": \"python3\"", "interpreter: 'python3' must be an absolute path")]
-    [InlineData("\"isolation\": \"host\"", "isolation: 'host' is not for Python, which could stop the manager; take 'shared'")]
-    [InlineData("\"engine\": \"jint\"", "engine: is for language 'javascript' only; leave it out")]
+    [InlineData("\"isolation\": \"host\"", "isolation: 'host' is not supported for Python, which could stall the manager; use 'shared'")]
+    [InlineData("\"engine\": \"jint\"", "engine: applies only to language 'javascript'; remove this field")]
     [InlineData(
         "\"isolation\": \"shared\", \"interpreter\": \"/p\"",
-        "interpreter: is for a module with a process of its own, and not for Jint; leave it out")]
+        "interpreter: cannot be used with Jint or in a shared process; remove this field")]
     [InlineData("\"isolation\": \"none\"", "isolation: 'none' is not one of child, shared, host")]
     [InlineData("\"standby\": \"hot\"", "standby: 'hot' is not one of cold, warm, serve")]
     [InlineData("\"capabilities\": []", "capabilities: must be an object")]
@@ -80,7 +80,7 @@ public sealed class ManifestReaderTests
     [InlineData("\"capabilities\": {\"health\": 1}", "capabilities.health: must be true or false")]
     [InlineData(
         "\"capabilities\": {\"documets\": []}",
-        "capabilities.documets: no such field; known are documents, commands, store, remote, options, "
+        "capabilities.documets: unknown field; valid fields are documents, commands, store, remote, options, "
         + "health, progress, cluster_log, rados")]
     [InlineData("\"limits\": 5", "limits: must be an object")]
     [InlineData("\"limits\": {\"memory_mib\": 8}", "limits.memory_mib: must be a whole number from 16 to 1048576")]
@@ -93,7 +93,7 @@ public sealed class ManifestReaderTests
         "\"limits\": {\"shutdown_timeout_s\": true}", "limits.shutdown_timeout_s: must be a number of seconds above 0 and at most 3600")]
     [InlineData(
         "\"lenguage\": \"x\"",
-        "lenguage: no such field; known are name, version, description, language, command, entry, "
+        "lenguage: unknown field; valid fields are name, version, description, language, command, entry, "
         + "interpreter, isolation, engine, standby, capabilities, limits")]
     public void Each_error_names_its_field(string field, string problem)
     {
@@ -121,8 +121,8 @@ public sealed class ManifestReaderTests
     [Theory]
     [InlineData("{\n  \"name\": oops\n}", "plugin.json is not JSON: line 2, column 11")]
     [InlineData("", "plugin.json is not JSON: line 1, column 1")]
-    [InlineData("[]", "plugin.json must hold an object")]
-    [InlineData("""{"name": "\ud800"}""", "plugin.json holds a text that is not Unicode; save it as UTF-8")]
+    [InlineData("[]", "plugin.json must contain a JSON object")]
+    [InlineData("""{"name": "\ud800"}""", "plugin.json contains a string that is not valid Unicode; save it as UTF-8")]
     public void What_is_no_manifest_is_named(string text, string problem) => Assert.Equal([problem], Read(text).Problems);
 
     [Fact]
@@ -144,7 +144,7 @@ public sealed class ManifestReaderTests
             var unknown = section.Length == 0
                 ? """{"name":"a","language":"python","?":1}"""
                 : $$$"""{"name":"a","language":"python","{{{section}}}":{"?":1}}""";
-            var known = Read(unknown).Problems.Single().Split("known are ")[1].Split(", ");
+            var known = Read(unknown).Problems.Single().Split("valid fields are ")[1].Split(", ");
 
             Assert.Equal(properties.Select(property => property.Key).Where(name => name[0] != '$').Order(), known.Order());
         }

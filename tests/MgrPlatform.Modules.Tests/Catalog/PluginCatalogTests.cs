@@ -76,7 +76,7 @@ public sealed class PluginCatalogTests : IDisposable
     }
 
     [Theory]
-    [InlineData("mkfifo", "plugin.json", "plugin.json is no file")]
+    [InlineData("mkfifo", "plugin.json", "plugin.json is not a regular file")]
     [InlineData("truncate -s 100G", "plugin.json", "plugin.json is longer than 262144 bytes")]
     [InlineData("mkfifo", "__init__.py", null)]
     [InlineData("truncate -s 100G", "__init__.py", null)]

@@ -44,15 +44,15 @@ public sealed class ExecutablePluginTests
 
     [Theory]
     [InlineData("""["./hello"]""", "build it first")]
-    [InlineData("""["./plugin.json"]""", "'chmod +x' it")]
-    [InlineData("""["plugin.json"]""", "the plugin's own is \"./plugin.json\"")]
+    [InlineData("""["./plugin.json"]""", "run 'chmod +x' on it")]
+    [InlineData("""["plugin.json"]""", "in the plugin's folder, write \"./plugin.json\"")]
     [InlineData("""["no-such-interpreter", "x"]""", "no-such-interpreter is not installed")]
     [InlineData("""["../other/hello"]""", "must be inside the plugin's folder")]
     [InlineData("\"./hello\"", "must be a list")]
     [InlineData("[]", "must be a list")]
-    [InlineData("""["./hello"], "language": "go" """, "leave one out")]
+    [InlineData("""["./hello"], "language": "go" """, "remove one of the two fields")]
     [InlineData("""["cat", "-", "/dev/null/x"]""", "/dev/null/x")]
-    [InlineData("""["tail", "-f", "/dev/null"], "limits": {"start_timeout_s": 1}""", "did not say hello within 1 s")]
+    [InlineData("""["tail", "-f", "/dev/null"], "limits": {"start_timeout_s": 1}""", "did not connect to the manager within 1 s")]
     public async Task A_command_that_gives_no_module_is_told_with_the_reason(string command, string reason)
     {
         await using var test = await StartAsync($$"""{"name": "hello", "command": {{command}} }""");

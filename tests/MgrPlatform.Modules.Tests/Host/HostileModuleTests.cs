@@ -26,7 +26,7 @@ public sealed class HostileModuleTests
     {
         var result = await test.CallAsync($"evil {language} crash");
         Assert.False(result.IsSuccess);
-        Assert.Contains("ended while it answered", result.Status, StringComparison.Ordinal);
+        Assert.Contains("exited while running", result.Status, StringComparison.Ordinal);
         await NamedAsync(test, "MGR_MODULE_RESTARTED", evil, "signal");
     });
 
@@ -35,7 +35,7 @@ public sealed class HostileModuleTests
     public Task An_exit_in_a_command(string language) => AttackAsync(language, "exit", async (test, evil) =>
     {
         Assert.False((await test.CallAsync($"evil {language} exit")).IsSuccess);
-        await NamedAsync(test, "MGR_MODULE_RESTARTED", evil, language == "net" ? "signal 9" : "exited with 3");
+        await NamedAsync(test, "MGR_MODULE_RESTARTED", evil, language == "net" ? "signal 9" : "exited with code 3");
         await test.UntilRunningAsync(evil);
     });
 
@@ -70,7 +70,7 @@ public sealed class HostileModuleTests
             await test.UntilAsync(evil, _ => test.Logs(evil).Contains("in loop", StringComparison.Ordinal), "shown with its stack");
         }
 
-        await NamedAsync(test, "MGR_MODULE_RESTARTED", evil, "did not end");
+        await NamedAsync(test, "MGR_MODULE_RESTARTED", evil, "was still running");
     });
 
     [Theory]
@@ -79,8 +79,8 @@ public sealed class HostileModuleTests
         language,
         "serve_loop",
         (test, evil) => language == "js"
-            ? NamedAsync(test, "MGR_MODULE_RESTARTED", evil, "does not answer")
-            : NamedAsync(test, "MGR_MODULE_LIMIT", evil, "computes without a pause"));
+            ? NamedAsync(test, "MGR_MODULE_RESTARTED", evil, "has not responded")
+            : NamedAsync(test, "MGR_MODULE_LIMIT", evil, "has kept a CPU busy"));
 
     [Theory]
     [MemberData(nameof(Languages))]

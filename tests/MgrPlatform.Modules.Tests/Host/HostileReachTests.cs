@@ -53,7 +53,7 @@ public sealed class HostileReachTests
             Neighbour, status => status is { State: ModuleState.Running, CurrentRun: { } run } && run > 1 == isHit, $"hit: {isHit}");
         if (isHit && attack is not ("garbage" or "huge line"))
         {
-            await NamedAsync(test, "MGR_MODULE_SHARED", $"Module '{evil}' has broken mgrp-shared");
+            await NamedAsync(test, "MGR_MODULE_SHARED", $"Module '{evil}' has crashed mgrp-shared");
         }
         else if (isHit)
         {
@@ -83,7 +83,7 @@ public sealed class HostileReachTests
             Assert.True((await test.CallAsync("greet py")).IsSuccess);
         }
 
-        await NamedAsync(test, "MGR_MODULE_SHARED", "Module 'evil_py' has broken mgrp-shared, and has a process of its own now");
+        await NamedAsync(test, "MGR_MODULE_SHARED", "Module 'evil_py' has crashed mgrp-shared, and now runs in its own process");
         Assert.True(test.Module(Neighbour) is { Runs: 3, Restarts: 0, IsShared: true });
     }
 
@@ -101,11 +101,11 @@ public sealed class HostileReachTests
                 break;
             case "deaf":
                 test.Backend.Publish("osd_map", "{}");
-                await NamedAsync(test, "MGR_MODULE_LIMIT", $"'{evil}' has not finished with a notification");
+                await NamedAsync(test, "MGR_MODULE_LIMIT", $"'{evil}' has been handling one notification");
                 break;
             case "log":
                 await test.CallAsync(command);
-                await NamedAsync(test, "MGR_MODULE_LIMIT", $"'{evil}' writes more log");
+                await NamedAsync(test, "MGR_MODULE_LIMIT", $"'{evil}' exceeds its log rate limit");
                 break;
             case "huge":
                 Assert.Equal(-Errno.Invalid, (await test.CallAsync(command)).Code);

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Distribution;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 
@@ -38,7 +39,7 @@ public sealed class MissingModuleTests
         {
             var answer = await test.CallAsync(command);
             Assert.Equal(-Errno.NotSupported, answer.Code);
-            Assert.Contains($"the command '{command}'. Enabled, but not there: greeter_py.", answer.Status, StringComparison.Ordinal);
+            Assert.Contains($"the command '{command}'. Enabled but missing: greeter_py.", answer.Status, StringComparison.Ordinal);
         }
 
         Assert.NotNull(test.Host.Commands.Find("greet py")); // Clients go on sending it here.
@@ -47,6 +48,24 @@ public sealed class MissingModuleTests
         Assert.Contains("hello", (await test.CallAsync("greet py")).OutputText, StringComparison.Ordinal);
         await Eventually.SeeAsync(
             () => test.Backend.Checks, static checks => checks.Count == 0, "health is well", TestContext.Current.CancellationToken);
+    }
+
+    [Fact]
+    public async Task Health_does_not_advise_installing_a_package_that_is_installed_but_unusable()
+    {
+        var token = TestContext.Current.CancellationToken;
+        await using var test = await TestModuleHost.StartAsync(
+            (_, backend) =>
+            {
+                backend.SetStoreAsync(PackageRecords.ModulePrefix + "hello", "damaged", token);
+                backend.Enable("hello");
+            },
+            static options => options with { SkipsMissing = true, IsMissed = static _ => true });
+
+        var checks = await Eventually.SeeAsync(
+            () => test.Backend.Checks, static checks => checks.ContainsKey("MGR_MODULE_MISSING"), "health names it", token);
+
+        Assert.StartsWith("Module 'hello' is installed as a package, but", checks["MGR_MODULE_MISSING"].Summary, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -65,7 +84,7 @@ public sealed class MissingModuleTests
         test.Host.SetClusterCommands(Described("greet py", CommandFlags.None));
 
         Assert.Null(test.Host.Commands.Find("greet py"));
-        Assert.Contains("'greet py' is a command of the cluster itself", test.Module("greeter_py").LastError, StringComparison.Ordinal);
+        Assert.Contains("'greet py' is a built-in cluster command", test.Module("greeter_py").LastError, StringComparison.Ordinal);
         Assert.Equal("0", (await test.CallAsync("greet py seen")).OutputText);
     }
 

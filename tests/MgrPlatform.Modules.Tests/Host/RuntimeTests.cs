@@ -148,7 +148,7 @@ public sealed class RuntimeTests
         TestModuleHost.WriteFile(plugins, "greeter_js", "node_modules/b/b.node", "");
 
         Assert.Matches(
-            "^a.mjs:2 needs worker_threads.*\na.mjs:3 needs createServer.*\nb.node is a native.*\nit computes much.*$", Advice());
+            "^a.mjs:2 needs worker_threads.*\na.mjs:3 needs createServer.*\nb.node is a native.*\nit uses a lot of CPU.*$", Advice());
         TestModules.Place("greeter_js", plugins, "child", static manifest => manifest["engine"] = "node");
         Assert.Empty(Advice());
         Directory.Delete(plugins, recursive: true);

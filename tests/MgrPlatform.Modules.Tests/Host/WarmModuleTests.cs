@@ -82,7 +82,7 @@ public sealed class WarmModuleTests
             "it serves",
             Token);
         Assert.StartsWith("7|", answer, StringComparison.Ordinal);
-        Assert.Contains("stands by", answer, StringComparison.Ordinal);
+        Assert.Contains("not allowed on a standby", answer, StringComparison.Ordinal);
         Assert.Equal(["mgr/eager/served"], Written());
 
         IEnumerable<string> Written() => test.Backend.Store.Keys.Except(["mgr/.packages/managers/x"]); // The host's own report.

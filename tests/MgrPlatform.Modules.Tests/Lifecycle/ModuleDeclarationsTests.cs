@@ -42,12 +42,13 @@ public sealed class ModuleDeclarationsTests
     [InlineData("""{"commands": {}}""", "'commands' is not a list")]
     [InlineData("""{"commands": [1]}""", "'commands[0]' is not an object")]
     [InlineData("""{"commands": [{"desc": "x"}]}""", "'commands[0].cmd' is missing")]
-    [InlineData("""{"commands": [{"cmd": 5}]}""", "'commands[0].cmd' is not text")]
+    [InlineData("""{"commands": [{"cmd": 5}]}""", "'commands[0].cmd' is not a string")]
     [InlineData("""{"commands": [{"cmd": "x", "perm": "read"}]}""", "'commands[0].perm' of 'x' is 'read'; use r, w, rw, rwx or *")]
     [InlineData("""{"commands": [{"cmd": "x", "poll": 1}]}""", "'commands[0].poll' is neither true nor false")]
     [InlineData("""{"options": [{"name": "a/b"}]}""", "'options[0].name' is 'a/b'; use letters, digits and underscores")]
-    [InlineData("""{"options": [{"name": "a", "default": []}]}""", "'options[0] ('a').default' is neither text nor a number")]
-    [InlineData("""{"options": [{"name": "a", "enum_allowed": [1]}]}""", "'options[0] ('a').enum_allowed' has an entry that is not text")]
+    [InlineData("""{"options": [{"name": "a", "default": []}]}""", "'options[0] ('a').default' must be a string, a number")]
+    [InlineData(
+        """{"options": [{"name": "a", "enum_allowed": [1]}]}""", "'options[0] ('a').enum_allowed' has an entry that is not a string")]
     [InlineData("""{"notify_types": "osd_map"}""", "'notify_types' is not a list")]
     [InlineData("""{"can_run": 3}""", "'can_run' is neither true nor false")]
     public void Read_names_what_is_wrong(string json, string part)
@@ -77,11 +78,11 @@ public sealed class ModuleDeclarationsTests
         Assert.Equal(["osd_map"], declarations.NotifyTypes);
         Assert.Equal(["a int", "b uint", "c str"], declarations.Options.Select(option => $"{option.Name} {option.Type}"));
         Assert.Collection(declarations.Warnings,
-            warning => Assert.StartsWith("'options[3] ('c').type' is 'count', which is no type", warning, StringComparison.Ordinal),
-            warning => Assert.Equal("the option 'a' is declared twice; the first one counts", warning),
-            warning => Assert.StartsWith("there is no notify type 'weather'", warning, StringComparison.Ordinal),
+            warning => Assert.StartsWith("'options[3] ('c').type' is 'count', which is unknown", warning, StringComparison.Ordinal),
+            warning => Assert.Equal("the option 'a' is declared twice; the first declaration is used", warning),
+            warning => Assert.StartsWith("unknown notify type 'weather'", warning, StringComparison.Ordinal),
             warning => Assert.StartsWith(
-                "option 'a' has the default 'x', but allowed is a whole number", warning, StringComparison.Ordinal),
+                "option 'a' has the default 'x'; expected a whole number", warning, StringComparison.Ordinal),
             warning => Assert.Equal("option 'b' has a min above its max, so no value is allowed", warning));
     }
 

@@ -75,7 +75,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
         _runner.Calls.Single().Answer(answer);
 
         Assert.Equal(
-            (-Errno.Invalid, "", "module 'hello' answered 'hello' with something that is no command result"),
+            (-Errno.Invalid, "", "module 'hello' returned an invalid result for 'hello'"),
             Show(await result.WaitAsync(Patience, TestContext.Current.CancellationToken)));
         Assert.Equal(1, _account.Failures);
     }
@@ -104,11 +104,11 @@ public sealed class ModuleRunTests : IAsyncDisposable
         _runner.Calls[1].Answer(Fine);
 
         Assert.Equal(
-            (-Errno.TimedOut, "", "'slow' got no answer from module 'hello' within 30 s; the module is still busy with it. "
-                + "The option mgr/hello/command_deadline_s gives it more time"),
+            (-Errno.TimedOut, "", "module 'hello' did not respond to 'slow' within 30 s; the command is still running. "
+                + "To allow more time, set the option mgr/hello/command_deadline_s"),
             Show(late));
         Assert.Equal(
-            (-Errno.TryAgain, "", "module 'hello' is busy with 'slow' since 31 s, past its deadline; try again later"), Show(refused));
+            (-Errno.TryAgain, "", "module 'hello' has been running 'slow' for 31 s, past its deadline; try again later"), Show(refused));
         Assert.Equal(0, (await next.WaitAsync(Patience, TestContext.Current.CancellationToken)).Code);
         Assert.True(_runner.Calls[0].IsCancelled);
         Assert.Equal((1, 1), (_account.Timeouts, _runner.StacksDumped));
@@ -130,7 +130,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
         await UntilAsync(() => _runner.Calls.Count == 3);
         _runner.Calls[2].Answer(Fine);
 
-        Assert.Equal((-Errno.TryAgain, "", "module 'hello' has 2 commands waiting already; try again later"), Show(refused));
+        Assert.Equal((-Errno.TryAgain, "", "module 'hello' has 2 commands queued; try again later"), Show(refused));
         Assert.All(
             await Task.WhenAll(commands).WaitAsync(Patience, TestContext.Current.CancellationToken),
             result => Assert.Equal(0, result.Code));
@@ -146,7 +146,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
         _time.Advance(TimeSpan.FromSeconds(30));
 
         Assert.EndsWith(
-            "within 30 s; it was still waiting for its turn",
+            "within 30 s; the command was still queued",
             (await second.WaitAsync(Patience, TestContext.Current.CancellationToken)).Status,
             StringComparison.Ordinal);
         Assert.Equal(-Errno.TimedOut, (await first.WaitAsync(Patience, TestContext.Current.CancellationToken)).Code);
@@ -178,7 +178,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
         _runner.Kill("exit code 1");
 
         Assert.Equal(
-            (-Errno.InputOutput, "", "module 'hello' ended while it answered 'first': exit code 1; it may have been carried out in part"),
+            (-Errno.InputOutput, "", "module 'hello' exited while running 'first': exit code 1; the command may have been partly applied"),
             Show(await first.WaitAsync(Patience, TestContext.Current.CancellationToken)));
         Assert.Equal(-Errno.TryAgain, (await second.WaitAsync(Patience, TestContext.Current.CancellationToken)).Code);
         Assert.Equal(-Errno.TryAgain, (await third.WaitAsync(Patience, TestContext.Current.CancellationToken)).Code);
@@ -193,7 +193,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
         Assert.Null(_run.FindFault(Options));
         _time.Advance(TimeSpan.FromSeconds(31));
 
-        Assert.Equal("command 'slow' did not end 61 s after it began (deadline 30 s)", _run.FindFault(Options));
+        Assert.Equal("command 'slow' was still running after 61 s (deadline 30 s)", _run.FindFault(Options));
     }
 
     [Fact]
@@ -228,7 +228,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
         Assert.Null(run.FindFault(Options));
         _time.Advance(TimeSpan.FromSeconds(2));
 
-        Assert.Equal("it does not answer for 61 s (an endless loop, or a call that blocks)", run.FindFault(Options));
+        Assert.Equal("it has not responded for 61 s (possibly an infinite loop or a blocking call)", run.FindFault(Options));
     }
 
     [Fact]
@@ -241,7 +241,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
         Assert.Equal(1, _runner.StacksDumped);
         _time.Advance(TimeSpan.FromSeconds(8));
 
-        Assert.Equal("it does not answer for 16 s (an endless loop, or a call that blocks)", _run.FindFault(Options));
+        Assert.Equal("it has not responded for 16 s (possibly an infinite loop or a blocking call)", _run.FindFault(Options));
         Assert.Equal(1, _runner.StacksDumped);
     }
 

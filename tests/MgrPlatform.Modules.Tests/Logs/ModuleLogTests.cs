@@ -53,7 +53,7 @@ public sealed class ModuleLogTests
 
         var tail = _log.Tail(2);
         Assert.Equal(
-            ("2 lines dropped: the module writes too much", LogLevel.Warning, "host"), (tail[0].Text, tail[0].Level, tail[0].Source));
+            ("2 lines dropped: log rate limit exceeded", LogLevel.Warning, "host"), (tail[0].Text, tail[0].Level, tail[0].Source));
         Assert.Equal("again", tail[1].Text);
         Write("once more");
         Assert.Equal(["again", "once more"], _log.Tail(2).Select(kept => kept.Text));
@@ -77,7 +77,7 @@ public sealed class ModuleLogTests
         Write("now");
 
         Assert.Equal(5, _log.Dropped);
-        Assert.Equal(["5 lines dropped: the module writes too much", "now"], _log.Tail(5).Select(line => line.Text));
+        Assert.Equal(["5 lines dropped: log rate limit exceeded", "now"], _log.Tail(5).Select(line => line.Text));
     }
 
     [Fact]

@@ -74,7 +74,7 @@ public sealed class OptionTableTests
     public void Parse_refuses_what_is_not_of_the_type(string type, string text)
     {
         Assert.Null(Table(Option("x", type)).Parse("x", text, out var error));
-        Assert.StartsWith($"option 'x' of module hello cannot be '{text}'; allowed is ", error, StringComparison.Ordinal);
+        Assert.StartsWith($"option 'x' of module hello cannot be '{text}'; expected ", error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -92,10 +92,10 @@ public sealed class OptionTableTests
         table.Parse("elsewhere", "1", out var unknown);
 
         Assert.Equal(
-            "option 'count' of module hello cannot be '11'; allowed is a whole number from 0 up such as 5 or 10K (K is 1000), from 1 to 10",
+            "option 'count' of module hello cannot be '11'; expected a whole number from 0 up such as 5 or 10K (K is 1000), from 1 to 10",
             count);
-        Assert.Equal("option 'wait' of module hello cannot be '59'; allowed is seconds, or a time such as 5m or 1h 30m, 1m or more", wait);
-        Assert.Equal("option 'mode' of module hello cannot be 'some'; allowed is one of none, all, '' (nothing)", mode);
+        Assert.Equal("option 'wait' of module hello cannot be '59'; expected seconds, or a time such as 5m or 1h 30m, 1m or more", wait);
+        Assert.Equal("option 'mode' of module hello cannot be 'some'; expected one of none, all, '' (empty)", mode);
         Assert.Equal("module hello has no option 'cuont'; did you mean 'count'?", name);
         Assert.Equal("module hello has no option 'elsewhere'", unknown);
     }

@@ -168,7 +168,7 @@ public sealed class InstallTests
         await host.UntilHealthAsync("MGR_MODULE_MISSING", "'ceph mgr module disable hello'");
         await Eventually.SeeAsync(() => host.Test.Host.Modules.Count, static count => count == 0, "it is forgotten", Token);
         Assert.False(Directory.Exists($"/proc/{process}"));
-        await host.RefusesAsync("hello", null, "Enabled, but not there: hello");
+        await host.RefusesAsync("hello", null, "Enabled but missing: hello");
         TestPackage.WriteFolder(host.Test.Plugins, "2.0.0");
         await host.Test.UntilAsync("hello", static status => status is { State: ModuleState.Running, Version: "2.0.0" }, "back");
         await host.UntilHealthAsync("MGR_MODULE_MISSING", "none");

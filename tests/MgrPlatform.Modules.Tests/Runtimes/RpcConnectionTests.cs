@@ -80,8 +80,8 @@ public sealed class RpcConnectionTests : IAsyncDisposable
     [Theory]
     [InlineData("""{"id":1,"error":{"code":-32601,"message":"no such method"}}""", -38, "no such method")]
     [InlineData("""{"id":1,"error":{"code":"x"}}""", -22, "no reason given")]
-    [InlineData("""{"id":1,"error":5}""", -22, "the answer has neither result nor error")]
-    [InlineData("""{"id":1}""", -22, "the answer has neither result nor error")]
+    [InlineData("""{"id":1,"error":5}""", -22, "the response has neither result nor error")]
+    [InlineData("""{"id":1}""", -22, "the response has neither result nor error")]
     public async Task Poor_errors_are_errors_too(string answer, int errno, string message)
     {
         var connection = Start();
@@ -106,7 +106,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
         """{"jsonrpc":"2.0","id":7,"error":{"code":-32000,"message":"not you","data":{"errno":-13,"traceback":"line 1"}}}""")]
     [InlineData(
         """{"id":7,"method":"break"}""",
-        """{"jsonrpc":"2.0","id":7,"error":{"code":-32000,"message":"the host could not answer break: no space left","data":{"errno":-5}}}""")]
+        """{"jsonrpc":"2.0","id":7,"error":{"code":-32000,"message":"the manager failed to handle break: no space left","data":{"errno":-5}}}""")]
     public async Task Requests_of_theirs_are_answered(string request, string answer)
     {
         Start();
@@ -174,8 +174,8 @@ public sealed class RpcConnectionTests : IAsyncDisposable
 
     [Theory]
     [InlineData("[1,2]", "it sent a line that is not JSON (a message must be an object)")]
-    [InlineData("""{"id":3}""", "it sent a line that is not JSON (a message is a request, a notification or an answer)")]
-    [InlineData("""{"method":"log"}""", "it broke the protocol: ")]
+    [InlineData("""{"id":3}""", "it sent a line that is not JSON (a message must be a request, a notification or a response)")]
+    [InlineData("""{"method":"log"}""", "it violated the runner protocol: ")]
     public async Task What_is_no_message_ends_the_connection(string line, string reason)
     {
         var connection = Start();
@@ -315,7 +315,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
         }
 
         Assert.Equal(
-            "it does not read what the host sends", await connection.Ended.WaitAsync(Patience, TestContext.Current.CancellationToken));
+            "it stopped reading the manager's messages", await connection.Ended.WaitAsync(Patience, TestContext.Current.CancellationToken));
     }
 
     [Fact]

@@ -46,14 +46,14 @@ public sealed class PlacementCallsTests : IAsyncDisposable
     [Theory]
     [InlineData("get_upmaps", """{"pools": "a"}""", "'pools' must be a list of names")]
     [InlineData("get_upmaps", """{"pools": [1]}""", "'pools' must be a list of names")]
-    [InlineData("get_placement", """{"pool": 1, "draft": {"weights": {"x": 1}}}""", "'weights' must have weights by the numbers of OSDs")]
-    [InlineData("get_placement", """{"pool": 1, "draft": {"weights": {"1": ""}}}""", "'weights' must have weights by the numbers of OSDs")]
+    [InlineData("get_placement", """{"pool": 1, "draft": {"weights": {"x": 1}}}""", "'weights' must map OSD ids to weights")]
+    [InlineData("get_placement", """{"pool": 1, "draft": {"weights": {"1": ""}}}""", "'weights' must map OSD ids to weights")]
     [InlineData(
         "get_placement", """{"pool": 1, "draft": {"upmap_items": {"1.0": [[1]]}}}""",
-        "'upmap_items' must have pairs of OSDs by placement group")]
+        "'upmap_items' must map each PG to pairs of OSD ids")]
     [InlineData(
         "get_placement", """{"pool": 1, "draft": {"upmap_items": {"1.0": 5}}}""",
-        "'upmap_items' must have pairs of OSDs by placement group")]
+        "'upmap_items' must map each PG to pairs of OSD ids")]
     public async Task Nonsense_gets_a_sentence(string method, string parameters, string message)
     {
         var error = await FailAsync(Add(_placement), method, parameters);

@@ -50,7 +50,7 @@ mkdir mgr modules
 says 'mgr/keyring' fails ./ceph-mgr -i x
 ./ceph auth get-or-create mgr.x mon 'allow profile mgr' -o mgr/keyring
 ./ceph-mgr -i x
-soon says "mgr.x serves without Ceph's modules balancer.*apt install" ./ceph health detail
+soon says "mgr.x is running without Ceph's modules balancer.*apt install" ./ceph health detail
 says "$ip:6800" ./ceph mgr dump
 for name in ceph ceph-mgr ceph-mon; do says '^ceph version 16.2.15 \([0-9a-f]+\) pacific \(stable\) mgrp [0-9]' ./$name --version; done
 

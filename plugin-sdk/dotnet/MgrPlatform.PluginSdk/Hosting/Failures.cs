@@ -10,7 +10,7 @@ internal static class Failures
         if (error is OperationCanceledException)
         {
             return cancellationToken.IsCancellationRequested
-                ? new ModuleCallException(-ErrorCode.Canceled, "nobody waits for the answer any more")
+                ? new ModuleCallException(-ErrorCode.Canceled, "the request was cancelled")
                 : new ModuleCallException(-ErrorCode.TimedOut, "the module did not finish in time", error.ToString());
         }
 

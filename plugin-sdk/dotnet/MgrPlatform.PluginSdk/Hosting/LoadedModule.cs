@@ -87,7 +87,7 @@ internal sealed class LoadedModule
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            return CommandReply.Failure(ErrorCode.Canceled, "the command was given up: its deadline passed or its caller is gone");
+            return CommandReply.Failure(ErrorCode.Canceled, "the command was cancelled: its deadline passed or its client disconnected");
         }
         catch (Exception error)
         {
@@ -171,5 +171,5 @@ internal sealed class LoadedModule
     }
 
     private void LogNotTaken(Exception error) =>
-        _log.LogError(error, "The module failed to take new options; they are stored all the same");
+        _log.LogError(error, "The module failed to apply the new options; they are still stored");
 }

@@ -46,7 +46,7 @@ internal sealed class MethodArgument
         var type = Attribute?.Type ?? (Attribute?.Choices is null ? ValueConversion.ArgumentType(_valueType) : "CephChoices")
             ?? throw new ModuleCallException(
                 -ErrorCode.Invalid,
-                $"{Where()} has type {_parameter.ParameterType.Name}, which no command argument can have; "
+                $"{Where()} has type {_parameter.ParameterType.Name}, which is not supported for a command argument; "
                     + "use string, a number, bool, Guid, IPAddress, an enum or a list of these.");
         var text = $"name={Name},type={type}";
         var choices = Attribute?.Choices ?? (_valueType.IsEnum ? ValueConversion.EnumWords(_valueType) : null);
@@ -110,7 +110,7 @@ internal sealed class MethodArgument
 
     private string Expected() => _valueType switch
     {
-        _ when _valueType == typeof(string) => "a text",
+        _ when _valueType == typeof(string) => "a string",
         _ when _valueType == typeof(bool) => "true or false",
         _ when _valueType == typeof(Guid) => "a UUID",
         _ when _valueType == typeof(IPAddress) => "an IP address",

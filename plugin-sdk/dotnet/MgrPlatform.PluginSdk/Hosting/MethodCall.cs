@@ -14,7 +14,7 @@ internal sealed class MethodCall
         if (method.IsGenericMethodDefinition || method.GetParameters().Any(static parameter => parameter.ParameterType.IsByRef))
         {
             throw new ModuleCallException(
-                -ErrorCode.Invalid, $"{method.DeclaringType?.Name}.{method.Name} has type parameters or ref parameters; a command cannot.");
+                -ErrorCode.Invalid, $"{method.DeclaringType?.Name}.{method.Name} has type or ref parameters, which a command cannot have.");
         }
 
         var nullability = new NullabilityInfoContext();

@@ -17,7 +17,7 @@ internal static class ModuleDiscovery
         {
             throw new ModuleCallException(
                 -ErrorCode.NotFound,
-                $"{name} does not load: {error.Message} Build the plugin again so that all its dependencies lie beside it.",
+                $"{name} does not load: {error.Message} Build the plugin again so that all its dependencies are in its folder.",
                 error.ToString());
         }
 

@@ -174,7 +174,7 @@ public sealed class ModuleInstance : IAsyncDisposable
         _replyLimit = ReplyLimit.Of(parameters);
         if (_loaded is not null)
         {
-            throw new ModuleCallException(-ErrorCode.Invalid, "initialize came twice");
+            throw new ModuleCallException(-ErrorCode.Invalid, "initialize was sent twice");
         }
 
         _isStandby = Answers.Member(parameters, "standby") is { ValueKind: JsonValueKind.True };
@@ -208,7 +208,7 @@ public sealed class ModuleInstance : IAsyncDisposable
         {
             if (_started || _shutDown)
             {
-                throw new ModuleCallException(-ErrorCode.Invalid, "start came twice, or after shutdown");
+                throw new ModuleCallException(-ErrorCode.Invalid, "start was sent twice, or after shutdown");
             }
 
             _started = true;

@@ -31,7 +31,7 @@ internal sealed class OptionTable
             {
                 throw new ModuleCallException(
                     -ErrorCode.Invalid,
-                    $"{where} has type {property.PropertyType.Name}, which no option can have; "
+                    $"{where} has type {property.PropertyType.Name}, which is not supported for an option; "
                         + "use string, bool, a number, TimeSpan, Guid or an enum.");
             }
 
@@ -77,7 +77,7 @@ internal sealed class OptionTable
             {
                 value = fallback;
                 refused.Add(
-                    $"option {name}: the stored value '{text}' is no {ValueConversion.OptionType(TypeOf(property))}; the default is used");
+                    $"option {name}: '{text}' is not a valid {ValueConversion.OptionType(TypeOf(property))}; the default is used");
             }
 
             property.SetValue(_module, value);

@@ -20,7 +20,7 @@ internal sealed record ReplyLimit(long Bytes = 16 * 1024 * 1024)
         {
             ["retval"] = -ErrorCode.Invalid,
             ["stdout"] = "",
-            ["stderr"] = $"the module's reply is larger than {Bytes} bytes, which is the limit; this is a bug of the module",
+            ["stderr"] = $"the module's reply is larger than {Bytes} bytes, which is the limit; this is a bug in the module",
         };
     }
 }

@@ -67,7 +67,7 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
         if (hello != _hello.Task)
         {
             await WaitForOutputAsync();
-            throw new IOException($"it ended before it said hello{Suffix(await _connection.Ended)}");
+            throw new IOException($"it exited before connecting to the manager{Suffix(await _connection.Ended)}");
         }
 
         var parameters = await _hello.Task;
@@ -137,7 +137,7 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
 
         if (!_hello.Task.IsCompleted)
         {
-            throw new ModuleCallException(-13, "say hello first");
+            throw new ModuleCallException(-13, "'hello' must be the first request");
         }
 
         return await launch.Start.Calls.CallAsync(method, parameters, cancellationToken);
@@ -184,18 +184,18 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
         var token = parameters.GetProperty("token").GetString() ?? "";
         if (!CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(token), Encoding.UTF8.GetBytes(_token)))
         {
-            throw new ModuleCallException(-13, "this token is not the one of MGRP_TOKEN; each start has its own");
+            throw new ModuleCallException(-13, "wrong MGRP_TOKEN; each start has a new token");
         }
 
         var range = parameters.GetProperty("protocol");
         if (range.GetProperty("min").GetInt32() > Protocol || range.GetProperty("max").GetInt32() < Protocol)
         {
-            throw new ModuleCallException(-95, $"this manager speaks runner protocol {Protocol}; use an SDK that does");
+            throw new ModuleCallException(-95, $"this manager uses runner protocol {Protocol}; use an SDK that supports it");
         }
 
         if (!_hello.TrySetResult(parameters))
         {
-            throw new ModuleCallException(-22, "hello was already said");
+            throw new ModuleCallException(-22, "'hello' was already sent");
         }
 
         return static writer => writer.WriteNumber("protocol", Protocol);

@@ -65,7 +65,8 @@ internal sealed class ChildRuntime(
         {
             runner.DumpStacks();
             await runner.DisposeAsync();
-            throw new RunnerStartException($"it did not say hello within {patience.TotalSeconds:0} s{launch.Errors.LastWords}");
+            throw new RunnerStartException(
+                $"it did not connect to the manager within {patience.TotalSeconds:0} s{launch.Errors.LastWords}");
         }
         catch (Exception error) when (error is RpcException or ModuleCallException or IOException or SocketException
             or System.ComponentModel.Win32Exception)

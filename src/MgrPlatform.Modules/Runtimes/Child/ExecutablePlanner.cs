@@ -11,7 +11,8 @@ internal sealed class ExecutablePlanner : ILaunchPlanner
     {
         var program = start.Plugin.Manifest!.Command[0];
         return IsInFolder(program) || Interpreter.Resolve(program) is not null ? null
-            : File.Exists(Path.Combine(start.Plugin.Folder, program)) ? $"{program} is not in PATH; the plugin's own is \"./{program}\""
+            : File.Exists(Path.Combine(start.Plugin.Folder, program))
+                ? $"{program} is not in PATH; for the file in the plugin's folder, write \"./{program}\""
             : $"{program} is not installed; install it, or change \"command\" in {PluginManifest.FileName}";
     }
 
@@ -22,7 +23,7 @@ internal sealed class ExecutablePlanner : ILaunchPlanner
         if (!Interpreter.IsExecutable(path))
         {
             throw new RunnerStartException(
-                File.Exists(path) ? $"{path} may not be run; 'chmod +x' it" : $"there is no program {path}; build it first",
+                File.Exists(path) ? $"{path} is not executable; run 'chmod +x' on it" : $"there is no program {path}; build it first",
                 isPermanent: true);
         }
 

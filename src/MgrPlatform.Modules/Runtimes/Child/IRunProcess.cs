@@ -16,7 +16,7 @@ internal interface IRunProcess : IAsyncDisposable
 
     ProcessUsage? Usage => null;
 
-    static string Describe(int code) => code > 128 ? $"it was ended by signal {code - 128}" : $"it exited with {code}";
+    static string Describe(int code) => code > 128 ? $"it was killed by signal {code - 128}" : $"it exited with code {code}";
 
     void DumpStacks()
     {

@@ -30,7 +30,7 @@ internal sealed record Interpreter(string Path, Version Version)
             return $"{program} is not installed; install {product} {oldest} or later";
         }
 
-        return Find(program, question) is not { } found ? $"{path} does not say its version; is it {product}?"
+        return Find(program, question) is not { } found ? $"{path} did not report its version; is it {product}?"
             : found.Version < oldest ? $"{path} is {product} {found.Version}; {oldest} or later is needed"
             : null;
     }

@@ -57,7 +57,7 @@ internal sealed class HostedRunner : IRunner, IHostChannel
         var instance = _instance;
         if (instance is null || _ended.Task.IsCompleted)
         {
-            return new RunnerCall(Task.FromException<JsonElement>(new Rpc.RpcException("it has ended")), static () => { });
+            return new RunnerCall(Task.FromException<JsonElement>(new Rpc.RpcException("it has stopped")), static () => { });
         }
 
         var parameters = Parse(writer =>
@@ -155,7 +155,7 @@ internal sealed class HostedRunner : IRunner, IHostChannel
         ModuleInstance instance, string method, JsonElement parameters, CancellationToken cancellationToken)
     {
         var result = await instance.HandleAsync(method, parameters, cancellationToken)
-            ?? throw new ModuleCallException(-38, $"the module does not know {method}");
+            ?? throw new ModuleCallException(-38, $"the module does not implement {method}");
         return Parse(writer => result.WriteTo(writer));
     }
 
@@ -185,7 +185,7 @@ internal sealed class HostedRunner : IRunner, IHostChannel
         {
             _reportLeak(
                 $"module '{_start.Plugin.Name}', run {_start.Run}: its code could not be unloaded; "
-                    + "something still holds it: a thread, a timer, a static event, a library's static cache");
+                    + "a thread, a timer, a static event or a library's static cache still references it");
         }
     }
 }

@@ -39,14 +39,15 @@ internal sealed class PluginBuilds(ModuleHostOptions options) : IDisposable
             if (!options.BuildSources)
             {
                 throw new RunnerStartException(
-                    $"{plugin.Folder} holds source, and this manager loads built plugins only; "
-                        + "build it with 'dotnet publish' and give the output",
+                    $"{plugin.Folder} contains source code, but this manager loads only built plugins; "
+                        + "build it with 'dotnet publish' and use the output folder",
                     isPermanent: true);
             }
 
             if (Interpreter.Resolve(options.DotNet) is null)
             {
-                throw new RunnerStartException($"{plugin.Folder} holds source; install the .NET 10 SDK to build it", isPermanent: true);
+                throw new RunnerStartException(
+                    $"{plugin.Folder} contains source code; install the .NET 10 SDK to build it", isPermanent: true);
             }
 
             if (start.IsRestart && _built.TryGetValue(plugin.Folder, out var last) && last.Stamp == plugin.Stamp
@@ -120,7 +121,8 @@ internal sealed class PluginBuilds(ModuleHostOptions options) : IDisposable
                 copied += file.Length;
                 if (copied > LargestPlugin)
                 {
-                    throw new RunnerStartException($"{from} is larger than {LargestPlugin >> 20} MiB: is it a plugin?", isPermanent: true);
+                    throw new RunnerStartException(
+                        $"{from} is larger than {LargestPlugin >> 20} MiB, the limit for a .NET plugin", isPermanent: true);
                 }
 
                 Directory.CreateDirectory(Path.GetDirectoryName(target)!);
@@ -140,7 +142,7 @@ internal sealed class PluginBuilds(ModuleHostOptions options) : IDisposable
             if (code != 0)
             {
                 throw new RunnerStartException(
-                    $"it does not build: {(errors.Count == 0
+                    $"the build failed: {(errors.Count == 0
                         ? $"dotnet build exited with {code}; see 'module logs {start.Plugin.Name}'"
                         : string.Join(" | ", errors.Take(3)))}",
                     isPermanent: true);

@@ -23,7 +23,7 @@ internal sealed class HostedScript(RunLaunch launch, ModuleHostOptions options, 
         Kill();
         if (await Task.WhenAny(_run.Ended, Task.Delay(options.EndPatience)) != _run.Ended)
         {
-            reportLeak($"module '{launch.Start.Plugin.Name}', run {launch.Start.Run}: its thread cannot be ended, and computes on");
+            reportLeak($"module '{launch.Start.Plugin.Name}', run {launch.Start.Run}: its thread cannot be stopped and is still running");
         }
     }
 

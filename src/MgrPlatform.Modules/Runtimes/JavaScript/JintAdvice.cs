@@ -28,9 +28,9 @@ public static partial class JintAdvice
             let name = use.Groups["name"].Value
             where name is "createServer" or "child_process" or "node:child_process" || ModuleResolver.NeedsNode(name)
             select $"{path}:{line.Index + 1} needs {name}, which Jint lacks";
-        var when = manifest.Engine == ScriptEngine.Jint ? "its manifest puts it on Jint" : "a manager without Node.js runs it on Jint";
+        var when = manifest.Engine == ScriptEngine.Jint ? "its manifest selects Jint" : "a manager without Node.js runs it on Jint";
         return uses.Concat(addons).Take(MostWarnings)
-            .Concat(computes ? ["it computes much, at which Jint is a hundred times slower than node"] : [])
+            .Concat(computes ? ["it uses a lot of CPU, and Jint is about a hundred times slower than Node.js"] : [])
             .Select(warning => $"{warning}; {when}. \"engine\": \"node\" prevents that");
     }
 

@@ -44,7 +44,8 @@ internal sealed class PythonParents(HostContext context, string runDirectory) : 
             return new OwnProcess(launch, await forked.Task, ExitAsync(await forked.Task, exited.Task, parent), output, errors);
         }
 
-        launch.Start.Log.Write(LogLevel.Information, "host", $"not forked, for the parent has gone: {await parent.Ended}");
+        launch.Start.Log.Write(
+            LogLevel.Information, "host", $"starting a new interpreter, because the fork server exited: {await parent.Ended}");
         await output.DisposeAsync();
         await errors.DisposeAsync();
         return null;
@@ -63,7 +64,7 @@ internal sealed class PythonParents(HostContext context, string runDirectory) : 
             await Task.Delay(TimeSpan.FromMilliseconds(250)); // Nobody tells of an orphan.
         }
 
-        return told.IsCompleted ? IRunProcess.Describe(await told) : "it ended";
+        return told.IsCompleted ? IRunProcess.Describe(await told) : "it exited";
     }
 
     private Launcher ParentOf(LaunchPlan plan)

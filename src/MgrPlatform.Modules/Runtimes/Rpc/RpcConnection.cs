@@ -17,7 +17,6 @@ namespace MgrPlatform.Modules.Runtimes.Rpc;
 public sealed class RpcConnection : IAsyncDisposable
 {
     internal const int ParseError = -32700;
-    internal const int InvalidRequest = -32600;
     internal const int MethodNotFound = -32601;
     internal const int InvalidParams = -32602;
     internal const int CallFailed = -32000;
@@ -211,7 +210,7 @@ public sealed class RpcConnection : IAsyncDisposable
 
         if (Interlocked.Add(ref _outboxBytes, line.Length) > _limits.OutboxBytes || !_outbox.Writer.TryWrite(line))
         {
-            End(_lastWord ?? "it does not read what the host sends");
+            End(_lastWord ?? "it stopped reading the manager's messages");
         }
     }
 
@@ -282,7 +281,7 @@ public sealed class RpcConnection : IAsyncDisposable
         catch (Exception error) when (error is InvalidOperationException or FormatException or ModuleCallException)
         {
             // What JsonElement throws when a member is not of the documented kind.
-            End($"it broke the protocol: {error.Message}");
+            End($"it violated the runner protocol: {error.Message}");
         }
         finally
         {
@@ -375,7 +374,7 @@ public sealed class RpcConnection : IAsyncDisposable
         }
         else if (!message.TryGetProperty("result", out _) && !message.TryGetProperty("error", out _))
         {
-            throw new JsonException("a message is a request, a notification or an answer");
+            throw new JsonException("a message must be a request, a notification or a response");
         }
     }
 
@@ -389,7 +388,7 @@ public sealed class RpcConnection : IAsyncDisposable
 
         if (!message.TryGetProperty("error", out var error) || error.ValueKind != JsonValueKind.Object)
         {
-            call.TrySetException(new ModuleCallException(-22, "the answer has neither result nor error"));
+            call.TrySetException(new ModuleCallException(-22, "the response has neither result nor error"));
             return;
         }
 
@@ -432,7 +431,7 @@ public sealed class RpcConnection : IAsyncDisposable
         if (Interlocked.Increment(ref _requestsUnderWay) > _limits.RequestsUnderWay)
         {
             Interlocked.Decrement(ref _requestsUnderWay);
-            Enqueue(Error(request, CallFailed, $"more than {_limits.RequestsUnderWay} calls are under way; wait for some", -11));
+            Enqueue(Error(request, CallFailed, $"more than {_limits.RequestsUnderWay} calls are in progress; try again later", -11));
             return;
         }
 
@@ -467,7 +466,7 @@ public sealed class RpcConnection : IAsyncDisposable
         catch (Exception error)
 #pragma warning restore CA1031
         {
-            TryEnqueueError(id, CallFailed, $"the host could not answer {method}: {error.Message}", -5, null);
+            TryEnqueueError(id, CallFailed, $"the manager failed to handle {method}: {error.Message}", -5, null);
         }
         finally
         {

@@ -28,7 +28,7 @@ internal sealed partial class SharedGroup(HostContext context, string runDirecto
     public async Task<IRunProcess?> TryJoinAsync(RunLaunch launch, CancellationToken cancellationToken)
     {
         var plugin = launch.Start.Plugin;
-        var refusal = _breaks.GetValueOrDefault(plugin.Name).Count >= Chances ? $"it has broken {Name} twice" : null;
+        var refusal = _breaks.GetValueOrDefault(plugin.Name).Count >= Chances ? $"it crashed {Name} twice" : null;
         if (refusal is null && Join(launch) is { } tenant)
         {
             await Task.WhenAny(tenant.Admitted.WaitAsync(cancellationToken));
@@ -40,7 +40,7 @@ internal sealed partial class SharedGroup(HostContext context, string runDirecto
             await tenant.DisposeAsync();
         }
 
-        launch.Start.Log.Write(LogLevel.Warning, "host", $"it gets a process of its own: {refusal ?? $"{Name} does not start"}");
+        launch.Start.Log.Write(LogLevel.Warning, "host", $"running it in its own process: {refusal ?? $"{Name} failed to start"}");
         return null;
     }
 
@@ -87,8 +87,8 @@ internal sealed partial class SharedGroup(HostContext context, string runDirecto
         foreach (var module in modules)
         {
             var count = _breaks.GetValueOrDefault(module).Count + 1;
-            var text = $"Module '{module}' {(modules.Length == 1 ? "has" : $"is one of {modules.Length} that may have")} broken {Name}, "
-                + $"and {(count >= Chances ? "has a process of its own now" : "is moved out the next time")}: "
+            var text = $"Module '{module}' {(modules.Length == 1 ? "has" : $"is one of {modules.Length} that may have")} crashed {Name}, "
+                + $"and {(count >= Chances ? "now runs in its own process" : "will be moved to its own process if that happens again")}: "
                 + ModuleText.OneLine(reason);
             _breaks[module] = (count, context.Clock(), text);
             Broken(context.Logger, text);

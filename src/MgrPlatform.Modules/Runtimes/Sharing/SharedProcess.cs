@@ -74,7 +74,7 @@ internal sealed class SharedProcess
                 {
                     // One that cannot even say that it has ended may be waiting for Python's lock.
                     var culprit = tenant.Exited.IsCompleted ? tenant : _tenants.Prepend(tenant).MaxBy(BusyLooks)!;
-                    End([culprit], "it could not be ended in any other way");
+                    End([culprit], "the module did not stop, so the process was killed");
                 }
             }
         }
@@ -140,7 +140,7 @@ internal sealed class SharedProcess
             var who = names is [var one] ? $"module '{one}'" : $"one of {names.Length} modules";
             foreach (var tenant in _tenants)
             {
-                tenant.EndWithProcess($"mgrp-shared was broken by {who}: {reason}", !names.Contains(tenant.Plugin.Name));
+                tenant.EndWithProcess($"mgrp-shared crashed because of {who}: {reason}", !names.Contains(tenant.Plugin.Name));
             }
         }
     }
