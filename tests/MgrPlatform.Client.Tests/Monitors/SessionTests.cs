@@ -273,7 +273,8 @@ public sealed class SessionTests
         harness.Pass(TimeSpan.FromSeconds(20));
 
         var lines = harness.Sent.OfType<MLog>().SelectMany(static log => log.Entries).ToList();
-        Assert.Contains(lines, static line => line.Message.StartsWith("2 log lines of client.admin were dropped", StringComparison.Ordinal));
+        Assert.Contains(
+            lines, static line => line.Message.StartsWith("2 log lines of client.admin were dropped", StringComparison.Ordinal));
         Assert.Contains(lines, static line => line.Message == "line 5");
     }
 

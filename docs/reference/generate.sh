@@ -1,0 +1,5 @@
+#!/bin/sh
+# Regenerates the pages in this directory from the code, the command tables and the manifest schema.
+set -eu
+cd "$(dirname "$0")/../.."
+MGRP_WRITE_REFERENCE=1 dotnet test tests/MgrPlatform.Cli.Tests -p:RunAnalyzers=false --filter ReferencePageTests
