@@ -83,7 +83,7 @@ public sealed class RefusalTests
     {
         (string Words, string Told)[] mistakes =
         [
-            ("fs statu", "these begin so: fs status"),
+            ("fs statu", "matching commands: fs status"),
             ("fs stautus", "did you mean 'fs status'?"),
             ("osd statsu", "did you mean 'osd status'?"),
             ("webhok ls", "did you mean 'webhook ls'?"),
@@ -123,7 +123,7 @@ public sealed class RefusalTests
     [Theory]
     [InlineData("""{"name": "broken", "language": "perl"}""", "language: 'perl' is not one of python, javascript, dotnet")]
     [InlineData("""{"name": "broken", "language": "python", "limits": {"memory_mib": "a"}}""", "limits.memory_mib: must be a whole number")]
-    [InlineData("""{"name": "broken", "language": "python", "capabilites": {}}""", "capabilites: no such field")]
+    [InlineData("""{"name": "broken", "language": "python", "capabilites": {}}""", "capabilites: unknown field")]
     [InlineData("""{"name": "other", "language": "python"}""", "name: 'other' must be the folder's name")]
     [InlineData("""{"name": "broken", """, "plugin.json is not JSON: line 1")]
     public async Task A_broken_manifest_names_the_field(string manifest, string told)
