@@ -51,7 +51,7 @@ public sealed class DevProcessTests : IDisposable
         var left = first.MemoryFolders(); // Before the kill: afterwards any manager that starts on this machine removes them.
         await first.SignalAsync("KILL");
         Assert.NotEmpty(left);
-        Assert.Contains("left over", (await Mgrp.RunAsync(_folder, "ceph", "-s")).Error, StringComparison.Ordinal);
+        Assert.Contains("is no longer running", (await Mgrp.RunAsync(_folder, "ceph", "-s")).Error, StringComparison.Ordinal);
 
         await using var next = await DevProcess.StartAsync(_folder);
         await AssertNothingLeftAsync(first, children);
