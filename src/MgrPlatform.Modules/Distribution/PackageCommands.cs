@@ -57,6 +57,8 @@ internal sealed class PackageCommands(HostContext context, PackageStore store, P
 
     private static string Policy(bool isRequired) => $"packages without a signature are {(isRequired ? "refused" : "accepted")}";
 
+    private static string SandboxRule(bool isRequired) => $"packages without a sandbox are {(isRequired ? "refused" : "accepted")}";
+
     private static async Task<PackageIndex> ReadIndexAsync(Uri place, CancellationToken cancellationToken)
     {
         using var file = new MemoryStream();
@@ -123,6 +125,10 @@ internal sealed class PackageCommands(HostContext context, PackageStore store, P
                 var isRequired = Text(request, "state") == "on";
                 await SetAsync(PackageRecords.RequiredKey, isRequired ? "on" : null);
                 return Policy(isRequired);
+            case "module trust require-sandbox":
+                var needsSandbox = Text(request, "state") == "on";
+                await SetAsync(PackageRecords.SandboxRequiredKey, needsSandbox ? "on" : null);
+                return SandboxRule(needsSandbox);
             default:
                 throw new CommandException(Errno.Invalid, $"unknown command '{request.Prefix}'");
         }

@@ -18,11 +18,15 @@ internal sealed class PackageRecords(IReadOnlyDictionary<string, string> keys)
     public const string TrustPrefix = Prefix + "trust/";
     public const string ManagerPrefix = Prefix + "managers/";
     public const string RequiredKey = Prefix + "require_signature";
+    public const string SandboxRequiredKey = Prefix + "require_sandbox";
     public const string IndexKey = Prefix + "index";
 
     public IEnumerable<string> Modules => HostContext.Below(keys, ModulePrefix).Select(static module => module.Key);
 
     public bool RequiresSignature => keys.ContainsKey(RequiredKey);
+
+    /// <summary>The setting of <c>module trust require-sandbox</c>.</summary>
+    public bool RequiresSandbox => keys.ContainsKey(SandboxRequiredKey);
 
     public string? Index => keys.GetValueOrDefault(IndexKey);
 
