@@ -51,8 +51,11 @@ public sealed record MonitorOptions
     /// <summary>How long lines of the log gather before they are proposed on their own.</summary>
     public TimeSpan LogProposeDelay { get; init; } = TimeSpan.FromSeconds(0.5);
 
-    /// <summary>The time between OSD epochs is for gathering: many OSDs boot and die together.</summary>
+    /// <summary><c>paxos_min_wait</c>: the shortest time between two OSD map epochs.</summary>
     public TimeSpan OsdProposeDelay { get; init; } = TimeSpan.FromSeconds(0.05);
+
+    /// <summary><c>paxos_propose_interval</c>: the time between two OSD map epochs while changes keep arriving.</summary>
+    public TimeSpan OsdProposeInterval { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>The life of a ticket that proves who a client is.</summary>
     public TimeSpan AuthTicketLifetime { get; init; } = TimeSpan.FromSeconds(259200);

@@ -32,6 +32,8 @@ public static class MonitorSettings
         ["mon_clock_drift_allowed"] = static (options, value) => options with { ClockDriftAllowed = Seconds(value) },
         ["mon_config_key_max_entry_size"] = static (options, value) => options with { ConfigKeyMaxEntrySize = (int)value },
         ["mon_max_log_epochs"] = static (options, value) => options with { LogVersionsKept = (ulong)value },
+        ["paxos_propose_interval"] = static (options, value) => options with { OsdProposeInterval = Seconds(Math.Min(value, 60)) },
+        ["paxos_min_wait"] = static (options, value) => options with { OsdProposeDelay = Seconds(Math.Min(value, 60)) },
         ["mds_beacon_grace"] = static (options, value) => options with
         {
             Filesystems = options.Filesystems with { BeaconGrace = Seconds(value) },
@@ -45,6 +47,8 @@ public static class MonitorSettings
         ["osd_pool_default_pg_num"] = static (options, value) => options with { PoolDefaultPgCount = (uint)Math.Clamp(value, 1, 65536) },
         ["osd_crush_chooseleaf_type"] = static (options, value) => options with { ChooseLeafType = (int)Math.Clamp(value, 0, 11) },
         ["mon_max_pool_pg_num"] = static (options, value) => options with { MaxPoolPgCount = (uint)Math.Clamp(value, 1, uint.MaxValue) },
+        ["mon_osd_max_initial_pgs"] = static (options, value) => options with { MaxInitialPgs = (uint)Math.Min(value, uint.MaxValue) },
+        ["mon_osd_max_creating_pgs"] = static (options, value) => options with { MaxCreatingPgs = (int)Math.Clamp(value, 1, int.MaxValue) },
         ["mon_max_pg_per_osd"] = static (options, value) => options with { MaxPgPerOsd = (uint)Math.Clamp(value, 1, uint.MaxValue) },
         ["mon_allow_pool_delete"] = static (options, value) => options with { AllowPoolDelete = value != 0 },
         ["mon_allow_pool_size_one"] = static (options, value) => options with { AllowPoolSizeOne = value != 0 },

@@ -28,6 +28,12 @@ public sealed record OsdMapOptions
     /// <summary><c>mon_max_pool_pg_num</c>.</summary>
     public uint MaxPoolPgCount { get; init; } = 65536;
 
+    /// <summary><c>mon_osd_max_initial_pgs</c>: a new pool starts with at most this many PGs; 0 for no limit.</summary>
+    public uint MaxInitialPgs { get; init; } = 1024;
+
+    /// <summary><c>mon_osd_max_creating_pgs</c>: how many PGs the OSDs are asked to create at a time.</summary>
+    public int MaxCreatingPgs { get; init; } = 1024;
+
     /// <summary><c>mon_max_pg_per_osd</c>.</summary>
     public uint MaxPgPerOsd { get; init; } = DefaultPgPerOsd;
 
