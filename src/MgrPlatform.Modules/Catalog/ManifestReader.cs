@@ -73,7 +73,7 @@ public static partial class ManifestReader
             RefuseUnknown(
                 root, "",
                 ["$schema", "name", "version", "description", "language", "command", "entry", "interpreter",
-                    "isolation", "engine", "standby", "capabilities", "limits"]);
+                    "isolation", "engine", "standby", "capabilities", "sandbox", "limits"]);
             var name = Text(root, "name", required: true) ?? "";
             if (name.Length > 0 && !NamePattern().IsMatch(name))
             {
@@ -118,7 +118,13 @@ public static partial class ManifestReader
                 IsShared = isolation == "shared",
                 ServesStandby = standby == "serve",
                 Engine = engine,
+                Sandbox = root.TryGetProperty("sandbox", out var sandbox) ? new SandboxReader(_problems).Read(sandbox) : null,
             };
+            if (manifest.Sandbox is not null && SandboxReader.FindConflict(manifest, manifest.Sandbox) is { } conflict)
+            {
+                _problems.Add($"sandbox: cannot be enforced, because {conflict}; remove one of the two fields");
+            }
+
             return _problems.Count == 0 ? (manifest, []) : (null, [.. _problems.Select(ModuleText.OneLine)]);
         }
 

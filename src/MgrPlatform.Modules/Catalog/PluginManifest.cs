@@ -31,4 +31,7 @@ public sealed record PluginManifest(
     public bool ServesStandby { get; init; }
 
     public ScriptEngine Engine { get; init; }
+
+    /// <summary>Null when the manifest has none: the module is unconfined, unless the operator imposes a sandbox.</summary>
+    public PluginSandbox? Sandbox { get; init; }
 }
