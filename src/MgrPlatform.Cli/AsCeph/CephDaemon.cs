@@ -1,10 +1,10 @@
 using System.Runtime.InteropServices;
 using MgrPlatform.Client;
 using MgrPlatform.Client.Configuration;
+using MgrPlatform.Configuration;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Primitives;
-using MgrPlatform.Wire.Text;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.AsCeph;

@@ -1,9 +1,9 @@
 using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Client;
 using MgrPlatform.Client.Configuration;
+using MgrPlatform.Configuration;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Wire.Primitives;
-using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Cli.AsCeph;
 

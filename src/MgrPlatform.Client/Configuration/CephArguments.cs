@@ -1,3 +1,5 @@
+using MgrPlatform.Configuration;
+
 namespace MgrPlatform.Client.Configuration;
 
 /// <summary>

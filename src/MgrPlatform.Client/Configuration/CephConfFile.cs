@@ -1,3 +1,4 @@
+using MgrPlatform.Configuration;
 using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Client.Configuration;

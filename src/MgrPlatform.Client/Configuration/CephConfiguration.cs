@@ -1,4 +1,5 @@
 using MgrPlatform.Commands;
+using MgrPlatform.Configuration;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Client.Configuration;

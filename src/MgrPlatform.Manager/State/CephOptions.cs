@@ -3,8 +3,8 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Client.Configuration;
+using MgrPlatform.Configuration;
 using MgrPlatform.Wire.Messages.Mgr;
-using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Manager.State;
 

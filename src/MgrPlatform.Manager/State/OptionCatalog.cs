@@ -1,7 +1,7 @@
 using System.Collections.Frozen;
 using System.Globalization;
 using System.Text.Json;
-using MgrPlatform.Wire.Text;
+using MgrPlatform.Configuration;
 
 namespace MgrPlatform.Manager.State;
 

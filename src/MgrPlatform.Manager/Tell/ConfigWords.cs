@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Commands;
+using MgrPlatform.Configuration;
 using MgrPlatform.Manager.Commands;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Manager.Term;

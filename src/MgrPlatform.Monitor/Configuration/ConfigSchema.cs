@@ -1,10 +1,9 @@
 using System.Collections.Frozen;
 using System.Globalization;
 using MgrPlatform.Commands;
-using MgrPlatform.Wire.Maps;
+using MgrPlatform.Configuration;
 using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Primitives;
-using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Monitor.Configuration;
 
@@ -22,14 +21,7 @@ public static class ConfigSchema
         "mgr_initial_modules", "mgr_data", "rgw_data", "mds_data", "fuse_debug", "client_use_faked_inos",
     ]);
 
-    // 17.2 and 19.2 have the table of the release after them.
-    private static readonly (Release Release, Lazy<OrderedDictionary<string, ConfigOption>> Options)[] Tables =
-    [
-        .. new[] { Release.Pacific, Release.Reef, Release.Tentacle }
-            .Select(static release => (release, new Lazy<OrderedDictionary<string, ConfigOption>>(() => Load(release)))),
-    ];
-
-    public static IEnumerable<ConfigOption> All(Release release) => Nearest(release).First().Values;
+    public static IEnumerable<ConfigOption> All(Release release) => OptionSchema.Of(release).All;
 
     public static IEnumerable<string> OfModules(MgrMap modules) => modules.AvailableModules
         .SelectMany(static module => module.Options.Keys, static (module, option) => $"{ModulePrefix}{module.Name}/{option}");
@@ -39,7 +31,7 @@ public static class ConfigSchema
 
     /// <remarks>What that release lacks is looked for in the others: during an upgrade their daemons run too.</remarks>
     public static ConfigOption? Find(string name, Release release = Release.Pacific) =>
-        Nearest(release).Select(table => table.GetValueOrDefault(name)).FirstOrDefault(static option => option is not null);
+        OptionSchema.Of(release).FindHereOrInOtherReleases(name);
 
     /// <param name="modules">What the active manager and the standbys said they have.</param>
     public static ConfigOption? Find(string name, MgrMap modules, Release release = Release.Pacific)
@@ -68,38 +60,7 @@ public static class ConfigSchema
 
     private static string TypeName(MgrOptionType type) => Enum.IsDefined(type) ? MgrModuleOption.ToName(type) : "str";
 
-    private static IEnumerable<OrderedDictionary<string, ConfigOption>> Nearest(Release release) =>
-        Tables.Where(table => table.Release >= release).Concat(Tables).Select(static table => table.Options.Value);
-
-    private static OrderedDictionary<string, ConfigOption> Load(Release release)
-    {
-        var resource = $"{release.ToName()}-options.tsv";
-        using var stream = typeof(ConfigSchema).Assembly.GetManifestResourceStream(resource)
-            ?? throw new InvalidOperationException($"the assembly has no {resource}");
-        using var reader = new StreamReader(stream);
-        OrderedDictionary<string, ConfigOption> options = [];
-        while (reader.ReadLine() is { } line)
-        {
-            if (line.Split('\t') is [var name, var type, var level, var canUpdate, var byDefault, var choices, .. var range])
-            {
-                options.Add(name, new ConfigOption(
-                    name,
-                    type,
-                    level,
-                    canUpdate == "1",
-                    byDefault,
-                    choices.Split('|', StringSplitOptions.RemoveEmptyEntries),
-                    Bound(range.FirstOrDefault("")),
-                    Bound(range.ElementAtOrDefault(1) ?? "")));
-            }
-        }
-
-        return options;
-    }
-
     // A module may say anything; what is no number limits nothing.
     private static decimal? Limit(string text) =>
         decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var limit) ? limit : null;
-
-    private static decimal? Bound(string text) => text.Length == 0 ? null : decimal.Parse(text, CultureInfo.InvariantCulture);
 }

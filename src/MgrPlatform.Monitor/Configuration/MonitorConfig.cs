@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using MgrPlatform.Wire.Text;
+using MgrPlatform.Configuration;
 
 namespace MgrPlatform.Monitor.Configuration;
 

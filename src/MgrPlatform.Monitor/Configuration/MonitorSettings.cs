@@ -1,6 +1,6 @@
 using System.Globalization;
+using MgrPlatform.Configuration;
 using MgrPlatform.Consensus;
-using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Monitor.Configuration;
 

@@ -1,3 +1,4 @@
+using MgrPlatform.Configuration;
 using MgrPlatform.Consensus;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Protocol;
@@ -7,7 +8,6 @@ using MgrPlatform.Monitor.Mkfs;
 using MgrPlatform.Monitor.Services;
 using MgrPlatform.Wire.Handshake;
 using MgrPlatform.Wire.Primitives;
-using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Monitor.Daemon;
 

@@ -1,7 +1,7 @@
+using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Daemon;
 using MgrPlatform.Monitor.Mkfs;
-using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Monitor.Tests.Daemon;
 

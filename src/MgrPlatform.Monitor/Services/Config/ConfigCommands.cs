@@ -1,8 +1,8 @@
 using MgrPlatform.Commands;
+using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services.Mgr;
-using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Monitor.Services.Config;
 

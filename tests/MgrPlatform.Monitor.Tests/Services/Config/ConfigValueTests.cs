@@ -1,7 +1,7 @@
+using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Tests.Harness;
 using MgrPlatform.Wire.Maps.Mgr;
-using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Monitor.Tests.Services.Config;
 

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace MgrPlatform.Client.Configuration;
+namespace MgrPlatform.Configuration;
 
 /// <summary>
 /// An option's name may be written with blanks, underscores or dashes: <c>mon host</c>, <c>mon_host</c>, <c>mon-host</c>.

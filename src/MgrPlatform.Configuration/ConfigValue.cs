@@ -1,7 +1,8 @@
 using System.Globalization;
 using MgrPlatform.Wire.Primitives;
+using MgrPlatform.Wire.Text;
 
-namespace MgrPlatform.Wire.Text;
+namespace MgrPlatform.Configuration;
 
 /// <summary>Checks a value against its option, and brings it to the form in which it is kept. The errors are in Ceph's words.</summary>
 public static class ConfigValue
@@ -44,6 +45,37 @@ public static class ConfigValue
         return "true".Equals(text, StringComparison.OrdinalIgnoreCase) ? true
             : "false".Equals(text, StringComparison.OrdinalIgnoreCase) ? false
             : null;
+    }
+
+    /// <summary>
+    /// Reads a duration more leniently than Ceph does. Besides <c>90</c> and <c>1h 30m</c>, it accepts a fraction (<c>0.5</c>,
+    /// <c>1.5m</c>) and the unit <c>ms</c>. A number without a unit is in seconds. Anything above 95 years is read as 95 years.
+    /// </summary>
+    public static bool TryParseDuration(string text, out TimeSpan duration)
+    {
+        const double LongestSeconds = 3e9;
+        duration = TimeSpan.Zero;
+        var number = text.AsSpan().Trim();
+        var unitLength = 0;
+        while (unitLength < number.Length && char.IsAsciiLetter(number[^(unitLength + 1)]))
+        {
+            unitLength++;
+        }
+
+        var unit = number[^unitLength..].ToString();
+        if (!double.TryParse(number[..^unitLength], NumberStyles.Float, CultureInfo.InvariantCulture, out var count))
+        {
+            return number.Length > 0 && Durations.TryParse(text, out duration, out _);
+        }
+
+        var unitTime = TimeSpan.FromMilliseconds(1);
+        if (count < 0 || !double.IsFinite(count) || (unit != "ms" && !Durations.TryParse("1" + unit, out unitTime, out _)))
+        {
+            return false;
+        }
+
+        duration = TimeSpan.FromSeconds(Math.Min(count * unitTime.TotalSeconds, LongestSeconds));
+        return true;
     }
 
     // Of things, a K is a thousand.

@@ -1,4 +1,4 @@
-namespace MgrPlatform.Wire.Text;
+namespace MgrPlatform.Configuration;
 
 /// <summary>An option that daemons know.</summary>
 /// <param name="Type">Ceph's word: <c>int</c>, <c>secs</c>, <c>str</c> …</param>
