@@ -15,15 +15,16 @@ One interface for modules written for Ceph 16.2, 18.2 and 20.2, and for Kraken's
 
 from __future__ import annotations
 
-import errno
+import errno  # noqa: F401 (`from mgr_module import *` provides it)
 import json
 import logging
 import socket
-import threading
+import threading  # noqa: F401
 from enum import IntEnum
 from typing import Any, ClassVar, Dict, List, Mapping, Optional, Sequence, Tuple, Type, Union, cast
 
 import ceph_module
+from mgrp_runtime.command_result import CommandResult  # noqa: F401
 from mgrp_runtime.commands import (CLICheckNonemptyFileInput, CLICommand, CLICommandBase, CLIReadCommand,  # noqa: F401
                                    CLIWriteCommand, Command, ERROR_MSG_EMPTY_INPUT_FILE, ERROR_MSG_NO_INPUT_FILE,
                                    HandleCommandResult, HandlerFuncType)
@@ -41,26 +42,6 @@ ServerInfoT = Dict[str, Union[str, List[ServiceInfoT]]]
 PerfCounterT = Dict[str, Any]
 
 _COUNTER_SERVICES = ("mds", "mon", "osd", "rbd-mirror", "cephfs-mirror", "rgw", "tcmu-runner", "ceph-exporter")
-
-
-class CommandResult:
-    """Takes the answer of `send_command`; `wait()` returns (retval, stdout, stderr)."""
-
-    def __init__(self, tag: Optional[str] = None):
-        self.ev = threading.Event()
-        self.outs = ""
-        self.outb = ""
-        self.r = 0
-        self.tag = tag or ""
-
-    def complete(self, r: int, outb: str, outs: str) -> None:
-        self.r, self.outb, self.outs = r, outb, outs
-        self.ev.set()
-
-    def wait(self, timeout: Optional[float] = None) -> Tuple[int, str, str]:
-        if not self.ev.wait(timeout):
-            return -errno.ETIMEDOUT, "", "no response within %g seconds" % (timeout or 0)
-        return self.r, self.outb, self.outs
 
 
 class _Common:

@@ -13,7 +13,7 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any, Dict
 
-    from .host import Host
+    from .host_calls import HostCalls
 
 # What the manager gives tells its type, but for text: that may be the value of an option that only a newer release has.
 _KINDS = {bool: "bool", int: "size", float: "float"}
@@ -23,7 +23,7 @@ _AMBIGUOUS = re.compile(r"true|false|yes|no|on|off|[-+]?[0-9]+(\.[0-9]+)?", re.I
 class CephOptions:
     """The options of this manager and of every other daemon."""
 
-    def __init__(self, host: "Host"):
+    def __init__(self, host: "HostCalls"):
         self._host = host
         self._kinds: "Dict[str, str]" = {}
 

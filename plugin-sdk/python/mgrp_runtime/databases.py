@@ -10,13 +10,14 @@ import os
 import sys
 import threading
 
+from . import scope
 from .errors import HostError, NoClusterAccess
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any, Optional
 
-    from .host import Host
+    from .host_calls import HostCalls
 
 MARK = "vfs=ceph"
 _LIBRARY = "libcephsqlite.so"
@@ -30,7 +31,7 @@ class MissingLibrary(RuntimeError):
 class Databases:
     """SQLite's extension for them, which gets a client of the cluster of its own: the monitors shut it out with the manager."""
 
-    def __init__(self, host: "Host"):
+    def __init__(self, host: "HostCalls"):
         self._host = host
         self._lock = threading.Lock()
         self._connected = False
@@ -98,7 +99,7 @@ def _check(what: str, result: int) -> None:
         raise HostError("%s: %s" % (what, os.strerror(-result)), -result)
 
 
-def prepare(host: "Host") -> None:
+def prepare(host: "Any") -> None:
     """From now on `sqlite3.connect` can open them. For who has imported `sqlite3` by now: that is what a module does at its top."""
     sqlite3: "Optional[Any]" = sys.modules.get("sqlite3")
     if sqlite3 is None:
@@ -107,8 +108,7 @@ def prepare(host: "Host") -> None:
 
     def connect(database: "Any", *args: "Any", **kwargs: "Any") -> "Any":
         if MARK in str(database):
-            from .scope import current
-            (current().host or host).databases.connect()
+            (scope.current().host or host).databases.connect()
         return plain(database, *args, **kwargs)
 
     setattr(connect, "plain", plain)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from typing import Any, Dict, List, Optional, Sequence, Tuple, Union
 
+from .command_result import CommandResult
 from .host import current
 
 
@@ -70,7 +71,6 @@ class Helpers:
     def tell_command(self: Any, daemon_type: str, daemon_id: str, cmd_dict: Dict[str, Any], inbuf: Optional[str] = None,
                      one_shot: bool = False) -> Tuple[int, str, str]:
         """Send a command to one daemon and wait, as `ceph tell` does."""
-        from mgr_module import CommandResult
         result = CommandResult()
         self.send_command(result, daemon_type, daemon_id, json.dumps(cmd_dict), "", inbuf, one_shot=one_shot)
         return result.wait()

@@ -11,7 +11,7 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any, Optional
 
-    from .host import Host
+    from .host_calls import HostCalls
 
 
 class Librados:
@@ -20,7 +20,7 @@ class Librados:
     The monitors know its address from the manager, and shut it out when that is replaced: then another manager's modules write.
     """
 
-    def __init__(self, host: "Host"):
+    def __init__(self, host: "HostCalls"):
         self._host = host
         self._client: "Optional[Any]" = None
         self._file_system: "Optional[Any]" = None

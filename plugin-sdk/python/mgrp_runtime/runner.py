@@ -13,7 +13,7 @@ from . import host as host_module
 from . import PROTOCOL, VERSION, databases, logs, scope, transfer
 from .declarations import Declarations
 from .errors import BAD_PARAMS, METHOD_NOT_FOUND, HostError, NoClusterAccess, ProtocolFailure
-from .loader import trimmed_traceback
+from .loader import Plugin, trimmed_traceback
 from .wire import Connection, encode
 from .workers import Workers
 
@@ -198,7 +198,8 @@ class Runner:
     def _initialize(self, params: "Any") -> "Dict[str, Any]":
         assert self._host is not None
         name = params["module"]
-        plugin = scope.current().plugin(name, params["path"], params.get("entry"))
+        location = name, params["path"], params.get("entry")
+        plugin: Plugin = scope.current().private_plugin(*location) or Plugin(*location)
         plugin.put_on_path(self._sdk_path)
         try:
             loaded = plugin.load()

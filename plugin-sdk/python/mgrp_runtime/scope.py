@@ -4,31 +4,29 @@ from __future__ import annotations
 
 import logging
 
-from .loader import Plugin
-
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any, Callable, Optional
-    from .host import Host
-    from .logs import HostLogHandler
 
 
 class Scope:
-    host: Optional[Host] = None
-    log: Optional[HostLogHandler] = None
+    # `host` and `logs` import this module, so it cannot name their types. `host.current()` returns the typed host.
+    host: Any = None
+    log: Any = None
 
-    def plugin(self, name: str, path: str, entry: Optional[str]) -> Plugin:
-        return Plugin(name, path, entry)
+    def private_plugin(self, name: str, path: str, entry: Optional[str]) -> Any:
+        """The loader that keeps this module apart from others in the process; None if it has the process to itself."""
+        return None
 
     def documents(self) -> dict[Any, Any]:
         """Where parsed documents are kept."""
         return {}
 
-    def follow_log(self, log: HostLogHandler) -> None:
+    def follow_log(self, log: Any) -> None:
         """The root logger lets through what `log` does, so that a filtered record costs nothing."""
         logging.getLogger().setLevel(log.level)
 
-    def use_log(self, log: HostLogHandler) -> None:
+    def use_log(self, log: Any) -> None:
         self.log = log
         logging.getLogger().addHandler(log)
 

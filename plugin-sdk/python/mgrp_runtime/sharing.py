@@ -71,7 +71,7 @@ class Tenant(scope.Scope):
         _tenants[name] = self
         threading.Thread(target=self.enter, args=(lambda: self._serve(json.loads(environment)),), daemon=True).start()
 
-    def plugin(self, name: str, path: str, entry: Optional[str]) -> Plugin:
+    def private_plugin(self, name: str, path: str, entry: Optional[str]) -> Plugin:
         self.code = _PrivatePlugin(self.name, path, entry)
         return self.code
 
