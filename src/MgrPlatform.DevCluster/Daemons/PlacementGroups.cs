@@ -11,8 +11,6 @@ namespace MgrPlatform.DevCluster.Daemons;
 /// </summary>
 public sealed class PlacementGroups(RecordedStorage recorded, TimeProvider time)
 {
-    private const ulong CreatingFlag = 1 << 15;
-    private const byte Erasure = 3;
     private const ulong Capacity = 1UL << 30; // What the recorded OSDs had.
     private const ulong Overhead = 4UL << 20;
 
@@ -28,7 +26,7 @@ public sealed class PlacementGroups(RecordedStorage recorded, TimeProvider time)
         {
             Place(map);
             return [.. _places.Where(place => place.Value.ActingPrimary == osd
-                && (_map!.Client.Pools[place.Key.Pool].Flags & CreatingFlag) != 0).Select(static place => place.Key)];
+                && (_map!.Client.Pools[place.Key.Pool].Flags & PoolFlags.Creating) != 0).Select(static place => place.Key)];
         }
     }
 
@@ -97,7 +95,7 @@ public sealed class PlacementGroups(RecordedStorage recorded, TimeProvider time)
     private static StoreStatfs Filled(ulong stored) => StoreStatfs.Zero with { Allocated = (long)stored, DataStored = (long)stored };
 
     /// <summary>Of an erasure-coded object each OSD holds a part.</summary>
-    private long DataParts(PgPool pool) => pool.Type == Erasure
+    private long DataParts(PgPool pool) => pool.Type == PoolType.Erasure
         && _map!.Client.ErasureCodeProfiles.TryGetValue(pool.ErasureCodeProfile, out var profile)
         && profile.TryGetValue("k", out var text)
         && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var parts) && parts > 0

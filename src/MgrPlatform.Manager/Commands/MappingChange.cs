@@ -33,7 +33,7 @@ internal sealed class MappingChange
                 _total += settings.Size;
                 Count(_before, up);
                 Count(_after, next);
-                _moved += settings.Type == 1
+                _moved += settings.Type == PoolType.Replicated
                     ? up.Except(next).Count()
                     : up.Where((osd, at) => at >= next.Count || osd != next[at]).Count();
             }

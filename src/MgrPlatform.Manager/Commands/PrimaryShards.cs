@@ -7,8 +7,6 @@ namespace MgrPlatform.Manager.Commands;
 /// <summary>Which OSD leads a group by the OSD map, and under which shard it knows the group.</summary>
 internal sealed class PrimaryShards(OsdMap map)
 {
-    private const byte Erasure = 3;
-
     private readonly PgMapper _mapper = new(map);
 
     /// <summary>The primary is -1 when no OSD leads the group.</summary>
@@ -17,7 +15,7 @@ internal sealed class PrimaryShards(OsdMap map)
         var placement = _mapper.Map(id);
         var primary = placement.ActingPrimary;
         var shard = PgShard.NoShard;
-        if (map.Client.Pools.TryGetValue(id.Pool, out var pool) && pool.Type == Erasure)
+        if (map.Client.Pools.TryGetValue(id.Pool, out var pool) && pool.Type == PoolType.Erasure)
         {
             for (var at = 0; at < placement.Acting.Count; at++)
             {

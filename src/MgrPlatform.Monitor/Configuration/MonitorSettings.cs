@@ -1,6 +1,7 @@
 using System.Globalization;
 using MgrPlatform.Configuration;
 using MgrPlatform.Consensus;
+using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Monitor.Configuration;
 
@@ -67,7 +68,7 @@ public static class MonitorSettings
     {
         ["osd_pool_default_pg_autoscale_mode"] = static (options, word) => options with
         {
-            PoolDefaultAutoscaleMode = word switch { "off" => 0, "warn" => 1, _ => 2 },
+            PoolDefaultAutoscaleMode = PgAutoscaleModes.Find(word) ?? PgAutoscaleMode.On,
         },
         ["osd_pool_default_erasure_code_profile"] = static (options, words) => options with { DefaultErasureCodeProfile = words },
         ["mon_osd_reporter_subtree_level"] = static (options, word) => options with { ReporterSubtreeLevel = word },

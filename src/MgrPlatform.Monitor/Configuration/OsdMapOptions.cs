@@ -1,3 +1,4 @@
+using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Configuration;
@@ -16,8 +17,8 @@ public sealed record OsdMapOptions
     /// <summary><c>osd_pool_default_pg_num</c>.</summary>
     public uint PoolDefaultPgCount { get; init; } = 32;
 
-    /// <summary><c>osd_pool_default_pg_autoscale_mode</c>: 0 off, 1 warn, 2 on.</summary>
-    public byte PoolDefaultAutoscaleMode { get; init; } = 2;
+    /// <summary><c>osd_pool_default_pg_autoscale_mode</c>.</summary>
+    public PgAutoscaleMode PoolDefaultAutoscaleMode { get; init; } = PgAutoscaleMode.On;
 
     /// <summary>The profile <c>default</c> when it is made, and what others of its plugin leave unsaid.</summary>
     public string DefaultErasureCodeProfile { get; init; } = "plugin=jerasure technique=reed_sol_van k=2 m=2";

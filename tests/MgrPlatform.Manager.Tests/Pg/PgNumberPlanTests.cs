@@ -9,8 +9,6 @@ namespace MgrPlatform.Manager.Tests.Pg;
 
 public sealed class PgNumberPlanTests
 {
-    private const ulong Creating = 1 << 15;
-
     [Fact]
     public void A_pool_at_its_target_needs_nothing() => Assert.Empty(Plan(Pool(8, 8, 8, 8)));
 
@@ -44,7 +42,7 @@ public sealed class PgNumberPlanTests
         Assert.Empty(Plan(Pool(64, 8, 64, 64), state: PgState.Peered));
         Assert.Empty(Plan(Pool(64, 8, 64, 64), degraded: 1));
         Assert.Empty(Plan(Pool(64, 8, 64, 64), misplaced: 1000));
-        Assert.Empty(Plan(Pool(8, 8, 64, 64) with { Flags = Creating }));
+        Assert.Empty(Plan(Pool(8, 8, 64, 64) with { Flags = PoolFlags.Creating }));
     }
 
     [Fact]

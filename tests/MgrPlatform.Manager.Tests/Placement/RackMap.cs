@@ -27,7 +27,7 @@ internal static class RackMap
                 Pools = new Dictionary<long, PgPool>
                 {
                     [ByHost] = pool,
-                    [ByRack] = pool with { Type = 3, Size = 6, MinSize = 4, CrushRule = 1, PgCount = 128, PgpCount = 128 },
+                    [ByRack] = pool with { Type = PoolType.Erasure, Size = 6, MinSize = 4, CrushRule = 1, PgCount = 128, PgpCount = 128 },
                     [OnHdd] = pool with { CrushRule = 2, PgCount = 256, PgpCount = 256 },
                 },
                 PoolNames = new Dictionary<long, string> { [ByHost] = "by_host", [ByRack] = "by_rack", [OnHdd] = "on_hdd" },

@@ -9,7 +9,6 @@ namespace MgrPlatform.Manager.Pg.Health;
 /// <summary>What pools hold, against what they are set to.</summary>
 internal sealed class PoolChecks(PgMapSnapshot map, UTime now, PgHealthOptions options)
 {
-    private const byte AutoscaleOn = 2;
     private const double Million = 1_000_000;
 
     private readonly (PoolSnapshot Pool, PgPool Settings, string Name)[] _pools =
@@ -107,7 +106,7 @@ internal sealed class PoolChecks(PgMapSnapshot map, UTime now, PgHealthOptions o
 
             var perGroup = (int)(objects / settings.PgCountTarget);
             var ratio = (float)perGroup / average;
-            if (options.MaxObjectSkew > 0 && ratio > options.MaxObjectSkew && settings.AutoscaleMode != AutoscaleOn)
+            if (options.MaxObjectSkew > 0 && ratio > options.MaxObjectSkew && settings.AutoscaleMode != PgAutoscaleMode.On)
             {
                 many.Add(
                     $"pool {name} objects per pg ({perGroup}) is more than {Numbers.SixDigits(ratio)} times cluster average ({average})");

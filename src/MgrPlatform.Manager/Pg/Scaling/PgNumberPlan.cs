@@ -14,7 +14,6 @@ namespace MgrPlatform.Manager.Pg.Scaling;
 /// </summary>
 public sealed class PgNumberPlan
 {
-    private const ulong CreatingFlag = 1 << 15;
     private const int MergesAhead = 8;
 
     private readonly PgMapSnapshot _map;
@@ -56,7 +55,7 @@ public sealed class PgNumberPlan
 
     private void Add(long id, PgPool pool, string name)
     {
-        var isCreating = (pool.Flags & CreatingFlag) != 0;
+        var isCreating = (pool.Flags & PoolFlags.Creating) != 0;
         if (!isCreating && pool.PgCountTarget < pool.PgCount && CanMerge(id, pool))
         {
             Set(name, "pg_num_actual", pool.PgCount - 1);

@@ -133,7 +133,7 @@ internal sealed class FsChangeCommands(FsMapService service)
     private string BulkHint(long id, string name)
     {
         var pool = service.Osds.Pending.FindPool(id)!;
-        return pool.AutoscaleMode == 2 && (pool.Flags & PoolFlagSettings.Bulk) == 0
+        return pool.AutoscaleMode == PgAutoscaleMode.On && (pool.Flags & PoolFlags.Bulk) == 0
             ? $"  Pool '{name}' (id '{id}') has pg autoscale mode 'on' but is not marked as bulk.\n  Consider setting the flag by running\n"
                 + $"    # ceph osd pool set {name} bulk true\n"
             : "";

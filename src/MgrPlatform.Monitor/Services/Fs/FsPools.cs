@@ -10,7 +10,6 @@ namespace MgrPlatform.Monitor.Services.Fs;
 internal static class FsPools
 {
     public const string Application = "cephfs";
-    private const ulong Overwrites = 1 << 2;
 
     public enum Use
     {
@@ -26,7 +25,7 @@ internal static class FsPools
         Refuse.If(pool.TierOf >= 0, Errno.Invalid, $"pool '{name}' (id '{id}') is already in use as a cache tier.");
 
         // By the flag: a pool that had one snapshot of its own keeps none that a file system makes.
-        if (pool.Snaps.Count > 0 || (pool.Flags & PoolSnapshots.Pooled) != 0)
+        if (pool.Snaps.Count > 0 || (pool.Flags & PoolFlags.PoolSnaps) != 0)
         {
             throw new CommandException(Errno.NotSupported, $"pool({id}) already has mon-managed snaps; can't attach pool to fs");
         }
@@ -42,7 +41,7 @@ internal static class FsPools
         }
     }
 
-    public static bool CanOverwrite(PgPool pool) => pool.Type != PoolType.Erasure || (pool.Flags & Overwrites) != 0;
+    public static bool CanOverwrite(PgPool pool) => pool.Type != PoolType.Erasure || (pool.Flags & PoolFlags.EcOverwrites) != 0;
 
     private static void CheckErasureCoded(string what, PgPool pool, PendingOsdMap map, Use use, bool isForced)
     {

@@ -15,7 +15,6 @@ internal sealed record CreatingGroup(PgCreation Order, PgPlacement Placement, Pg
     : IWireType<CreatingGroup>
 {
     private const byte Version = 1;
-    private const int Erasure = 3;
 
     public static int MinimumSize => 6;
 
@@ -38,7 +37,7 @@ internal sealed record CreatingGroup(PgCreation Order, PgPlacement Placement, Pg
         return this with
         {
             Placement = placement,
-            PastIntervals = PastIntervals.Add(first, epoch - 1, Placement.Acting, before.Type == Erasure, mayHaveWritten),
+            PastIntervals = PastIntervals.Add(first, epoch - 1, Placement.Acting, before.Type == PoolType.Erasure, mayHaveWritten),
             History = History with
             {
                 SameIntervalSince = epoch,

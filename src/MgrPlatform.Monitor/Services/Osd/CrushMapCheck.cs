@@ -68,7 +68,7 @@ internal static class CrushMapCheck
             var rule = pool.CrushRule < map.Rules.Count ? map.Rules[pool.CrushRule] : null;
             var fault = rule is null ? $"pool {id} references crush_rule {pool.CrushRule} but it is not present"
                 : rule.Ruleset != pool.CrushRule ? $"rule {pool.CrushRule} has the ruleset {rule.Ruleset}; both must be the same"
-                : rule.Type != pool.Type ? $"pool {id} type does not match rule {pool.CrushRule}"
+                : rule.Type != (byte)pool.Type ? $"pool {id} type does not match rule {pool.CrushRule}"
                 : pool.Size < rule.MinSize || pool.Size > rule.MaxSize
                     ? $"pool {id} size {pool.Size} does not fall within rule {pool.CrushRule} min_size {rule.MinSize} and max_size "
                         + $"{rule.MaxSize}"

@@ -13,7 +13,6 @@ internal static class FirstOsdMap
     private const int RootType = 11;
     private const int BucketSlots = 8;
     private const int DefaultRoot = -1;
-    private const byte Replicated = 1;
     private const byte SmallestPool = 1;
     private const byte LargestPool = 10;
 
@@ -63,7 +62,7 @@ internal static class FirstOsdMap
             [
                 new CrushRule(
                     0,
-                    Replicated,
+                    (byte)PoolType.Replicated,
                     SmallestPool,
                     LargestPool,
                     [

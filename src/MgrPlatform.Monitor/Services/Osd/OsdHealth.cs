@@ -17,10 +17,6 @@ internal static class OsdHealth
 
     private const OsdState Restrictions = OsdState.NoUp | OsdState.NoDown | OsdState.NoIn | OsdState.NoOut;
     private const float FailsafeFullRatio = 0.97f; // Ceph's default; OSDs do not say what theirs is.
-    private const ulong FullPool = 1 << 1;
-    private const ulong FullQuotaPool = 1 << 10;
-    private const ulong NearFullPool = 1 << 11;
-    private const ulong BackfillFullPool = 1 << 12;
 
     public static IEnumerable<KeyValuePair<string, HealthCheck>> Check(OsdMap map) =>
     [
@@ -174,11 +170,11 @@ internal static class OsdHealth
 
     private static IEnumerable<KeyValuePair<string, HealthCheck>> CheckPools(OsdMap map)
     {
-        foreach (var (bit, code, words) in ((ulong, string, string)[])
+        foreach (var (bit, code, words) in ((PoolFlags, string, string)[])
         [
-            (FullPool, "POOL_FULL", "full"),
-            (BackfillFullPool, "POOL_BACKFILLFULL", "backfillfull"),
-            (NearFullPool, "POOL_NEARFULL", "nearfull"),
+            (PoolFlags.Full, "POOL_FULL", "full"),
+            (PoolFlags.BackfillFull, "POOL_BACKFILLFULL", "backfillfull"),
+            (PoolFlags.NearFull, "POOL_NEARFULL", "nearfull"),
         ])
         {
             var pools = map.Client.Pools.Where(pair => (pair.Value.Flags & bit) != 0).ToList();
@@ -214,8 +210,8 @@ internal static class OsdHealth
         }
     }
 
-    private static string WhyFull(ulong bit, PgPool pool) => bit != FullPool ? ""
-        : (pool.Flags & FullQuotaPool) != 0 ? " (running out of quota)" : " (no space)";
+    private static string WhyFull(PoolFlags bit, PgPool pool) => bit != PoolFlags.Full ? ""
+        : (pool.Flags & PoolFlags.FullQuota) != 0 ? " (running out of quota)" : " (no space)";
 
     private static string NameOf(OsdMap map, long pool) => map.Client.PoolNames.TryGetValue(pool, out var name) ? name : "";
 

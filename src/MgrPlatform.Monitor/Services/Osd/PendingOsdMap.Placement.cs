@@ -104,7 +104,7 @@ internal sealed partial class PendingOsdMap
                 NewPools[tier] = cache with
                 {
                     SnapSequence = pool.SnapSequence, SnapEpoch = pool.SnapEpoch, Snaps = pool.Snaps, Applications = pool.Applications,
-                    Flags = (cache.Flags & ~PoolSnapshots.Modes) | (pool.Flags & PoolSnapshots.Modes),
+                    Flags = (cache.Flags & ~PoolFlags.SnapModes) | (pool.Flags & PoolFlags.SnapModes),
                 };
                 if (NewRemovedSnaps.TryGetValue(id, out var removed))
                 {

@@ -17,7 +17,6 @@ internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
 {
     private const string CreatingPrefix = "osd_pg_creating";
     private const string CreatingKey = "creating";
-    private const ulong CreatingFlag = 1 << 15;
 
     private static readonly Comparer<ShardedPgId> ByGroup = Comparer<ShardedPgId>.Create(
         static (left, right) => left.Pg != right.Pg ? left.Pg.CompareTo(right.Pg) : left.Shard.CompareTo(right.Shard));
@@ -91,9 +90,9 @@ internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
 
         foreach (var id in Map.Client.Pools.Keys.Concat(Pending.NewPools.Keys).Distinct().ToList())
         {
-            if (Pending.FindPool(id) is { } pool && (pool.Flags & CreatingFlag) != 0 && !PendingCreations.HasAny(id))
+            if (Pending.FindPool(id) is { } pool && (pool.Flags & PoolFlags.Creating) != 0 && !PendingCreations.HasAny(id))
             {
-                Pending.NewPools[id] = pool with { Flags = pool.Flags & ~CreatingFlag };
+                Pending.NewPools[id] = pool with { Flags = pool.Flags & ~PoolFlags.Creating };
             }
         }
     }

@@ -45,7 +45,7 @@ internal static class PgRepairCommands
         }
 
         var pool = map.FindPool(pg.Pool)!;
-        map.NewPools[pg.Pool] = pool with { Flags = pool.Flags | PoolCreation.Creating };
+        map.NewPools[pg.Pool] = pool with { Flags = pool.Flags | PoolFlags.Creating };
         service.PendingCreations.Order(pg.Pool, pg.Seed, pg.Seed + 1, new PgCreation(map.Epoch, service.Context.Now));
         return CommandOutcome.AfterCommit($"pg {pg} now creating, ok");
     }

@@ -121,7 +121,7 @@ internal sealed class PoolCommands(OsdMapService service)
 
         if (arguments.Flag("bulk"))
         {
-            Pending.NewPools[id] = Pending.NewPools[id] with { Flags = Pending.NewPools[id].Flags | PoolFlagSettings.Bulk };
+            Pending.NewPools[id] = Pending.NewPools[id] with { Flags = Pending.NewPools[id].Flags | PoolFlags.Bulk };
         }
 
         void Set(int option, PoolOption value) => Pending.NewPools[id] = PoolSetCommands.With(Pending.NewPools[id], option, value);
@@ -183,7 +183,7 @@ internal sealed class PoolCommands(OsdMapService service)
                 + "before you can destroy a pool");
         }
 
-        if ((pool.Flags & PoolFlagSettings.NoDelete) != 0)
+        if ((pool.Flags & PoolFlags.NoDelete) != 0)
         {
             throw new CommandException(
                 Errno.PermissionDenied, $"pool deletion is disabled; you must unset nodelete flag for the pool first");
@@ -383,7 +383,7 @@ internal sealed class PoolCommands(OsdMapService service)
             return CommandOutcome.Answer(CommandResult.Said($"pool {poolName} snap {snap} already exists"));
         }
 
-        if ((pool.Flags & PoolSnapshots.SelfManaged) != 0)
+        if ((pool.Flags & PoolFlags.SelfManagedSnaps) != 0)
         {
             throw new CommandException(Errno.Invalid, $"pool {poolName} is in unmanaged snaps mode");
         }

@@ -13,9 +13,6 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// <summary>Makes a pool in the pending map. What cannot be made is refused in Ceph's words.</summary>
 internal static class PoolCreation
 {
-    public const ulong HashPool = 1;
-    public const ulong Creating = 1 << 15;
-
     /// <summary>What is asked for; null for what the cluster's defaults decide.</summary>
     public sealed record Wish(string Name)
     {
@@ -33,7 +30,7 @@ internal static class PoolCreation
 
         public ulong ExpectedObjects { get; init; }
 
-        public byte? AutoscaleMode { get; init; }
+        public PgAutoscaleMode? AutoscaleMode { get; init; }
 
         /// <summary>
         /// What <c>osd pool create</c> asks for. Typed without names, the words after a replicated pool's type are its rule and the number
@@ -66,13 +63,7 @@ internal static class PoolCreation
                 ExpectedObjects = objects >= 0
                     ? (ulong)objects
                     : throw new CommandException(Errno.Invalid, "'expected_num_objects' must be non-negative"),
-                AutoscaleMode = arguments.Find("autoscale_mode") switch
-                {
-                    "off" => 0,
-                    "warn" => 1,
-                    "on" => 2,
-                    _ => null,
-                },
+                AutoscaleMode = PgAutoscaleModes.Find(arguments.Find("autoscale_mode")),
             };
 
             string? Word(string name) => arguments.Find(name) is { Length: > 0 } word ? word : null;
@@ -133,13 +124,14 @@ internal static class PoolCreation
             PgCountTarget = pgCount,
             PgpCountTarget = pgpCount,
             PgCountPending = pgCount,
-            Flags = HashPool | Creating,
+            Flags = PoolFlags.HashPsPool | PoolFlags.Creating,
             StripeWidth = profile?.StripeWidth ?? 0,
             ErasureCodeProfile = profileName,
             ExpectedObjects = wish.ExpectedObjects,
             CreateTime = now,
             LastForceOpResend = wish.IsErasure ? 0 : 0u,
-            AutoscaleMode = wish.AutoscaleMode ?? (map.Flags.HasFlag(OsdMapFlags.NoAutoscale) ? (byte)0 : options.PoolDefaultAutoscaleMode),
+            AutoscaleMode = wish.AutoscaleMode
+                ?? (map.Flags.HasFlag(OsdMapFlags.NoAutoscale) ? PgAutoscaleMode.Off : options.PoolDefaultAutoscaleMode),
         };
         creations.Order(id, 0, pgCount, new PgCreation(map.Epoch, now));
         return id;
@@ -216,9 +208,9 @@ internal static class PoolCreation
         return crush.FindRule(ruleName) is { } made ? (crush, made) : ErasureRule.Add(crush, ruleName, profile);
     }
 
-    private static void CheckRule(CrushRule rule, int id, byte type, int size)
+    private static void CheckRule(CrushRule rule, int id, PoolType type, int size)
     {
-        if (rule.Type != type)
+        if (rule.Type != (byte)type)
         {
             throw new CommandException(
                 Errno.Invalid,
@@ -237,7 +229,7 @@ internal static class PoolCreation
     {
         for (var id = 0; id < crush.Rules.Count; id++)
         {
-            if (crush.Rules[id]?.Type == PoolType.Replicated)
+            if (crush.Rules[id]?.Type == (byte)PoolType.Replicated)
             {
                 return id;
             }

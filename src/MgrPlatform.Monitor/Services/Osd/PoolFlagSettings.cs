@@ -9,16 +9,19 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// <summary>The settings of <c>osd pool set</c> that are one bit of a pool's flags.</summary>
 internal static class PoolFlagSettings
 {
-    public const ulong NoDelete = 1 << 4;
-    public const ulong Bulk = 1 << 17;
-
-    private const ulong Optimizations = 1 << 19;
-
-    public static IReadOnlyDictionary<string, ulong> Bits { get; } = new Dictionary<string, ulong>
+    public static IReadOnlyDictionary<string, PoolFlags> Bits { get; } = new Dictionary<string, PoolFlags>
     {
-        ["hashpspool"] = 1, ["allow_ec_overwrites"] = 1 << 2, ["nodelete"] = NoDelete, ["nopgchange"] = 1 << 5, ["nosizechange"] = 1 << 6,
-        ["write_fadvise_dontneed"] = 1 << 7, ["noscrub"] = 1 << 8, ["nodeep-scrub"] = 1 << 9, ["eio"] = 1 << 16, ["bulk"] = Bulk,
-        ["allow_ec_optimizations"] = Optimizations,
+        ["hashpspool"] = PoolFlags.HashPsPool,
+        ["allow_ec_overwrites"] = PoolFlags.EcOverwrites,
+        ["nodelete"] = PoolFlags.NoDelete,
+        ["nopgchange"] = PoolFlags.NoPgChange,
+        ["nosizechange"] = PoolFlags.NoSizeChange,
+        ["write_fadvise_dontneed"] = PoolFlags.WriteFadviseDontNeed,
+        ["noscrub"] = PoolFlags.NoScrub,
+        ["nodeep-scrub"] = PoolFlags.NoDeepScrub,
+        ["eio"] = PoolFlags.Eio,
+        ["bulk"] = PoolFlags.Bulk,
+        ["allow_ec_optimizations"] = PoolFlags.EcOptimizations,
     };
 
     public static PgPool Set(OsdMapService service, long id, string name, bool isOn, bool isConfirmed)
@@ -33,7 +36,7 @@ internal static class PoolFlagSettings
                 Refuse.If(!isOn, Errno.Invalid, "ec overwrites cannot be disabled once enabled");
                 RequireBlueStore(service, pool);
                 break;
-            case "allow_ec_optimizations" when isOn != ((pool.Flags & Optimizations) != 0):
+            case "allow_ec_optimizations" when isOn != ((pool.Flags & PoolFlags.EcOptimizations) != 0):
                 Refuse.If(!isOn, Errno.Invalid, "allow_ec_optimizations cannot be disabled once enabled");
                 return WhyNotOptimized(service.Pending, pool) is { } why
                     ? throw new CommandException(Errno.Invalid, $"allow_ec_optimizations needs {why}")
@@ -91,7 +94,7 @@ internal static class PoolFlagSettings
     {
         var pool = map.FindPool(id)!;
         var dataShards = ErasureCodeProfile.Read(map.FindProfile(pool.ErasureCodeProfile)!).Code.DataChunks;
-        pool = pool with { Flags = pool.Flags | Optimizations, NonPrimaryShards = (UInt128.One << dataShards) - 2 };
+        pool = pool with { Flags = pool.Flags | PoolFlags.EcOptimizations, NonPrimaryShards = (UInt128.One << dataShards) - 2 };
         foreach (var (pg, osds) in map.Preview().Client.PgTemp.Where(pair => pair.Key.Pool == id))
         {
             map.NewPgTemp[pg] = osds.Length == pool.Size ? pool.ToPgTemp(osds) : [];

@@ -11,11 +11,6 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// </summary>
 internal static class PoolFullness
 {
-    private const ulong Full = 1 << 1;
-    private const ulong FullByQuota = 1 << 10;
-    private const ulong NearFull = 1 << 11;
-    private const ulong BackfillFull = 1 << 12;
-
     public static void Apply(PendingOsdMap map)
     {
         foreach (var id in map.PoolNames().Keys)
@@ -26,10 +21,12 @@ internal static class PoolFullness
             }
 
             var state = DevicesOf(map.Crush, pool).Where(map.IsIn).Aggregate(OsdState.None, (bits, osd) => bits | map.StateOf(osd));
-            var isFull = state.HasFlag(OsdState.Full) || (pool.Flags & FullByQuota) != 0;
-            var flag =
-                isFull ? Full : state.HasFlag(OsdState.BackfillFull) ? BackfillFull : state.HasFlag(OsdState.NearFull) ? NearFull : 0;
-            var flags = (pool.Flags & ~(Full | NearFull | BackfillFull)) | flag;
+            var isFull = state.HasFlag(OsdState.Full) || (pool.Flags & PoolFlags.FullQuota) != 0;
+            var flag = isFull ? PoolFlags.Full
+                : state.HasFlag(OsdState.BackfillFull) ? PoolFlags.BackfillFull
+                : state.HasFlag(OsdState.NearFull) ? PoolFlags.NearFull
+                : PoolFlags.None;
+            var flags = (pool.Flags & ~(PoolFlags.Full | PoolFlags.NearFull | PoolFlags.BackfillFull)) | flag;
             if (flags != pool.Flags)
             {
                 map.NewPools[id] = pool with { Flags = flags };
@@ -37,7 +34,7 @@ internal static class PoolFullness
         }
     }
 
-    public static bool IsFullByQuota(PgPool pool) => (pool.Flags & FullByQuota) != 0;
+    public static bool IsFullByQuota(PgPool pool) => (pool.Flags & PoolFlags.FullQuota) != 0;
 
     /// <summary>Which quota the contents have reached, in words; null for none.</summary>
     public static string? QuotaReached(PgPool pool, ObjectStatSum contents) =>
@@ -47,7 +44,7 @@ internal static class PoolFullness
 
     /// <summary>Stops the pool's clients, or lets them go on: the other flags follow in <see cref="Apply"/>.</summary>
     public static PgPool WithQuotaReached(PgPool pool, bool isReached) =>
-        pool with { Flags = isReached ? pool.Flags | FullByQuota : pool.Flags & ~FullByQuota };
+        pool with { Flags = isReached ? pool.Flags | PoolFlags.FullQuota : pool.Flags & ~PoolFlags.FullQuota };
 
     private static bool IsReached(ulong quota, long contents) => quota > 0 && contents >= 0 && (ulong)contents >= quota;
 

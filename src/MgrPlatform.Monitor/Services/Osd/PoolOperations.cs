@@ -129,7 +129,7 @@ internal sealed class PoolOperations(OsdMapService service)
             throw new CommandException(Errno.Busy, "");
         }
 
-        if (!service.AllowsPoolDelete || (pool.Flags & PoolFlagSettings.NoDelete) != 0)
+        if (!service.AllowsPoolDelete || (pool.Flags & PoolFlags.NoDelete) != 0)
         {
             throw new CommandException(Errno.PermissionDenied, "");
         }

@@ -166,7 +166,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
 
     private static void CheckSizeChange(PgPool pool, string what)
     {
-        if ((pool.Flags & (1 << 6)) != 0)
+        if ((pool.Flags & PoolFlags.NoSizeChange) != 0)
         {
             throw new CommandException(
                 Errno.PermissionDenied, $"pool {what} change is disabled; you must unset nosizechange flag for the pool first");
@@ -207,7 +207,8 @@ internal sealed class PoolSetCommands(OsdMapService service)
         return pool with
         {
             PgCountTarget = count,
-            PgpCountTarget = count < pool.PgpCountTarget || pool.AutoscaleMode != 0 || pool.PgpCountTarget == pool.PgCountTarget
+            PgpCountTarget = count < pool.PgpCountTarget || pool.AutoscaleMode != PgAutoscaleMode.Off
+                || pool.PgpCountTarget == pool.PgCountTarget
                 ? count
                 : pool.PgpCountTarget,
         };
@@ -220,7 +221,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
             return null;
         }
 
-        if ((pool.Flags & PoolCreation.Creating) != 0 && wanted <= service.Options.MaxPoolPgCount)
+        if ((pool.Flags & PoolFlags.Creating) != 0 && wanted <= service.Options.MaxPoolPgCount)
         {
             throw new CommandException(Errno.Busy, "cannot adjust pg_num while initial PGs are being created");
         }
@@ -296,7 +297,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
 
     private static void CheckPgChange(PgPool pool, string what)
     {
-        if ((pool.Flags & (1 << 5)) != 0)
+        if ((pool.Flags & PoolFlags.NoPgChange) != 0)
         {
             throw new CommandException(
                 Errno.PermissionDenied, $"pool {what} change is disabled; you must unset nopgchange flag for the pool first");
@@ -306,18 +307,13 @@ internal sealed class PoolSetCommands(OsdMapService service)
     private PgPool SetRule(PgPool pool, string name)
     {
         var rule = Pending.Crush.FindRule(name) ?? throw new CommandException(Errno.NotFound, $"crush rule {name} does not exist");
-        return Pending.Crush.Rules[rule]!.Type == pool.Type
+        return Pending.Crush.Rules[rule]!.Type == (byte)pool.Type
             ? pool with { CrushRule = (byte)rule }
             : throw new CommandException(Errno.Invalid, $"crush rule {name} type does not match pool");
     }
 
-    private static byte AutoscaleMode(string value) => value switch
-    {
-        "off" => 0,
-        "warn" => 1,
-        "on" => 2,
-        _ => throw new CommandException(Errno.Invalid, $"specified invalid mode {value}"),
-    };
+    private static PgAutoscaleMode AutoscaleMode(string value) =>
+        PgAutoscaleModes.Find(value) ?? throw new CommandException(Errno.Invalid, $"specified invalid mode {value}");
 
     private static PgPool SetFastRead(PgPool pool, string value) => pool.Type == PoolType.Erasure
         ? pool with { FastRead = IsTrue(value) }
@@ -389,7 +385,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
             "use_gmt_hitset" => pool.UseGmtHitSet ? 1L : 0L,
             "erasure_code_profile" => pool.ErasureCodeProfile,
             "fast_read" => pool.FastRead ? 1L : 0L,
-            "pg_autoscale_mode" => PoolLine.AutoscaleMode(pool.AutoscaleMode),
+            "pg_autoscale_mode" => pool.AutoscaleMode.ToName(),
             _ when TierSettings.Names.Contains(variable) => TierSettings.Get(pool, variable),
             _ => throw new CommandException(Errno.Invalid, $"unrecognized variable '{variable}'"),
         };

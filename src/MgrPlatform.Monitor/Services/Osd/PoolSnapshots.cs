@@ -12,11 +12,6 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// </summary>
 internal static class PoolSnapshots
 {
-    public const ulong SelfManaged = 1 << 13;
-    public const ulong Pooled = 1 << 14;
-
-    public const ulong Modes = SelfManaged | Pooled;
-
     /// <summary>The first number that a client gets. Ceph leaves 1 out, by which old clients knew the mode.</summary>
     public const ulong FirstSelfManaged = 2;
 
@@ -32,7 +27,7 @@ internal static class PoolSnapshots
         var id = pool.SnapSequence + 1;
         return pool with
         {
-            Flags = pool.Flags | Pooled,
+            Flags = pool.Flags | PoolFlags.PoolSnaps,
             SnapSequence = id,
             SnapEpoch = epoch,
             Snaps = new SortedDictionary<ulong, PoolSnap>(pool.Snaps.ToDictionary()) { [id] = new PoolSnap(id, now, name) },
@@ -54,7 +49,7 @@ internal static class PoolSnapshots
     {
         RequireNoTier(pool);
         var id = Math.Max(pool.SnapSequence + 1, FirstSelfManaged);
-        map.NewPools[poolId] = pool with { Flags = pool.Flags | SelfManaged, SnapSequence = id, SnapEpoch = map.Epoch };
+        map.NewPools[poolId] = pool with { Flags = pool.Flags | PoolFlags.SelfManagedSnaps, SnapSequence = id, SnapEpoch = map.Epoch };
         return id;
     }
 
@@ -75,7 +70,7 @@ internal static class PoolSnapshots
     {
         map.NewPools[poolId] = pool with
         {
-            Flags = pool.Flags | SelfManaged,
+            Flags = pool.Flags | PoolFlags.SelfManagedSnaps,
             SnapSequence = Math.Max(pool.SnapSequence, id),
             SnapEpoch = map.Epoch,
         };
@@ -92,10 +87,10 @@ internal static class PoolSnapshots
     {
         var flags = pool.Flags;
         var isEmpty = pool.Snaps.Count == 0;
-        if ((isEmpty && (flags & Pooled) != 0 && ((flags & SelfManaged) != 0 || isOfFilesystem))
-            || (isEmpty && (flags & (Pooled | SelfManaged)) == 0 && pool.SnapSequence > 0))
+        if ((isEmpty && (flags & PoolFlags.PoolSnaps) != 0 && ((flags & PoolFlags.SelfManagedSnaps) != 0 || isOfFilesystem))
+            || (isEmpty && (flags & PoolFlags.SnapModes) == 0 && pool.SnapSequence > 0))
         {
-            flags = (flags & ~Pooled) | SelfManaged;
+            flags = (flags & ~PoolFlags.PoolSnaps) | PoolFlags.SelfManagedSnaps;
         }
 
         var last = removed.Select(static run => SnapIntervals.EndOf(run) - 1).Where(static id => id < OutOfReach).DefaultIfEmpty(0ul).Max();

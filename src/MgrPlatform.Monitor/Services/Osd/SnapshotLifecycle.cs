@@ -31,7 +31,7 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
 
     public CommandOutcome AddSnapshot(MPoolOp change, PgPool pool)
     {
-        if ((pool.Flags & PoolSnapshots.SelfManaged) != 0 || pool.TierOf >= 0)
+        if ((pool.Flags & PoolFlags.SelfManagedSnaps) != 0 || pool.TierOf >= 0)
         {
             throw new CommandException(Errno.Invalid, "");
         }
@@ -54,7 +54,7 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
             return PoolOpOutcome.Changed([]);
         }
 
-        return (pool.Flags & PoolSnapshots.SelfManaged) != 0
+        return (pool.Flags & PoolFlags.SelfManagedSnaps) != 0
             ? throw new CommandException(Errno.Invalid, "")
             : PoolOpOutcome.AlreadySo(!HasSnapshot(change.Pool, change.Name));
     }
@@ -62,7 +62,7 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
     public CommandOutcome AddSelfManagedSnapshot(long id, PgPool pool)
     {
         pool = Mended(id, pool) ?? pool;
-        if ((pool.Flags & PoolSnapshots.Pooled) != 0)
+        if ((pool.Flags & PoolFlags.PoolSnaps) != 0)
         {
             throw new CommandException(Errno.Invalid, "");
         }
@@ -76,7 +76,7 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
     public CommandOutcome RemoveSelfManagedSnapshot(MPoolOp change, PgPool pool)
     {
         pool = Mended(change.Pool, pool) ?? pool;
-        if ((pool.Flags & PoolSnapshots.Pooled) != 0)
+        if ((pool.Flags & PoolFlags.PoolSnaps) != 0)
         {
             throw new CommandException(Errno.Invalid, "");
         }
@@ -91,7 +91,7 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
             return PoolOpOutcome.AlreadySo(isCommitted: false);
         }
 
-        if ((pool.Flags & PoolSnapshots.SelfManaged) == 0)
+        if ((pool.Flags & PoolFlags.SelfManagedSnaps) == 0)
         {
             throw new CommandException(Errno.NotSupported, "");
         }
@@ -203,7 +203,7 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
             {
                 Pending.NewPools[id] = mended;
                 any = true;
-                if ((pool.Flags & PoolSnapshots.Pooled) != (mended.Flags & PoolSnapshots.Pooled))
+                if ((pool.Flags & PoolFlags.PoolSnaps) != (mended.Flags & PoolFlags.PoolSnaps))
                 {
                     Monitor.Log(
                         LogLevel.Warning,

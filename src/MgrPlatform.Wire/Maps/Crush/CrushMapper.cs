@@ -1,3 +1,5 @@
+using MgrPlatform.Wire.Maps.Osd;
+
 namespace MgrPlatform.Wire.Maps.Crush;
 
 /// <summary>
@@ -30,7 +32,7 @@ public sealed class CrushMapper
     }
 
     /// <summary>The rule for a pool: the one of its ruleset, type and size; -1 for none.</summary>
-    public int FindRule(int ruleset, int type, int size)
+    public int FindRule(int ruleset, PoolType type, int size)
     {
         for (var id = 0; id < _map.Rules.Count; id++)
         {

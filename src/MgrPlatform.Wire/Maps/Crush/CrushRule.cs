@@ -1,4 +1,5 @@
 using MgrPlatform.Wire.Encoding;
+using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Wire.Maps.Crush;
 
@@ -15,7 +16,7 @@ public sealed record CrushRule(byte Ruleset, byte Type, byte MinSize, byte MaxSi
     public bool IsMsr => Type is MsrFirst or MsrIndependent;
 
     /// <summary>The type of the pools that it is for.</summary>
-    public int PoolType => Type switch { MsrFirst => 1, MsrIndependent => 3, _ => Type };
+    public PoolType PoolType => Type switch { MsrFirst => PoolType.Replicated, MsrIndependent => PoolType.Erasure, _ => (PoolType)Type };
 
     public static CrushRule Decode(ref WireReader reader)
     {

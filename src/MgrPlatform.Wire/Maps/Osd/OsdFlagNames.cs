@@ -52,7 +52,7 @@ public static class OsdFlagNames
     /// <summary>The names of <see cref="OsdState"/> bits, sorted.</summary>
     public static IReadOnlyList<string> ToStateNames(uint states) => [.. ByBit(states, States).Order(StringComparer.Ordinal)];
 
-    public static IReadOnlyList<string> ToPoolFlagNames(ulong flags) => ByBit(flags, Pools);
+    public static IReadOnlyList<string> ToPoolFlagNames(PoolFlags flags) => ByBit((ulong)flags, Pools);
 
     private static List<string> ByBit(ulong bits, string[] names)
     {

@@ -9,8 +9,6 @@ namespace MgrPlatform.Wire.Maps.Osd;
 /// </summary>
 public sealed class PgMapper
 {
-    private const ulong HashPool = 1;
-    private const int Replicated = 1;
     private const uint FullAffinity = 0x10000;
     private const int NoOsd = CrushMapper.NoDevice;
 
@@ -75,7 +73,7 @@ public sealed class PgMapper
     private static uint PlacementSeed(PgPool pool, PgId pg)
     {
         var seed = StableModulo(pg.Seed, pool.PgpCount);
-        return (pool.Flags & HashPool) != 0 ? CrushHash.Of(seed, (uint)pg.Pool) : seed + (uint)pg.Pool;
+        return (pool.Flags & PoolFlags.HashPsPool) != 0 ? CrushHash.Of(seed, (uint)pg.Pool) : seed + (uint)pg.Pool;
     }
 
     private List<int> Raw(PgPool pool, long id, uint seed)
@@ -142,7 +140,7 @@ public sealed class PgMapper
         var chosen = up.FindIndex(osd => osd != NoOsd && Accepts(osd, seed));
         chosen = chosen < 0 ? first : chosen;
         var primary = up[chosen];
-        if (pool.Type == Replicated)
+        if (pool.Type == PoolType.Replicated)
         {
             up.RemoveAt(chosen);
             up.Insert(0, primary);
@@ -173,7 +171,7 @@ public sealed class PgMapper
     // In replicated pools the others move up; in erasure-coded ones each place means something.
     private static void Drop(PgPool pool, List<int> osds, Predicate<int> unwanted)
     {
-        if (pool.Type == Replicated)
+        if (pool.Type == PoolType.Replicated)
         {
             osds.RemoveAll(osd => osd == NoOsd || unwanted(osd));
             return;

@@ -14,7 +14,7 @@ public sealed partial record PgPool
         pool = pool with
         {
             LastForceOpResend = reader.ReadUInt32(),
-            AutoscaleMode = reader.ReadByte(),
+            AutoscaleMode = (PgAutoscaleMode)reader.ReadByte(),
             LastPgMerge = reader.Read<PgMergeMeta>(),
             PeeringCrush = scope.Version switch
             {
@@ -36,7 +36,7 @@ public sealed partial record PgPool
         EncodeTargets(writer);
         writer.WriteZeros(2 * sizeof(uint));
         writer.WriteUInt32(LastForceOpResend);
-        writer.WriteByte(AutoscaleMode);
+        writer.WriteByte((byte)AutoscaleMode);
         writer.Write(LastPgMerge);
         if (version == StretchVersion)
         {
@@ -61,7 +61,7 @@ public sealed partial record PgPool
         var pool = new PgPool
         {
             StructVersion = version,
-            Type = reader.ReadByte(),
+            Type = (PoolType)reader.ReadByte(),
             Size = reader.ReadByte(),
             CrushRule = reader.ReadByte(),
             ObjectHash = reader.ReadByte(),
@@ -77,7 +77,7 @@ public sealed partial record PgPool
             Snaps = reader.ReadMap(Codecs.UInt64, Codecs.Of<PoolSnap>()),
             RemovedSnaps = reader.ReadList<SnapInterval>(),
             Auid = reader.ReadUInt64(),
-            Flags = reader.ReadUInt64(),
+            Flags = (PoolFlags)reader.ReadUInt64(),
         };
         reader.Skip(sizeof(uint)); // Dead: how crashes were replayed.
         return pool with
@@ -100,7 +100,7 @@ public sealed partial record PgPool
 
     private void EncodeHead(WireWriter writer)
     {
-        writer.WriteByte(Type);
+        writer.WriteByte((byte)Type);
         writer.WriteByte(Size);
         writer.WriteByte(CrushRule);
         writer.WriteByte(ObjectHash);
@@ -113,7 +113,7 @@ public sealed partial record PgPool
         writer.WriteMap(Snaps, Codecs.UInt64, Codecs.Of<PoolSnap>());
         writer.WriteList(RemovedSnaps);
         writer.WriteUInt64(Auid);
-        writer.WriteUInt64(Flags);
+        writer.WriteUInt64((ulong)Flags);
         writer.WriteZeros(sizeof(uint));
         writer.WriteByte(MinSize);
         writer.WriteUInt64(QuotaMaxBytes);

@@ -6,12 +6,8 @@ namespace MgrPlatform.Wire.Maps.Osd;
 
 public sealed partial record PgPool
 {
-    private const ulong PoolSnapsFlag = 1 << 14;
-
     // A pool that claims more hit sets than any has is not listed to its end.
     private const uint DumpedGrades = 10_000;
-
-    private static readonly string[] AutoscaleModes = ["off", "warn", "on"];
 
     /// <summary>
     /// As an element of <c>pools</c> in <c>ceph osd dump</c>, but for <c>read_balance</c>, which Reef computes from the placement.
@@ -23,7 +19,7 @@ public sealed partial record PgPool
         json.WriteNumber(label, id);
         json.WriteString("pool_name", name);
         json.WriteTime("create_time", CreateTime);
-        json.WriteNumber("flags", Flags);
+        json.WriteNumber("flags", (ulong)Flags);
         json.WriteString("flags_names", string.Join(',', OsdFlagNames.ToPoolFlagNames(Flags)));
         DumpPlacement(json, release);
         DumpSnaps(json);
@@ -51,7 +47,7 @@ public sealed partial record PgPool
     private void DumpPlacement(Utf8JsonWriter json, Release release)
     {
         var peering = PeeringCrush ?? Osd.PeeringCrush.None;
-        json.WriteNumber("type", Type);
+        json.WriteNumber("type", (byte)Type);
         json.WriteNumber("size", Size);
         json.WriteNumber("min_size", MinSize);
         json.WriteNumber("crush_rule", CrushRule);
@@ -65,7 +61,7 @@ public sealed partial record PgPool
         }
 
         json.WriteNumber("object_hash", ObjectHash);
-        json.WriteString("pg_autoscale_mode", AutoscaleMode < AutoscaleModes.Length ? AutoscaleModes[AutoscaleMode] : "???");
+        json.WriteString("pg_autoscale_mode", AutoscaleMode.ToName());
         json.WriteNumber("pg_num", PgCount);
         json.WriteNumber("pg_placement_num", PgpCount);
         json.WriteNumber("pg_placement_num_target", PgpCountTarget);
@@ -81,7 +77,7 @@ public sealed partial record PgPool
 
     private void DumpSnaps(Utf8JsonWriter json)
     {
-        json.WriteString("snap_mode", (Flags & PoolSnapsFlag) != 0 ? "pool" : "selfmanaged");
+        json.WriteString("snap_mode", (Flags & PoolFlags.PoolSnaps) != 0 ? "pool" : "selfmanaged");
         json.WriteNumber("snap_seq", SnapSequence);
         json.WriteNumber("snap_epoch", SnapEpoch);
         json.WriteStartArray("pool_snaps");

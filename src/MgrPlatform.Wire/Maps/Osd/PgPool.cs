@@ -19,8 +19,7 @@ public sealed partial record PgPool : IWireType<PgPool>
     /// <summary>The version that it was read in. It is written in an older one to peers that lack Tentacle's features.</summary>
     public byte StructVersion { get; init; } = PacificVersion;
 
-    /// <summary>1 replicated, 3 erasure coded.</summary>
-    public byte Type { get; init; } = 1;
+    public PoolType Type { get; init; } = PoolType.Replicated;
 
     public byte Size { get; init; }
 
@@ -44,8 +43,7 @@ public sealed partial record PgPool : IWireType<PgPool>
 
     public ulong Auid { get; init; }
 
-    /// <summary>Bits; 0 hashpspool, 2 overwrites of erasure-coded objects, 14 snapshots of the pool, 15 being created.</summary>
-    public ulong Flags { get; init; }
+    public PoolFlags Flags { get; init; }
 
     public byte MinSize { get; init; }
 
@@ -122,8 +120,7 @@ public sealed partial record PgPool : IWireType<PgPool>
 
     public uint LastForceOpResend { get; init; }
 
-    /// <summary>0 off, 1 warn, 2 on.</summary>
-    public byte AutoscaleMode { get; init; }
+    public PgAutoscaleMode AutoscaleMode { get; init; }
 
     public PgMergeMeta LastPgMerge { get; init; } = PgMergeMeta.None;
 

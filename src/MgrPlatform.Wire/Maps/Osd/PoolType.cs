@@ -1,8 +1,8 @@
 namespace MgrPlatform.Wire.Maps.Osd;
 
-/// <summary>How a pool keeps its objects safe; the type of its CRUSH rule, too.</summary>
-public static class PoolType
+/// <summary>How a pool protects its objects. A CRUSH rule that is not an MSR rule has the same number as its type.</summary>
+public enum PoolType : byte
 {
-    public const byte Replicated = 1;
-    public const byte Erasure = 3;
+    Replicated = 1,
+    Erasure = 3,
 }

@@ -18,8 +18,6 @@ public sealed record PoolSpace(
     long StoredRaw,
     long AvailableRaw)
 {
-    private const byte Erasure = 3;
-
     public long Stored => StoredData + StoredOmap;
 
     public long Used => UsedData + UsedOmap;
@@ -53,7 +51,7 @@ public sealed record PoolSpace(
     /// <summary>How many bytes on OSDs one stored byte takes. Ceph goes by k and m alone, which are both -1 for layered LRC.</summary>
     public static float RawUsedRate(OsdMap map, PgPool pool)
     {
-        if (pool.Type != Erasure)
+        if (pool.Type != PoolType.Erasure)
         {
             return pool.Size;
         }

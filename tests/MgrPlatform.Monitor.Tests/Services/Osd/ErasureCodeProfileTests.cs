@@ -100,10 +100,10 @@ public sealed class ErasureCodeProfileTests
                 },
                 Pools = new SortedDictionary<long, PgPool>
                 {
-                    [1] = new() { Type = 3, Size = 4, StripeWidth = 8192, ErasureCodeProfile = "default" },
-                    [2] = new() { Type = 3, Size = 3, StripeWidth = 8192, ErasureCodeProfile = "packets" },
-                    [3] = new() { Type = 3, Size = 3, StripeWidth = 8192, ErasureCodeProfile = "typo" },
-                    [4] = new() { Type = 1, Size = 3 },
+                    [1] = new() { Type = PoolType.Erasure, Size = 4, StripeWidth = 8192, ErasureCodeProfile = "default" },
+                    [2] = new() { Type = PoolType.Erasure, Size = 3, StripeWidth = 8192, ErasureCodeProfile = "packets" },
+                    [3] = new() { Type = PoolType.Erasure, Size = 3, StripeWidth = 8192, ErasureCodeProfile = "typo" },
+                    [4] = new() { Type = PoolType.Replicated, Size = 3 },
                 },
                 PoolNames = new SortedDictionary<long, string> { [1] = "good", [2] = "stripes", [3] = "typos", [4] = "copies" },
             },

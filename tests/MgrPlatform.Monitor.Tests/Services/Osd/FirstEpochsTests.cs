@@ -124,7 +124,7 @@ public sealed class FirstEpochsTests
                 continue;
             }
 
-            if ((old.Flags & PoolCreation.Creating) != 0 && (pool.Flags & PoolCreation.Creating) == 0)
+            if ((old.Flags & PoolFlags.Creating) != 0 && (pool.Flags & PoolFlags.Creating) == 0)
             {
                 service.PendingCreations.Forget(id);
             }

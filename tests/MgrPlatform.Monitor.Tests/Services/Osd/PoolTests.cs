@@ -1,6 +1,7 @@
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Services.Osd;
+using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages.Mon;
 using MgrPlatform.Wire.Messages.Osd;
 using MgrPlatform.Wire.Primitives;
@@ -14,7 +15,7 @@ public sealed class PoolTests
     {
         var cluster = new OsdCluster(3);
         Assert.Equal("pool 'p' created", cluster.Leader.Command("osd pool create", ("pool", "p"), ("pg_num", 8)).Status);
-        Assert.NotEqual(0ul, cluster.Map.Client.Pools[1].Flags & PoolCreation.Creating);
+        Assert.NotEqual(PoolFlags.None, cluster.Map.Client.Pools[1].Flags & PoolFlags.Creating);
 
         List<PgId> ordered = [];
         for (var osd = 0; osd < 3; osd++)
@@ -33,7 +34,7 @@ public sealed class PoolTests
             cluster.Leader.Send(cluster.SessionOf(0), new MOSDPGCreated(0, group));
         }
 
-        Assert.Equal(0ul, cluster.Map.Client.Pools[1].Flags & PoolCreation.Creating);
+        Assert.Equal(PoolFlags.None, cluster.Map.Client.Pools[1].Flags & PoolFlags.Creating);
         Assert.Empty(OrdersOf(cluster, 0));
     }
 

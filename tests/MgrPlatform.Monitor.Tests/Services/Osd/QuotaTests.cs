@@ -1,12 +1,13 @@
 using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Wire.Maps.Health;
+using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Monitor.Tests.Services.Osd;
 
 public sealed class QuotaTests
 {
-    private const ulong Stopped = (1 << 1) | (1 << 10); // Full, by quota.
+    private const PoolFlags Stopped = PoolFlags.Full | PoolFlags.FullQuota;
 
     private readonly OsdCluster _cluster = new(1);
     private long _objects;
@@ -28,7 +29,7 @@ public sealed class QuotaTests
     {
         _cluster.Leader.Command("osd pool set-quota", ("pool", "p"), ("field", field), ("val", value));
         Write(objects: 4);
-        Assert.Equal(0ul, Flags());
+        Assert.Equal(PoolFlags.None, Flags());
 
         Write(objects: 5);
         Assert.Equal(Stopped, Flags());
@@ -37,7 +38,7 @@ public sealed class QuotaTests
         Assert.Equal(HealthSeverity.Warning, _cluster.Service.HealthChecks["POOL_FULL"].Severity);
 
         Write(objects: 4);
-        Assert.Equal(0ul, Flags());
+        Assert.Equal(PoolFlags.None, Flags());
         Assert.DoesNotContain("POOL_FULL", _cluster.Service.HealthChecks.Keys);
     }
 
@@ -50,7 +51,7 @@ public sealed class QuotaTests
 
         Write(objects: 7);
 
-        Assert.Equal(0ul, Flags());
+        Assert.Equal(PoolFlags.None, Flags());
     }
 
     [Theory]
@@ -70,7 +71,7 @@ public sealed class QuotaTests
         _cluster.Leader.Pass(TimeSpan.FromSeconds(5));
     }
 
-    private ulong Flags() => _cluster.Map.Client.Pools[1].Flags & ~(PoolCreation.Creating | PoolCreation.HashPool);
+    private PoolFlags Flags() => _cluster.Map.Client.Pools[1].Flags & ~(PoolFlags.Creating | PoolFlags.HashPsPool);
 
     private ObjectStatSum Contents() => ObjectStatSum.Of((ObjectStat.Objects, _objects), (ObjectStat.Bytes, _bytes));
 }

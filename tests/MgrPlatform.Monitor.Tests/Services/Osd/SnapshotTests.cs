@@ -217,17 +217,17 @@ public sealed class SnapshotTests
     }
 
     [Theory]
-    [InlineData(PoolSnapshots.Pooled | PoolSnapshots.SelfManaged, false)] // "osd pool mksnap", "rmsnap", "rbd snap create"
-    [InlineData(PoolSnapshots.Pooled, true)] // The first two on a file system's pool
-    [InlineData(0ul, false)] // Removing what was never made
-    public void Pools_that_an_earlier_release_left_in_the_wrong_mode_keep_data_for_clients_again(ulong flags, bool isOfFilesystem)
+    [InlineData(PoolFlags.PoolSnaps | PoolFlags.SelfManagedSnaps, false)] // "osd pool mksnap", "rmsnap", "rbd snap create"
+    [InlineData(PoolFlags.PoolSnaps, true)] // The first two on a file system's pool
+    [InlineData(PoolFlags.None, false)] // Removing what was never made
+    public void Pools_that_an_earlier_release_left_in_the_wrong_mode_keep_data_for_clients_again(PoolFlags flags, bool isOfFilesystem)
     {
         _cluster.Service.FilesystemUses = _ => isOfFilesystem;
         Store(pool => pool with { Flags = pool.Flags | flags, SnapSequence = 3 });
 
         _cluster.Leader.Pass(Tick);
 
-        Assert.Equal(PoolSnapshots.SelfManaged, Map.Client.Pools[1].Flags & (PoolSnapshots.Pooled | PoolSnapshots.SelfManaged));
+        Assert.Equal(PoolFlags.SelfManagedSnaps, Map.Client.Pools[1].Flags & (PoolFlags.PoolSnaps | PoolFlags.SelfManagedSnaps));
         var epoch = Map.Epoch;
         _cluster.Leader.Pass(Tick);
         Assert.Equal(epoch, Map.Epoch);
@@ -236,7 +236,7 @@ public sealed class SnapshotTests
     [Fact]
     public void A_number_that_an_earlier_release_removed_before_it_was_made_is_given_to_nobody()
     {
-        Store(static pool => pool with { Flags = pool.Flags | PoolSnapshots.SelfManaged, SnapSequence = 3 }, new SnapInterval(5, 2));
+        Store(static pool => pool with { Flags = pool.Flags | PoolFlags.SelfManagedSnaps, SnapSequence = 3 }, new SnapInterval(5, 2));
 
         Assert.Equal(7ul, Make());
     }
@@ -251,7 +251,7 @@ public sealed class SnapshotTests
         Assert.Equal([4ul, 6ul], answer.Snaps[1]);
         Assert.Equal([new SnapInterval(4, 1), new SnapInterval(6, 1)], Map.Client.NewRemovedSnaps[1]);
         Assert.Equal(6ul, Map.Client.Pools[1].SnapSequence);
-        Assert.Equal(PoolSnapshots.SelfManaged, Map.Client.Pools[1].Flags & PoolSnapshots.SelfManaged);
+        Assert.Equal(PoolFlags.SelfManagedSnaps, Map.Client.Pools[1].Flags & PoolFlags.SelfManagedSnaps);
 
         var epoch = Map.Epoch;
         Assert.IsType<MRemoveSnaps>(Assert.Single(_cluster.Leader.Send(server, removal)));

@@ -1,6 +1,7 @@
 using System.Globalization;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Crush;
+using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Wire.Tests.Maps.Crush;
 
@@ -50,7 +51,7 @@ public sealed class CrushMapperTests
     {
         var mapper = new CrushMapper(new CrushMap());
 
-        Assert.Equal(-1, mapper.FindRule(0, 1, 3));
+        Assert.Equal(-1, mapper.FindRule(0, PoolType.Replicated, 3));
         Assert.Empty(mapper.Map(0, 1, 3, [], CrushToolsChooseArgs));
     }
 

@@ -36,7 +36,8 @@ internal sealed class CrushRuleEditor(CrushEditor tree, CrushMap map)
     /// <param name="className">Only devices of this class; null for all.</param>
     /// <param name="independent">For erasure-coded pools, where each place means something.</param>
     /// <param name="size">Of the pools, for an erasure-coded rule; 0 when unknown.</param>
-    public int AddSimpleRule(string name, string root, string failureDomain, string? className, bool independent, byte type, int size = 0)
+    public int AddSimpleRule(
+        string name, string root, string failureDomain, string? className, bool independent, PoolType type, int size = 0)
     {
         var rootId = tree.FindItem(root) ?? throw new CommandException(Errno.NotFound, $"root item {root} does not exist");
         var domain = tree.FindType(failureDomain) ?? throw new CommandException(Errno.Invalid, $"unknown type {failureDomain}");
@@ -59,8 +60,8 @@ internal sealed class CrushRuleEditor(CrushEditor tree, CrushMap map)
         steps.Add(new CrushStep(Choose(independent, toLeaf: domain != 0), 0, domain));
         steps.Add(new CrushStep(CrushOperation.Emit, 0, 0));
         var rule = type == PoolType.Replicated
-            ? new CrushRule((byte)id, type, SmallestPool, LargestPool, steps)
-            : new CrushRule((byte)id, type, SmallestErasure, (byte)Math.Max(size, size > 0 ? 0 : LargestErasure), steps);
+            ? new CrushRule((byte)id, (byte)type, SmallestPool, LargestPool, steps)
+            : new CrushRule((byte)id, (byte)type, SmallestErasure, (byte)Math.Max(size, size > 0 ? 0 : LargestErasure), steps);
         if (id == _rules.Count)
         {
             _rules.Add(rule);

@@ -10,11 +10,6 @@ namespace MgrPlatform.Monitor.Services.Osd.Texts;
 /// </summary>
 internal static class PoolLine
 {
-    private const int Erasure = 3;
-    private static readonly string[] AutoscaleModes = ["off", "warn", "on"];
-
-    public static string AutoscaleMode(byte mode) => mode < AutoscaleModes.Length ? AutoscaleModes[mode] : "???";
-
     public static string Of(OsdMap map, long id)
     {
         var pool = map.Client.Pools[id];
@@ -27,7 +22,7 @@ internal static class PoolLine
         If(text, pool.PgCountTarget != pool.PgCount, $" pg_num_target {pool.PgCountTarget}");
         If(text, pool.PgpCountTarget != pool.PgpCount, $" pgp_num_target {pool.PgpCountTarget}");
         If(text, pool.PgCountPending != pool.PgCount, $" pg_num_pending {pool.PgCountPending}");
-        text.Append(CultureInfo.InvariantCulture, $" autoscale_mode {AutoscaleMode(pool.AutoscaleMode)}");
+        text.Append(CultureInfo.InvariantCulture, $" autoscale_mode {pool.AutoscaleMode.ToName()}");
         text.Append(CultureInfo.InvariantCulture, $" last_change {pool.LastChange}");
         If(
             text,
@@ -68,7 +63,7 @@ internal static class PoolLine
 
     public static string Interval(SnapInterval interval) => $"{interval.Start:x}~{interval.Length:x}";
 
-    private static string Type(PgPool pool) => pool.Type == Erasure ? $"erasure profile {pool.ErasureCodeProfile}" : "replicated";
+    private static string Type(PgPool pool) => pool.Type == PoolType.Erasure ? $"erasure profile {pool.ErasureCodeProfile}" : "replicated";
 
     private static void AppendOptions(StringBuilder text, PgPool pool)
     {

@@ -9,8 +9,6 @@ namespace MgrPlatform.Monitor.Services.Osd.Tiers;
 /// <summary><c>osd tier</c>: a pool as the cache of another. As its overlay it gets the other's requests.</summary>
 internal sealed class TierCommands(OsdMapService service)
 {
-    // OSDs then know that an object's clones may be missing here.
-    private const ulong IncompleteClones = 1 << 3;
     private const string IsNow = "is now (or already was)";
 
     private PendingOsdMap Pending => service.Pending;
@@ -109,7 +107,7 @@ internal sealed class TierCommands(OsdMapService service)
             Pending.NewPools[slow.Id] = slow.Pool with { Tiers = [.. slow.Pool.Tiers.Except([(ulong)fast.Id])] };
             Pending.NewPools[fast.Id] = TierSettings.Cleared(fast.Pool) with
             {
-                TierOf = -1, Flags = fast.Pool.Flags | (fast.Mode == CacheMode.None ? 0 : IncompleteClones),
+                TierOf = -1, Flags = fast.Pool.Flags | (fast.Mode == CacheMode.None ? PoolFlags.None : PoolFlags.IncompleteClones),
             };
         }
 
@@ -136,7 +134,7 @@ internal sealed class TierCommands(OsdMapService service)
             Refuse.If(Holds(fast, ObjectStat.ObjectsDirty), Errno.Busy, $"{unable} pool {fast}: dirty objects found");
         }
 
-        Pending.NewPools[fast.Id] = fast.Pool with { CacheMode = (byte)mode, Flags = fast.Pool.Flags | IncompleteClones };
+        Pending.NewPools[fast.Id] = fast.Pool with { CacheMode = (byte)mode, Flags = fast.Pool.Flags | PoolFlags.IncompleteClones };
         var isInTheWay = mode == CacheMode.None && Pending.FindPool(fast.Pool.TierOf)!.ReadTier == fast.Id;
         return CommandOutcome.AfterCommit(
             $"set cache-mode for pool {fast} to {name}{(isInTheWay ? " (WARNING: pool is still configured as read or write tier)" : "")}");
