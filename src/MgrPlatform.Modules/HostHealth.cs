@@ -109,7 +109,8 @@ internal sealed class HostHealth(HostContext context, VersionWatch versions, Sha
                 $"Module '{module.Name}' still runs its old code, because the new code failed to load: {module.Status.ReloadProblem}")));
         Add(checks, "MGR_MODULE_DEPENDENCY", HealthSeverity.Warning, "have failed dependencies", agents.SelectMany(FailedDependencies));
         Add(checks, "MGR_MODULE_LIMIT", HealthSeverity.Warning, "are over a limit", agents.SelectMany(OverLimits));
-        Add(checks, "MGR_MODULE_MISSING", HealthSeverity.Warning, "are enabled but missing", context.Missing.Select(DescribeMissing));
+        var missing = context.Commands.Missing.Select(DescribeMissing);
+        Add(checks, "MGR_MODULE_MISSING", HealthSeverity.Warning, "are enabled but missing", missing);
         Add(checks, "MGR_MODULE_SHARED", HealthSeverity.Warning, "may have crashed their shared process", group.Culprits);
         Add(checks, "MGR_MODULE_VERSION", HealthSeverity.Warning, "differ between managers", versions.Differences);
         if (context.Options.CephModulesAdvice is { } advice && MissingOfCeph is { Length: > 0 } lacking)

@@ -48,7 +48,7 @@ public sealed partial class ModuleHost
                 await agent.Runs.DescribeAsync(isUrgent: false, _stopping.Token);
             }
 
-            _context.OfferCommands(agents);
+            _context.Commands.OfferCommands(agents);
             _health.MarkChanged();
             _wake.Writer.TryWrite(true);
         }

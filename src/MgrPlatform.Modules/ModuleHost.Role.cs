@@ -35,7 +35,7 @@ public sealed partial class ModuleHost
             _registry.Apply();
         }
 
-        _context.IsTakingOver = true;
+        _context.Commands.IsTakingOver = true;
         _health.MarkChanged();
         _wake.Writer.TryWrite(true);
 
@@ -63,7 +63,7 @@ public sealed partial class ModuleHost
     {
         if (entry.Owner == CommandTable.MissingOwner)
         {
-            return _context.IsTakingOver;
+            return _context.Commands.IsTakingOver;
         }
 
         return _agents.TryGetValue(entry.Owner, out var agent) && agent is { Current: null, IsAttaching: false }
@@ -97,9 +97,9 @@ public sealed partial class ModuleHost
 
     private void FinishTakeover()
     {
-        if (_context.IsTakingOver)
+        if (_context.Commands.IsTakingOver)
         {
-            _context.IsTakingOver = false;
+            _context.Commands.IsTakingOver = false;
             _health.MarkChanged(); // The list of commands has changed.
             SignalChange();
         }
@@ -114,9 +114,9 @@ public sealed partial class ModuleHost
     }
 
     /// <summary>Tells the host what the cluster's monitors describe to clients, this manager's predecessor's commands included.</summary>
-    public void SetClusterCommands(CommandTable commands) => _context.SetClusterCommands(commands);
+    public void SetClusterCommands(CommandTable commands) => _context.Commands.SetClusterCommands(commands, _context.FindModule);
 
     private string MissingModule(string command) =>
         $"no module on mgr.{_context.Backend.Identity.ManagerId} has the command '{command}'. Enabled but missing: "
-            + $"{string.Join(", ", _context.Missing)}. See 'ceph health detail' for the remedy";
+            + $"{string.Join(", ", _context.Commands.Missing)}. See 'ceph health detail' for the remedy";
 }

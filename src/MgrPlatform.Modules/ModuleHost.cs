@@ -65,14 +65,14 @@ public sealed partial class ModuleHost : IAsyncDisposable
         _registry = new ModuleRegistry(_context, _agents, _mirror, _health);
         _runtimes = new ModuleRuntimes(_context, _runFolder.FullName, group, _health.AddLeak);
         _commands = new HostCommands(this, _context);
-        _context.SetOwnCommands(CommandCatalog.ModuleHost.Declarations);
+        _context.Commands.SetOwnCommands(CommandCatalog.ModuleHost.Declarations);
     }
 
     /// <summary>Told of every change of a module's state, on the module's own loop: must be quick.</summary>
     public event Action<ModuleStatus>? ModuleChanged;
 
     /// <summary>The host's own commands and those of all modules.</summary>
-    public CommandTable Commands => _context.Table;
+    public CommandTable Commands => _context.Commands.Table;
 
     /// <summary>Every module that is enabled or was found, sorted by name.</summary>
     public IReadOnlyList<ModuleStatus> Modules =>
@@ -114,7 +114,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
 
         if (entry?.Owner == CommandTable.MissingOwner)
         {
-            if (_context.IsTakingOver)
+            if (_context.Commands.IsTakingOver)
             {
                 return CommandResult.Failure(Errno.TryAgain, "the manager is still loading its modules; try again in a moment");
             }
@@ -122,7 +122,8 @@ public sealed partial class ModuleHost : IAsyncDisposable
             entry = Commands.Find(request.Prefix); // Its module may have loaded since it was looked up.
         }
 
-        if (entry?.Owner == CommandTable.MissingOwner || (entry is null && request.Prefix.Length > 0 && !_context.Missing.IsEmpty))
+        if (entry?.Owner == CommandTable.MissingOwner
+            || (entry is null && request.Prefix.Length > 0 && !_context.Commands.Missing.IsEmpty))
         {
             return CommandResult.Failure(Errno.NotSupported, MissingModule(request.Prefix));
         }
@@ -310,7 +311,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
             await _registry.ForgetGoneAsync();
             _mirror.Sweep(_agents.Values.SelectMany(static agent => agent.Runs.Folders));
             _versions.Look(_agents.Values, _mirror.State);
-            if (_context.IsTakingOver && AreModulesSettled())
+            if (_context.Commands.IsTakingOver && AreModulesSettled())
             {
                 FinishTakeover();
             }

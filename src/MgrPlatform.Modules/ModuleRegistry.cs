@@ -90,7 +90,7 @@ internal sealed partial class ModuleRegistry
             gone = [.. _agents.Values.Where(static agent => agent is { Plugin: null, State: ModuleState.Disabled })];
             foreach (var agent in gone)
             {
-                _context.ForgetCommands(agent);
+                _context.Commands.ForgetCommands(agent);
                 _agents.TryRemove(agent.Name, out _);
                 _health.MarkChanged();
             }
@@ -124,9 +124,9 @@ internal sealed partial class ModuleRegistry
         {
             var missing = absent.Where(isMissed).ToImmutableSortedSet(StringComparer.Ordinal);
             _health.MissingOfCeph = [.. absent.Except(missing).Except(_context.Options.Dispensable)];
-            if (!missing.SetEquals(_context.Missing))
+            if (!missing.SetEquals(_context.Commands.Missing))
             {
-                _context.Missing = missing;
+                _context.Commands.Missing = missing;
                 _health.MarkChanged(); // The list of commands is another one.
             }
         }

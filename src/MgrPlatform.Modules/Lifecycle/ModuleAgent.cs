@@ -354,7 +354,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             case ModuleEffect.Switch to when Runs.TryFind(to.Run, out var run):
                 Remember(run.Plugin, run.Declarations);
                 Volatile.Write(ref _held, null);
-                _context.SwitchCommands(this, run.Declarations);
+                _context.Commands.SwitchCommands(this, run.Declarations);
                 Volatile.Write(ref _route, new Route(run, ""));
                 break;
             case ModuleEffect.Withdraw withdraw:
@@ -362,7 +362,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
                 Volatile.Write(ref _route, new Route(null, withdraw.Reason));
                 if (_machine.State is ModuleState.Disabled or ModuleState.Stopped or ModuleState.Draining or ModuleState.Unsupported)
                 {
-                    _context.WithdrawCommands(this);
+                    _context.Commands.WithdrawCommands(this);
                 }
 
                 break;

@@ -59,7 +59,7 @@ internal sealed class CrashReports(ClusterIdentity identity, TimeProvider time)
     /// <summary>Hands the next one over. Called by the host's loop.</summary>
     public void Post(HostContext context, CancellationToken cancellationToken)
     {
-        if (Posting.IsCompleted && context.Table.Find(Command) is { } entry && context.FindModule(entry.Owner)?.Current is not null
+        if (Posting.IsCompleted && context.Commands.Table.Find(Command) is { } entry && context.FindModule(entry.Owner)?.Current is not null
             && _waiting.TryDequeue(out var report))
         {
             Posting = context.ExecuteAsync(

@@ -14,7 +14,7 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Modules.Services;
 
 /// <summary>What the agents of one host have in common. Safe from any thread.</summary>
-internal sealed partial class HostContext(
+internal sealed class HostContext(
     ModuleHostOptions options, IModuleBackend backend, TimeProvider time, ILoggerFactory loggers, DocumentFiles documents) : IDisposable
 {
     private const int MostCounterViews = 32;
@@ -32,6 +32,8 @@ internal sealed partial class HostContext(
     public ILoggerFactory Loggers { get; } = loggers;
 
     public ILogger Logger { get; } = loggers.CreateLogger("MgrPlatform.Modules");
+
+    public ModuleCommandTable Commands { get; } = new(time, loggers.CreateLogger("MgrPlatform.Modules"));
 
     public DocumentFiles Documents { get; } = documents;
 

@@ -6,8 +6,8 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Services;
 
-/// <content>Which commands there are, and whose they are.</content>
-internal sealed partial class HostContext
+/// <summary>The commands of the host and its modules, and the owner of each. Thread-safe.</summary>
+internal sealed partial class ModuleCommandTable(TimeProvider time, ILogger logger)
 {
     private readonly Lock _tableLock = new();
     private CommandTable _answered = CommandTable.Empty; // By the host and the modules that run.
@@ -57,7 +57,7 @@ internal sealed partial class HostContext
     /// Learns what the cluster's clients know. A module's command of the same name as one of the monitors would take its place in every
     /// client, so it is not listed. One that a manager before us answered stays listed while a module is missing: whoever sends it is told.
     /// </summary>
-    public void SetClusterCommands(CommandTable commands)
+    public void SetClusterCommands(CommandTable commands, Func<string, ModuleAgent?> findModule)
     {
         ImmutableArray<CommandEntry> hidden;
         lock (_tableLock)
@@ -73,7 +73,7 @@ internal sealed partial class HostContext
 
         foreach (var entry in hidden)
         {
-            if (FindModule(entry.Owner) is { } agent)
+            if (findModule(entry.Owner) is { } agent)
             {
                 Refuse(agent, TakenByCluster(entry.Prefix));
             }
@@ -166,8 +166,8 @@ internal sealed partial class HostContext
     private void Refuse(ModuleAgent agent, string reason)
     {
         agent.Log.Write(LogLevel.Error, "host", reason);
-        agent.Account.SetLastError(reason, Time.GetUtcNow());
-        CommandRefused(Logger, agent.Name, reason);
+        agent.Account.SetLastError(reason, time.GetUtcNow());
+        CommandRefused(logger, agent.Name, reason);
     }
 
     private void Join()
