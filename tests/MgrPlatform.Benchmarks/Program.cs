@@ -11,6 +11,7 @@ using MgrPlatform.Benchmarks.Maps;
 using MgrPlatform.Benchmarks.Measuring;
 using MgrPlatform.Benchmarks.Messenger;
 using MgrPlatform.Benchmarks.Quorum;
+using MgrPlatform.Benchmarks.Scale;
 
 if (args is [Crowd.Word, ..])
 {
@@ -34,6 +35,7 @@ IBenchmark[] all =
     new ManagerRoundTrip(), new WholeProcess(), new RealStatus(), new OsdMapDump(), new PgReports(),
     new MessengerThroughput(), new ConnectionSetUp(),
     new QuorumWrites(), new LeaderLoss(), new ManagerLoss(), new MonthOfEpochs(),
+    ScaleComparison.OfMonitors, ScaleComparison.OfManager, new ScaleGrowth(),
     new DaemonLoad(), new ScrapeCost(), new ConsoleSpeed(), new HundredModules(), new LongRun(),
 ];
 if (arguments.IsHelp)

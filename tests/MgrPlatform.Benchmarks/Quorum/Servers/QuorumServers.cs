@@ -23,6 +23,8 @@ internal abstract class QuorumServers : IAsyncDisposable
 
     public string Folder { get; }
 
+    public IReadOnlyList<int> ProcessIds => [.. _servers.Values.Select(static server => server.Id)];
+
     /// <summary>Which of them leads.</summary>
     public abstract Task<int> LeaderAsync(CancellationToken cancellationToken);
 

@@ -1,0 +1,100 @@
+using System.Diagnostics;
+using System.Text.Json;
+using MgrPlatform.Benchmarks.Ceph;
+using MgrPlatform.TestKit.Processes;
+
+namespace MgrPlatform.Benchmarks.Scale;
+
+/// <summary>The manager of a simulated cluster: ceph-mgr or mgrp, in both cases with Ceph's own modules.</summary>
+internal sealed class ScaleManager : IAsyncDisposable
+{
+    public const string CephModules = "/usr/share/ceph/mgr";
+
+    private readonly ScaleCluster _cluster;
+    private readonly Process _process;
+
+    private ScaleManager(ScaleCluster cluster, Process process, int metricsPort)
+    {
+        _cluster = cluster;
+        _process = process;
+        Processes = new ProcessTree([process.Id]);
+        Metrics = new Uri($"http://127.0.0.1:{metricsPort}/metrics");
+    }
+
+    public ProcessTree Processes { get; }
+
+    public Uri Metrics { get; }
+
+    public static async Task<ScaleManager> StartAsync(ScaleCluster cluster)
+    {
+        var data = Directory.CreateDirectory(Path.Combine(cluster.Monitors.Folder, "mgr.x")).FullName;
+        var keyring = Path.Combine(data, "keyring");
+        string[] caps = ["mon", "allow profile mgr", "osd", "allow *", "mds", "allow *"];
+        var key = await cluster.MonitorAsync(new { prefix = "auth get-or-create", entity = "mgr.x", caps });
+        await File.WriteAllTextAsync(keyring, key.OutputText);
+        File.SetUnixFileMode(keyring, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+
+        // These two would change the cluster at a different moment in each run.
+        await cluster.SetOptionAsync("mgr", "mgr/balancer/active", "false");
+        await cluster.SetOptionAsync("mgr", "mgr/devicehealth/enable_monitoring", "false");
+        var metricsPort = FreePorts.OfKernel(1)[0];
+        await cluster.SetOptionAsync("mgr", "mgr/prometheus/server_addr", "127.0.0.1");
+        await cluster.SetOptionAsync("mgr", "mgr/prometheus/server_port", $"{metricsPort}");
+        foreach (var module in (string[])["iostat", "nfs", "restful"])
+        {
+            await cluster.MonitorAsync(new { prefix = "mgr module enable", module, force = "--force" });
+        }
+
+        var conf = cluster.Monitors.Conf;
+        var start = cluster.IsCeph
+            ? new ProcessStartInfo("ceph-mgr", [
+                "-f", "-i", "x", "-c", conf, "-k", keyring, "--mgr-data", data, "--public-addr", "127.0.0.1",
+            ])
+            : new ProcessStartInfo(Tool.Mgrp, [
+                "mgr", "run", "--id", "x", "-c", conf, "-k", keyring, "--state", Path.Combine(data, "state"), "--address", "127.0.0.1",
+                "--plugin-path", CephModules, "--python", "/usr/bin/python3", "--log-file", Path.Combine(data, "log"),
+            ]);
+        start.RedirectStandardError = true;
+        var process = Tool.Start(start);
+        process.BeginErrorReadLine();
+        return new ScaleManager(cluster, process, metricsPort);
+    }
+
+    public Task UntilReadyAsync() => Tool.UntilAsync(
+        async () =>
+        {
+            if (_process.HasExited)
+            {
+                throw new IOException($"the manager exited with {_process.ExitCode}");
+            }
+
+            if (_cluster.Admin.Monitors.Maps.MgrMap is not { Available: true })
+            {
+                return false;
+            }
+
+            await _cluster.ManagerAsync(new { prefix = "balancer status" });
+            await _cluster.ManagerAsync(new { prefix = "progress json" });
+            return true;
+        },
+        "the manager's modules reply");
+
+    /// <summary>Only for mgrp, which restarts a module that crashes or exceeds a limit.</summary>
+    public async Task<long> CountModuleRestartsAsync()
+    {
+        using var modules = JsonDocument.Parse((await _cluster.ManagerAsync(new { prefix = "module ls", format = "json" })).OutputText);
+        return modules.RootElement.EnumerateArray().Sum(static module => module.GetProperty("restarts").GetInt64());
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _process.Kill(entireProcessTree: true);
+        await _process.WaitForExitAsync();
+        foreach (var folder in Directory.GetDirectories("/dev/shm", $"mgrp-{_process.Id}-*"))
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+
+        _process.Dispose();
+    }
+}

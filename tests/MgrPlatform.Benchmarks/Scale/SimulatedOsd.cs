@@ -1,0 +1,197 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Security.Cryptography;
+using MgrPlatform.DevCluster.Daemons;
+using MgrPlatform.Messenger;
+using MgrPlatform.Messenger.Auth;
+using MgrPlatform.Messenger.Protocol;
+using MgrPlatform.Messenger.Transport;
+using MgrPlatform.Wire.Cephx;
+using MgrPlatform.Wire.Maps.Pg;
+using MgrPlatform.Wire.Messages;
+using MgrPlatform.Wire.Messages.Commands;
+using MgrPlatform.Wire.Messages.Mgr;
+using MgrPlatform.Wire.Messages.Mon;
+using MgrPlatform.Wire.Messages.Osd;
+using MgrPlatform.Wire.Primitives;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace MgrPlatform.Benchmarks.Scale;
+
+/// <summary>
+/// An OSD that keeps an encrypted session with one monitor and one with the manager. It does not decode maps, so that one process can
+/// run ten thousand. It does not reconnect either: a dropped session is a result.
+/// </summary>
+internal sealed class SimulatedOsd : IAsyncDisposable
+{
+    private const int SilentSeconds = 25; // More than osd_heartbeat_grace.
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromMinutes(3);
+    private static readonly IReadOnlyDictionary<string, string> Metadata = RecordedMetadata.OfOsd(0, "", "/var/lib/ceph/osd");
+
+    // Rare timers and keepalives leave the two cores to the daemons that are measured.
+    private static readonly MessengerOptions Options = MessengerOptions.Default with
+    {
+        Tick = TimeSpan.FromSeconds(20),
+        HandshakeLimit = ReplyTimeout,
+        KeepaliveInterval = TimeSpan.FromMinutes(2),
+        KeepaliveLimit = TimeSpan.FromMinutes(10),
+    };
+
+    private readonly Guid _fsid;
+    private readonly MessengerEndpoint _endpoint;
+    private readonly CephxMonitorAuthenticator _login;
+    private readonly OsdConnection _monitorEvents;
+    private readonly OsdConnection _managerEvents;
+    private readonly ConcurrentDictionary<ulong, TaskCompletionSource<MMonCommandAck>> _commands = [];
+    private readonly HashSet<PgId> _created = [];
+    private readonly TaskCompletionSource<MMgrConfigure> _configured = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile TaskCompletionSource? _nextMap;
+    private PeerConnection? _monitor;
+    private PeerConnection? _manager;
+    private ulong _lastCommand;
+
+    /// <param name="address">Where the OSD claims to listen.</param>
+    public SimulatedOsd(int id, Guid fsid, CephxKey key, IPEndPoint address, SocketTransport transport)
+    {
+        Id = id;
+        _fsid = fsid;
+        var nonce = (uint)id + 1;
+        Addresses = new EntityAddressVector([new EntityAddress(EntityAddressType.Msgr2, nonce, address)]);
+        var entity = new LocalEntity(EntityType.Osd, Addresses, nonce, id);
+        _endpoint = new MessengerEndpoint(entity, Options, transport, TimeProvider.System, NullLogger<MessengerEndpoint>.Instance);
+        var services = EntityType.Monitor | EntityType.Osd | EntityType.Manager;
+        _login = new CephxMonitorAuthenticator(new EntityName(EntityType.Osd, $"{id}"), key, services, null, RandomNumberGenerator.Fill);
+        _monitorEvents = new OsdConnection(OnMonitorMessage);
+        _managerEvents = new OsdConnection(OnManagerMessage);
+    }
+
+    public int Id { get; }
+
+    public EntityAddressVector Addresses { get; }
+
+    public bool HasMonitor => _monitor is not null;
+
+    public bool WasDropped => (HasMonitor && _monitorEvents.IsClosed) || _managerEvents.IsClosed;
+
+    public static Guid UuidOf(int id) => new(id + 1, 0, 0x4000, 0x80, 0, 0, 0, 0, 0, 0, 1);
+
+    public async Task ConnectToMonitorAsync(EntityAddress monitor)
+    {
+        var options = new ConnectOptions(EntityType.Monitor, PeerPolicy.Lossy, () => _login, _monitorEvents);
+        _monitor = _endpoint.Connect(new EntityAddressVector([monitor]), options);
+        await _monitorEvents.Ready.WaitAsync(ReplyTimeout);
+        string[] names = ["config", "monmap", "osd_pg_creates"];
+        _monitor.Send(new MMonSubscribe(names.ToDictionary(static name => name, static _ => new Subscription(0)), ClusterSize.HostOf(Id)));
+    }
+
+    public void LeaveMonitor()
+    {
+        _monitor?.Close("the load generator needs the file descriptor");
+        _monitor = null;
+    }
+
+    /// <summary>Like <c>ceph-osd</c>, it sets its device class and CRUSH location first.</summary>
+    public async Task BootAsync(Func<uint> currentEpoch)
+    {
+        var host = ClusterSize.HostOf(Id);
+        await CommandAsync($$"""{"prefix": "osd crush set-device-class", "class": "hdd", "ids": ["{{Id}}"]}""");
+        await CommandAsync(FormattableString.Invariant(
+            $$"""{"prefix": "osd crush create-or-move", "id": {{Id}}, "weight": {{ClusterSize.OsdWeight}}, "args": ["host={{host}}"]}"""));
+        var epoch = currentEpoch();
+        var superblock = new OsdSuperblock
+        {
+            ClusterFsid = _fsid,
+            OsdFsid = UuidOf(Id),
+            WhoAmI = Id,
+            CurrentEpoch = epoch,
+            OldestMap = 1,
+            NewestMap = epoch,
+        };
+        var map = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _nextMap = map;
+        _monitor!.Send(new MOSDBoot
+        {
+            PaxosVersion = epoch,
+            Superblock = superblock,
+            BootEpoch = epoch,
+            ClusterAddresses = Addresses,
+            HeartbeatBackAddresses = Addresses,
+            HeartbeatFrontAddresses = Addresses,
+            Metadata = new Dictionary<string, string>(Metadata) { ["hostname"] = host, ["device_ids"] = $"sda=disk_{Id}" },
+            Features = Features.Default,
+        });
+        await map.Task.WaitAsync(ReplyTimeout);
+    }
+
+    public void ReportFailure(SimulatedOsd peer, uint epoch) =>
+        _monitor!.Send(new MOSDFailure(epoch, _fsid, peer.Id, peer.Addresses, epoch, OsdFailureFlags.Failed, SilentSeconds));
+
+    /// <returns>What the manager wants reported.</returns>
+    public async Task<MMgrConfigure> ConnectToManagerAsync(EntityAddressVector manager)
+    {
+        var tickets = _login.Tickets!;
+        var login = new CephxServiceAuthenticator(tickets.GlobalId, tickets.Services[EntityType.Manager], RandomNumberGenerator.Fill);
+        _manager = _endpoint.Connect(manager, new ConnectOptions(EntityType.Manager, PeerPolicy.Lossy, () => login, _managerEvents));
+        await _managerEvents.Ready.WaitAsync(ReplyTimeout);
+        _manager.Send(new MMgrOpen($"{Id}", "", false, null, null, null, null));
+        return await _configured.Task.WaitAsync(ReplyTimeout);
+    }
+
+    public void SendToManager(Message message)
+    {
+        if (!_manager!.Send(message) && !_managerEvents.IsClosed)
+        {
+            _manager.Abort("the manager does not read its reports");
+        }
+    }
+
+    public ValueTask DisposeAsync() => _endpoint.DisposeAsync();
+
+    private async Task CommandAsync(string command)
+    {
+        var reply = new TaskCompletionSource<MMonCommandAck>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var id = Interlocked.Increment(ref _lastCommand);
+        _commands[id] = reply;
+        _monitor!.Send(new MMonCommand(0, _fsid, [command]), id);
+        var ack = await reply.Task.WaitAsync(ReplyTimeout);
+        if (ack.Result != 0)
+        {
+            throw new InvalidOperationException($"{command} failed with {ack.Result}: {ack.Status}");
+        }
+    }
+
+    private void OnMonitorMessage(IncomingMessage message)
+    {
+        switch ((MessageType)message.Header.Type)
+        {
+            case MessageType.MonCommandAck when _commands.TryRemove(message.Header.TransactionId, out var reply):
+                reply.SetResult((MMonCommandAck)message.Decode());
+                break;
+            case MessageType.OsdMap:
+                _nextMap?.TrySetResult();
+                break;
+            case MessageType.OsdPgCreate2:
+                var request = (MOSDPGCreate2)message.Decode();
+                _ = AcknowledgeAsync(request.Epoch, [.. request.Pgs.Keys.Select(static id => id.Pg).Where(_created.Add)]);
+                break;
+        }
+    }
+
+    /// <summary>Peering takes 1 to 6 s, so the acknowledgements of a pool do not arrive together.</summary>
+    private async Task AcknowledgeAsync(uint epoch, PgId[] pgs)
+    {
+        await Task.Delay(TimeSpan.FromSeconds(1 + (5 * new Random(Id).NextDouble())));
+        foreach (var pg in pgs)
+        {
+            _monitor?.Send(new MOSDPGCreated(epoch, pg));
+        }
+    }
+
+    private void OnManagerMessage(IncomingMessage message)
+    {
+        if (message.Decode() is MMgrConfigure wanted)
+        {
+            _configured.TrySetResult(wanted);
+        }
+    }
+}
