@@ -48,6 +48,16 @@ internal static class ManifestPage
             return string.Join(", ", choices.Select(static choice => MarkdownPage.Code(choice!.ToString())));
         }
 
+        if ((string?)field["$ref"] == "#/$defs/ports")
+        {
+            return "list of ports, or `*`";
+        }
+
+        if (field["type"] is JsonArray types)
+        {
+            return $"{types[0]}, or `*`";
+        }
+
         return (string?)field["type"] switch
         {
             null or "array" => "list of strings",

@@ -1,0 +1,107 @@
+using System.Text.Json;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Options;
+
+namespace MgrPlatform.Modules.Sandbox;
+
+/// <summary>The option <c>mgr/NAME/sandbox</c>, with which an operator imposes, widens or disables a module's sandbox.</summary>
+/// <param name="Text">As it is stored; null when it is not set.</param>
+public sealed record OperatorSandbox(string? Text)
+{
+    public const string OptionName = "sandbox";
+
+    private const int LongestText = 64 * 1024;
+    private static readonly JsonDocumentOptions Lenient = new() { AllowTrailingCommas = true, MaxDepth = 8 };
+
+    public static OptionDeclaration Declaration { get; } = new(
+        OptionName,
+        "str",
+        null,
+        "Imposes a sandbox on this module or widens its own: 'on', a JSON object as in the manifest, or 'off'",
+        "The module is reloaded when its sandbox changes.",
+        null,
+        null,
+        [],
+        [],
+        [],
+        Runtime: true);
+
+    /// <summary>What the operator adds to the manifest's sandbox.</summary>
+    public PluginSandbox? Grants { get; private init; }
+
+    public bool IsOff => Text == "off";
+
+    /// <summary>Why the value is not a valid sandbox. The module does not start then.</summary>
+    public string? Problem { get; private init; }
+
+    /// <summary>Any other word has no effect, because a module may have an option of this name itself.</summary>
+    public bool IsIgnored => Text is not null && !IsOff && Grants is null && Problem is null;
+
+    public static string KeyOf(string module) => $"mgr/{module}/{OptionName}";
+
+    /// <param name="options">All options of modules, as the cluster has them.</param>
+    public static OperatorSandbox Of(string module, IReadOnlyDictionary<string, string> options) =>
+        Parse(options.GetValueOrDefault(KeyOf(module)));
+
+    /// <summary>The module never runs unconfined, whatever its manifest declares.</summary>
+    public static bool IsImposed(string module, IReadOnlyDictionary<string, string> options) =>
+        Of(module, options) is { Grants: not null } or { Problem: not null };
+
+    public static OperatorSandbox Parse(string? stored)
+    {
+        var text = stored?.Trim().TrimStart('\uFEFF');
+        if (string.IsNullOrEmpty(text))
+        {
+            return new OperatorSandbox(Text: null);
+        }
+
+        var setting = new OperatorSandbox(text);
+        if (text == "on")
+        {
+            return setting with { Grants = PluginSandbox.Strictest };
+        }
+
+        if (text.AsSpan().IndexOfAny("{}:") < 0)
+        {
+            return setting;
+        }
+
+        List<string> problems = [];
+        var grants = Read(text, problems);
+        return problems.Count == 0
+            ? setting with { Grants = grants }
+            : setting with { Problem = ModuleText.OneLine(string.Join("; ", problems.Take(5))) };
+    }
+
+    /// <summary>The sandbox that results for a manifest's; null means unconfined.</summary>
+    public PluginSandbox? ApplyTo(PluginSandbox? declared)
+    {
+        if (IsOff)
+        {
+            return null;
+        }
+
+        // A manifest cannot lift a sandbox that the operator has set.
+        return Grants is null ? declared : (declared ?? PluginSandbox.Strictest).Union(Grants) with { UnlessOption = Grants.UnlessOption };
+    }
+
+    private static PluginSandbox? Read(string text, List<string> problems)
+    {
+        if (text.Length > LongestText)
+        {
+            problems.Add($"it is longer than {LongestText} characters");
+            return null;
+        }
+
+        try
+        {
+            using var document = JsonDocument.Parse(text, Lenient);
+            return new SandboxReader(problems).Read(document.RootElement);
+        }
+        catch (Exception error) when (error is JsonException or InvalidOperationException or ArgumentException)
+        {
+            problems.Add("it is not JSON; in a shell, put the whole value in single quotes");
+            return null;
+        }
+    }
+}
