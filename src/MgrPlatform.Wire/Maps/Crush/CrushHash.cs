@@ -1,3 +1,6 @@
+using System.Numerics;
+using System.Runtime.CompilerServices;
+
 namespace MgrPlatform.Wire.Maps.Crush;
 
 /// <summary>The hash rjenkins1 of up to four numbers: what makes a placement the same wherever it is computed.</summary>
@@ -42,8 +45,38 @@ internal static class CrushHash
         return hash;
     }
 
+    /// <summary>The hash of three numbers, in every lane.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static Vector<uint> Of(Vector<uint> a, Vector<uint> b, Vector<uint> c)
+    {
+        var hash = new Vector<uint>(Seed) ^ a ^ b ^ c;
+        var x = new Vector<uint>(FirstFiller);
+        var y = new Vector<uint>(SecondFiller);
+        Mix(ref a, ref b, ref hash);
+        Mix(ref c, ref x, ref hash);
+        Mix(ref y, ref a, ref hash);
+        Mix(ref b, ref x, ref hash);
+        Mix(ref y, ref c, ref hash);
+        return hash;
+    }
+
     /// <summary>Jenkins' mixing of three words.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal static void Mix(ref uint a, ref uint b, ref uint c)
+    {
+        a = (a - b - c) ^ (c >> 13);
+        b = (b - c - a) ^ (a << 8);
+        c = (c - a - b) ^ (b >> 13);
+        a = (a - b - c) ^ (c >> 12);
+        b = (b - c - a) ^ (a << 16);
+        c = (c - a - b) ^ (b >> 5);
+        a = (a - b - c) ^ (c >> 3);
+        b = (b - c - a) ^ (a << 10);
+        c = (c - a - b) ^ (b >> 15);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static void Mix(ref Vector<uint> a, ref Vector<uint> b, ref Vector<uint> c)
     {
         a = (a - b - c) ^ (c >> 13);
         b = (b - c - a) ^ (a << 8);

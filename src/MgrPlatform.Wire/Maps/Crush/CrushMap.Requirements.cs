@@ -43,7 +43,10 @@ public sealed partial record CrushMap
     public CrushMap CountDevices()
     {
         var highest = Buckets.SelectMany(static bucket => bucket?.Items ?? []).Concat(ItemNames.Keys).DefaultIfEmpty(-1).Max();
-        return this with { MaxDevices = Math.Max(highest, -1) + 1 };
+        var count = Math.Max(highest, -1) + 1;
+
+        // The same instance keeps what is cached for it.
+        return count == MaxDevices ? this : this with { MaxDevices = count };
     }
 
     private bool HasStep(Func<CrushOperation, bool> wanted) =>

@@ -1,15 +1,17 @@
 namespace MgrPlatform.Wire.Maps.Crush;
 
 /// <summary>The choose steps of a rule: distinct items of one type below a bucket, by depth-first or by independent draws.</summary>
-internal sealed class CrushSelection(
-    CrushMap map, uint input, IReadOnlyList<uint> weights, IReadOnlyDictionary<uint, CrushChooseArg>? choices)
+internal sealed class CrushSelection(CompiledBucket?[] buckets, int maxDevices, IReadOnlyList<uint> weights)
 {
     public const int None = 0x7fffffff;
     private const int Undecided = 0x7ffffffe;
     private const uint FullWeight = 0x10000;
 
+    private readonly CrushDraw _draw = new();
+    private uint _input;
+
     /// <summary>How often a draw is repeated, and how. The steps of a rule can change what the map says.</summary>
-    public sealed record Tries(int Total, int Leaf, int Local, int Fallback, int VaryR, bool Stable);
+    public readonly record struct Tries(int Total, int Leaf, int Local, int Fallback, int VaryR, bool Stable);
 
     private enum Outcome
     {
@@ -18,13 +20,20 @@ internal sealed class CrushSelection(
         Skipped,
     }
 
+    /// <summary>How often <see cref="IsOut"/> was asked since <see cref="Begin"/>.</summary>
+    public int CheckedDevices { get; private set; }
+
+    /// <summary>Starts the placement of another input.</summary>
+    public void Begin(uint input) => (_input, CheckedDevices) = (input, 0);
+
     /// <summary>
     /// Items in order; later ones move up when one cannot be found. The result is how many <paramref name="items"/> hold then.
     /// </summary>
     /// <param name="leaves">Where to put a device below each item; null when the items are what is wanted.</param>
     /// <param name="room">How many may be added.</param>
     public int First(
-        CrushBucket top, int wanted, int type, Span<int> items, int count, int room, Tries tries, Span<int> leaves, bool toLeaf, int parent)
+        CompiledBucket top, int wanted, int type, Span<int> items, int count, int room, in Tries tries, Span<int> leaves, bool toLeaf,
+        int parent)
     {
         for (var replica = tries.Stable ? 0 : count; replica < wanted && room > 0; replica++)
         {
@@ -39,7 +48,7 @@ internal sealed class CrushSelection(
     }
 
     private bool FirstOne(
-        CrushBucket top, int replica, int type, Span<int> items, int count, int room, Tries tries, Span<int> leaves, bool toLeaf,
+        CompiledBucket top, int replica, int type, Span<int> items, int count, int room, in Tries tries, Span<int> leaves, bool toLeaf,
         int parent, out int item)
     {
         item = None;
@@ -52,11 +61,11 @@ internal sealed class CrushSelection(
             {
                 var attempt = replica + parent + failures;
                 var collides = false;
-                if (bucket.Items.Count > 0)
+                if (bucket.Items.Length > 0)
                 {
-                    item = tries.Fallback > 0 && localFailures >= bucket.Items.Count >> 1 && localFailures > tries.Fallback
-                        ? CrushDraw.Permuted(bucket, input, attempt)
-                        : CrushDraw.Pick(bucket, input, attempt, ChoiceOf(bucket), count);
+                    item = tries.Fallback > 0 && localFailures >= bucket.Items.Length >> 1 && localFailures > tries.Fallback
+                        ? _draw.Permuted(bucket, _input, attempt)
+                        : _draw.Pick(bucket, _input, attempt, count);
                     if (!TypeOf(item, out var itemType))
                     {
                         return false;
@@ -85,7 +94,7 @@ internal sealed class CrushSelection(
                 failures++;
                 localFailures++;
                 if ((collides && localFailures <= tries.Local)
-                    || (tries.Fallback > 0 && localFailures <= bucket.Items.Count + tries.Fallback))
+                    || (tries.Fallback > 0 && localFailures <= bucket.Items.Length + tries.Fallback))
                 {
                     continue; // Once more in the same bucket.
                 }
@@ -100,7 +109,7 @@ internal sealed class CrushSelection(
         }
     }
 
-    private bool LeafFirst(int item, int attempt, int count, int room, Tries tries, Span<int> leaves)
+    private bool LeafFirst(int item, int attempt, int count, int room, in Tries tries, Span<int> leaves)
     {
         if (item >= 0)
         {
@@ -115,7 +124,8 @@ internal sealed class CrushSelection(
 
     /// <summary>Items by position; one that cannot be found leaves <see cref="None"/>, so that the others keep theirs.</summary>
     public void Independent(
-        CrushBucket top, int left, int wanted, int type, Span<int> items, int from, Tries tries, Span<int> leaves, bool toLeaf, int parent)
+        CompiledBucket top, int left, int wanted, int type, Span<int> items, int from, in Tries tries, Span<int> leaves, bool toLeaf,
+        int parent)
     {
         var end = from + left;
         items[from..end].Fill(Undecided);
@@ -145,7 +155,7 @@ internal sealed class CrushSelection(
     }
 
     private Outcome IndependentOne(
-        CrushBucket top,
+        CompiledBucket top,
         int position,
         int failures,
         int wanted,
@@ -153,18 +163,18 @@ internal sealed class CrushSelection(
         Span<int> items,
         int from,
         int end,
-        Tries tries,
+        in Tries tries,
         Span<int> leaves,
         bool toLeaf,
         int parent)
     {
         var bucket = top;
-        while (bucket.Items.Count > 0)
+        while (bucket.Items.Length > 0)
         {
             // A uniform bucket would give the same item again and again if the step were a divisor of its size.
-            var step = bucket.Algorithm == CrushAlgorithm.Uniform && bucket.Items.Count % wanted == 0 ? wanted + 1 : wanted;
+            var step = bucket.Algorithm == CrushAlgorithm.Uniform && bucket.Items.Length % wanted == 0 ? wanted + 1 : wanted;
             var attempt = position + parent + (step * failures);
-            var item = CrushDraw.Pick(bucket, input, attempt, ChoiceOf(bucket), from);
+            var item = _draw.Pick(bucket, _input, attempt, from);
             if (!TypeOf(item, out var itemType) || (itemType != type && item >= 0))
             {
                 items[position] = None;
@@ -204,7 +214,7 @@ internal sealed class CrushSelection(
         return Outcome.Again;
     }
 
-    private bool LeafIndependent(int item, int attempt, int position, int wanted, Tries tries, Span<int> leaves)
+    private bool LeafIndependent(int item, int attempt, int position, int wanted, in Tries tries, Span<int> leaves)
     {
         if (item >= 0)
         {
@@ -217,11 +227,11 @@ internal sealed class CrushSelection(
     }
 
     /// <summary>Down to the first item of a type, or to a device; <see cref="None"/> if the way ends before.</summary>
-    public int Descend(CrushBucket top, int type, int attempt, int position)
+    public int Descend(CompiledBucket top, int type, int attempt, int position)
     {
-        for (var bucket = top; bucket is { Items.Count: > 0 };)
+        for (var bucket = top; bucket is { Items.Length: > 0 };)
         {
-            var item = CrushDraw.Pick(bucket, input, attempt, ChoiceOf(bucket), position);
+            var item = _draw.Pick(bucket, _input, attempt, position);
             bucket = BucketOf(item);
             if (item >= 0 || bucket?.Type == type)
             {
@@ -249,24 +259,23 @@ internal sealed class CrushSelection(
         type = 0;
         if (item >= 0)
         {
-            return item < map.MaxDevices;
+            return item < maxDevices;
         }
 
         type = BucketOf(item)?.Type ?? 0;
         return type != 0;
     }
 
-    private CrushBucket? BucketOf(int id) => map.BucketOf(id);
-
-    private CrushChooseArg? ChoiceOf(CrushBucket bucket) => choices?.GetValueOrDefault((uint)(-1 - bucket.Id));
+    public CompiledBucket? BucketOf(int id) => id < 0 && -1 - id < buckets.Length ? buckets[-1 - id] : null;
 
     public bool IsOut(int device)
     {
+        CheckedDevices++;
         if (device >= weights.Count || weights[device] == 0)
         {
             return true;
         }
 
-        return weights[device] < FullWeight && (CrushHash.Of(input, (uint)device) & 0xffff) >= weights[device];
+        return weights[device] < FullWeight && (CrushHash.Of(_input, (uint)device) & 0xffff) >= weights[device];
     }
 }

@@ -4,7 +4,7 @@ namespace MgrPlatform.Wire.Maps.Crush;
 /// One placement by a multi-step retry rule (19.2). Each step divides its positions among the items that it draws, and a position that
 /// stays empty is tried again from the root: so it can leave a host whose devices are all out.
 /// </summary>
-internal sealed class MsrSelection(CrushMap map, CrushSelection selection, int count)
+internal sealed class MsrSelection(CrushSelection selection, int count, byte ruleType)
 {
     /// <summary>Of descents and of draws alike. A map has tunables for both, but an OSD map does not carry them.</summary>
     public const int DefaultTries = 100;
@@ -13,12 +13,18 @@ internal sealed class MsrSelection(CrushMap map, CrushSelection selection, int c
 
     // An item serves one share of its parent's positions; shares are named by their first position.
     private readonly Dictionary<(int Level, int Parent, int Item), int> _shareOf = [];
-    private int _draws = DefaultTries;
+    private readonly List<(int Level, int Parent, int Item)> _fruitless = [];
+    private int _draws;
 
-    /// <returns>Nothing for a rule that is not settings, then blocks of <c>take</c>, <c>choosemsr</c>… and <c>emit</c>.</returns>
-    public int[] Place(CrushRule rule)
+    /// <returns>
+    /// How many positions of <paramref name="result"/> are set; none for a rule that is not settings, then blocks of <c>take</c>,
+    /// <c>choosemsr</c>… and <c>emit</c>.
+    /// </returns>
+    public int Place(ReadOnlySpan<CrushStep> steps, Span<int> result)
     {
-        ReadOnlySpan<CrushStep> steps = [.. rule.Steps];
+        _deviceAt.Clear();
+        _shareOf.Clear();
+        _draws = DefaultTries;
         var descents = DefaultTries;
         for (; steps is [{ Operation: CrushOperation.SetMsrDescents or CrushOperation.SetMsrCollisionTries } set, ..]; steps = steps[1..])
         {
@@ -33,10 +39,10 @@ internal sealed class MsrSelection(CrushMap map, CrushSelection selection, int c
                 emit++;
             }
 
-            if (steps[0].Operation != CrushOperation.Take || map.BucketOf(steps[0].First) is not { } root
+            if (steps[0].Operation != CrushOperation.Take || selection.BucketOf(steps[0].First) is not { } root
                 || emit == 1 || steps[emit..] is not [{ Operation: CrushOperation.Emit }, ..])
             {
-                return [];
+                return 0;
             }
 
             var levels = steps[1..emit];
@@ -50,15 +56,21 @@ internal sealed class MsrSelection(CrushMap map, CrushSelection selection, int c
             steps = steps[(emit + 1)..];
         }
 
-        return rule.Type == CrushRule.MsrFirst
-            ? [.. _deviceAt.Values]
-            : [.. Enumerable.Range(0, count).Select(position => _deviceAt.GetValueOrDefault(position, CrushSelection.None))];
+        var length = ruleType == CrushRule.MsrFirst ? _deviceAt.Count : count;
+        for (var position = 0; position < length; position++)
+        {
+            result[position] = ruleType == CrushRule.MsrFirst
+                ? _deviceAt.GetAt(position).Value
+                : _deviceAt.GetValueOrDefault(position, CrushSelection.None);
+        }
+
+        return length;
     }
 
-    private void Divide(CrushBucket parent, ReadOnlySpan<CrushStep> levels, int from, int to, int descent)
+    private void Divide(CompiledBucket parent, ReadOnlySpan<CrushStep> levels, int from, int to, int descent)
     {
         var width = Width(levels[1..]);
-        List<(int, int, int)> fruitless = [];
+        var outerFruitless = _fruitless.Count;
         for (var (index, share) = (0, from); share < to; index++, share += width)
         {
             var end = Math.Min(to, share + width);
@@ -75,13 +87,13 @@ internal sealed class MsrSelection(CrushMap map, CrushSelection selection, int c
                 {
                     (_shareOf[claim], _deviceAt[share]) = (share, item);
                 }
-                else if (levels.Length > 1 && map.BucketOf(item) is { } bucket)
+                else if (levels.Length > 1 && selection.BucketOf(item) is { } bucket)
                 {
                     var before = _deviceAt.Count;
                     Divide(bucket, levels[1..], share, end, descent);
                     if (_shareOf.TryAdd(claim, share) && _deviceAt.Count == before)
                     {
-                        fruitless.Add(claim);
+                        _fruitless.Add(claim);
                     }
                 }
 
@@ -90,7 +102,11 @@ internal sealed class MsrSelection(CrushMap map, CrushSelection selection, int c
         }
 
         // Not sooner: the other shares must draw the same whether this one's devices are out or in.
-        fruitless.ForEach(claim => _shareOf.Remove(claim));
+        while (_fruitless.Count > outerFruitless)
+        {
+            _shareOf.Remove(_fruitless[^1]);
+            _fruitless.RemoveAt(_fruitless.Count - 1);
+        }
     }
 
     /// <summary>How many positions these steps fill.</summary>
@@ -105,5 +121,16 @@ internal sealed class MsrSelection(CrushMap map, CrushSelection selection, int c
         return (int)width;
     }
 
-    private bool IsFilled(int from, int to) => Enumerable.Range(from, to - from).All(_deviceAt.ContainsKey);
+    private bool IsFilled(int from, int to)
+    {
+        for (var position = from; position < to; position++)
+        {
+            if (!_deviceAt.ContainsKey(position))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
 }

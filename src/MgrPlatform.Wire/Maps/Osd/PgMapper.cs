@@ -1,59 +1,90 @@
+using System.Collections.Immutable;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Maps.Osd;
 
 /// <summary>
-/// Computes where the placement groups of an OSD map lie: CRUSH, then what the map says otherwise (upmaps, affinities, temporary
-/// assignments). Pure, and the same as in Ceph's own daemons.
+/// The PG mapping of one OSD map, the same as in Ceph's daemons: CRUSH, then upmaps, primary affinity and temporary mappings. Thread-safe.
 /// </summary>
+/// <remarks>
+/// A PG is mapped when it is asked for. Before reading most of a pool, call <see cref="Compute"/>. That changes no result, only the cost.
+/// </remarks>
 public sealed class PgMapper
 {
-    private const uint FullAffinity = 0x10000;
-    private const int NoOsd = CrushMapper.NoDevice;
+    private static readonly CrushMap NoCrush = new();
 
-    private readonly OsdMap _map;
-    private readonly CrushMapper? _crush;
+    private readonly CrushMapper _crush;
+    private readonly Lock _computing = new();
+    private volatile ImmutableDictionary<long, KnownTable> _tables = [];
+    private long _computedPgs;
 
+    /// <param name="previous">
+    /// The mapper of another epoch or of a draft. <see cref="Compute"/> then runs CRUSH only for the PGs that the difference can move.
+    /// </param>
     /// <inheritdoc cref="CrushMapper(CrushMap)"/>
-    public PgMapper(OsdMap map)
+    public PgMapper(OsdMap map, PgMapper? previous = null)
     {
-        _map = map;
-        _crush = map.Client.Crush is { } crush ? new CrushMapper(crush) : null;
-    }
-
-    /// <summary>Where a group lies; <see cref="PgPlacement.None"/> if the map has no such group.</summary>
-    public PgPlacement Map(PgId pg)
-    {
-        if (!_map.Client.Pools.TryGetValue(pg.Pool, out var pool) || pg.Seed >= pool.PgCount)
+        OsdMap = map;
+        _crush = new CrushMapper(map.Client.Crush ?? NoCrush);
+        if (previous is not null)
         {
-            return PgPlacement.None;
+            _tables = previous._tables
+                .Where(pool => map.Client.Pools.ContainsKey(pool.Key))
+                .ToImmutableDictionary(static pool => pool.Key, static pool => pool.Value with { IsCurrent = false });
         }
-
-        var seed = PlacementSeed(pool, pg);
-        var raw = Raw(pool, pg.Pool, seed);
-        ApplyUpmap(pg, raw);
-        var up = KeepUp(pool, raw);
-        var upPrimary = ApplyAffinity(pool, seed, up);
-        var acting = Temporary(pool, pg, out var actingPrimary);
-        return new PgPlacement(up, upPrimary, acting.Count > 0 ? acting : up, actingPrimary != -1 ? actingPrimary : upPrimary);
     }
 
-    /// <summary>
-    /// The OSDs of a group whether they are up or not: by CRUSH alone, and with the map's upmaps. None if the map has no such group.
-    /// </summary>
-    public (IReadOnlyList<int> Crush, IReadOnlyList<int> Upmapped) MapRaw(PgId pg)
+    public OsdMap OsdMap { get; }
+
+    /// <summary>For how many PGs <see cref="Compute"/> had to run CRUSH.</summary>
+    public long ComputedPgs => Interlocked.Read(ref _computedPgs);
+
+    /// <summary>Runs CRUSH for a whole pool, on all cores, and keeps the results. Other threads can go on reading meanwhile.</summary>
+    /// <exception cref="KeyNotFoundException">The map has no such pool.</exception>
+    public void Compute(long poolId)
     {
-        if (!_map.Client.Pools.TryGetValue(pg.Pool, out var pool) || pg.Seed >= pool.PgCount)
+        var pool = OsdMap.Client.Pools[poolId];
+        lock (_computing)
         {
-            return ([], []);
-        }
+            var known = _tables.GetValueOrDefault(poolId);
+            if (known is { IsCurrent: true })
+            {
+                return;
+            }
 
-        var osds = Raw(pool, pg.Pool, PlacementSeed(pool, pg));
-        List<int> upmapped = [.. osds];
-        ApplyUpmap(pg, upmapped);
-        return (osds, upmapped);
+            // PGs above pgp_num share the placement of one below it.
+            var rows = checked((int)Math.Min(pool.PgCount, Math.Max(pool.PgpCount, 1)));
+            var table = PoolCrushTable.Compute(InputOf(poolId, pool), rows, known?.Table);
+            _tables = _tables.SetItem(poolId, new KnownTable(table, IsCurrent: true));
+            Interlocked.Add(ref _computedPgs, table.ComputedRows);
+        }
     }
+
+    /// <summary><see cref="Compute"/> for every pool.</summary>
+    public void ComputeAll()
+    {
+        foreach (var pool in OsdMap.Client.Pools.Keys)
+        {
+            Compute(pool);
+        }
+    }
+
+    /// <summary>A reader of one pool's mappings that allocates nothing per PG.</summary>
+    /// <exception cref="KeyNotFoundException">The map has no such pool.</exception>
+    public PgCursor OpenPool(long poolId)
+    {
+        var pool = OsdMap.Client.Pools[poolId];
+        var table = _tables.TryGetValue(poolId, out var known) && known.IsCurrent ? known.Table : null;
+        return new PgCursor(OsdMap, pool, InputOf(poolId, pool), table);
+    }
+
+    /// <summary>The mapping of a PG; <see cref="PgPlacement.None"/> if the map has no such PG.</summary>
+    public PgPlacement Map(PgId pg) => Find(pg)?.ToPlacement() ?? PgPlacement.None;
+
+    /// <summary>The OSDs of a PG, up or not: by CRUSH alone, and with the map's upmaps. None if the map has no such PG.</summary>
+    public (IReadOnlyList<int> Crush, IReadOnlyList<int> Upmapped) MapRaw(PgId pg) =>
+        Find(pg) is { } found ? (found.Crush.ToArray(), found.Upmapped.ToArray()) : ([], []);
 
     /// <summary>The group of an object by the hash of its name.</summary>
     public static PgId GroupOf(long poolId, PgPool pool, uint nameHash) => new(poolId, StableModulo(nameHash, pool.PgCount));
@@ -70,121 +101,27 @@ public sealed class PgMapper
         return (number & mask) < count ? number & mask : number & (mask >> 1);
     }
 
-    private static uint PlacementSeed(PgPool pool, PgId pg)
+    private PoolCrushInput InputOf(long id, PgPool pool) => new(
+        _crush.Compiled,
+        OsdMap.Client.OsdWeights,
+        id,
+        _crush.FindRule(pool.CrushRule, pool.Type, pool.Size),
+        pool.Size,
+        (pool.Flags & PoolFlags.HashPsPool) != 0);
+
+    private PgCursor? Find(PgId pg)
     {
-        var seed = StableModulo(pg.Seed, pool.PgpCount);
-        return (pool.Flags & PoolFlags.HashPsPool) != 0 ? CrushHash.Of(seed, (uint)pg.Pool) : seed + (uint)pg.Pool;
+        if (!OsdMap.Client.Pools.TryGetValue(pg.Pool, out var pool) || pg.Seed >= pool.PgCount)
+        {
+            return null;
+        }
+
+        var cursor = OpenPool(pg.Pool);
+        cursor.MoveTo(pg.Seed);
+        return cursor;
     }
 
-    private List<int> Raw(PgPool pool, long id, uint seed)
-    {
-        if (_crush is null)
-        {
-            return [];
-        }
-
-        var rule = _crush.FindRule(pool.CrushRule, pool.Type, pool.Size);
-        List<int> osds = [.. _crush.Map(rule, seed, pool.Size, _map.Client.OsdWeights, id)];
-        Drop(pool, osds, osd => !_map.Exists(osd));
-        return osds;
-    }
-
-    private void ApplyUpmap(PgId pg, List<int> osds)
-    {
-        if (_map.Client.PgUpmap.TryGetValue(pg, out var upmap))
-        {
-            if (upmap.Any(IsOut))
-            {
-                return; // It would keep data on an OSD that is to be emptied.
-            }
-
-            osds.Clear();
-            osds.AddRange(upmap);
-        }
-
-        foreach (var (from, to) in _map.Client.PgUpmapItems.TryGetValue(pg, out var items) ? items : [])
-        {
-            var at = osds.IndexOf(from);
-            if (at >= 0 && !osds.Contains(to) && !IsOut(to))
-            {
-                osds[at] = to;
-            }
-        }
-
-        if (_map.Client.PgUpmapPrimaries.TryGetValue(pg, out var primary) && !IsOut(primary) && osds.IndexOf(primary) is > 0 and var place)
-        {
-            (osds[0], osds[place]) = (osds[place], osds[0]);
-        }
-    }
-
-    private List<int> KeepUp(PgPool pool, List<int> raw)
-    {
-        List<int> up = [.. raw];
-        Drop(pool, up, osd => !_map.IsUp(osd));
-        return up;
-    }
-
-    private int ApplyAffinity(PgPool pool, uint seed, List<int> up)
-    {
-        var first = up.FindIndex(static osd => osd != NoOsd);
-        if (first < 0)
-        {
-            return -1;
-        }
-
-        if (_map.Client.PrimaryAffinity.Count == 0 || up.TrueForAll(osd => osd == NoOsd || _map.PrimaryAffinityOf(osd) == FullAffinity))
-        {
-            return up[first];
-        }
-
-        var chosen = up.FindIndex(osd => osd != NoOsd && Accepts(osd, seed));
-        chosen = chosen < 0 ? first : chosen;
-        var primary = up[chosen];
-        if (pool.Type == PoolType.Replicated)
-        {
-            up.RemoveAt(chosen);
-            up.Insert(0, primary);
-        }
-
-        return primary;
-    }
-
-    private bool Accepts(int osd, uint seed)
-    {
-        var affinity = _map.PrimaryAffinityOf(osd);
-        return affinity >= FullAffinity || CrushHash.Of(seed, (uint)osd) >> 16 < affinity;
-    }
-
-    private List<int> Temporary(PgPool pool, PgId pg, out int primary)
-    {
-        List<int> osds = _map.Client.PgTemp.TryGetValue(pg, out var assigned) ? [.. assigned] : [];
-        Drop(pool, osds, osd => !_map.IsUp(osd));
-        if (!_map.Client.PrimaryTemp.TryGetValue(pg, out primary))
-        {
-            var first = osds.FindIndex(static osd => osd != NoOsd);
-            primary = first < 0 ? -1 : osds[first];
-        }
-
-        return pool.FromPgTemp(osds);
-    }
-
-    // In replicated pools the others move up; in erasure-coded ones each place means something.
-    private static void Drop(PgPool pool, List<int> osds, Predicate<int> unwanted)
-    {
-        if (pool.Type == PoolType.Replicated)
-        {
-            osds.RemoveAll(osd => osd == NoOsd || unwanted(osd));
-            return;
-        }
-
-        for (var i = 0; i < osds.Count; i++)
-        {
-            if (unwanted(osds[i]))
-            {
-                osds[i] = NoOsd;
-            }
-        }
-    }
-
-    private bool IsOut(int osd) => osd != NoOsd && osd >= 0 && osd < _map.Client.MaxOsd && _map.WeightOf(osd) == 0;
+    /// <summary>The newest CRUSH results that are known for a pool.</summary>
+    /// <param name="IsCurrent">Whether they are of this mapper's map. Otherwise they only serve to compute those.</param>
+    private sealed record KnownTable(PoolCrushTable Table, bool IsCurrent);
 }
