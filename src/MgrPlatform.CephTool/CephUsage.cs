@@ -13,6 +13,7 @@ internal static class CephUsage
 
         Usage:
           mgrp ceph [options] COMMAND...
+          mgrp ceph [options] < FILE       Run the commands in FILE, one per line
 
         Options:
           -c, --conf <file>        Path of ceph.conf
@@ -21,13 +22,14 @@ internal static class CephUsage
           -k, --keyring <file>     Keyring with the client's key
           -m, --mon-host <addr>    Monitor addresses
           --connect-timeout <s>    Seconds to wait for a monitor [default: client_mount_timeout, 300]
-          --NAME=VALUE             Any other ceph.conf option; must come before the command
+          --NAME <value>           Any other ceph.conf option, such as --keyfile or --rados-mon-op-timeout
           --dir <dir>              Use the dev cluster in this directory
-          --admin-socket <path>    Send the command to this admin socket
+          --admin-daemon <path>    Send the command to this admin socket; also --admin-socket
           -f, --format <format>    json, json-pretty, yaml, xml, xml-pretty, plain, scriban=TEXT|@FILE
                                    or template=TEXT|@FILE (Handlebars)
           -i, --in-file <file>     Send this file as the command's input; - for stdin
           -o, --out-file <file>    Write the output to this file; - for stdout
+          --setuser <user>         Make this user the owner of the output file; also --setgroup
           -s, --status             Same as the status command
           -w, --watch              Show the status, then follow the cluster log
           --watch-debug            Follow the log from this level; also --watch-info, -sec, -warn, -error
@@ -37,7 +39,8 @@ internal static class CephUsage
           -v, --version            Show the version
           -h, --help [PREFIX]      Show this help, or the help of the commands that start with PREFIX
 
-          Any other option after the start of the command is passed to the command.
+          Options can be anywhere on the line and in CEPH_ARGS, but --dir and --admin-socket must come before
+          the command. Any other option after the start of the command is passed to the command.
 
         Commands for a single daemon:
           tell NAME COMMAND...     Send a command to osd.3, mon.a, mds.m, mgr, a PG, or all of a type (osd.*)

@@ -3,6 +3,7 @@ using MgrPlatform.CephTool.Answers;
 using MgrPlatform.CephTool.Clusters;
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Commands;
+using MgrPlatform.Configuration.CommandLines;
 
 namespace MgrPlatform.CephTool;
 
@@ -26,7 +27,8 @@ public static class CephVerb
 
     private static async Task<int> AnswerAsync(string[] args, TemplateRenderer? templates, CancellationToken cancellationToken)
     {
-        var arguments = CephArguments.Parse(args) with { Templates = templates };
+        var variable = Environment.GetEnvironmentVariable(CephCommandLine.Variable);
+        var arguments = CephArguments.Parse(args, variable) with { Templates = templates };
         if (arguments.Version)
         {
             await Console.Out.WriteLineAsync(Product.VersionLine);
@@ -39,20 +41,35 @@ public static class CephVerb
             return await DaemonVerb.RunAsync(arguments, cancellationToken);
         }
 
+        PipedCommands? piped = null;
         if (arguments.Help && arguments.Words.IsEmpty)
         {
             await Console.Out.WriteLineAsync(CephUsage.Text);
         }
         else if (arguments.Words.IsEmpty && arguments.Watch is null)
         {
-            throw new CommandLineException("ceph: no command given; try 'mgrp ceph status', or see 'mgrp ceph --help'");
+            piped = await OpenPipeAsync(arguments, cancellationToken)
+                ?? throw new CommandLineException("ceph: no command given; try 'mgrp ceph status', or see 'mgrp ceph --help'");
         }
 
         arguments = arguments.WithFormatFor(isTerminal: !Console.IsOutputRedirected);
         _ = AnswerFormat.Parse(arguments.Format, arguments.Templates); // What is wrong here is said before anybody is asked.
-        return ClusterChoice.Find(arguments) is { } connection
-            ? await ClusterVerb.RunAsync(arguments with { Connection = connection }, cancellationToken)
-            : await AskSocketAsync(arguments, ClusterConnection.Open(arguments), cancellationToken);
+        if (ClusterChoice.Find(arguments) is { } connection)
+        {
+            return await ClusterVerb.RunAsync(arguments with { Connection = connection }, piped, cancellationToken);
+        }
+
+        var socket = ClusterConnection.Open(arguments);
+        return piped is null
+            ? await AskSocketAsync(arguments, socket, cancellationToken)
+            : await piped.RunAsync(arguments, line => AskSocketAsync(line, socket, cancellationToken), Console.Error, cancellationToken);
+    }
+
+    private static async Task<PipedCommands?> OpenPipeAsync(CephArguments arguments, CancellationToken cancellationToken)
+    {
+        // Each command would overwrite the file of -o, and "-i -" would consume the commands.
+        var canRead = Console.IsInputRedirected && arguments.OutputFile is null or "-" && arguments.InputFile != "-";
+        return canRead ? await PipedCommands.OpenAsync(new StreamReader(Console.OpenStandardInput()), cancellationToken) : null;
     }
 
     /// <summary>Over an admin socket there are only commands: of the dev cluster's manager, or of one daemon.</summary>
@@ -72,10 +89,10 @@ public static class CephVerb
             return ExitCode.Success;
         }
 
-        var binding = ArgumentBinder.Bind(commands, arguments.Words);
+        var binding = ArgumentBinder.Bind(commands, arguments.Trailing.Restore(commands, arguments.Words));
         if (binding.Command is not { } command)
         {
-            return await new AnswerPrinter(format, arguments.OutputFile).PrintAsync(binding.Failure, cancellationToken);
+            return await new AnswerPrinter(format, arguments).PrintAsync(binding.Failure, cancellationToken);
         }
 
         if (format.Requested is not null)
@@ -89,7 +106,7 @@ public static class CephVerb
         }
 
         var input = await CommandInput.ReadAsync(arguments.InputFile, cancellationToken);
-        var printer = new AnswerPrinter(format, arguments.OutputFile);
+        var printer = new AnswerPrinter(format, arguments);
         return binding.Entry is { Declaration.Poll: true }
             ? await PollAsync(connection, command, input, arguments.Period, printer, cancellationToken)
             : await printer.PrintAsync(await connection.SendAsync(command, input, cancellationToken), cancellationToken);

@@ -4,7 +4,6 @@ using MgrPlatform.Client;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Commands;
 using MgrPlatform.Wire.Primitives;
-using CephArguments = MgrPlatform.CephTool.Words.CephArguments;
 
 namespace MgrPlatform.CephTool;
 

@@ -19,11 +19,12 @@ internal sealed record ToolRun(int ExitCode, string Output, string Error)
     private static async Task<ToolRun> RunAsync(string folder, ProcessStartInfo info)
     {
         info.WorkingDirectory = folder;
-        info.RedirectStandardOutput = info.RedirectStandardError = true;
+        info.RedirectStandardInput = info.RedirectStandardOutput = info.RedirectStandardError = true;
         info.Environment["NO_COLOR"] = "1";
         info.Environment.Remove("CEPH_CONF"); // No real cluster of whoever runs the tests.
         info.Environment.Remove("CEPH_ARGS");
         using var process = Process.Start(info)!;
+        process.StandardInput.Close(); // "mgrp ceph" without a command reads commands from it.
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
         limit.CancelAfter(Limit);
         try

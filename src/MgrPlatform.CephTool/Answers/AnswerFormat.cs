@@ -13,6 +13,9 @@ public sealed record AnswerFormat(string? Requested, AnswerRendering Rendering, 
     private const string TemplatePrefix = "template=";
     private const string ScribanPrefix = "scriban=";
 
+    /// <summary>Ceph's CLI prints an empty line with JSON.</summary>
+    internal bool HasEmptyLine => Rendering == AnswerRendering.AsIs && Requested is "json" or "json-pretty";
+
     /// <summary>Fills in <see cref="Template"/>.</summary>
     private TemplateRenderer? Templates { get; init; }
 

@@ -1,9 +1,10 @@
+using MgrPlatform.CephTool.Words;
 using MgrPlatform.Commands;
 
 namespace MgrPlatform.CephTool.Answers;
 
 /// <summary>Prints an answer as it was asked for: the output to stdout or a file, the status to stderr.</summary>
-internal sealed class AnswerPrinter(AnswerFormat format, string? file)
+internal sealed class AnswerPrinter(AnswerFormat format, CephArguments arguments)
 {
     /// <returns>The exit code: the command's errno, as the official tool's.</returns>
     public async Task<int> PrintAsync(CommandResult result, CancellationToken cancellationToken)
@@ -26,22 +27,16 @@ internal sealed class AnswerPrinter(AnswerFormat format, string? file)
 
     private async Task WriteAsync(ReadOnlyMemory<byte> output, CancellationToken cancellationToken)
     {
-        if (file is not null and not "-")
+        await using var file = OutputFile.Open(arguments);
+        if (file is not null)
         {
-            try
-            {
-                await File.WriteAllBytesAsync(file, output, cancellationToken);
-            }
-            catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
-            {
-                throw new CommandLineException($"ceph: cannot write the output file: {error.Message}", ExitCode.Failure);
-            }
+            await file.WriteAsync(output, cancellationToken);
         }
         else if (!output.IsEmpty)
         {
             await using var stdout = TerminalStream.OpenStandardOutput();
             await stdout.WriteAsync(output, cancellationToken);
-            if (output.Span[^1] != '\n' && !Console.IsOutputRedirected)
+            if (output.Span[^1] != '\n' && (arguments.IsPiped || !Console.IsOutputRedirected))
             {
                 await stdout.WriteAsync("\n"u8.ToArray(), cancellationToken); // So that the prompt begins a line.
             }

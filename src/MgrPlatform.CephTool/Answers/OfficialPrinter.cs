@@ -12,6 +12,9 @@ namespace MgrPlatform.CephTool.Answers;
 /// </param>
 internal sealed class OfficialPrinter(AnswerFormat format, Stream? file, Stream stdout, TextWriter stderr, bool isTerminal)
 {
+    /// <summary>For a command from stdin, Ceph's CLI prints an empty line after the output instead of one before JSON.</summary>
+    public bool IsPiped { get; init; }
+
     /// <param name="name">Of the daemon, when several answer; then it stands before its answer.</param>
     /// <returns>The exit code.</returns>
     public async Task<int> PrintAsync(CommandResult result, string? name, CancellationToken cancellationToken)
@@ -47,7 +50,7 @@ internal sealed class OfficialPrinter(AnswerFormat format, Stream? file, Stream 
     private async Task WriteAsync(ReadOnlyMemory<byte> output, string? name, CancellationToken cancellationToken)
     {
         using var text = new MemoryStream();
-        if (format is { Rendering: AnswerRendering.AsIs, Requested: "json" or "json-pretty" })
+        if (format.HasEmptyLine && !IsPiped)
         {
             text.WriteByte((byte)'\n'); // Old Ceph had its status there, and scripts skip the first line.
         }
@@ -61,7 +64,7 @@ internal sealed class OfficialPrinter(AnswerFormat format, Stream? file, Stream 
         {
             text.Write(Encoding.UTF8.GetBytes(name is null ? "" : $"{name}: "));
             text.Write(output.Span);
-            if (name is not null || (isTerminal && output.Span[^1] != '\n'))
+            if (name is not null || IsPiped || (isTerminal && output.Span[^1] != '\n'))
             {
                 text.WriteByte((byte)'\n');
             }

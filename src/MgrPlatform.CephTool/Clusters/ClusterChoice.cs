@@ -29,7 +29,7 @@ internal static class ClusterChoice
 
         if (FindDirectory(arguments) is { } directory && ClusterFile.TryRead(directory) is { Conf: { } conf } file && file.IsRunning())
         {
-            return connection.With("--conf", conf);
+            return connection.ForDevCluster(conf);
         }
 
         if (arguments.Directory is not null)

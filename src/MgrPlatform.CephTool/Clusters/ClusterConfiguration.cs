@@ -1,7 +1,7 @@
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Client.Configuration;
+using MgrPlatform.Configuration.CommandLines;
 using MgrPlatform.Wire.Primitives;
-using EnvironmentArguments = MgrPlatform.Client.Configuration.CephArguments;
 
 namespace MgrPlatform.CephTool.Clusters;
 
@@ -11,20 +11,33 @@ internal static class ClusterConfiguration
     /// <exception cref="CommandLineException">The name is no entity.</exception>
     public static CephConfigurationSource Source(ConnectionArguments arguments)
     {
-        var more = EnvironmentArguments.Parse(Environment.GetEnvironmentVariable("CEPH_ARGS"));
-        var name =
-            arguments.Name ?? more.GetValueOrDefault("name") ?? (more.TryGetValue("id", out var id) ? $"client.{id}" : "client.admin");
+        var name = arguments.Name ?? "client.admin";
         if (!EntityName.TryParse(name, out var entity))
         {
             throw new CommandLineException($"ceph: '{name}' is not an entity name such as client.admin", ExitCode.Failure);
         }
 
-        return CephConfigurationSource.FromEnvironment(entity) with
+        var cluster = arguments.Cluster ?? CephCommandLine.ClusterOf(arguments.Conf) ?? CephConfigurationSource.DefaultCluster;
+        var keyrings = CephDefaults.ToolKeyrings(entity.Type);
+        if (arguments.Cluster is null && cluster != CephConfigurationSource.DefaultCluster)
         {
-            Path = arguments.Conf ?? more.GetValueOrDefault("conf"),
-            Cluster = arguments.Cluster ?? more.GetValueOrDefault("cluster") ?? CephConfigurationSource.DefaultCluster,
+            // "-c copy.conf" often describes the default cluster, whose keyrings Ceph's CLI would then not find.
+            var usual = keyrings.Replace("$cluster", CephConfigurationSource.DefaultCluster, StringComparison.Ordinal);
+            keyrings = string.Join(',', keyrings.Split(',').Union(usual.Split(',')));
+        }
+
+        var defaults = new Dictionary<string, string>(arguments.Defaults);
+        defaults.TryAdd("keyring", keyrings);
+        return new CephConfigurationSource
+        {
+            Name = entity,
+            Path = arguments.Conf,
+            Cluster = cluster,
             Overrides = arguments.Overrides,
-            Defaults = new Dictionary<string, string> { ["keyring"] = CephDefaults.ToolKeyrings(entity.Type) },
+            Defaults = defaults,
+
+            // The arguments include CEPH_ARGS already.
+            Environment = static variable => variable == CephCommandLine.Variable ? null : Environment.GetEnvironmentVariable(variable),
         };
     }
 }

@@ -13,7 +13,8 @@ internal sealed class ClusterVerb(ICluster cluster, CephArguments arguments, Str
     public static readonly TimeSpan HelpPatience = TimeSpan.FromSeconds(5);
 
     /// <param name="arguments">With words, or a watch, or both a cluster and the wish for help.</param>
-    public static async Task<int> RunAsync(CephArguments arguments, CancellationToken cancellationToken)
+    /// <param name="piped">The commands to run if the arguments have none.</param>
+    public static async Task<int> RunAsync(CephArguments arguments, PipedCommands? piped, CancellationToken cancellationToken)
     {
         if (arguments.Words is ["ping", ..] && !arguments.Help && arguments.Words.Length < 2)
         {
@@ -23,7 +24,20 @@ internal sealed class ClusterVerb(ICluster cluster, CephArguments arguments, Str
         // Not disposed of: the process ends now, and a goodbye to every daemon would take longer than the command.
         var cluster = await ConnectedCluster.ConnectAsync(arguments.Connection, arguments.Help ? HelpPatience : null, cancellationToken);
         await using var stdout = TerminalStream.OpenStandardOutput();
-        return await new ClusterVerb(cluster, arguments, stdout, Console.Error).RunAsync(cancellationToken);
+        var verb = new ClusterVerb(cluster, arguments, stdout, Console.Error);
+        return await (piped is null ? verb.RunAsync(cancellationToken) : verb.RunAsync(piped, cancellationToken));
+    }
+
+    public async Task<int> RunAsync(PipedCommands piped, CancellationToken cancellationToken)
+    {
+        var code = await piped.RunAsync(
+            arguments, line => new ClusterVerb(cluster, line, stdout, stderr).RunAsync(cancellationToken), stderr, cancellationToken);
+        if (AnswerFormat.Parse(arguments.Format, arguments.Templates).HasEmptyLine)
+        {
+            await WriteAsync("\n", cancellationToken);
+        }
+
+        return code;
     }
 
     public async Task<int> RunAsync(CancellationToken cancellationToken) => arguments switch
@@ -39,8 +53,8 @@ internal sealed class ClusterVerb(ICluster cluster, CephArguments arguments, Str
     {
         var format = AnswerFormat.Parse(arguments.Format, arguments.Templates);
         var input = await CommandInput.ReadAsync(arguments.InputFile, cancellationToken);
-        await using var file = OpenOutput();
-        var printer = new OfficialPrinter(format, file, stdout, stderr, !Console.IsOutputRedirected);
+        await using var file = OutputFile.Open(arguments);
+        var printer = new OfficialPrinter(format, file, stdout, stderr, !Console.IsOutputRedirected) { IsPiped = arguments.IsPiped };
         var words = TargetWords.Find(arguments.Words);
         if (words.Words.IsEmpty)
         {
@@ -57,6 +71,7 @@ internal sealed class ClusterVerb(ICluster cluster, CephArguments arguments, Str
             {
                 IsVerbose = arguments.Verbose,
                 Period = arguments.Period,
+                Trailing = arguments.Trailing,
                 PrintAsync = (result, token) => printer.PrintAsync(result, name, token),
             };
             var failed = await printer.PrintAsync(await dialogue.RunAsync(words, target, cancellationToken), name, cancellationToken);
@@ -154,23 +169,6 @@ internal sealed class ClusterVerb(ICluster cluster, CephArguments arguments, Str
 
         using var json = JsonDocument.Parse(answer.Output);
         return [.. DaemonNames.Of(type, json.RootElement).Select(id => new CommandTarget(type, id))];
-    }
-
-    private FileStream? OpenOutput()
-    {
-        if (arguments.OutputFile is null or "-")
-        {
-            return null;
-        }
-
-        try
-        {
-            return new FileStream(arguments.OutputFile, FileMode.Create, FileAccess.Write);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
-        {
-            throw new CommandLineException($"ceph: cannot write the output file: {error.Message}", ExitCode.Failure);
-        }
     }
 
     private async Task<int> WriteAsync(string text, CancellationToken cancellationToken)

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.CephTool.Answers;
+using MgrPlatform.CephTool.Words;
 using MgrPlatform.Commands;
 
 namespace MgrPlatform.CephTool.Clusters;
@@ -23,12 +24,14 @@ internal sealed class CommandDialogue(ICluster cluster, string? format, ReadOnly
     /// <summary>How often a command is repeated that asks for it; zero for once.</summary>
     public TimeSpan Period { get; init; }
 
+    public TrailingOptions Trailing { get; init; } = TrailingOptions.None;
+
     /// <summary>Prints what comes before the last answer of a command that is repeated.</summary>
     public required Func<CommandResult, CancellationToken, Task<int>> PrintAsync { get; init; }
 
     public async Task<CommandResult> RunAsync(TargetWords words, CommandTarget target, CancellationToken cancellationToken)
     {
-        if (target == new CommandTarget("mon", "") && words.Words is [var word] && Plain.Contains(word))
+        if (target == new CommandTarget("mon", "") && words.Words is [var word] && Plain.Contains(word) && !Trailing.HasProblem)
         {
             var result = await SendAsync(target, new JsonObject { ["prefix"] = word }, cancellationToken);
             if (result.Code != -Errno.Invalid)
@@ -81,7 +84,9 @@ internal sealed class CommandDialogue(ICluster cluster, string? format, ReadOnly
     private CommandBinding Bind(JsonElement descriptions, ImmutableArray<string> words, out CommandResult? refusal)
     {
         refusal = null;
-        var binding = ArgumentBinder.Bind(CommandDescriptions.FromJson(descriptions, words[0]).Table, words);
+        var candidates = CommandDescriptions.FromJson(descriptions, words[0]).Table;
+        words = Trailing.Restore(candidates, words);
+        var binding = ArgumentBinder.Bind(candidates, words);
         if (binding.IsBound)
         {
             return binding;

@@ -12,9 +12,15 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace MgrPlatform.CephTool.Clusters;
 
 /// <summary>A cluster that we are connected to over its own protocol.</summary>
-internal sealed class ConnectedCluster(ClusterClient client) : ICluster
+internal sealed class ConnectedCluster(ClusterClient client, TimeSpan monitorTimeout, TimeSpan daemonTimeout) : ICluster
 {
-    /// <summary>The official tool waits for ever, too: a command may take its time.</summary>
+    private const string MonitorTimeoutOption = "rados_mon_op_timeout";
+    private const string DaemonTimeoutOption = "rados_osd_op_timeout";
+
+    /// <summary>A timer cannot wait much longer.</summary>
+    private static readonly TimeSpan LongestTimeout = TimeSpan.FromDays(24);
+
+    /// <summary>A command has no timeout unless an option sets one; <see cref="SendAsync"/> applies that.</summary>
     private static readonly TimeSpan Patience = Timeout.InfiniteTimeSpan;
 
     private static readonly TimeSpan PingPatience = TimeSpan.FromSeconds(30);
@@ -26,8 +32,11 @@ internal sealed class ConnectedCluster(ClusterClient client) : ICluster
         try
         {
             var configuration = CephConfiguration.Load(ClusterConfiguration.Source(arguments));
-            return new ConnectedCluster(
-                await ClusterClient.ConnectAsync(configuration, arguments.Timeout ?? limit, NullLoggerFactory.Instance, cancellationToken));
+            var monitorTimeout = configuration.GetSeconds(MonitorTimeoutOption, TimeSpan.Zero);
+            var daemonTimeout = configuration.GetSeconds(DaemonTimeoutOption, TimeSpan.Zero);
+            var client =
+                await ClusterClient.ConnectAsync(configuration, arguments.Timeout ?? limit, NullLoggerFactory.Instance, cancellationToken);
+            return new ConnectedCluster(client, monitorTimeout, daemonTimeout);
         }
         catch (ClientException error)
         {
@@ -40,6 +49,30 @@ internal sealed class ConnectedCluster(ClusterClient client) : ICluster
     public bool IsReefOrNewer => client.Monitors.Maps.MonMap is { MinMonRelease: >= Release.Reef };
 
     public async Task<CommandResult> SendAsync(
+        CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
+    {
+        var (option, timeout) = target.Type is "osd" or "pg" or "mds"
+            ? (DaemonTimeoutOption, daemonTimeout)
+            : (MonitorTimeoutOption, monitorTimeout);
+        if (timeout <= TimeSpan.Zero || timeout > LongestTimeout)
+        {
+            return await RouteAsync(target, command, input, cancellationToken);
+        }
+
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(timeout);
+        try
+        {
+            return await RouteAsync(target, command, input, limit.Token);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            var seconds = timeout.TotalSeconds.ToString(CultureInfo.InvariantCulture);
+            return CommandResult.Failure(Errno.TimedOut, $"no reply within {seconds} s ({option}); the command may still take effect");
+        }
+    }
+
+    private async Task<CommandResult> RouteAsync(
         CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
     {
         var text = command.ToJsonString();

@@ -1,21 +1,45 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using MgrPlatform.CephTool.Answers;
+using MgrPlatform.Configuration.CommandLines;
 
 namespace MgrPlatform.CephTool.Words;
 
-/// <summary>
-/// The words after <c>mgrp ceph</c>, split as the official tool splits them: its own options are recognised everywhere,
-/// every other word belongs to the command, an unknown option too once the command has begun.
-/// </summary>
+/// <summary>What the command line of <c>mgrp ceph</c> and <c>CEPH_ARGS</c> ask for.</summary>
 public sealed record CephArguments
 {
+    internal static readonly CommandLineFlag[] Flags =
+    [
+        .. CommandLineFlag.Common,
+        new("help", "-h"),
+        new("version", "-v"),
+        new("status", "-s"),
+        new("verbose"),
+        new("concise"),
+        new("watch", "-w"),
+        new("watch-debug"),
+        new("watch-info"),
+        new("watch-sec"),
+        new("watch-warn"),
+        new("watch-error"),
+        CommandLineFlag.WithValue("watch-channel", "-W"),
+        CommandLineFlag.WithValue("id", "--user"),
+        CommandLineFlag.WithValue("connect-timeout"),
+        CommandLineFlag.WithValue("format", "-f"),
+        CommandLineFlag.WithValue("in-file", "-i"),
+        CommandLineFlag.WithValue("out-file", "-o"),
+        CommandLineFlag.WithValue("period", "-p"),
+        CommandLineFlag.WithValue("admin-daemon"),
+        CommandLineFlag.WithValue("admin-socket") with { IsOnlyBeforeCommand = true },
+        CommandLineFlag.WithValue("dir") with { IsOnlyBeforeCommand = true },
+    ];
+
     public ImmutableArray<string> Words { get; init; } = [];
 
     /// <summary>The dev cluster's directory; recognised only before the command.</summary>
     public string? Directory { get; private init; }
 
-    /// <summary>A socket to ask instead; recognised only before the command.</summary>
+    /// <summary>A socket to ask instead.</summary>
     public string? AdminSocket { get; init; }
 
     /// <summary>Which cluster is meant and who we are to it.</summary>
@@ -42,140 +66,114 @@ public sealed record CephArguments
     /// <summary>How often a polling command is repeated; zero means once.</summary>
     public TimeSpan Period { get; private init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>The command is a line of stdin.</summary>
+    public bool IsPiped { get; private init; }
+
+    internal TrailingOptions Trailing { get; private init; } = TrailingOptions.None;
+
     /// <summary>A person at a terminal gets a summary from <c>module info</c>. Its default output is JSON, which scripts rely on.</summary>
     public CephArguments WithFormatFor(bool isTerminal) =>
         isTerminal && Format is null && OutputFile is null && Words is ["module", "info", ..] ? this with { Format = "plain" } : this;
 
-    /// <exception cref="CommandLineException">An option that neither we nor the official tool know, or one without its value.</exception>
-    public static CephArguments Parse(IReadOnlyList<string> args)
+    /// <param name="variable">The value of <c>CEPH_ARGS</c>, which <paramref name="args"/> override.</param>
+    /// <exception cref="CommandLineException">An option before the command is unknown, or a value is missing or invalid.</exception>
+    public static CephArguments Parse(IReadOnlyList<string> args, string? variable = null)
     {
         var parsed = new CephArguments();
-        var words = ImmutableArray.CreateBuilder<string>();
-        var status = false;
-        for (var i = 0; i < args.Count; i++)
+        if (!string.IsNullOrEmpty(variable))
         {
-            var arg = args[i];
-            if (arg == "--")
-            {
-                words.AddRange(args.Skip(i + 1));
-                break;
-            }
-
-            var (name, attached) = Split(arg);
-            if ((Canonical(name, beforeCommand: words.Count == 0) ?? AsOption(arg, attached, words.Count == 0)) is not { } option)
-            {
-                RefuseUnknown(arg, words.Count == 0);
-                words.Add(arg);
-                continue;
-            }
-
-            switch (option)
-            {
-                case "--help":
-                    parsed = parsed with { Help = true };
-                    break;
-                case "--version":
-                    parsed = parsed with { Version = true };
-                    break;
-                case "--verbose":
-                    parsed = parsed with { Verbose = true };
-                    break;
-                case "--status":
-                    status = true;
-                    break;
-                case "--concise":
-                    parsed = parsed with { Verbose = false };
-                    break;
-                case "--watch" or "--watch-debug" or "--watch-info" or "--watch-sec" or "--watch-warn" or "--watch-error":
-                    parsed = parsed with { Watch = (parsed.Watch ?? new WatchArguments()).With(option) };
-                    break;
-                case "option":
-                    parsed = parsed with { Connection = parsed.Connection.With(name, attached!) };
-                    break;
-                default:
-                    parsed = parsed.WithValue(option, attached ?? Next(args, ref i, arg));
-                    break;
-            }
+            parsed = parsed.With(CephCommandLine.ParseVariable(variable, Flags) with { Words = [] }, $"{CephCommandLine.Variable}: ");
+            parsed = parsed with { Connection = parsed.Connection.AsInherited() };
         }
 
-        if (status)
-        {
-            words.Insert(0, "status");
-        }
-
-        return parsed with { Words = words.DrainToImmutable() };
+        return parsed.With(ParseLine(args), "");
     }
 
-    /// <summary><c>-fjson</c> and <c>--format=json</c> carry their value with them.</summary>
-    private static (string Name, string? Attached) Split(string arg)
+    /// <summary>The arguments for one command that was read from stdin. It uses the connection that is already open.</summary>
+    /// <exception cref="CommandLineException">The line is invalid, or asks for another connection.</exception>
+    internal CephArguments ForPipedLine(IReadOnlyList<string> words)
     {
-        if (arg.StartsWith("--", StringComparison.Ordinal))
+        var piped = (this with { Connection = Connection.AsInherited(), IsPiped = true }).With(ParseLine(words), "");
+        if (piped.Connection.NamesCluster || piped.AdminSocket != AdminSocket || piped.Directory != Directory)
         {
-            var equals = arg.IndexOf('=', StringComparison.Ordinal);
-            return equals < 0 ? (arg, null) : (arg[..equals], arg[(equals + 1)..]);
+            throw new CommandLineException("ceph: a piped command cannot select the cluster or the client; do that on the command line");
         }
 
-        return arg.Length > 2 && arg[0] == '-' && "fiopcnkmW".Contains(arg[1], StringComparison.Ordinal)
-            ? (arg[..2], arg[2..])
-            : (arg, null);
+        return piped.Watch is null && piped.InputFile != "-" && !piped.Words.IsEmpty
+            ? piped
+            : throw new CommandLineException("ceph: each piped line must be a command, without -w or '-i -'");
     }
 
-    private static string? Canonical(string name, bool beforeCommand) => name switch
+    private static CephCommandLine ParseLine(IReadOnlyList<string> args)
     {
-        "-h" or "--help" => "--help",
-        "-v" or "--version" => "--version",
-        "-s" or "--status" => "--status",
-        "-f" or "--format" => "--format",
-        "-i" or "--in-file" => "--in-file",
-        "-o" or "--out-file" => "--out-file",
-        "-p" or "--period" => "--period",
-        "-w" or "--watch" => "--watch",
-        "-W" or "--watch-channel" => "--watch-channel",
-        "-c" or "--conf" => "--conf",
-        "-n" or "--name" => "--name",
-        "--id" or "--user" => "--id",
-        "-k" or "--keyring" => "--keyring",
-        "-m" or "--mon-host" or "--mon_host" => "--mon-host",
-        "--verbose" or "--concise" or "--cluster" or "--connect-timeout" => name,
-        "--watch-debug" or "--watch-info" or "--watch-sec" or "--watch-warn" or "--watch-error" => name,
-        "--fsid" or "--key" or "--keyfile" when beforeCommand => name,
-        "--dir" or "--admin-socket" when beforeCommand => name,
-        "--admin-daemon" when beforeCommand => "--admin-socket",
-        _ => null,
-    };
-
-    /// <summary>Before the command any option of ceph.conf may be given as <c>--NAME=VALUE</c>.</summary>
-    private static string? AsOption(string arg, string? attached, bool beforeCommand) =>
-        beforeCommand && attached is not null && arg.StartsWith("--", StringComparison.Ordinal) ? "option" : null;
-
-    private static void RefuseUnknown(string arg, bool beforeCommand)
-    {
-        if (beforeCommand && arg.Length > 1 && arg[0] == '-' && !char.IsAsciiDigit(arg[1]))
+        var line = CephCommandLine.ParseWithCommand(args, Flags);
+        if (line.Words is [['-', < '0' or > '9', ..] unknown, ..] && !args.TakeWhile(arg => arg != unknown).Contains("--"))
         {
             throw new CommandLineException(
-                $"ceph: unknown option {arg}; put a command's options after the command, or see 'mgrp ceph --help'");
+                $"ceph: unknown option {unknown}; put a command's options after the command, or see 'mgrp ceph --help'");
         }
+
+        return line;
     }
-
-    private static string Next(IReadOnlyList<string> args, ref int i, string option) =>
-        ++i < args.Count ? args[i] : throw new CommandLineException($"ceph: {option} needs a value; see 'mgrp ceph --help'");
-
-    private CephArguments WithValue(string option, string value) => option switch
-    {
-        "--format" => this with { Format = value },
-        "--in-file" => this with { InputFile = value },
-        "--out-file" => this with { OutputFile = value },
-        "--dir" => this with { Directory = value },
-        "--admin-socket" => this with { AdminSocket = value },
-        "--watch-channel" => this with { Watch = (Watch ?? new WatchArguments()) with { Channel = value } },
-        "--conf" or "--name" or "--id" or "--keyring" or "--mon-host"
-            or "--cluster" or "--connect-timeout" or "--fsid" or "--key" or "--keyfile" =>
-            this with { Connection = Connection.With(option, value) },
-        _ => this with { Period = ParsePeriod(value) },
-    };
 
     private static TimeSpan ParsePeriod(string value) =>
         double.TryParse(value, NumberStyles.Float, CultureInfo.InvariantCulture, out var seconds) && seconds is >= 0 and <= 86400
             ? TimeSpan.FromSeconds(seconds)
             : throw new CommandLineException($"ceph: --period takes seconds, 0 to 86400, not '{value}'");
+
+    private CephArguments With(CephCommandLine line, string source)
+    {
+        var parsed = this with { Words = [.. line.Words] };
+        foreach (var argument in line.Arguments)
+        {
+            if (argument.Kind == ArgumentKind.Flag)
+            {
+                parsed = argument.Problem is null
+                    ? parsed.WithFlag(argument.Name, argument.Value)
+                    : throw new CommandLineException($"ceph: {source}{argument.Problem}; see 'mgrp ceph --help'");
+            }
+            else
+            {
+                parsed = parsed.WithOption(argument, line.Words.Count, source);
+            }
+        }
+
+        return parsed;
+    }
+
+    private CephArguments WithOption(CommandLineArgument option, int wordCount, string source)
+    {
+        var isTrailing = option.Position > 0 && wordCount > 0;
+        var problem = ConnectionArguments.FindProblem(option, isTrailing);
+        if (problem is not null && !(isTrailing && TrailingOptions.IsOrdinaryWord(option.Name)))
+        {
+            throw TrailingOptions.Invalid(source + problem);
+        }
+
+        // These select the cluster and the key, so they are never passed to a command.
+        var isForClient = option.Name is "key" or "keyring" or "mon_host" && problem is null;
+        return this with
+        {
+            Connection = problem is null ? Connection.WithOption(option, isTrailing) : Connection,
+            Trailing = isTrailing && !isForClient ? Trailing.Add(option with { Problem = problem }, wordCount) : Trailing,
+        };
+    }
+
+    private CephArguments WithFlag(string flag, string value) => flag switch
+    {
+        "help" => this with { Help = true },
+        "version" => this with { Version = true },
+        "verbose" or "concise" => this with { Verbose = flag == "verbose" },
+        "status" => this with { Words = Words.Insert(0, "status") },
+        "format" => this with { Format = value },
+        "in-file" => this with { InputFile = value },
+        "out-file" => this with { OutputFile = value },
+        "period" => this with { Period = ParsePeriod(value) },
+        "dir" => this with { Directory = value },
+        "admin-socket" or "admin-daemon" => this with { AdminSocket = value },
+        "watch-channel" => this with { Watch = (Watch ?? new WatchArguments()) with { Channel = value } },
+        "watch" or "watch-debug" or "watch-info" or "watch-sec" or "watch-warn" or "watch-error" =>
+            this with { Watch = (Watch ?? new WatchArguments()).With($"--{flag}") },
+        _ => this with { Connection = Connection.WithFlag(flag, value) },
+    };
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MgrPlatform.CephTool.Clusters;
 using MgrPlatform.Commands;
+using MgrPlatform.Configuration.CommandLines;
 
 namespace MgrPlatform.CephTool.Words;
 
@@ -12,17 +13,10 @@ public static class CephCompletion
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
-    private static readonly string[] Options =
-    [
-        "--admin-socket", "--cluster", "--conf", "--connect-timeout", "--dir",
-        "--format", "--help", "--id", "--in-file", "--keyring", "--mon-host",
-        "--name", "--out-file", "--period", "--status", "--verbose",
-        "--version", "--watch", "--watch-channel", "--watch-debug", "--watch-error",
-        "--watch-info", "--watch-sec", "--watch-warn",
-    ];
-
     private static readonly string[] Files =
-        ["-i", "-o", "-c", "-k", "--in-file", "--out-file", "--conf", "--keyring", "--dir", "--admin-socket"];
+    [
+        "-i", "-o", "-c", "-k", "--in-file", "--out-file", "--conf", "--keyring", "--keyfile", "--dir", "--admin-socket", "--admin-daemon",
+    ];
 
     private static readonly string[] Formats = ["json", "json-pretty", "plain", "scriban=", "template=", "yaml"];
 
@@ -58,10 +52,12 @@ public static class CephCompletion
 
         try
         {
-            var arguments = CephArguments.Parse([.. words[..^1], "--", current]);
+            var variable = Environment.GetEnvironmentVariable(CephCommandLine.Variable);
+            var arguments = CephArguments.Parse([.. words[..^1], "--", current], variable);
             if (arguments.Words.Length == 1 && current.StartsWith('-'))
             {
-                return Options.Where(option => option.StartsWith(current, StringComparison.Ordinal));
+                var flags = CephArguments.Flags.Select(static flag => $"--{flag.Name}").Order(StringComparer.Ordinal);
+                return flags.Where(flag => flag.StartsWith(current, StringComparison.Ordinal));
             }
 
             using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using MgrPlatform.Client;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Configuration;
+using MgrPlatform.Configuration.CommandLines;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Primitives;
@@ -30,8 +31,7 @@ internal abstract class CephDaemon(EntityType type)
 
     public async Task<int> RunAsync(string[] words, CancellationToken cancellationToken)
     {
-        var before = (Environment.GetEnvironmentVariable("CEPH_ARGS") ?? "").Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
-        var arguments = new DaemonArguments([.. before, .. words]);
+        var arguments = new DaemonArguments(words, Environment.GetEnvironmentVariable(CephCommandLine.Variable));
         try
         {
             return arguments.Has("help") ? Print($"usage: {Program} -i ID [OPTION...]    ({Product.VersionLine})\n{Options}\n{Usage}")
@@ -81,12 +81,12 @@ internal abstract class CephDaemon(EntityType type)
     private async Task<int> RunAsync(DaemonArguments arguments, string[] words, CancellationToken cancellationToken)
     {
         var configuration = arguments.Load(type, Environment.GetEnvironmentVariable);
-        if (arguments["show_config_value"] is { } asked)
+        if (arguments["show-config-value"] is { } asked)
         {
             return Print(Value(configuration, OptionName.Normalize(asked)));
         }
 
-        if (arguments.Has("show_config"))
+        if (arguments.Has("show-config"))
         {
             string[] names = ["name", "cluster", .. OptionCatalog.Bundled.Names.Except(["", "key"]).Order(StringComparer.Ordinal)];
             return Print(string.Join('\n', names.Select(name => $"{name} = {Value(configuration, name)}")));
@@ -98,7 +98,7 @@ internal abstract class CephDaemon(EntityType type)
         }
 
         var errand = FindErrand(arguments, configuration);
-        if (errand is null && !arguments.Has("foreground") && ConfigValue.ParseBoolean(configuration.Find("daemonize")) != false)
+        if (errand is null && !arguments.IsForeground && ConfigValue.ParseBoolean(configuration.Find("daemonize")) != false)
         {
             return await Background.StartAsync([Program, .. words, "--foreground"], cancellationToken);
         }

@@ -19,6 +19,7 @@ internal sealed class CephMonitor() : CephDaemon(EntityType.Monitor)
           --mkfs --monmap FILE --keyring FILE  create the store in mon_data and exit
           --extract-monmap FILE                write a stopped monitor's monmap to FILE
           --inject-monmap FILE                 replace a stopped monitor's members with those in FILE
+          --public-bind-addr IP                listen on this address instead of the one in the monmap
         """;
 
     protected override Task<int> PrintVersionAsync(DaemonArguments arguments, CancellationToken cancellationToken) =>
@@ -26,8 +27,8 @@ internal sealed class CephMonitor() : CephDaemon(EntityType.Monitor)
 
     protected override Func<int>? FindErrand(DaemonArguments arguments, CephConfiguration configuration) =>
         arguments.Has("mkfs") ? () => Make(configuration)
-        : arguments.Has("extract_monmap") || arguments.Has("inject_monmap")
-            ? () => MonMapVerb.Run(Data(configuration), [], arguments["inject_monmap"], arguments["extract_monmap"], Console.Out)
+        : arguments.Has("extract-monmap") || arguments.Has("inject-monmap")
+            ? () => MonMapVerb.Run(Data(configuration), [], arguments["inject-monmap"], arguments["extract-monmap"], Console.Out)
             : null;
 
     protected override async Task<int> ServeAsync(CephConfiguration configuration, CephLog log, CancellationToken cancellationToken)
@@ -48,6 +49,7 @@ internal sealed class CephMonitor() : CephDaemon(EntityType.Monitor)
             Name = configuration.Name.Id,
             Directory = new MonitorDirectory(Data(configuration)),
             Addresses = Address(configuration.Get("public_addrv", configuration.Get("public_addr", ""))),
+            BindAddress = MonRunVerb.BindAddress(configuration.Get("public_bind_addr", "")),
             Modes = configuration.Get("ms_mon_service_mode", "").Contains("crc", StringComparison.Ordinal)
                 ? [ConnectionMode.Secure, ConnectionMode.Crc]
                 : [ConnectionMode.Secure],

@@ -1,113 +1,111 @@
 using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Client;
 using MgrPlatform.Client.Configuration;
-using MgrPlatform.Configuration;
-using MgrPlatform.Manager.State;
+using MgrPlatform.Configuration.CommandLines;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Cli.AsCeph;
 
-/// <summary>
-/// The command line of one of Ceph's daemons. Any name is an option, for later releases have more than we know; the value of one that we
-/// know is checked.
-/// </summary>
+/// <summary>The flags and options of <c>ceph-mgr</c> or <c>ceph-mon</c>.</summary>
 internal sealed class DaemonArguments
 {
-    private const string DefaultPrefix = "default_";
-    private const string NotPrefix = "no_";
+    private static readonly CommandLineFlag[] Flags =
+    [
+        .. CommandLineFlag.Common,
+        new("debug", "-d"),
+        new("foreground", "-f"),
+        new("help", "-h"),
+        new("version", "-v"),
+        new("mkfs"),
+        new("show-config"),
+        CommandLineFlag.WithValue("id", "-i"),
+        CommandLineFlag.WithValue("show-config-value"),
+        CommandLineFlag.WithValue("extract-monmap"),
+        CommandLineFlag.WithValue("inject-monmap"),
+        CommandLineFlag.ForOption("monmap", "-M"),
+    ];
 
-    private static readonly Dictionary<string, string> Letters = new()
+    private readonly CephCommandLine _line;
+    private readonly Dictionary<string, string> _flags;
+
+    /// <param name="variable">The value of <c>CEPH_ARGS</c>, which <paramref name="words"/> override.</param>
+    /// <exception cref="CommandLineException">A word is not an option, or a value is missing or invalid.</exception>
+    public DaemonArguments(IReadOnlyList<string> words, string? variable = null)
     {
-        ["-c"] = "conf", ["-d"] = "debug", ["-f"] = "foreground", ["-h"] = "help", ["-i"] = "id", ["-k"] = "keyring", ["-K"] = "keyfile",
-        ["-m"] = "mon_host", ["-M"] = "monmap", ["-n"] = "name", ["-v"] = "version",
-    };
-
-    private static readonly string[] Switches =
-        ["debug", "foreground", "help", "version", "mkfs", "show_config", "no_config_file", "no_mon_config"];
-
-    private static readonly string[] Valued = ["conf", "id", "name", "cluster", "show_config_value", "extract_monmap", "inject_monmap"];
-
-    private readonly Dictionary<string, string> _own = [];
-    private readonly Dictionary<string, string> _options = [];
-    private readonly Dictionary<string, string> _defaults = [];
-
-    /// <param name="words">Of two that say the same the later one counts.</param>
-    /// <exception cref="CommandLineException">A word is no option, or lacks its value.</exception>
-    public DaemonArguments(IReadOnlyList<string> words)
-    {
-        for (var i = 0; i < words.Count; i++)
+        var inherited = CephCommandLine.ParseVariable(variable, Flags);
+        var typed = CephCommandLine.Parse(words, Flags);
+        if (typed.Words is [var word, ..])
         {
-            var parts = words[i].Split('=', 2);
-            var name = Letters.GetValueOrDefault(parts[0])
-                ?? (parts[0] is ['-', '-', _, ..] ? OptionName.Normalize(parts[0][2..]) : throw Mistake($"'{parts[0]}' is not an option"));
-            var takesNext = parts.Length == 1 && !Switches.Contains(name) && i + 1 < words.Count
-                && words[i + 1] is not ['-', < '0' or > '9', ..];
-            Take(name, takesNext ? words[++i] : parts.ElementAtOrDefault(1));
+            throw Mistake($"'{word.Split('=')[0]}' is not an option");
         }
 
-        if (Has("debug"))
-        {
-            (_own["foreground"], _options["log_to_stderr"], _options["log_file"]) = ("", "true", "");
-        }
+        RefuseInvalid(inherited, $"{CephCommandLine.Variable}: ");
+        RefuseInvalid(typed, "");
+        _line = typed with { Arguments = [.. inherited.Arguments, .. typed.Arguments] };
+        _flags = _line.Values(ArgumentKind.Flag);
     }
 
-    /// <summary>What is about the start itself, and no option: <c>mkfs</c>, <c>id</c> …</summary>
-    public string? this[string word] => _own.GetValueOrDefault(word);
+    public bool IsForeground => Has("foreground") || Has("debug");
 
-    public bool Has(string word) => _own.ContainsKey(word);
+    /// <summary>The value of a flag such as <c>id</c>; null if it was not given.</summary>
+    public string? this[string flag] => _flags.GetValueOrDefault(flag);
+
+    public bool Has(string flag) => _flags.ContainsKey(flag);
 
     /// <exception cref="CommandLineException">The name is not of this type.</exception>
     /// <exception cref="ClientException">The configuration cannot be read.</exception>
     public CephConfiguration Load(EntityType type, Func<string, string?> environment)
     {
-        var name = new EntityName(type, this["id"] ?? "admin");
-        if (this["name"] is { } text && (!EntityName.TryParse(text, out name) || name.Type != type))
+        var options = Values(ArgumentKind.Option);
+        if (Has("debug"))
         {
-            throw Mistake($"'{text}' is not a daemon name such as {type.ToName()}.a");
+            options["log_to_stderr"] = "true";
+            options["log_file"] = "";
         }
 
-        // As in Ceph: NAME.conf is the configuration of the cluster NAME.
-        var conf = this["conf"] ?? environment("CEPH_CONF");
         var source = new CephConfigurationSource
         {
-            Name = name,
-            Cluster = this["cluster"] ?? (Path.GetExtension(conf) == ".conf" && conf!.IndexOfAny(['$', ',']) < 0
-                ? Path.GetFileNameWithoutExtension(conf)
-                : CephConfigurationSource.DefaultCluster),
-            Path = conf,
-            Overrides = _options,
-            Defaults = _defaults,
-            Environment = variable => variable == "CEPH_ARGS" ? null : environment(variable), // It is among the words.
+            Name = FindName(type),
+            Cluster = this["cluster"] ?? CephCommandLine.ClusterOf(this["conf"]) ?? CephConfigurationSource.DefaultCluster,
+            Path = this["conf"],
+            Overrides = options,
+            Defaults = Values(ArgumentKind.Default),
+            Environment = variable => variable == CephCommandLine.Variable ? null : environment(variable), // It is in the line already.
         };
-        return Has("no_config_file") ? CephConfiguration.From(CephConfFile.Empty, source) : CephConfiguration.Load(source);
+        return Has("no-config-file") ? CephConfiguration.From(CephConfFile.Empty, source) : CephConfiguration.Load(source);
+    }
+
+    private static void RefuseInvalid(CephCommandLine line, string source)
+    {
+        if (line.Arguments.FirstOrDefault(static argument => argument.Problem is not null) is { } invalid)
+        {
+            throw Mistake(source + invalid.Problem);
+        }
     }
 
     private static CommandLineException Mistake(string text) => new($"{text}; see --help", ExitCode.Failure);
 
-    private void Take(string name, string? value)
+    private Dictionary<string, string> Values(ArgumentKind kind)
     {
-        if (Switches.Contains(name) || Valued.Contains(name))
+        var values = _line.Values(kind);
+        if (values.GetValueOrDefault("keyring") is { Length: > 0 } keyring)
         {
-            _own.Remove(name == "id" ? "name" : name);
-            _own[name] = value ?? (Switches.Contains(name) ? "" : throw Mistake($"--{name} needs a value"));
-            return;
+            values["keyring"] = MgrVerb.Absolute(keyring);
         }
 
-        var isDefault = name.StartsWith(DefaultPrefix, StringComparison.Ordinal);
-        name = isDefault ? name[DefaultPrefix.Length..] : name;
-        if (value is null && name.StartsWith(NotPrefix, StringComparison.Ordinal))
+        return values;
+    }
+
+    private EntityName FindName(EntityType type)
+    {
+        var last = _line.Arguments.LastOrDefault(static argument => argument is { Kind: ArgumentKind.Flag, Name: "id" or "name" });
+        if (last is not { Name: "name" })
         {
-            (name, value) = (name[NotPrefix.Length..], "false");
+            return new EntityName(type, last?.Value ?? "admin");
         }
 
-        var option = OptionCatalog.Bundled.Find(name);
-        value ??= option is null or { Type: "bool" } ? "true" : throw Mistake($"--{name} needs a value");
-        if (option is { Type: "bool" or "int" or "uint" or "float" or "size" or "secs" }
-            && !ConfigValue.TryParse(option, value, out value, out var error))
-        {
-            throw Mistake($"--{name}: {error}");
-        }
-
-        (isDefault ? _defaults : _options)[name] = name == "keyring" && value.Length > 0 ? MgrVerb.Absolute(value) : value;
+        return EntityName.TryParse(last.Value, out var name) && name.Type == type
+            ? name
+            : throw Mistake($"'{last.Value}' is not a daemon name such as {type.ToName()}.a");
     }
 }

@@ -1,4 +1,6 @@
 using System.CommandLine;
+using System.Net;
+using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using MgrPlatform.Cli.Daemons;
@@ -32,6 +34,10 @@ internal static class MonRunVerb
         };
         var address =
             new Option<string?>("--public-addr") { Description = "Listen address of a joining monitor that is not in the monmap yet" };
+        var bind = new Option<string?>("--public-bind-addr")
+        {
+            Description = "Listen on this address, if the address in the monmap is forwarded to it",
+        };
         var secure = new Option<bool>("--secure-only") { Description = "Refuse connections that are not encrypted" };
         var settings = new Option<string[]>("--option", "-o")
         {
@@ -41,7 +47,7 @@ internal static class MonRunVerb
         var verbose = new Option<bool>("--verbose") { Description = "Log debug messages" };
         var command = new Command("run", "Run a monitor in the foreground")
         {
-            id, data, hosts, address, secure, noLegacy, settings, verbose,
+            id, data, hosts, address, bind, secure, noLegacy, settings, verbose,
         };
         command.SetAction((parsed, cancellationToken) =>
         {
@@ -51,6 +57,7 @@ internal static class MonRunVerb
                 Directory = new MonitorDirectory(parsed.GetRequiredValue(data)),
                 Hints = [.. (parsed.GetValue(hosts) ?? []).Select(Address)],
                 Addresses = parsed.GetValue(address) is { } text ? Address(text) : EntityAddressVector.Empty,
+                BindAddress = BindAddress(parsed.GetValue(bind) ?? ""),
                 Modes = parsed.GetValue(secure) ? [ConnectionMode.Secure] : [ConnectionMode.Secure, ConnectionMode.Crc],
             };
             string[] implied = ["mon_cluster_log_file=$channel.log", $"ms_bind_msgr1={!parsed.GetValue(noLegacy)}"];
@@ -128,11 +135,23 @@ internal static class MonRunVerb
             throw new CommandLineException(
                 $"mon.{options.Name} cannot listen: {error.Message}; check whether it is already running", ExitCode.Failure);
         }
-        catch (Exception error) when (error is MonitorStoreException or System.Net.Sockets.SocketException or IOException)
+        catch (SocketException error) when (error.SocketErrorCode == SocketError.AddressNotAvailable)
+        {
+            var address = options.BindAddress is { } bind ? $"public_bind_addr {bind.Address}" : "its address in the monmap";
+            throw new CommandLineException(
+                $"mon.{options.Name} cannot listen: {address} is not an address of this host; set --public-bind-addr to one that is",
+                ExitCode.Failure);
+        }
+        catch (Exception error) when (error is MonitorStoreException or SocketException or IOException)
         {
             throw new CommandLineException(error.Message, ExitCode.Failure);
         }
     }
+
+    internal static IPEndPoint? BindAddress(string text) => text is "" or "-" ? null
+        : EntityAddressParser.TryParse(text, EntityAddressType.Msgr2, out EntityAddress? address) && address.EndPoint is { } endPoint
+            ? endPoint
+            : throw new CommandLineException($"public_bind_addr '{text}' is not an address; use IP or IP:PORT", ExitCode.Failure);
 
     private static EntityAddressVector Address(string text) =>
         MonitorAddresses.Usual(text) is { } both ? both

@@ -1,5 +1,6 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
+using MgrPlatform.Configuration.CommandLines;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Client.Configuration;
@@ -43,7 +44,7 @@ public sealed class CephConfiguration
     /// <exception cref="ClientException">A file that was asked for is not there, or one is not a ceph.conf.</exception>
     public static CephConfiguration Load(CephConfigurationSource source)
     {
-        var overrides = new Dictionary<string, string>(CephArguments.Parse(source.Environment("CEPH_ARGS")), StringComparer.Ordinal);
+        var overrides = CephCommandLine.OptionsOfVariable(source.Environment(CephCommandLine.Variable));
         if (source.Environment("CEPH_KEYRING") is { Length: > 0 } keyring)
         {
             overrides["keyring"] = keyring;

@@ -8,7 +8,7 @@ namespace MgrPlatform.Client.Configuration;
 
 /// <summary>
 /// Where to look for the first monitor: the option <c>mon_host</c> in all its forms, else the addresses in the sections
-/// <c>[mon.x]</c>, else DNS. Only msgr2 addresses are given out; a monitor that has none cannot be reached by this project.
+/// <c>[mon.x]</c>, else DNS. Only msgr2 addresses are returned. A host that is listed only with port 6789 is tried on port 3300.
 /// </summary>
 public static class MonitorHosts
 {
@@ -19,7 +19,7 @@ public static class MonitorHosts
     /// <summary>Finds the addresses of a host by its name.</summary>
     public delegate Task<IPAddress[]> Resolve(string host, CancellationToken cancellationToken);
 
-    /// <exception cref="ClientException">There is none, one cannot be read or resolved, or all are legacy (v1) addresses.</exception>
+    /// <exception cref="ClientException">There is none, one cannot be read or resolved, or none leads to msgr2.</exception>
     public static Task<IReadOnlyList<EntityAddress>> FindAsync(CephConfiguration configuration, CancellationToken cancellationToken) =>
         FindAsync(configuration, Dns.GetHostAddressesAsync, cancellationToken, MonitorRecords.Find);
 
@@ -47,14 +47,14 @@ public static class MonitorHosts
         }
 
         List<EntityAddress> found = [];
-        var legacy = 0;
+        List<IPEndPoint> legacy = [];
         foreach (var part in Split(text))
         {
             foreach (var address in await ReadAsync(part, resolve, cancellationToken))
             {
-                if (address.Type == EntityAddressType.Legacy)
+                if (address is { Type: EntityAddressType.Legacy, EndPoint: { } endPoint })
                 {
-                    legacy++;
+                    legacy.Add(endPoint);
                 }
                 else if (!found.Contains(address))
                 {
@@ -63,10 +63,19 @@ public static class MonitorHosts
             }
         }
 
+        // With any other v1 port, the monitor on port 3300 of that host is likely to belong to another cluster.
+        foreach (var endPoint in legacy.Where(static endPoint => endPoint.Port is LegacyPort or 0))
+        {
+            if (!found.Exists(address => endPoint.Address.Equals(address.EndPoint?.Address)))
+            {
+                found.Add(new EntityAddress(EntityAddressType.Msgr2, 0, new IPEndPoint(endPoint.Address, DefaultPort)));
+            }
+        }
+
         return found.Count > 0 ? found : throw new ClientException(
             Errno.NotSupported,
-            legacy > 0
-                ? $"mon_host = {text} has only legacy (v1) addresses; mgrp connects only over msgr2: add v2:HOST:{DefaultPort}"
+            legacy.Count > 0
+                ? $"mon_host = {text} has only legacy (v1) addresses; mgrp connects only over msgr2: add v2:HOST:PORT"
                 : $"mon_host = {text} lists no monitor");
     }
 

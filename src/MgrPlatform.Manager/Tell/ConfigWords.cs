@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.Json;
-using MgrPlatform.Client.Configuration;
 using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
+using MgrPlatform.Configuration.CommandLines;
 using MgrPlatform.Manager.Commands;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Manager.Term;
@@ -95,16 +95,21 @@ internal static class ConfigWords
     /// <summary>Options in the form of a command line; the first that is refused is said, those before it hold.</summary>
     public static CommandResult Inject(CommandCall call, RunningOptions options)
     {
-        var given = CephArguments.Parse(string.Join(' ', call.Arguments.Strings("injected_args")), out var others);
+        var (given, others) = CephCommandLine.ParseInjected(call.Arguments.Strings("injected_args"));
         if (others.Count > 0)
         {
             return CommandResult.Failure(Errno.Invalid, $"failed to parse arguments: {string.Join(' ', others)}; write --option=value");
         }
 
         var remarks = new StringBuilder();
-        foreach (var (word, value) in given)
+        foreach (var argument in given)
         {
-            var (name, text) = Negated(word, options.Current.Catalog) is { } negated ? (negated, "false") : (word, value);
+            if (argument.FindInjectionProblem() is { } problem)
+            {
+                return CommandResult.Failure(Errno.Invalid, problem);
+            }
+
+            var (_, name, text) = argument;
             var (errno, reason) = Change(options, name, text, out var said);
             if (errno != 0)
             {
@@ -118,14 +123,6 @@ internal static class ConfigWords
 
         return Answer(call, static _ => { }, remarks.ToString());
     }
-
-    /// <returns>What <c>--no-option</c> turns off; null when the name is another one.</returns>
-    private static string? Negated(string name, OptionCatalog catalog) =>
-        name.StartsWith("no_", StringComparison.Ordinal)
-            && catalog.Find(name) is null
-            && catalog.Find(name[3..])?.Type == "bool"
-            ? name[3..]
-            : null;
 
     /// <param name="said">What is told of a change that was made.</param>
     /// <returns>0 or an errno value, and the reason.</returns>

@@ -14,6 +14,17 @@ public static class MonitorAddresses
                 new EntityAddress(EntityAddressType.Legacy, 0, new IPEndPoint(host.Address, 6789))])
             : null;
 
+    /// <summary>Where to listen for an address of the monmap. A port in <c>public_bind_addr</c> applies to messenger v2.</summary>
+    internal static IPEndPoint ToBind(EntityAddress advertised, IPEndPoint? bind)
+    {
+        if (bind is null)
+        {
+            return advertised.EndPoint!;
+        }
+
+        return bind.Port == 0 || advertised.Type == EntityAddressType.Legacy ? new(bind.Address, advertised.EndPoint!.Port) : bind;
+    }
+
     /// <summary>Whether both lead to the same monitor over messenger v2.</summary>
     internal static bool AreOfOnePort(string one, string other) => Port(one)?.Equals(Port(other)) == true;
 

@@ -180,8 +180,8 @@ public sealed partial class MonitorDaemon : IAsyncDisposable
             _connections);
         var speaksLegacy = _options.Modes.Contains(ConnectionMode.Crc) && _core.Context.Config.Flag("ms_bind_msgr1");
         var legacy = _addresses.Addresses.Where(address => speaksLegacy && address.Type == EntityAddressType.Legacy);
-        await _endpoint.ListenAsync(
-            [.. legacy.Prepend(_addresses.Msgr2!).Select(static address => address.EndPoint!)], accept, cancellationToken, _addresses);
+        var bound = legacy.Prepend(_addresses.Msgr2!).Select(address => MonitorAddresses.ToBind(address, _options.BindAddress));
+        await _endpoint.ListenAsync([.. bound], accept, cancellationToken, _addresses);
         _loop = RunAsync();
     }
 

@@ -1,3 +1,4 @@
+using System.Net;
 using MgrPlatform.Configuration;
 using MgrPlatform.Consensus;
 using MgrPlatform.Messenger;
@@ -20,6 +21,11 @@ public sealed record MonitorDaemonOptions
 
     /// <summary>Where we listen when the map does not know us yet: a monitor that is to join.</summary>
     public EntityAddressVector Addresses { get; init; } = EntityAddressVector.Empty;
+
+    /// <summary>
+    /// <c>public_bind_addr</c>: where to listen if the address in the monmap is forwarded to this host. Port 0 keeps the monmap's port.
+    /// </summary>
+    public IPEndPoint? BindAddress { get; init; }
 
     /// <summary>Monitors to ask besides those of the map.</summary>
     public IReadOnlyList<EntityAddressVector> Hints { get; init; } = [];

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
+using MgrPlatform.Configuration.CommandLines;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services;
@@ -96,23 +97,19 @@ internal sealed class TellConfigCommands(MonitorContext monitor)
     /// <summary><c>--name=value</c>, <c>--name value</c>, <c>--flag</c>, <c>--no-flag</c>; all of them or none.</summary>
     private CommandResult Inject(CommandCall call)
     {
-        var words = new Queue<string>(
-            string.Join(' ', call.Arguments.Strings("injected_args")).Split(' ').Where(static word => word is not ("" or "--")));
+        var (given, others) = CephCommandLine.ParseInjected(call.Arguments.Strings("injected_args"), areDashesOptional: true);
+        Refuse.If(others.Count > 0, Errno.Invalid, $"failed to parse arguments: {string.Join(' ', others)}");
         List<KeyValuePair<string, string>> changes = [];
-        while (words.TryDequeue(out var word))
+        foreach (var argument in given)
         {
-            var parts = word.TrimStart('-').Split('=', 2);
-            var (name, value) = (parts[0].Replace('-', '_'), parts.ElementAtOrDefault(1));
-            if (name is ['n', 'o', '_', .. var flag] && ConfigSchema.Find(flag) is { Type: "bool" })
+            if (argument.FindInjectionProblem() is { } problem)
             {
-                (name, value) = (flag, "false");
+                throw new CommandException(Errno.Invalid, problem);
             }
 
-            var option = ConfigSchema.Find(name) ?? throw new CommandException(Errno.Invalid, $"failed to parse arguments: {word}");
-            value ??= words.TryPeek(out var next) && next is not ['-', '-', ..] ? words.Dequeue()
-                : option.Type == "bool" ? "true"
-                : throw new CommandException(Errno.Invalid, $"Option {word} requires an argument.");
-            changes.Add(Checked(option, value));
+            var option = ConfigSchema.Find(argument.Name)
+                ?? throw new CommandException(Errno.Invalid, $"failed to parse arguments: {argument.Typed[0]}");
+            changes.Add(Checked(option, argument.Value));
         }
 
         monitor.Configure(Config with { Told = Config.Told.SetItems(changes) });

@@ -28,12 +28,30 @@ public sealed class DaemonArgumentsTests
 
     [Theory]
     [InlineData("-f x", "'x' is not an option")]
-    [InlineData("-i", "--id needs a value")]
+    [InlineData("-i", "-i needs a value")]
     [InlineData("--keyring -f", "--keyring needs a value")]
     [InlineData("-n osd.1", "not a daemon name such as mgr.a")]
-    [InlineData("--ms-bind-port-min many", "--ms_bind_port_min:")]
+    [InlineData("--ms-bind-port-min many", "--ms-bind-port-min:")]
     public void A_mistake_is_named(string line, string told) =>
         Assert.Contains(told, Assert.Throws<CommandLineException>(() => Load(line)).Message, StringComparison.Ordinal);
+
+    [Fact]
+    public void CEPH_CONF_does_not_rename_the_cluster()
+    {
+        var arguments = new DaemonArguments(["--no-config-file", "-i", "x"]);
+
+        Assert.Equal("ceph", arguments.Load(EntityType.Manager, static name => name == "CEPH_CONF" ? "/x/site.conf" : null).Cluster);
+    }
+
+    [Fact]
+    public void The_command_line_overrides_CEPH_ARGS_and_stray_words_there_are_ignored()
+    {
+        var arguments = new DaemonArguments(["--no-config-file", "-i", "x", "--log-file", "/line"], "-n mgr.a stray -m h --log-file /env");
+
+        var configuration = arguments.Load(EntityType.Manager, static _ => null);
+
+        Assert.Equal(("x", "h", "/line"), (configuration.Name.Id, configuration.Find("mon_host"), configuration.Find("log_file")));
+    }
 
     [Fact]
     public async Task With_cephadms_defaults_the_log_goes_to_the_journal_and_to_a_file_once_the_monitors_say_so()

@@ -22,6 +22,47 @@ public sealed class ClusterVerbTests : IAsyncDisposable
         Assert.Equal("""mon. {"prefix":"osd pool create","pool":"x","pg_num":8}""", _cluster.Sent[^1]);
     }
 
+    [Theory]
+    [InlineData("find --key k --host=h --debug-ms 0", """{"prefix":"find","key":"k","host":"h"}""")]
+    [InlineData("tell osd.0 find --log-file f k --host h", """{"prefix":"find","key":"k","host":"h"}""")]
+    [InlineData("find k --key=AQAAAAAAAAAAABAAAAAAAAAAAAAAAAAAAAAAAA==", """{"prefix":"find","key":"k"}""")]
+    [InlineData("osd down 1 --host h --keyfile=f 2", """{"prefix":"osd down","ids":["1","2"]}""")]
+    public async Task An_option_goes_to_the_command_only_if_that_has_such_an_argument(string line, string sent)
+    {
+        await RunAsync(line.Split(' '));
+
+        Assert.EndsWith(sent, _cluster.Sent[^1], StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("osd down 1 --key=AQtruncated")]
+    [InlineData("health --key=AQtruncated")]
+    public async Task A_malformed_key_is_neither_sent_nor_printed(string line)
+    {
+        var error = await Assert.ThrowsAsync<CommandLineException>(() => RunAsync(line.Split(' ')));
+
+        Assert.DoesNotContain("truncated", error.Message, StringComparison.Ordinal);
+        Assert.Equal(["""mon. {"prefix":"get_command_descriptions"}"""], _cluster.Sent);
+    }
+
+    [Fact]
+    public async Task Piped_commands_run_in_order_and_a_bad_line_affects_only_itself()
+    {
+        var token = TestContext.Current.CancellationToken;
+        var lines =
+            "# note\r\n\r\nfind 'a \"b\"' \"c\\\"d\"\r\nfind 'open\n-n client.other osd down 1\nosd pool create x 8\nquit\nversion\n";
+        using var input = new StringReader(lines);
+        var piped = await PipedCommands.OpenAsync(input, token);
+
+        var code = await new ClusterVerb(_cluster, CephArguments.Parse([]), _stdout, _stderr).RunAsync(piped!, token);
+
+        var commands = _cluster.Sent.Select(static sent => JsonNode.Parse(sent["mon. ".Length..])!).Where((_, at) => at % 2 == 1).ToList();
+        Assert.Equal(["find", "osd pool create"], commands.Select(static command => (string?)command["prefix"]));
+        Assert.Equal(("a \"b\"", "c\"d"), ((string?)commands[0]["key"], (string?)commands[0]["host"]));
+        Assert.Equal((0, "made\n\n"), (code, Output));
+        Assert.Matches("^mgrp: .*no closing quote.*\nmgrp: .*cannot select the cluster or the client.*\n$", _stderr.ToString());
+    }
+
     [Fact]
     public async Task What_a_module_answers_is_asked_of_the_manager()
     {
@@ -161,6 +202,8 @@ public sealed class ClusterVerbTests : IAsyncDisposable
               "cmd002": {"sig": ["osd", "down", {"name": "ids", "type": "CephString", "n": "N"}], "help": "down", "module": "osd", "perm": "rw", "flags": 0},
               "cmd004": {"sig": ["osd", "pool", "mode", {"name": "mode", "type": "CephChoices", "strings": "on|off"},
                                  {"name": "size", "type": "CephInt", "req": false, "positional": false}], "help": "mode", "module": "osd", "perm": "rw", "flags": 0},
+              "cmd005": {"sig": ["find", {"name": "key", "type": "CephString"}, {"name": "host", "type": "CephString", "req": false}],
+                         "help": "find", "module": "osd", "perm": "r", "flags": 0},
               "cmd003": {"sig": ["version"], "help": "version", "module": "osd", "perm": "r", "flags": 0}
             }
             """;

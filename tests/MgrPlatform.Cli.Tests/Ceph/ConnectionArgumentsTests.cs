@@ -1,3 +1,4 @@
+using MgrPlatform.CephTool.Clusters;
 using MgrPlatform.CephTool.Words;
 
 namespace MgrPlatform.Cli.Tests.Ceph;
@@ -29,13 +30,55 @@ public sealed class ConnectionArgumentsTests
         Assert.Equal(name, CephArguments.Parse([.. words.Split(' '), "status"]).Connection.Name);
 
     [Fact]
-    public void Any_option_of_a_ceph_conf_may_stand_before_the_command()
+    public void Any_option_of_a_ceph_conf_may_be_anywhere()
     {
-        var arguments = CephArguments.Parse(["--ms-mon-client-mode=crc", "--fsid", "f", "config-key", "set", "--key=x"]);
+        var arguments = CephArguments.Parse(["--ms-mon-client-mode=crc", "--log-file", "f", "osd", "--no-log-to-stderr", "stat"]);
 
         Assert.Equal(
-            [KeyValuePair.Create("fsid", "f"), KeyValuePair.Create("ms_mon_client_mode", "crc")], arguments.Connection.Overrides);
-        Assert.Equal(["config-key", "set", "--key=x"], arguments.Words);
+            ["log_file=f", "log_to_stderr=false", "ms_mon_client_mode=crc"],
+            arguments.Connection.Overrides.Select(static pair => $"{pair.Key}={pair.Value}"));
+        Assert.Equal(["osd", "stat"], arguments.Words);
+    }
+
+    [Fact]
+    public void The_command_line_overrides_CEPH_ARGS()
+    {
+        var arguments = CephArguments.Parse(["--id", "b", "-k", "line", "status"], "-m h -k env --name client.a -f json --unknown 1 x");
+
+        Assert.Equal(("client.b", "json"), (arguments.Connection.Name, arguments.Format));
+        Assert.Equal(("h", "line"), (arguments.Connection.Overrides["mon_host"], arguments.Connection.Overrides["keyring"]));
+        Assert.Equal(["status"], arguments.Words);
+    }
+
+    [Fact]
+    public void CEPH_ARGS_does_not_divert_a_command_from_the_dev_cluster()
+    {
+        var connection = CephArguments.Parse(["status"], "-m h --admin-socket=/client.asok").Connection;
+
+        Assert.False(connection.NamesCluster);
+        Assert.DoesNotContain("mon_host", connection.ForDevCluster("dev.conf").Overrides.Keys);
+    }
+
+    [Theory]
+    [InlineData("health --rados-mon-op-timeout soon", null, "--rados-mon-op-timeout: ")]
+    [InlineData("health --log-file", null, "--log-file needs a value")]
+    [InlineData("health", "--log-to-stderr=maybe", "CEPH_ARGS: --log-to-stderr: ")]
+    public void An_invalid_value_exits_with_1_and_names_the_option(string line, string? variable, string message)
+    {
+        var error = Assert.Throws<CommandLineException>(() => CephArguments.Parse(line.Split(' '), variable));
+
+        Assert.Equal(ExitCode.Failure, error.ExitCode);
+        Assert.Contains(message, error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_file_name_selects_the_cluster_and_the_default_keyrings_are_still_searched()
+    {
+        var source = ClusterConfiguration.Source(CephArguments.Parse(["-c", "/etc/ceph/site.conf", "status"]).Connection);
+
+        Assert.Equal("site", source.Cluster);
+        Assert.StartsWith("/etc/ceph/$cluster.$name.keyring,", source.Defaults["keyring"], StringComparison.Ordinal);
+        Assert.Contains("/etc/ceph/ceph.$name.keyring", source.Defaults["keyring"], StringComparison.Ordinal);
     }
 
     [Fact]

@@ -34,8 +34,17 @@ public sealed class MonitorHostsTests
         Assert.Equal(addresses, string.Join(' ', await MonitorHosts.FindAsync(Configuration($"mon_host = {text}"), Resolve, Token)));
 
     [Theory]
-    [InlineData("v1:10.0.0.1:6789", "legacy (v1)")]
-    [InlineData("10.0.0.1:6789", "legacy (v1)")]
+    [InlineData("10.0.0.1:6789", "v2:10.0.0.1:3300/0")]
+    [InlineData("v1:10.0.0.1:6789/0", "v2:10.0.0.1:3300/0")]
+    [InlineData("[::1]:6789", "v2:[::1]:3300/0")]
+    [InlineData("alpha:6789", "v2:10.1.0.1:3300/0 v2:10.1.0.2:3300/0")]
+    [InlineData("10.0.0.1:6789,10.0.0.2:3300", "v2:10.0.0.2:3300/0 v2:10.0.0.1:3300/0")]
+    [InlineData("[v2:10.0.0.1:4000,v1:10.0.0.1:6789]", "v2:10.0.0.1:4000/0")]
+    public async Task A_host_with_only_the_usual_v1_port_is_tried_on_the_usual_v2_port(string text, string addresses) =>
+        Assert.Equal(addresses, string.Join(' ', await MonitorHosts.FindAsync(Configuration($"mon_host = {text}"), Resolve, Token)));
+
+    [Theory]
+    [InlineData("v1:10.0.0.1:6790", "legacy (v1)")]
     [InlineData("[v2:10.0.0.1:3300/0 v1:10.0.0.1:6789/0]", "not an address or a resolvable host")]
     [InlineData("no.such.host.invalid", "not an address or a resolvable host")]
     [InlineData("10.0.0.1:99999", "not an address or a resolvable host")]
