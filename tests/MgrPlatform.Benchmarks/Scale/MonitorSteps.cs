@@ -18,6 +18,7 @@ internal sealed class MonitorSteps(ScaleCluster cluster, StepMeter meter)
     {
         await StepMeter.SettleAsync(_monitors);
         await meter.MeasureAsync("all OSDs authenticate", _monitors, ConnectAsync);
+        await meter.MeasureAsync("all OSDs confirm their CRUSH location", _monitors, ConfirmLocationsAsync);
         await meter.MeasureAsync("all OSDs boot", _monitors, () => BootAsync(cluster.Osds));
         await meter.MeasureAsync("create a pool", _monitors, () => CreatePoolAsync(0));
         await meter.MeasureAsync("create the other pools and split all", _monitors, CompletePoolsAsync);
@@ -34,7 +35,7 @@ internal sealed class MonitorSteps(ScaleCluster cluster, StepMeter meter)
         return meter.MeasureAsync(Upmaps, _monitors, () => ScaleCluster.ForEachAsync(pgs, ScaleCluster.PendingCommands, pg =>
         {
             var from = pg.Placement.Up[^1];
-            string[] pair = [$"{from}", $"{from ^ 1}"];
+            int[] pair = [from, from ^ 1];
             return cluster.MonitorAsync(new { prefix = "osd pg-upmap-items", pgid = pg.Id.ToString(), id = pair });
         }));
     }
@@ -50,6 +51,8 @@ internal sealed class MonitorSteps(ScaleCluster cluster, StepMeter meter)
         return ScaleCluster.ForEachAsync(
             cluster.Osds, HandshakesAtOnce, osd => osd.ConnectToMonitorAsync(monitors[osd.Id % monitors.Count]));
     }
+
+    private Task ConfirmLocationsAsync() => ScaleCluster.ForEachAsync(cluster.Osds, BootsAtOnce, static osd => osd.ConfirmLocationAsync());
 
     private async Task BootAsync(IReadOnlyList<SimulatedOsd> osds)
     {

@@ -5,7 +5,8 @@ using MgrPlatform.Benchmarks.Quorum.Servers;
 namespace MgrPlatform.Benchmarks.Scale;
 
 /// <summary>Runs the same steps on a large cluster of mgrp and then of Ceph, and reports the ratios of their CPU time.</summary>
-/// <remarks>For profiling, <c>MGRP_SCALE=OSDS,PGS</c> runs only mgrp, at that size.</remarks>
+/// <remarks>For profiling, <c>MGRP_SCALE=OSDS,PGS</c> runs only mgrp at that size, or only Ceph with
+/// <c>MGRP_SCALE_PRODUCT=ceph</c>.</remarks>
 internal sealed class ScaleComparison(string name, ClusterSize size, Func<ScaleCluster, StepMeter, Task> steps) : IBenchmark
 {
     private const double Parity = 1.2; // One run varies by about this much.
@@ -43,15 +44,15 @@ internal sealed class ScaleComparison(string name, ClusterSize size, Func<ScaleC
             return;
         }
 
-        var profiled = ClusterSize.Parse(Environment.GetEnvironmentVariable("MGRP_SCALE"));
-        var chosen = profiled ?? (pace.IsQuick ? QuickSize : size);
-        var mgrpResults = await MeasureAsync(new OurServers(), chosen, steps);
-        if (profiled is not null)
+        if (ClusterSize.Parse(Environment.GetEnvironmentVariable("MGRP_SCALE")) is { } profiled)
         {
-            ReportStability(report, Name, mgrpResults);
+            var isCeph = Environment.GetEnvironmentVariable("MGRP_SCALE_PRODUCT") == "ceph";
+            ReportStability(report, Name, await MeasureAsync(isCeph ? new CephServers() : new OurServers(), profiled, steps));
             return;
         }
 
+        var chosen = pace.IsQuick ? QuickSize : size;
+        var mgrpResults = await MeasureAsync(new OurServers(), chosen, steps);
         var cephResults = await MeasureAsync(new CephServers(), chosen, steps);
         foreach (var (mgrp, ceph) in mgrpResults.Zip(cephResults))
         {

@@ -90,13 +90,18 @@ internal sealed class SimulatedOsd : IAsyncDisposable
         _monitor = null;
     }
 
-    /// <summary>Like <c>ceph-osd</c>, it sets its device class and CRUSH location first.</summary>
-    public async Task BootAsync(Func<uint> currentEpoch)
+    /// <summary>Before it boots, <c>ceph-osd</c> sets its device class and CRUSH location. Neither changes the map here.</summary>
+    public async Task ConfirmLocationAsync()
     {
         var host = ClusterSize.HostOf(Id);
         await CommandAsync($$"""{"prefix": "osd crush set-device-class", "class": "hdd", "ids": ["{{Id}}"]}""");
         await CommandAsync(FormattableString.Invariant(
             $$"""{"prefix": "osd crush create-or-move", "id": {{Id}}, "weight": {{ClusterSize.OsdWeight}}, "args": ["host={{host}}"]}"""));
+    }
+
+    public async Task BootAsync(Func<uint> currentEpoch)
+    {
+        var host = ClusterSize.HostOf(Id);
         var epoch = currentEpoch();
         var superblock = new OsdSuperblock
         {
