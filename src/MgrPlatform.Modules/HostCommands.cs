@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Runtimes.Sharing;
@@ -11,7 +12,7 @@ using MgrPlatform.Modules.Services;
 
 namespace MgrPlatform.Modules;
 
-/// <summary>The host's own words: <c>module ls|info|reload|logs|options|purge|attach|detach</c>, listed like a module's.</summary>
+/// <summary>The host's own commands, such as <c>module ls</c>. They are listed like a module's.</summary>
 internal sealed class HostCommands(ModuleHost host, HostContext context)
 {
     public async Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken)
@@ -19,7 +20,13 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
         var module = request.Command["module"]?.GetValue<string>() ?? "";
         if (request.Prefix == "module purge")
         {
-            return await StoredSettings.PurgeAsync(context.Backend, module, request, cancellationToken);
+            return await StoredSettings.PurgeAsync(context, module, request, cancellationToken);
+        }
+
+        // The log of a module that was removed is still of interest.
+        if (request.Prefix == "module actions" && (host.FindAgent(module) is not null || context.Actions.Has(module)))
+        {
+            return await ActionCommands.ListAsync(context, module, request);
         }
 
         if (request.Command.ContainsKey("module") && host.FindAgent(module) is null)
@@ -36,6 +43,7 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
             "module info" => Info(host.FindAgent(module)!, request.Format),
             "module logs" => Logs(host.FindAgent(module)!, request),
             "module options" => StoredSettings.List(context.Backend, host.FindAgent(module)!, request),
+            "module mode" => await ActionCommands.SetModeAsync(context, host.FindAgent(module)!, request, cancellationToken),
             "module reload" => await ReloadAsync(module, cancellationToken),
             "module attach" => await AttachCommands.AttachAsync(context, host.FindAgent(module)!, cancellationToken),
             "module detach" => await AttachCommands.DetachAsync(host.FindAgent(module)!, cancellationToken),
@@ -71,7 +79,7 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
         return CommandResult.Success(described.ToJsonString());
     }
 
-    private static bool WantsJson(CommandRequest request) =>
+    public static bool WantsJson(CommandRequest request) =>
         request.Format.StartsWith("json", StringComparison.Ordinal) || request.Format == "yaml";
 
     private static CommandResult Json(JsonNode json, string format) =>
@@ -96,6 +104,7 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
         var json = Describe(agent.Status());
         if (agent.Plugin is { } plugin)
         {
+            json["description"] = plugin.Manifest?.Description ?? "";
             json["capabilities"] = plugin.Capabilities.IsUnrestricted
                 ? "unrestricted: a plugin without a manifest, as in ceph-mgr"
                 : new JsonObject
@@ -144,6 +153,7 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
         ["folder"] = status.Folder,
         ["unrestricted"] = status.IsCephPlugin,
         ["state"] = Word(status.State),
+        ["mode"] = status.IsObserved ? ModuleModes.Observe : ModuleModes.Act,
         ["reason"] = status.Reason,
         ["reload_problem"] = status.ReloadProblem,
         ["since"] = status.Since.ToString("O", CultureInfo.InvariantCulture),
@@ -175,7 +185,7 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
         .. modules.Select(Row),
     ]);
 
-    private static string Table(List<string[]> rows)
+    public static string Table(List<string[]> rows)
     {
         var widths = Enumerable.Range(0, rows[0].Length).Select(column => rows.Max(row => row[column].Length)).ToArray();
         return string.Concat(
@@ -186,7 +196,7 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
     [
         status.Name,
         status.IsShared ? $"{status.Kind} (shared)" : status.Kind,
-        Word(status.State),
+        status.IsObserved ? $"{Word(status.State)} (observe)" : Word(status.State),
         status.Since.ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture),
         status.ProcessId?.ToString(CultureInfo.InvariantCulture) ?? "-",
         status.ProcessId is null ? "-" : string.Create(CultureInfo.InvariantCulture, $"{status.CpuPercent:0.0}%"),

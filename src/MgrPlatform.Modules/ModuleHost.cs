@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Threading.Channels;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Distribution;
@@ -146,9 +147,14 @@ public sealed partial class ModuleHost : IAsyncDisposable
                 : await _commands.ExecuteAsync(bound, cancellationToken);
         }
 
-        return _agents.TryGetValue(entry.Owner, out var agent)
-            ? await agent.ExecuteAsync(bound, cancellationToken)
-            : CommandResult.Failure(Errno.NotSupported, $"module '{entry.Owner}' was removed");
+        if (!_agents.TryGetValue(entry.Owner, out var agent))
+        {
+            return CommandResult.Failure(Errno.NotSupported, $"module '{entry.Owner}' was removed");
+        }
+
+        return _context.Modes.IsObserved(agent.Name)
+            ? await ActionCommands.ExecuteObservedAsync(_context, agent, bound, cancellationToken)
+            : await agent.ExecuteAsync(bound, cancellationToken);
     }
 
     /// <summary>Replaces a module's code by what is on disk. Null when it answers now, otherwise why it does not.</summary>
@@ -173,6 +179,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
         }
 
         await WhenEndedAsync();
+        await _context.Actions.FlushAsync();
         foreach (var agent in _agents.Values)
         {
             await agent.DisposeAsync();

@@ -35,6 +35,7 @@ internal static class ModuleSummary
         yield return ("Engine:", status.Engine);
         yield return ("Folder:", status.Folder);
         yield return ("State:", $"{status.State.ToString().ToLowerInvariant()} since {Time(status.Since)}");
+        yield return ("Mode:", status.IsObserved ? "observe (changes are recorded and not sent)" : "act");
         yield return ("Reason:", status.Reason);
         yield return ("Reload failed:", status.ReloadProblem);
         yield return ("Attach:", agent.IsAttaching ? "waiting for a runner to be started by hand" : "");

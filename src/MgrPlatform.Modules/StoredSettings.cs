@@ -3,6 +3,7 @@ using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Options;
+using MgrPlatform.Modules.Services;
 
 namespace MgrPlatform.Modules;
 
@@ -23,8 +24,9 @@ internal static class StoredSettings
         ]));
 
     public static async Task<CommandResult> PurgeAsync(
-        IModuleBackend backend, string module, CommandRequest request, CancellationToken cancellationToken)
+        HostContext context, string module, CommandRequest request, CancellationToken cancellationToken)
     {
+        var backend = context.Backend;
         if (!ManifestReader.NamePattern().IsMatch(module))
         {
             return CommandResult.Failure(Errno.Invalid, $"'{module}' is not a valid module name");
@@ -53,6 +55,8 @@ internal static class StoredSettings
             await backend.SetStoreAsync(key, null, cancellationToken);
         }
 
+        await context.Actions.PurgeAsync(module, cancellationToken);
+        await context.Modes.ActAsync(module, cancellationToken);
         return CommandResult.Success($"deleted {what}");
     }
 }

@@ -171,7 +171,8 @@ public sealed class ModuleHost
     {
         var answer = await _channel.CallAsync(
             "send_command",
-            new JsonObject { ["target"] = target.Type, ["id"] = target.Id, ["cmd"] = command, ["inbuf"] = input, ["tag"] = tag },
+            CallTrigger.AddTo(
+                new JsonObject { ["target"] = target.Type, ["id"] = target.Id, ["cmd"] = command, ["inbuf"] = input, ["tag"] = tag }),
             cancellationToken).ConfigureAwait(false);
         return Answers.Reply(answer);
     }
@@ -188,7 +189,8 @@ public sealed class ModuleHost
     {
         var answer = await _channel.CallAsync(
             "remote",
-            new JsonObject { ["module"] = module, ["method"] = method, ["args"] = arguments ?? [], ["kwargs"] = named ?? [] },
+            CallTrigger.AddTo(
+                new JsonObject { ["module"] = module, ["method"] = method, ["args"] = arguments ?? [], ["kwargs"] = named ?? [] }),
             cancellationToken).ConfigureAwait(false);
         return Answers.Member(answer, "value") ?? default;
     }

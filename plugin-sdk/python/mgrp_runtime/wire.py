@@ -18,6 +18,10 @@ if TYPE_CHECKING:
 MESSAGE_BYTES = 16 * 1024 * 1024
 CALL_TIMEOUT = 120.0
 
+# For the action log. Each kind of request has its own threads; the module's own threads count as `serve`.
+_TRIGGERED_CALLS = ("send_command", "remote", "set_module_option")
+_TRIGGERS = {"mgr.command": "command", "mgr.notify": "notify", "mgr.remote": "remote", "mgr.shutdown": "shutdown"}
+
 # The compact form costs less to write and to read; NaN is not JSON and would make the host hang up.
 _write = json.JSONEncoder(separators=(",", ":"), allow_nan=False, ensure_ascii=False).encode
 decode = json.JSONDecoder().decode
@@ -90,6 +94,8 @@ class Connection:
 
     def _start(self, call: _Call, params: "Any") -> int:
         number = next(self._ids)
+        if call.method in _TRIGGERED_CALLS:
+            params = dict(params, trigger=_TRIGGERS.get(threading.current_thread().name, "serve"))
         line = encode({"jsonrpc": "2.0", "id": number, "method": call.method, "params": params})
         if len(line) >= self.message_bytes:
             raise HostError("%s would send %d bytes; the limit for one message is %d"

@@ -213,7 +213,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             Declarations.Options,
             run?.Declarations.NotifyTypes ?? [])
         {
-            Engine = run?.Runner.Engine ?? "", IsShared = run?.Runner.IsShared ?? false,
+            Engine = run?.Runner.Engine ?? "", IsShared = run?.Runner.IsShared ?? false, IsObserved = _context.Modes.IsObserved(Name),
         };
     }
 

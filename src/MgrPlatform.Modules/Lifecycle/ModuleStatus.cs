@@ -53,4 +53,7 @@ public sealed record ModuleStatus(
 
     /// <summary>That lives in mgrp-shared.</summary>
     public bool IsShared { get; init; }
+
+    /// <summary>Its changes are recorded and not sent.</summary>
+    public bool IsObserved { get; init; }
 }

@@ -19,4 +19,7 @@ internal sealed class CallerSessions
     public void Close(long id) => _underWay.TryRemove(id, out _);
 
     public CommandRequest? Find(long id) => _underWay.GetValueOrDefault(id);
+
+    /// <summary>Oldest first.</summary>
+    public IEnumerable<KeyValuePair<long, CommandRequest>> InProgress() => _underWay.ToArray().OrderBy(static session => session.Key);
 }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Text.Json;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
@@ -47,6 +48,12 @@ internal sealed class HostContext(
 
     public ToldByRuns Told { get; } = new(backend);
 
+    public ModuleModes Modes => field ??= new(Backend, Told);
+
+    public ActionLog Actions { get; } = new(backend, time, loggers.CreateLogger("MgrPlatform.Modules"));
+
+    public ActionTriggers Triggers => LazyInitializer.EnsureInitialized(ref field, () => new ActionTriggers(this));
+
     /// <summary>One calculation of a module at a time: they must not take all processors from the manager.</summary>
     public SemaphoreSlim ArithmeticGate { get; } = new(1);
 
@@ -71,12 +78,12 @@ internal sealed class HostContext(
     public TimeSpan Clock() => Time.GetElapsedTime(_started);
 
     /// <summary>Modules act for the manager: what they may send is what their manifest allows, but they install no code.</summary>
-    /// <remarks>A rollback brings none that an administrator had not installed; still <c>*</c> does not grant it.</remarks>
+    /// <remarks>A rollback or a change of mode installs no code, so a manifest may name these; <c>*</c> does not grant them.</remarks>
     public CommandCaller CallerFor(string module, PluginCapabilities capabilities) => new(
         $"mgr.{Backend.Identity.ManagerId}.{module}",
         asked => asked.Permission != CommandPermission.Everything
             || asked.Module == module
-            || (asked.Prefix == "module rollback" && capabilities.Commands.Contains(asked.Prefix)));
+            || (asked.Prefix is "module rollback" or "module mode" && capabilities.Commands.Contains(asked.Prefix)));
 
     public IEnumerable<IRunner> Candidates(string module) => _candidates.GetValueOrDefault(module, []);
 
@@ -181,6 +188,7 @@ internal sealed class HostContext(
 
     public void Dispose()
     {
+        Actions.Dispose();
         LogFiles.Dispose();
         ArithmeticGate.Dispose();
         StartGate.Dispose();

@@ -12,6 +12,11 @@ internal sealed partial class ModuleCalls
     private Action<Utf8JsonWriter> GetRados()
     {
         RequireRados();
+        if (!plugin.IsCephPlugin)
+        {
+            RefuseIfObserved(); // The runner of a Ceph module asks at every start, for the path of ceph.conf.
+        }
+
         var login = context.Options.Rados ?? throw new ModuleCallException(
             -Errno.NotSupported, "librados is not available, because this host has no cluster");
         return writer =>
@@ -32,6 +37,7 @@ internal sealed partial class ModuleCalls
     private Action<Utf8JsonWriter>? RegisterClient(JsonElement parameters)
     {
         RequireRados();
+        RefuseIfObserved(); // The runner closes a connection that it cannot register, before the module gets it.
         context.Told.AddClient(agent.Name, run, Client(parameters), Flag(parameters, "replace"));
         return null;
     }
@@ -55,6 +61,15 @@ internal sealed partial class ModuleCalls
         return addresses.Length <= LongestMessage && AddressText.CheckVector(addresses) is not { Length: > 0 } error
             ? new ModuleClient(Line(name), addresses)
             : throw new ModuleCallException(-Errno.Invalid, $"'{Cut(addresses)}' is not a client address such as 10.0.0.1:0/123");
+    }
+
+    private void RefuseIfObserved()
+    {
+        if (context.Modes.IsObserved(agent.Name))
+        {
+            throw new ModuleCallException(
+                -Errno.NotSupported, $"librados is not available in observe mode; run 'ceph module mode {agent.Name} act' to allow it");
+        }
     }
 
     private void RequireRados()

@@ -27,6 +27,8 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
 
     private ReportCalls Reports => field ??= new(context, _guard, plugin, run);
 
+    private ChangeCalls Changes => field ??= new(context, _guard, agent, plugin, run);
+
     private TemplateCall Templates { get; } = new();
 
     /// <summary>It changes nothing to its end, which comes after the manager has become active.</summary>
@@ -60,15 +62,15 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
             "get_daemon_status" => Reads.GetDaemonStatus(parameters),
             "get_ceph_option" => GetCephOption(parameters),
             "get_module_option" => GetModuleOption(parameters),
-            "set_module_option" => await SetModuleOptionAsync(parameters, cancellationToken),
+            "set_module_option" => await Changes.SetModuleOptionAsync(parameters, cancellationToken),
             "set_store" => await SetStoreAsync(parameters, cancellationToken),
             "set_health_checks" => Reports.SetHealthChecks(parameters),
             "progress_update" => Reports.UpdateProgress(parameters),
             "progress_complete" => Reports.CompleteProgress(parameters),
             "progress_clear" => Reports.ClearProgress(),
             "cluster_log" => Reports.WriteClusterLog(parameters),
-            "send_command" => await SendCommandAsync(parameters, cancellationToken),
-            "remote" => await RemoteAsync(parameters, cancellationToken),
+            "send_command" => await Changes.SendCommandAsync(parameters, cancellationToken),
+            "remote" => await Changes.RemoteAsync(parameters, cancellationToken),
             "set_uri" => SetUri(parameters),
             "is_authorized" => IsAuthorized(parameters),
             "get_placement" => await Placement.GetPlacementAsync(parameters, cancellationToken),
@@ -122,24 +124,6 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
             default:
                 break; // A newer SDK may tell more.
         }
-    }
-
-    private async Task<Action<Utf8JsonWriter>?> SetModuleOptionAsync(JsonElement parameters, CancellationToken cancellationToken)
-    {
-        var module = Text(parameters, "module");
-        if (module != agent.Name && !Capabilities.AllowsOptionsOf(module))
-        {
-            throw _guard.Deny($"change options of module '{module}'", $"\"options\": [\"{module}\"]");
-        }
-
-        await context.SetOptionAsync(
-            module,
-            Text(parameters, "name"),
-            OptionalText(parameters, "value"),
-            Flag(parameters, "localized"),
-            isLoading: module == agent.Name && agent.Current?.Number != run,
-            cancellationToken);
-        return null;
     }
 
     private Action<Utf8JsonWriter> GetModuleOption(JsonElement parameters)
@@ -204,93 +188,6 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
 
         await Backend.SetStoreAsync($"mgr/{agent.Name}/{key}", value, cancellationToken);
         return null;
-    }
-
-    private async Task<Action<Utf8JsonWriter>> SendCommandAsync(JsonElement parameters, CancellationToken cancellationToken)
-    {
-        var command = JsonNode.Parse(parameters.GetProperty("cmd").GetRawText()) as JsonObject
-            ?? throw new ModuleCallException(-Errno.Invalid, "'cmd' must be an object with a 'prefix'");
-        if (CommandShape.FindProblem(command) is { } problem)
-        {
-            throw new ModuleCallException(-Errno.Invalid, problem);
-        }
-
-        var input = parameters.TryGetProperty("inbuf_base64", out var encoded) && encoded.ValueKind == JsonValueKind.String
-            ? encoded.GetBytesFromBase64()
-            : System.Text.Encoding.UTF8.GetBytes(OptionalText(parameters, "inbuf") ?? "");
-        var request = new CommandRequest(command, input, context.CallerFor(agent.Name, Capabilities));
-        if (request.Prefix.Length == 0)
-        {
-            throw new ModuleCallException(-Errno.Invalid, "'cmd' has no 'prefix'");
-        }
-
-        if (!Capabilities.AllowsCommand(request.Prefix))
-        {
-            throw _guard.Deny($"send '{request.Prefix}'", $"\"commands\": [\"{request.Prefix}\"]");
-        }
-
-        var target = new CommandTarget(OptionalText(parameters, "target") ?? "mon", OptionalText(parameters, "id") ?? "");
-        var result = target.Type == "mgr"
-            ? await context.ExecuteAsync(request, cancellationToken)
-            : await Backend.SendCommandAsync(target, command, input, cancellationToken);
-        return writer =>
-        {
-            writer.WriteNumber("retval", result.Code);
-            if (System.Text.Unicode.Utf8.IsValid(result.Output.Span))
-            {
-                writer.WriteString("stdout", result.Output.Span);
-            }
-            else
-            {
-                writer.WriteBase64String("stdout_base64", result.Output.Span);
-            }
-
-            writer.WriteString("stderr", result.Status);
-        };
-    }
-
-    private async Task<Action<Utf8JsonWriter>> RemoteAsync(JsonElement parameters, CancellationToken cancellationToken)
-    {
-        var module = Text(parameters, "module");
-        var method = Text(parameters, "method");
-        if (!Capabilities.AllowsRemote(module, method))
-        {
-            throw _guard.Deny($"call {module}.{method}", $"\"remote\": [\"{module}.{method}\"]");
-        }
-
-        var callee = context.FindModule(module);
-        if (callee is null || callee.Status().State == ModuleState.Disabled)
-        {
-            throw new ModuleCallException(-Errno.NotFound, $"there is no module '{module}', or it is not enabled");
-        }
-
-        var answer = await callee.RemoteAsync(
-            writer =>
-            {
-                writer.WriteString("caller", agent.Name);
-                writer.WriteString("method", method);
-                foreach (var name in (string[])["args", "kwargs", "pickle"])
-                {
-                    if (parameters.TryGetProperty(name, out var value))
-                    {
-                        writer.WritePropertyName(name);
-                        value.WriteTo(writer);
-                    }
-                }
-            },
-            cancellationToken);
-        if (answer.ValueKind != JsonValueKind.Object)
-        {
-            throw new ModuleCallException(-Errno.InputOutput, $"module '{module}' returned an invalid response to {method}");
-        }
-
-        return writer =>
-        {
-            foreach (var property in answer.EnumerateObject())
-            {
-                property.WriteTo(writer);
-            }
-        };
     }
 
     private Action<Utf8JsonWriter>? SetUri(JsonElement parameters)

@@ -68,6 +68,8 @@ internal sealed class ToldByRuns(IModuleBackend backend)
         }
     }
 
+    public bool HasClients(string module) => _clients.Any(known => known.Module == module);
+
     public void RemoveClient(string module, int run, ModuleClient client)
     {
         lock (_lock)

@@ -83,6 +83,7 @@ public sealed class ModuleInstance : IAsyncDisposable
     {
         try
         {
+            CallTrigger.Enter(method, parameters);
             return method switch
             {
                 "initialize" => Initialize(parameters),

@@ -1,0 +1,31 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+
+namespace MgrPlatform.Commands;
+
+/// <summary>Decides which arguments of a command may be logged. Modules do not declare which of their arguments are secrets.</summary>
+public static partial class SecretArguments
+{
+    /// <summary>What a log shows in place of a value.</summary>
+    public const string Mask = "***";
+
+    private const int MostValues = 16;
+
+    /// <summary>The value looks like names or numbers, and neither the command's name nor the argument's suggests a secret.</summary>
+    public static bool IsHarmless(string prefix, string name, JsonNode? value)
+    {
+        var values = value is JsonArray list ? [.. list] : new[] { value };
+        return !Secret().IsMatch($"{prefix} {name}")
+            && values.Length <= MostValues && values.All(static one => one is JsonValue && IsPlain(one.ToString()));
+    }
+
+    /// <summary>A short name, path or number.</summary>
+    public static bool IsPlain(string text) => Plain().IsMatch(text);
+
+    [GeneratedRegex(@"^[\w./*-]{0,64}\z")]
+    private static partial Regex Plain();
+
+    [GeneratedRegex(
+        @"pass|secret|key|token|cred|cert|auth|login|user|value|header|community|inject|pwd?\b|\bval\b", RegexOptions.IgnoreCase)]
+    private static partial Regex Secret();
+}

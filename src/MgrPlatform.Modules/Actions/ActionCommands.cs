@@ -1,0 +1,105 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Sandbox;
+using MgrPlatform.Modules.Services;
+using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
+
+namespace MgrPlatform.Modules.Actions;
+
+/// <summary>The commands <c>module mode</c> and <c>module actions</c>.</summary>
+internal static class ActionCommands
+{
+    private const int DefaultCount = 50;
+
+    public static async Task<CommandResult> SetModeAsync(
+        HostContext context, ModuleAgent agent, CommandRequest request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return request.Command["mode"]!.GetValue<string>() == ModuleModes.Observe
+                ? await ObserveAsync(context, agent, cancellationToken)
+                : await ActAsync(context, agent, cancellationToken);
+        }
+        catch (CommandException error)
+        {
+            return CommandResult.Failure(error.Errno, error.Message);
+        }
+        catch (ModuleCallException error)
+        {
+            return CommandResult.Failure(error.Errno, $"the mode of module '{agent.Name}' was not changed: {error.Message}");
+        }
+    }
+
+    public static async Task<CommandResult> ListAsync(HostContext context, string module, CommandRequest request)
+    {
+        var count = request.Command["count"] is JsonValue value && value.TryGetValue<long>(out var given) ? (int)given : DefaultCount;
+        var known = context.Actions.Of(module);
+        var actions = known[Math.Max(0, known.Length - count)..];
+        await context.Actions.FlushAsync(); // What an operator has seen must still be there after a failover.
+        if (HostCommands.WantsJson(request))
+        {
+            var json = JsonBytes.Write(
+                writer => JsonSerializer.Serialize(writer, actions, ActionJson.Default.Actions), isPretty: request.Format == "json-pretty");
+            return new CommandResult(0, json, "");
+        }
+
+        if (actions.Length == 0)
+        {
+            return CommandResult.Said($"module '{module}' has sent no changing commands");
+        }
+
+        var table = HostCommands.Table([["TIME", "TRIGGER", "RESULT", "COMMAND"], .. actions.Select(Row)]);
+        var note = actions.Length < known.Length ? $"showing the last {actions.Length} of {known.Length}; give a count to see more" : "";
+        return CommandResult.Success(table, note);
+    }
+
+    /// <summary>Runs a command of a module. If observe mode held something back meanwhile, the result reports that.</summary>
+    public static async Task<CommandResult> ExecuteObservedAsync(
+        HostContext context, ModuleAgent agent, CommandRequest request, CancellationToken cancellationToken)
+    {
+        var before = context.Actions.ObservedCount(agent.Name);
+        var result = await agent.ExecuteAsync(request, cancellationToken);
+        var held = context.Actions.ObservedCount(agent.Name) - before;
+        if (held <= 0)
+        {
+            return result;
+        }
+
+        var note = $"module '{agent.Name}' is in observe mode: {held} change(s) recorded and not sent; "
+            + $"see 'ceph module actions {agent.Name}'";
+        return result with { Status = result.Status.Length == 0 ? note : $"{result.Status.TrimEnd()}\n{note}" };
+    }
+
+    private static async Task<CommandResult> ObserveAsync(HostContext context, ModuleAgent agent, CancellationToken cancellationToken)
+    {
+        if ((agent.Loaded?.Plugin ?? agent.Plugin) is not { } plugin)
+        {
+            return CommandResult.Failure(Errno.NotFound, $"this manager does not have the files of module '{agent.Name}'");
+        }
+
+        await context.Modes.ObserveAsync(plugin, cancellationToken);
+        var isConfined = OperatorSandbox.Of(agent.Name, context.Backend.Options).ApplyTo(plugin.Manifest?.Sandbox) is not null;
+        return CommandResult.Success(
+            $"module '{agent.Name}' is in observe mode: its changes are recorded and not sent; see 'ceph module actions {agent.Name}'",
+            isConfined ? "" : "the module has no sandbox, so it can still make changes without the manager, for example by running programs");
+    }
+
+    private static async Task<CommandResult> ActAsync(HostContext context, ModuleAgent agent, CancellationToken cancellationToken)
+    {
+        await context.Modes.ActAsync(agent.Name, cancellationToken);
+        return CommandResult.Success($"module '{agent.Name}' is in act mode: its changes are sent from now on");
+    }
+
+    private static string[] Row(ModuleAction action)
+    {
+        var time = action.Time.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture);
+        var result = action.Result == ModuleAction.Failed ? $"{action.Result} ({action.Code})" : action.Result;
+        var command = action.Message.Length == 0 ? action.Command : $"{action.Command}  # {action.Message}";
+
+        // Cleaned again, because a stored page may have been edited.
+        return [time, ModuleText.OneLine(action.Trigger), ModuleText.OneLine(result), ModuleText.OneLine(command)];
+    }
+}

@@ -1,0 +1,11 @@
+using System.Text.Json.Serialization;
+
+namespace MgrPlatform.Modules.Actions;
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(ActionPage))]
+[JsonSerializable(typeof(ModuleAction[]), TypeInfoPropertyName = "Actions")]
+internal sealed partial class ActionJson : JsonSerializerContext;

@@ -1,0 +1,81 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+
+namespace MgrPlatform.Modules.Actions;
+
+/// <summary>A command as the action log and the audit log show it: on one line, of bounded length, and without secrets.</summary>
+/// <param name="HidesSomething">An error message about this command might repeat a secret.</param>
+internal readonly record struct ActionText(string Line, bool HidesSomething)
+{
+    private const int LongestLine = 400;
+
+    /// <summary>For example <c>osd pool set pool=data var=size val=2</c>, or <c>tell osd.1 compact</c>.</summary>
+    public static ActionText Of(CommandTarget target, CommandRequest request)
+    {
+        var isForDaemon = ChangeRules.IsForDaemon(target);
+        var builtIn = isForDaemon ? null : ChangeRules.FindBuiltIn(request.Prefix);
+        var line = new StringBuilder(isForDaemon ? $"tell {Cut(target.Type, 16)}.{Cut(target.Id, 64)} " : "");
+        line.Append(Cut(request.Prefix, LongestLine));
+        var hides = !request.Input.IsEmpty;
+        foreach (var (name, value) in request.Command.Where(static argument => argument.Key is not ("prefix" or "format")))
+        {
+            var isShown = IsShown(builtIn, request, name, value);
+            hides |= !isShown;
+            if (line.Length <= LongestLine)
+            {
+                line.Append(' ').Append(Cut(name, 64)).Append('=').Append(isShown ? Format(value) : SecretArguments.Mask);
+            }
+        }
+
+        line.Append(request.Input.IsEmpty ? "" : $" (input: {request.Input.Length} bytes)");
+        return new ActionText(Cut(line.ToString(), LongestLine), hides);
+    }
+
+    /// <summary>The arguments of a method have no names by which to tell a secret, so none is shown.</summary>
+    public static ActionText OfRemoteCall(string module, string method) => new(Cut($"remote {module}.{method}", LongestLine), true);
+
+    /// <summary>One line of at most this many characters.</summary>
+    public static string Cut(string text, int length)
+    {
+        if (text.Length <= length)
+        {
+            return ModuleText.OneLine(text);
+        }
+
+        var kept = char.IsHighSurrogate(text[length - 4]) ? length - 4 : length - 3;
+        return ModuleText.OneLine(text[..kept]) + "...";
+    }
+
+    private static bool IsShown(CommandEntry? builtIn, CommandRequest request, string name, JsonNode? value)
+    {
+        if (builtIn is null || !builtIn.Signature.Arguments.Any(argument => argument.Name == name))
+        {
+            return SecretArguments.IsHarmless(request.Prefix, name, value);
+        }
+
+        return (request.Prefix, name) switch
+        {
+            ("config set", "value") => IsHarmlessSetting($"{request.Command["name"]}", value),
+            ("config-key set" or "config-key put", "val") => false,
+            ("osd pool application set", "value") => SecretArguments.IsHarmless("", $"{request.Command["key"]}", value),
+            (_, "url" or "location") => false,
+            _ => true,
+        };
+    }
+
+    /// <summary>A module may call its password anything, so of modules' options only switches are shown.</summary>
+    private static bool IsHarmlessSetting(string option, JsonNode? value) =>
+        $"{value}" is "true" or "false" or "True" or "False"
+        || (!option.StartsWith("mgr/", StringComparison.Ordinal) && SecretArguments.IsHarmless("", option, value));
+
+    private static string Format(JsonNode? value)
+    {
+        if (value is JsonValue text && text.TryGetValue<string>(out var word) && word.Length > 0 && !word.AsSpan().ContainsAny(" \"="))
+        {
+            return word;
+        }
+
+        return value is null ? "null" : JsonBytes.Text(writer => value.WriteTo(writer));
+    }
+}

@@ -1,0 +1,79 @@
+using System.Collections.Frozen;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Services;
+
+namespace MgrPlatform.Modules.Actions;
+
+/// <summary>Decides whether a module's command or remote call may change something. Whatever is not known to only read does.</summary>
+internal static class ChangeRules
+{
+    /// <summary>Commands for one daemon. Daemons declare no permissions for these.</summary>
+    private static readonly FrozenSet<string> DaemonReads =
+    [
+        "version", "status", "help", "get_command_descriptions", "mon_status", "quorum_status", "sessions", "ops", "smart", "list_devices",
+        "perf dump", "perf schema", "perf histogram dump", "perf histogram schema", "counter dump", "counter schema",
+        "config get", "config show", "config diff", "config diff get", "config help",
+        "dump_ops_in_flight", "dump_blocked_ops", "dump_historic_ops", "dump_historic_slow_ops", "dump_mempools", "dump_osd_network",
+        "dump_pgstate_history", "dump_scrubs", "dump_watchers", "session ls", "client ls", "damage ls", "cache status", "scrub status",
+    ];
+
+    /// <summary>Ceph's modules declare some changing commands as <c>r</c>, such as <c>balancer execute</c>, so they need a list.</summary>
+    private static readonly FrozenSet<string> CephModuleReads =
+    [
+        "balancer status", "balancer ls", "balancer show", "balancer pool ls", "balancer eval", "balancer eval-verbose",
+        "crash ls", "crash ls-new", "crash info", "crash stat", "crash json_report", "device get-health-metrics", "device ls-lights",
+        "fs status", "osd status", "osd pool autoscale-status", "iostat", "progress", "progress json", "healthcheck history ls",
+        "fs volume ls", "fs volume info", "fs subvolume ls", "fs subvolume info", "fs subvolume getpath", "fs subvolume snapshot ls",
+        "fs subvolumegroup ls", "fs subvolumegroup info", "fs subvolumegroup getpath", "fs clone status",
+        "nfs cluster ls", "nfs cluster info", "orch status", "orch host ls", "rbd task list",
+    ];
+
+    private static readonly FrozenSet<string> CephMethodReads =
+    [
+        "balancer.gather_telemetry", "crash.ls", "crash.do_ls", "crash.do_info", "crash.do_json_report",
+        "devicehealth.get_time_format", "devicehealth.get_recent_device_metrics", "orchestrator._select_orchestrator",
+        "volumes.subvolume_ls", "volumes.subvolume_info", "volumes.subvolume_getpath",
+    ];
+
+    public static bool IsChange(HostContext context, CommandTarget target, CommandRequest request)
+    {
+        if (IsForDaemon(target))
+        {
+            // Since 20.2 any such command can write its output to a file on the daemon's host.
+            return !DaemonReads.Contains(request.Prefix) || request.Command.ContainsKey("output-file");
+        }
+
+        if (FindBuiltIn(request.Prefix) is { } builtIn)
+        {
+            return !OnlyReads(builtIn.Declaration);
+        }
+
+        if (context.Commands.Table.Find(request.Prefix) is not { } entry || context.FindModule(entry.Module)?.Plugin is not { } owner)
+        {
+            return true;
+        }
+
+        if (owner.IsCephPlugin)
+        {
+            return !CephModuleReads.Contains(request.Prefix);
+        }
+
+        // An observed module must not get a command past this check by declaring a harmless one of the same name.
+        return entry.Declaration.Permission != "r" || (target.Type == "mon" && context.Modes.IsObserved(owner.Name));
+    }
+
+    /// <summary>Methods declare nothing about their effects. A module that calls itself stays in its own mode.</summary>
+    public static bool IsChange(string caller, Plugin? callee, string method) =>
+        callee?.Name != caller && !(callee is { IsCephPlugin: true } && CephMethodReads.Contains($"{callee.Name}.{method}"));
+
+    /// <summary>The command goes to one daemon, as with <c>ceph tell</c>.</summary>
+    public static bool IsForDaemon(CommandTarget target) => target is not ({ Type: "mgr" } or { Type: "mon", Id.Length: 0 });
+
+    /// <summary>A command of the monitors, the manager or the module host.</summary>
+    public static CommandEntry? FindBuiltIn(string prefix) =>
+        CommandCatalog.Manager.Table.Find(prefix) ?? CommandCatalog.ModuleHost.Table.Find(prefix)
+            ?? CommandCatalog.Monitor.Table.Find(prefix);
+
+    private static bool OnlyReads(CommandDeclaration declaration) => !declaration.Traits.HasFlag(CommandTraits.Write);
+}

@@ -1,0 +1,60 @@
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Services;
+
+namespace MgrPlatform.Modules.Actions;
+
+/// <summary>
+/// Which modules are in observe mode. The mode is a key that every manager follows, under a name that no module can have, so it outlives
+/// a failover, an upgrade and the removal of the module. Safe from any thread.
+/// </summary>
+internal sealed class ModuleModes(IModuleBackend backend, ToldByRuns told)
+{
+    public const string Prefix = "mgr/.modes/";
+    public const string Observe = "observe";
+    public const string Act = "act";
+
+    /// <summary>Any value counts, so that a damaged key cannot let a module act.</summary>
+    public bool IsObserved(string module) => backend.Store.ContainsKey(Prefix + module);
+
+    public string NameOf(string module) => IsObserved(module) ? Observe : Act;
+
+    /// <summary>Why the module cannot be observed, or null.</summary>
+    public static string? FindObstacle(Plugin plugin)
+    {
+        if (plugin.IsCephPlugin)
+        {
+            return LibradosUse.Find(plugin.Folder) is { } file ? Obstacle(plugin.Name, $"see {ModuleText.OneLine(file)}") : null;
+        }
+
+        return plugin.Manifest is { Capabilities.Rados: true } ? Obstacle(plugin.Name, "its manifest has \"rados\": true") : null;
+    }
+
+    /// <summary>The mode is durable and in force when this returns. The module need not be known to the host yet.</summary>
+    /// <exception cref="CommandException">The module has its own librados connection.</exception>
+    public async Task ObserveAsync(Plugin plugin, CancellationToken cancellationToken)
+    {
+        if ((FindConnection(plugin.Name) ?? FindObstacle(plugin)) is { } obstacle)
+        {
+            throw new CommandException(Errno.NotSupported, obstacle);
+        }
+
+        await backend.SetStoreAsync(Prefix + plugin.Name, Observe, cancellationToken);
+        if (FindConnection(plugin.Name) is { } opened)
+        {
+            // It connected while the key was written.
+            await ActAsync(plugin.Name, CancellationToken.None);
+            throw new CommandException(Errno.NotSupported, opened);
+        }
+    }
+
+    public Task ActAsync(string module, CancellationToken cancellationToken) =>
+        IsObserved(module) ? backend.SetStoreAsync(Prefix + module, null, cancellationToken) : Task.CompletedTask;
+
+    private static string Obstacle(string module, string evidence) =>
+        $"module '{module}' cannot be observed: it uses its own librados connection ({evidence}), "
+            + "and the manager cannot see or stop what it does there";
+
+    private string? FindConnection(string module) => told.HasClients(module) ? Obstacle(module, "it is connected now") : null;
+}
