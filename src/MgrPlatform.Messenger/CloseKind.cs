@@ -38,4 +38,7 @@ public enum CloseKind
 
     /// <summary>The owner's handler threw; the log has the exception.</summary>
     HandlerFailed,
+
+    /// <summary>The peer announced a message that is too large to accept. A repeated request would fail the same way.</summary>
+    Oversized,
 }

@@ -67,8 +67,23 @@ public sealed partial class PeerConnection
         }
     }
 
-    /// <summary>What is held for the peer, and of what it has begun to send, in bytes.</summary>
-    internal long HeldBytes => _session.HeldBytes + (Current?.Unread ?? 0);
+    /// <summary>Bytes that are queued for the peer or being written to it. Zero once the connection has ended.</summary>
+    public long UnsentBytes
+    {
+        get
+        {
+            lock (Gate)
+            {
+                return _link is { Reason: null } link ? _session.HeldBytes + link.Flushing : 0;
+            }
+        }
+    }
+
+    /// <summary>
+    /// Bytes that are queued for the peer or partly received from it. What exceeds the queue's limit is the owner's to bound, and does
+    /// not count: otherwise one large reply would cost its connection.
+    /// </summary>
+    internal long HeldBytes => Math.Min(_session.HeldBytes, _context.Options.Outbox.Bytes) + (Current?.Unread ?? 0);
 
     internal Lock Gate { get; } = new();
 
@@ -98,7 +113,29 @@ public sealed partial class PeerConnection
         return isQueued;
     }
 
-    /// <summary>The same for a message that is encoded already. Its memory must not change any more.</summary>
+    /// <summary>
+    /// Queues a reply even if that exceeds the queue's limit in bytes, so the caller must bound these. The limit on the number of
+    /// messages still applies.
+    /// </summary>
+    public bool SendOverByteLimit(Message message, ulong transactionId)
+    {
+        var peer = Peer ?? throw new InvalidOperationException("the connection is not ready");
+        var encoded = Encode(message, transactionId, MessageHeader.DefaultPriority, peer.Features);
+        lock (Gate)
+        {
+            if (_closing is not null || _session.Held >= _context.Options.Outbox.Messages)
+            {
+                return false;
+            }
+
+            _session.Enqueue(encoded);
+        }
+
+        Current?.Wake();
+        return true;
+    }
+
+    /// <summary>Sends a message that is encoded already. Its memory must not change any more.</summary>
     public bool Send(OutgoingMessage message)
     {
         var isQueued = Queue(message);

@@ -12,6 +12,9 @@ namespace MgrPlatform.CephTool.Answers;
 /// </param>
 internal sealed class OfficialPrinter(AnswerFormat format, Stream? file, Stream stdout, TextWriter stderr, bool isTerminal)
 {
+    // Smaller output is printed with one write. Larger output, such as that of 'pg dump', is not copied.
+    private const int LargestCopy = 1024 * 1024;
+
     /// <summary>For a command from stdin, Ceph's CLI prints an empty line after the output instead of one before JSON.</summary>
     public bool IsPiped { get; init; }
 
@@ -63,7 +66,17 @@ internal sealed class OfficialPrinter(AnswerFormat format, Stream? file, Stream 
         if (!output.IsEmpty)
         {
             text.Write(Encoding.UTF8.GetBytes(name is null ? "" : $"{name}: "));
-            text.Write(output.Span);
+            if (output.Length > LargestCopy)
+            {
+                await stdout.WriteAsync(text.ToArray(), cancellationToken);
+                await stdout.WriteAsync(output, cancellationToken);
+                text.SetLength(0);
+            }
+            else
+            {
+                text.Write(output.Span);
+            }
+
             if (name is not null || IsPiped || (isTerminal && output.Span[^1] != '\n'))
             {
                 text.WriteByte((byte)'\n');

@@ -139,6 +139,7 @@ public sealed class DaemonClient(MonitorClient monitors, MessengerEndpoint endpo
         CloseKind.AuthenticationRefused or CloseKind.NoCredentials => Errno.AccessDenied,
         CloseKind.ConnectionRefused => Errno.ConnectionRefused,
         CloseKind.TimedOut => Errno.TimedOut,
+        CloseKind.Oversized => Errno.TooLong,
         _ => Errno.NotConnected,
     };
 

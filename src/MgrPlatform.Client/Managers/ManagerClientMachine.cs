@@ -195,6 +195,16 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
             effects.Add(new ManagerClientEffect.DoubtTickets());
         }
 
+        if (reason.Kind == CloseKind.Oversized && _session!.IsOpen)
+        {
+            foreach (var id in _commands.Keys)
+            {
+                Answer(id, Oversized.Reply($"mgr.{_map!.ActiveName}", reason), effects);
+            }
+
+            _commands.Clear();
+        }
+
         _lastFailure = reason.Text;
         Leave(effects);
     }
@@ -223,6 +233,10 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
         if (_isOver)
         {
             Answer(command.Id, CommandResult.Failure(Errno.NotConnected, "the client is closed"), effects);
+        }
+        else if (Oversized.CheckCommand(command.Command, command.Data) is { } refusal)
+        {
+            Answer(command.Id, refusal, effects);
         }
         else if (_commands.Count >= commandLimit)
         {

@@ -1,4 +1,5 @@
 using MgrPlatform.Commands;
+using MgrPlatform.Messenger;
 using MgrPlatform.Wire.Cephx;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Mon;
@@ -243,6 +244,11 @@ public sealed class MonitorClientMachine
     {
         if (closed.Connection == _session?.Connection)
         {
+            foreach (var id in closed.Reason.Kind == CloseKind.Oversized ? _commands.TakeAll() : [])
+            {
+                effects.Add(new MonitorClientEffect.Answered(id, Oversized.Reply($"the monitor at {_session.Address}", closed.Reason)));
+            }
+
             LoseSession(closed.Reason.Text, now, effects);
         }
         else if (_hunt.Fail(closed.Connection, closed.Reason, now.Uptime, _tickets.Tickets, effects))
@@ -358,7 +364,11 @@ public sealed class MonitorClientMachine
 
     private void OnCommand(MonitorClientInput.CommandGiven command, ICollection<MonitorClientEffect> effects)
     {
-        if (_phase == Phase.Over || !_commands.TryAdd(command.Id, command.Command, command.Data, command.Deadline))
+        if (Oversized.CheckCommand(command.Command, command.Data) is { } refusal)
+        {
+            effects.Add(new MonitorClientEffect.Answered(command.Id, refusal));
+        }
+        else if (_phase == Phase.Over || !_commands.TryAdd(command.Id, command.Command, command.Data, command.Deadline))
         {
             Refuse(command.Id, effects);
         }

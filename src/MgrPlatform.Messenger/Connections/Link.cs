@@ -47,6 +47,9 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
     /// <summary>What has arrived and makes no whole message yet, in bytes.</summary>
     public long Unread => Volatile.Read(ref _unreadBytes);
 
+    /// <summary>Bytes that are framed and not yet accepted by the transport.</summary>
+    public long Flushing => _writer?.Flushing ?? 0;
+
     public bool WasReady => Volatile.Read(ref _writer) is not null;
 
     /// <summary>Why it is over; null while it is not.</summary>
@@ -296,7 +299,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
             Log.StrangeError(context.Logger, Remote, error.Message, count);
         }
 
-        Stop(new CloseReason(CloseKind.WireError, error.Message));
+        Stop(new CloseReason(error.IsOversized ? CloseKind.Oversized : CloseKind.WireError, error.Message));
     }
 
     /// <summary>What the machine has written goes out.</summary>

@@ -27,6 +27,8 @@ internal sealed partial class LinkWriter(Link link, LinkContext context, PipeWri
     /// <summary>Used under the gate.</summary>
     public WireWriter Answers { get; } = new(capacity: 64);
 
+    public long Flushing => Volatile.Read(ref _flushing);
+
     public void Wake() => _work.Set();
 
     /// <summary>
@@ -130,13 +132,14 @@ internal sealed partial class LinkWriter(Link link, LinkContext context, PipeWri
             output.Write(Answers.Written);
             Answers.Clear();
             isMore = machine.Send(output, context.Options.WriteBatch);
+            Volatile.Write(ref _flushing, output.CanGetUnflushedBytes ? output.UnflushedBytes : 0);
         }
 
         _room.Set();
-        Volatile.Write(ref _flushing, output.CanGetUnflushedBytes ? output.UnflushedBytes : 0);
         Volatile.Write(ref _flushStarted, Math.Max(1, context.Time.GetTimestamp()));
         var flushed = await output.FlushAsync();
         Volatile.Write(ref _flushStarted, 0);
+        Volatile.Write(ref _flushing, 0);
         if (flushed.IsCompleted)
         {
             link.Stop(new CloseReason(CloseKind.Reset, "the peer closed the connection"));

@@ -17,6 +17,8 @@ public sealed class ClientMachine(
     private AuthResult? _auth;
     private ulong _globalSequence;
 
+    private protected override FrameLimits MessageLimits => FrameLimits.Replies;
+
     private protected override void OnBanner(IBufferWriter<byte> output) => Channel.Write(output, new Hello(Us.Type, options.Target));
 
     private protected override void OnFrame(in Frame frame, IBufferWriter<byte> output, ICollection<ConnectionEffect> effects)

@@ -44,6 +44,8 @@ public abstract class ConnectionMachine : ILinkMachine
 
     private protected FrameChannel Channel { get; } = new();
 
+    private protected virtual FrameLimits MessageLimits => FrameLimits.Session;
+
     /// <summary>Both sides begin without waiting for each other.</summary>
     public void Start(IBufferWriter<byte> output) => Channel.WriteBanner(output);
 
@@ -125,7 +127,7 @@ public abstract class ConnectionMachine : ILinkMachine
         Session = session;
         _acknowledged = session.Received;
         Phase = ConnectionPhase.Ready;
-        Channel.AllowMessages();
+        Channel.AllowMessages(MessageLimits);
         effects.Add(new ConnectionEffect.Ready(peer));
     }
 

@@ -91,7 +91,7 @@ internal sealed class FrameChannel : IDisposable
     public bool Verify(AuthSignature signature) => CryptographicOperations.FixedTimeEquals(_expectedSignature, signature.Signature);
 
     /// <summary>The peer may send messages from now on.</summary>
-    public void AllowMessages() => _decoder.UseLimits(FrameLimits.Session);
+    public void AllowMessages(FrameLimits limits) => _decoder.UseLimits(limits);
 
     public void Dispose()
     {

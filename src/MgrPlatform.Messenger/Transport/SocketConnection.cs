@@ -13,7 +13,7 @@ internal sealed class SocketConnection : ConnectionContext
     private const int WriteBuffer = 4 * 1024;
     private const int DiscardBuffer = 16 * 1024;
 
-    private static readonly StreamPipeWriterOptions Writing = new(minimumBufferSize: WriteBuffer, leaveOpen: true);
+    private static readonly StreamPipeWriterOptions Writing = new(WriteBufferPool.Instance, WriteBuffer, leaveOpen: true);
 
     private readonly Socket _socket;
     private readonly NetworkStream _stream;

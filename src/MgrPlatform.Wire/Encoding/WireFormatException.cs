@@ -13,4 +13,7 @@ public sealed class WireFormatException : Exception
 
     /// <summary>Where reading stopped, counted from the start of what was given to the reader.</summary>
     public long Position { get; }
+
+    /// <summary>The peer announced a frame that is too large to accept. A repeated request would fail the same way.</summary>
+    public bool IsOversized { get; init; }
 }

@@ -6,7 +6,7 @@ namespace MgrPlatform.Wire.Frames;
 
 /// <summary>
 /// Turns received bytes into frames. Starts in crc mode; <see cref="UseCipher"/> switches to secure mode between two frames.
-/// Nothing is allocated for a frame before all its bytes are there.
+/// Up to <see cref="FrameLimits.AllocateAbove"/>, nothing is allocated for a frame before all its bytes are there.
 /// </summary>
 public sealed class FrameDecoder(FrameLimits limits)
 {
@@ -14,12 +14,14 @@ public sealed class FrameDecoder(FrameLimits limits)
     private FrameCipher? _cipher;
     private FramePreamble? _preamble;
     private byte[]? _inlineHead;
+    private byte[]? _frame;
+    private int _received;
 
-    /// <summary>How many bytes the next call of <see cref="TryRead"/> must have to get on.</summary>
+    /// <summary>How many bytes the next call of <see cref="TryRead"/> must have to complete the preamble or the frame.</summary>
     public int Needed =>
         _preamble is not { } preamble ? (_cipher is null ? FramePreamble.Size : FrameLayout.SecurePreamble)
-        : _cipher is null ? FrameLayout.CrcRest(preamble)
-        : FrameLayout.SecureRest(preamble);
+        : _cipher is null ? FrameLayout.CrcRest(preamble) - _received
+        : FrameLayout.SecureRest(preamble) - _received;
 
     /// <summary>From the next frame on.</summary>
     public void UseLimits(FrameLimits limits) => _limits = limits;
@@ -56,18 +58,43 @@ public sealed class FrameDecoder(FrameLimits limits)
         }
 
         var preamble = _preamble.GetValueOrDefault();
-        var length = Needed;
-        if (input.Length < length)
+        var missing = Needed;
+        if (input.Length < missing && preamble.TotalLength <= _limits.AllocateAbove)
         {
             return false;
         }
 
-        var rest = input.Slice(0, length);
-        input = input.Slice(length);
-        frame = _cipher is null ? ReadPlain(preamble, rest) : ReadSecure(_cipher, preamble, rest);
+        // In secure mode, segment 0 comes in two chunks. Laid end to end here, it is one span.
+        var start = _cipher is null ? 0 : FrameLayout.InlineHead;
+        var length = start + _received + missing;
+        var bytes = _frame ??= Allocate(length);
+        var arrived = (int)Math.Min(input.Length, missing);
+        input.Slice(0, arrived).CopyTo(bytes.AsSpan(start + _received));
+        input = input.Slice(arrived);
+        _received += arrived;
+        if (arrived < missing)
+        {
+            return false;
+        }
+
+        frame = _cipher is null ? ReadPlain(preamble, bytes, length) : ReadSecure(_cipher, preamble, bytes, length);
         _preamble = null;
         _inlineHead = null;
+        _frame = null;
+        _received = 0;
         return true;
+    }
+
+    private static byte[] Allocate(int length)
+    {
+        try
+        {
+            return FrameMemory.Take(length);
+        }
+        catch (OutOfMemoryException error)
+        {
+            throw new WireFormatException($"not enough memory for a frame of {length} bytes", 0, error) { IsOversized = true };
+        }
     }
 
     private bool TryReadPreamble(ref ReadOnlySequence<byte> input)
@@ -95,11 +122,9 @@ public sealed class FrameDecoder(FrameLimits limits)
         return true;
     }
 
-    private static Frame? ReadPlain(in FramePreamble preamble, ReadOnlySequence<byte> rest)
+    private static Frame? ReadPlain(in FramePreamble preamble, byte[] bytes, int length)
     {
-        var bytes = FrameMemory.Take((int)rest.Length);
-        rest.CopyTo(bytes);
-        var reader = new WireReader(bytes.AsSpan(0, (int)rest.Length));
+        var reader = new WireReader(bytes.AsSpan(0, length));
         var head = bytes.AsMemory(0, preamble[0]);
         reader.Skip(preamble[0]);
         if (head.Length > 0)
@@ -141,13 +166,9 @@ public sealed class FrameDecoder(FrameLimits limits)
         return true;
     }
 
-    private Frame? ReadSecure(FrameCipher cipher, in FramePreamble preamble, ReadOnlySequence<byte> rest)
+    private Frame? ReadSecure(FrameCipher cipher, in FramePreamble preamble, byte[] bytes, int length)
     {
-        // Segment 0 came in two chunks; laid end to end here, it is one span.
-        var length = FrameLayout.InlineHead + (int)rest.Length;
-        var bytes = FrameMemory.Take(length);
         _inlineHead.AsSpan().CopyTo(bytes);
-        rest.CopyTo(bytes.AsSpan(FrameLayout.InlineHead));
         var reader = new WireReader(bytes.AsSpan(0, length));
         reader.Skip(FrameLayout.InlineHead);
         Decrypt(cipher, bytes, ref reader, FrameLayout.SecureHeadRest(preamble));

@@ -9,4 +9,14 @@ public sealed record FrameLimits(int Frame)
 
     /// <summary>After that. Ceph's own limit for a message is 100 MiB of data, and an OSDMap of a large cluster is some MiB.</summary>
     public static readonly FrameLimits Session = new(128 * 1024 * 1024);
+
+    /// <summary>
+    /// From an authenticated server to its client. <c>pg dump -f json</c> takes 2.3 KiB per PG, and a frame has to fit one array.
+    /// </summary>
+    public static readonly FrameLimits Replies = new(1920 * 1024 * 1024) { AllocateAbove = 4 * 1024 * 1024 };
+
+    /// <summary>
+    /// A larger frame gets its memory when it is announced and is copied there as it arrives, so that it is held only once.
+    /// </summary>
+    public int AllocateAbove { get; init; } = int.MaxValue;
 }

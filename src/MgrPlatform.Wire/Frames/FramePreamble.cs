@@ -95,7 +95,7 @@ public struct FramePreamble
 
         if (total > limits.Frame)
         {
-            throw new WireFormatException($"{Tag} frame of {total} bytes exceeds the limit of {limits.Frame}", 2);
+            throw new WireFormatException($"{Tag} frame of {total} bytes exceeds the limit of {limits.Frame}", 2) { IsOversized = true };
         }
     }
 

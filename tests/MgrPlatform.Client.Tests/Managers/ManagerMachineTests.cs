@@ -3,6 +3,7 @@ using MgrPlatform.Client.Managers;
 using MgrPlatform.Client.Tests.Monitors;
 using MgrPlatform.Commands;
 using MgrPlatform.Messenger;
+using MgrPlatform.Wire.Frames;
 using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Messages.Commands;
 using MgrPlatform.Wire.Messages.Mgr;
@@ -184,6 +185,31 @@ public sealed class ManagerMachineTests
         var result = _effects.OfType<ManagerClientEffect.Answered>().Single().Result;
         Assert.Equal((-6, "mgr.mgr1 is not the active manager; mgr.mgr2 is active"), (result.Code, result.Status));
         Assert.Empty(_effects.OfType<ManagerClientEffect.Open>());
+    }
+
+    [Fact]
+    public void An_oversized_reply_fails_the_command_instead_of_repeating_it()
+    {
+        Step(new ManagerClientInput.MapChanged(Map(1, available: true)));
+        Step(Command(7));
+        Step(new ManagerClientInput.ConnectionOpened(1));
+
+        Step(new ManagerClientInput.ConnectionClosed(1, new CloseReason(CloseKind.Oversized, "3 GiB")));
+
+        var result = _effects.OfType<ManagerClientEffect.Answered>().Single().Result;
+        Assert.Equal(-Errno.TooLong, result.Code);
+        Assert.StartsWith("mgr.mgr1 sent a reply that is too large: 3 GiB", result.Status, StringComparison.Ordinal);
+        Assert.Empty(Pass(10));
+    }
+
+    [Fact]
+    public void A_command_that_the_manager_would_refuse_to_read_is_not_sent()
+    {
+        Step(new ManagerClientInput.MapChanged(Map(1, available: true)));
+
+        Step(Command(7) with { Data = GC.AllocateUninitializedArray<byte>(FrameLimits.Session.Frame) });
+
+        Assert.Equal(-Errno.TooLong, Assert.IsType<ManagerClientEffect.Answered>(Assert.Single(_effects)).Result.Code);
     }
 
     private static MgrMap Map(ulong gid, bool available) => new()
