@@ -326,6 +326,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
             SignalChange(); // A package that fails to come changes no module.
             DescribeDisabled();
             _context.Crashes.Post(_context, _stopping.Token);
+            _context.Documents.RemoveOld();
             if (now - lastAccount >= options.AccountInterval)
             {
                 watchdog.Watch(_agents.Values, now, now - lastAccount);

@@ -18,6 +18,7 @@ internal sealed partial class PluginScanner(HostContext context, PackageMirror m
     private readonly Dictionary<string, ulong> _changing = new(StringComparer.Ordinal);
     private readonly Dictionary<string, TimeSpan> _absentSince = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, Task<string?>> _loads = new(StringComparer.Ordinal);
+    private readonly CachedCatalog _folders = new(TimeProvider.System); // Files have the real time, whatever the host's clock.
     private ImmutableDictionary<string, string> _packages = [];
     private ImmutableSortedDictionary<string, Plugin> _catalog = ImmutableSortedDictionary<string, Plugin>.Empty;
 
@@ -50,7 +51,12 @@ internal sealed partial class PluginScanner(HostContext context, PackageMirror m
         ImmutableSortedDictionary<string, Plugin> found;
         try
         {
-            found = PluginCatalog.Scan([.. packages.Values, .. context.Options.PluginPaths]);
+            if (atOnce is not null)
+            {
+                _folders.Clear();
+            }
+
+            found = _folders.Scan([.. packages.Values, .. context.Options.PluginPaths]);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -32,6 +32,24 @@ internal static partial class Posix
             BinaryPrimitives.ReadUInt16LittleEndian(buffer[28..]));
     }
 
+    /// <summary>What changes when a file, its owner or its mode changes. Follows links. The default value if there is no file.</summary>
+    /// <param name="path">UTF-8, with a terminating zero.</param>
+    public static FileVersion VersionOf(byte[] path)
+    {
+        Span<byte> buffer = stackalloc byte[StatxLength];
+        if (Statx(CurrentDirectory, in path[0], 0, BasicStats, ref MemoryMarshal.GetReference(buffer)) != 0)
+        {
+            return default;
+        }
+
+        // The inode is at 32, the size at 40, and the time of the last status change at 96.
+        return new FileVersion(
+            MemoryMarshal.Read<ulong>(buffer[32..]),
+            MemoryMarshal.Read<ulong>(buffer[40..]),
+            MemoryMarshal.Read<long>(buffer[96..]),
+            MemoryMarshal.Read<uint>(buffer[104..]));
+    }
+
     /// <summary>Sends a signal; a negative id names a process group. Nothing happens when it is gone.</summary>
     public static void Signal(int processId, int signal) => _ = Kill(processId, signal);
 
@@ -44,11 +62,16 @@ internal static partial class Posix
     [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Statx(int directory, string path, int flags, uint mask, ref byte buffer);
 
+    [LibraryImport("libc", EntryPoint = "statx")]
+    private static partial int Statx(int directory, in byte path, int flags, uint mask, ref byte buffer);
+
     [LibraryImport("libc", EntryPoint = "kill")]
     private static partial int Kill(int processId, int signal);
 
     [LibraryImport("libc", EntryPoint = "geteuid")]
     private static partial uint GetEffectiveUser();
+
+    public readonly record struct FileVersion(ulong Inode, ulong Size, long ChangedSeconds, uint ChangedNanoseconds);
 
     public readonly record struct FileStat(uint Owner, uint Group, ushort Mode)
     {

@@ -29,11 +29,11 @@ internal static class CounterDelta
         return buffer[..WriteZeros(buffer, used, ref zeros)].ToArray();
     }
 
-    /// <summary>Turns the newer reading in <paramref name="values"/> into the older one.</summary>
+    /// <summary>Turns the newer reading in <paramref name="values"/> into the older one. It may be only the reading's start.</summary>
     public static void StepBack(ReadOnlySpan<byte> delta, Span<ulong> values)
     {
         var (at, value) = (0, 0);
-        while (at < delta.Length)
+        while (at < delta.Length && value < values.Length)
         {
             var number = ShortNumbers.Read(delta, ref at);
             if (number == 0)

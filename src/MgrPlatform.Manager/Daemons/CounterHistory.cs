@@ -10,6 +10,8 @@ internal sealed class CounterHistory(int capacity = CounterHistory.CephCapacity)
 {
     public const int CephCapacity = 20;
 
+    private const int OnStack = 512;
+
     private readonly double[] _times = new double[capacity];
     private CounterDeltas _deltas = new(capacity); // How each reading differs from the one before it.
     private ulong[] _latest = [];
@@ -22,6 +24,9 @@ internal sealed class CounterHistory(int capacity = CounterHistory.CephCapacity)
     public int Count => (int)Math.Min(_readings, capacity);
 
     public ReadOnlySpan<ulong> Newest => _latest;
+
+    /// <summary>Zero before the first reading.</summary>
+    public double NewestTime => _readings == 0 ? 0 : _times[(_readings - 1) % capacity];
 
     public void Add(double time, CounterLayout layout, ReadOnlySpan<ulong> values)
     {
@@ -43,7 +48,9 @@ internal sealed class CounterHistory(int capacity = CounterHistory.CephCapacity)
     public CounterSample[] Samples(int counter)
     {
         var samples = new CounterSample[SamplesOf(counter)];
-        var values = (ulong[])_latest.Clone();
+        var count = Layout.OffsetOf(counter) + (Layout.Schemas[counter].IsAverage ? 2 : 1);
+        var values = count <= OnStack ? stackalloc ulong[count] : new ulong[count];
+        _latest.AsSpan(0, count).CopyTo(values);
         for (var age = 0; age < samples.Length; age++)
         {
             samples[^(age + 1)] = Sample(counter, _readings - 1 - age, values);
@@ -55,7 +62,7 @@ internal sealed class CounterHistory(int capacity = CounterHistory.CephCapacity)
 
     private int SamplesOf(int counter) => (int)Math.Min(Count, _readings - (_since?[counter] ?? 0));
 
-    private CounterSample Sample(int counter, long reading, ulong[] values)
+    private CounterSample Sample(int counter, long reading, ReadOnlySpan<ulong> values)
     {
         var offset = Layout.OffsetOf(counter);
         return new CounterSample(

@@ -17,10 +17,27 @@ internal sealed class CounterLayouts
     private readonly Dictionary<PerfCounterType, WeakReference<CounterSchema>> _schemas = [];
     private readonly Dictionary<int, List<WeakReference<CounterLayout>>> _layouts = [];
     private int _sweepAt = FirstSweep;
+    private volatile FirstDeclaration? _lastFirst;
 
     /// <summary>The layout after a report's declarations.</summary>
     /// <exception cref="WireFormatException">It declares more than any daemon has.</exception>
     public CounterLayout Change(CounterLayout layout, IReadOnlyList<PerfCounterType> declared, IReadOnlyList<string> undeclared)
+    {
+        if (layout.Schemas.Length > 0 || undeclared.Count > 0)
+        {
+            return Build(layout, declared, undeclared);
+        }
+
+        // After a failover, all OSDs begin their sessions with the same declarations.
+        if (_lastFirst is not { } last || !last.Declared.SequenceEqual(declared))
+        {
+            _lastFirst = last = new FirstDeclaration(declared, Build(layout, declared, undeclared));
+        }
+
+        return last.Layout;
+    }
+
+    private CounterLayout Build(CounterLayout layout, IReadOnlyList<PerfCounterType> declared, IReadOnlyList<string> undeclared)
     {
         var counters = new SortedDictionary<string, CounterSchema>(StringComparer.Ordinal);
         foreach (var schema in layout.Schemas)
@@ -114,4 +131,6 @@ internal sealed class CounterLayouts
 
         _sweepAt = Math.Max(FirstSweep, 2 * _schemas.Count);
     }
+
+    private sealed record FirstDeclaration(IReadOnlyList<PerfCounterType> Declared, CounterLayout Layout);
 }

@@ -27,7 +27,7 @@ internal sealed class CounterView(DaemonRecord record) : IReadOnlyDictionary<str
     public PerfCounter this[string key] =>
         TryGetValue(key, out var counter) ? counter : throw new KeyNotFoundException($"{record.Key} has no counter '{key}'");
 
-    public CounterSchema[] CopyLatest(IBufferWriter<ulong> values) => record.CopyLatest(values);
+    public CounterSchema[] CopyLatest(IBufferWriter<ulong> values, out double time) => record.CopyLatest(values, out time);
 
     public bool ContainsKey(string key) => record.Layout.IndexOf(key) >= 0;
 

@@ -88,11 +88,12 @@ internal sealed class DaemonRecord
         }
     }
 
-    public CounterSchema[] CopyLatest(IBufferWriter<ulong> values)
+    public CounterSchema[] CopyLatest(IBufferWriter<ulong> values, out double time)
     {
         lock (_lock)
         {
             values.Write(_history.Newest);
+            time = _history.NewestTime;
             return _history.Layout.Schemas;
         }
     }

@@ -23,6 +23,7 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
     private readonly Lock _ownership = new();
     private long _version;
     private long _metadataVersion;
+    private volatile SortedRecords? _sorted;
 
     /// <summary>What modules ask for with <c>get_daemon_health_metrics</c>.</summary>
     public const string HealthMetricsName = "daemon_health_metrics";
@@ -35,9 +36,24 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
     /// <summary>Changes when a daemon comes or goes for good, or its metadata or options change.</summary>
     public long MetadataVersion => Volatile.Read(ref _metadataVersion);
 
-    public IReadOnlyCollection<DaemonState> Daemons =>
-        [.. _records.Values.Select(static record => record.State).OrderBy(static state => state.Key.Type, StringComparer.Ordinal)
-            .ThenBy(static state => state.Key.Id, StringComparer.Ordinal)];
+    public IReadOnlyCollection<DaemonState> Daemons => Array.ConvertAll(Records, static record => record.State);
+
+    /// <summary>Sorted by type and ID. Sorted again only after a daemon was added or removed, or its metadata changed.</summary>
+    private DaemonRecord[] Records
+    {
+        get
+        {
+            var version = MetadataVersion;
+            if (_sorted is not { } sorted || sorted.Version != version)
+            {
+                var records = _records.Values.OrderBy(static record => record.Key.Type, StringComparer.Ordinal)
+                    .ThenBy(static record => record.Key.Id, StringComparer.Ordinal);
+                _sorted = sorted = new SortedRecords(version, [.. records]);
+            }
+
+            return sorted.Records;
+        }
+    }
 
     public DaemonState? Find(DaemonKey key) => _records.GetValueOrDefault(key)?.State;
 
@@ -49,7 +65,7 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
 
     /// <summary>Daemons that have opened and of which the monitors have not been asked since.</summary>
     public ImmutableArray<DaemonKey> WithoutMetadata =>
-        [.. _records.Values.Where(static record => record.NeedsMetadata).Select(static record => record.Key)];
+        [.. Records.Where(static record => record.NeedsMetadata).Select(static record => record.Key)];
 
     /// <summary>Daemons whose connection is there.</summary>
     public int Connected => _records.Values.Count(static record => record.Owner is not null);
@@ -201,7 +217,8 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
     /// <summary>What the monitors know of a daemon, reporting or not.</summary>
     public void SetMetadata(DaemonKey key, IEnumerable<KeyValuePair<string, string>> metadata)
     {
-        if (_records.GetOrAdd(key, static key => new DaemonRecord(key)).SetMetadata(metadata))
+        var isNew = !_records.ContainsKey(key);
+        if (_records.GetOrAdd(key, static key => new DaemonRecord(key)).SetMetadata(metadata) || isNew)
         {
             Interlocked.Increment(ref _metadataVersion);
         }
@@ -254,7 +271,7 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
 
     /// <summary>What daemons say of themselves that is a bad sign.</summary>
     public IReadOnlyList<(DaemonKey Key, IReadOnlyList<DaemonHealthMetric> Metrics)> HealthMetrics() =>
-        [.. _records.Values
+        [.. Records
             .Where(static record => record.HealthMetrics.Any(static metric => metric.Value != 0))
             .Select(static record => (record.Key, record.HealthMetrics))];
 
@@ -345,4 +362,6 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
             services.SetTaskStatus(record.Key, session.Peer.Gid, session.Peer.Address, tasks, now);
         }
     }
+
+    private sealed record SortedRecords(long Version, DaemonRecord[] Records);
 }

@@ -1,28 +1,27 @@
+using MgrPlatform.Wire.Messages.Mgr;
+
 namespace MgrPlatform.Manager.Daemons;
 
-/// <summary>The defaults of some 1800 options, which each daemon sends and most send alike: kept once. For any thread.</summary>
+/// <summary>Keeps one copy of the 1,800 option defaults that each daemon sends and most send alike. Safe from any thread.</summary>
 internal sealed class OptionDefaults
 {
-    private const int Kept = 64; // Kinds of daemon by releases in one cluster: far fewer.
+    private const int Kept = 64; // A cluster has far fewer combinations of daemon type and release.
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<int, IReadOnlyDictionary<string, string>> _known = [];
+    private readonly List<EncodedTextMap> _known = [];
 
     public IReadOnlyDictionary<string, string> Intern(IReadOnlyDictionary<string, string> defaults)
     {
-        var hash = new HashCode();
-        foreach (var (name, value) in defaults)
+        if (defaults is not EncodedTextMap received)
         {
-            hash.Add(name, StringComparer.Ordinal);
-            hash.Add(value, StringComparer.Ordinal);
+            return defaults;
         }
 
-        var key = hash.ToHashCode();
         lock (_lock)
         {
-            if (_known.TryGetValue(key, out var known) && Same(known, defaults))
+            if (_known.Find(known => known.Bytes.Span.SequenceEqual(received.Bytes.Span)) is { } same)
             {
-                return known;
+                return same;
             }
 
             if (_known.Count >= Kept)
@@ -30,10 +29,8 @@ internal sealed class OptionDefaults
                 _known.Clear();
             }
 
-            return _known[key] = defaults;
+            _known.Add(received);
+            return received;
         }
     }
-
-    private static bool Same(IReadOnlyDictionary<string, string> one, IReadOnlyDictionary<string, string> other) =>
-        one.Count == other.Count && one.All(pair => other.TryGetValue(pair.Key, out var value) && value == pair.Value);
 }

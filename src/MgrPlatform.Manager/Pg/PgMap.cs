@@ -19,7 +19,7 @@ public sealed class PgMap
     private readonly PgMapOptions _options;
     private readonly UTime _started;
     private readonly SortedDictionary<long, PoolAccount> _pools = [];
-    private readonly SortedDictionary<int, OsdStat> _osds = [];
+    private readonly Dictionary<int, OsdStat> _osds = [];
     private readonly GroupTally _tally = new();
     private readonly StatDelta _delta;
     private readonly HashSet<int> _reported = [];
@@ -29,10 +29,12 @@ public sealed class PgMap
     private readonly Dictionary<int, OsdStat> _newOsds = [];
     private readonly Dictionary<(long Pool, int Osd), StoreStatfs> _newStatfs = [];
 
+    private IReadOnlyDictionary<int, OsdStat>? _osdsSnapshot; // Null after a change.
     private OsdMap? _osdMap;
     private UTime _stamp;
     private bool _wasReady; // At the end of the last step.
     private long _version;
+    private int _firstAwaited; // Every OSD below it has reported or is down.
 
     public PgMap(PgMapOptions options, UTime started)
     {
@@ -65,7 +67,11 @@ public sealed class PgMap
             if (stat.ActingPrimary == osd && Known(id) is { } known && IsNewer(stat, known))
             {
                 stat.Share(known);
-                _newGroups[id] = stat;
+                if (stat.ReportedSequence != known.ReportedSequence || stat != known) // An OSD repeats the report of an idle PG.
+                {
+                    _newGroups[id] = stat;
+                }
+
                 taken++;
             }
         }
@@ -88,6 +94,7 @@ public sealed class PgMap
     public PgMapSnapshot Follow(OsdMap map, UTime now)
     {
         _osdMap = map;
+        _firstAwaited = 0;
         return Step(now, map, isNewMap: true);
     }
 
@@ -143,10 +150,18 @@ public sealed class PgMap
 
     private void NoteReporter(int osd, OsdMap map)
     {
-        if (!IsReady && _reported.Add(osd))
+        if (IsReady || !_reported.Add(osd))
         {
-            IsReady = Enumerable.Range(0, map.Client.OsdStates.Count).All(id => !map.IsUp(id) || _reported.Contains(id));
+            return;
         }
+
+        var osds = map.Client.OsdStates.Count;
+        while (_firstAwaited < osds && (!map.IsUp(_firstAwaited) || _reported.Contains(_firstAwaited)))
+        {
+            _firstAwaited++;
+        }
+
+        IsReady = _firstAwaited == osds;
     }
 
     private PgMapSnapshot Step(UTime now, OsdMap map, bool isNewMap)
@@ -221,6 +236,7 @@ public sealed class PgMap
         foreach (var (osd, stat) in _newOsds)
         {
             _osds[osd] = stat;
+            _osdsSnapshot = null;
         }
 
         _newGroups.Clear();
@@ -230,6 +246,7 @@ public sealed class PgMap
 
     private void FollowOsds(OsdMap map)
     {
+        _osdsSnapshot = null;
         foreach (var (osd, stat) in _osds.ToArray())
         {
             if (!map.Exists(osd))
@@ -288,8 +305,8 @@ public sealed class PgMap
         {
             for (var seed = 0; seed < pool.Groups.Length; seed++)
             {
-                var stat = pool.Groups[seed];
-                if (stat.ActingPrimary != -1 && (stat.State & PgState.Stale) == 0 && !map.IsUp(stat.ActingPrimary))
+                var primary = pool.CheckFields[seed].ActingPrimary;
+                if (primary != -1 && !map.IsUp(primary) && pool.Groups[seed] is var stat && (stat.State & PgState.Stale) == 0)
                 {
                     pool.Set((uint)seed, stat with { State = stat.State | PgState.Stale, LastUnstale = now });
                 }
@@ -300,7 +317,8 @@ public sealed class PgMap
     private PgMapSnapshot Snapshot(OsdMap map) => new(
         map,
         [.. _pools.Values.Select(static pool => pool.ToSnapshot())],
-        new SortedList<int, OsdStat>(_osds))
+        _osdsSnapshot ??= new SortedList<int, OsdStat>(_osds),
+        Current)
     {
         Version = _version,
         Stamp = _stamp,

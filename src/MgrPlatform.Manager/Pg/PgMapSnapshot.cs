@@ -19,15 +19,20 @@ public sealed class PgMapSnapshot
     private readonly Lazy<IReadOnlyDictionary<int, long>> _availableByRule;
     private readonly Lazy<IReadOnlyDictionary<long, SnapInterval[]>> _purgedSnaps;
 
-    internal PgMapSnapshot(OsdMap osdMap, IReadOnlyList<PoolSnapshot> pools, IReadOnlyDictionary<int, OsdStat> osds)
+    /// <param name="previous">Its sums over the OSDs are reused if neither their statistics nor the OSD map have changed.</param>
+    internal PgMapSnapshot(
+        OsdMap osdMap, IReadOnlyList<PoolSnapshot> pools, IReadOnlyDictionary<int, OsdStat> osds, PgMapSnapshot? previous = null)
     {
         OsdMap = osdMap;
         Pools = pools;
         Osds = osds;
         Sum = SumOf(pools);
-        _osdSum = new(() => OsdSums.Of(osds.Values));
-        _osdSumByClass = new(() => OsdSums.ByClass(osdMap, osds));
-        _availableByRule = new(() => RuleSpace.Of(osdMap, osds));
+        var same = previous is not null && ReferenceEquals(previous.OsdMap, osdMap) && ReferenceEquals(previous.Osds, osds)
+            ? previous
+            : null;
+        _osdSum = same?._osdSum ?? new(() => OsdSums.Of(osds.Values));
+        _osdSumByClass = same?._osdSumByClass ?? new(() => OsdSums.ByClass(osdMap, osds));
+        _availableByRule = same?._availableByRule ?? new(() => RuleSpace.Of(osdMap, osds));
         _purgedSnaps = new(() => SnapsPurged.Of(pools));
     }
 

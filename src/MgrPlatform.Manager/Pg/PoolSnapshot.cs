@@ -5,6 +5,7 @@ namespace MgrPlatform.Manager.Pg;
 
 /// <summary>A pool's placement groups at one moment. Immutable.</summary>
 /// <param name="Groups">By number in the pool.</param>
+/// <param name="CheckFields">In the order of <paramref name="Groups"/>.</param>
 /// <param name="ByState">How many groups are in each state.</param>
 /// <param name="Delta">How the sums changed; absent in the pool's first step.</param>
 /// <param name="DeltaDuration">The time that it covers.</param>
@@ -12,6 +13,7 @@ namespace MgrPlatform.Manager.Pg;
 public sealed record PoolSnapshot(
     long Id,
     IReadOnlyList<PgStat> Groups,
+    ReadOnlyMemory<PgCheckFields> CheckFields,
     PoolStat Sum,
     IReadOnlyDictionary<PgState, int> ByState,
     PoolStatDelta? Delta,

@@ -8,6 +8,7 @@ using MgrPlatform.Manager.Caps;
 using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Protocol;
+using MgrPlatform.Modules.Backend;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Commands;
@@ -31,10 +32,19 @@ public sealed partial class DaemonServer(
     private readonly CancellationTokenSource _stopping = new();
     private readonly ConcurrentDictionary<Task, byte> _commands = [];
     private readonly Lock _configuring = new();
+    private readonly ReplySender _replies = new(options.LargeReplyBytes);
+    private readonly ConcurrentDictionary<DaemonKey, PeerConnection> _connections = [];
     private DaemonServerOptions _options = options;
     private int _running;
 
     public ServerCounters Counters { get; } = new();
+
+    /// <summary>The connection on which a daemon reports, or null if it has no open session.</summary>
+    public PeerConnection? FindConnection(DaemonKey daemon) =>
+        _connections.GetValueOrDefault(daemon) is { Tag: ServerPeer { Session.Key: not null } } connection ? connection : null;
+
+    /// <summary>True once after the last large reply has been sent, when its memory can be collected.</summary>
+    public bool TakeLargeRepliesSent() => _replies.TakeIdle();
 
     /// <summary>What daemons are asked to report from now on; those that are connected are told.</summary>
     public void Configure(DaemonServerOptions changed, IEnumerable<PeerConnection> connections)
@@ -116,6 +126,10 @@ public sealed partial class DaemonServer(
         if (connection.Tag is ServerPeer closed)
         {
             closed.IsClosed = true;
+            if (closed.OpenedAs is { } key)
+            {
+                _connections.TryRemove(KeyValuePair.Create(key, connection));
+            }
         }
 
         if (connection.Tag is ServerPeer { Session.Key: not null } peer)
@@ -196,6 +210,13 @@ public sealed partial class DaemonServer(
             return;
         }
 
+        if (peer.OpenedAs is { } earlier)
+        {
+            _connections.TryRemove(KeyValuePair.Create(earlier, connection));
+        }
+
+        peer.OpenedAs = peer.Session.Key;
+        _connections[peer.OpenedAs!.Value] = connection;
         if (_sayOnce.ShouldSay($"open {Name(peer)}"))
         {
             Log.Opened(logger, Name(peer)); // One whose connection flaps says so once a while.
@@ -367,9 +388,6 @@ public sealed partial class DaemonServer(
     /// <summary>Ceph's word for who answers: all modules together are <c>py</c>, whatever they are written in.</summary>
     private static string ServiceOf(CommandPermission asked) => asked.Module.Length > 0 ? "py" : asked.Service;
 
-    private static void Reply(PeerConnection connection, ulong transaction, CommandResult result, bool isTell) => connection.Send(
-        isTell
-            ? new MCommandReply(result.Code, result.Status) { Data = result.Output }
-            : new MMgrCommandReply(result.Code, result.Status) { Data = result.Output },
-        transaction);
+    private void Reply(PeerConnection connection, ulong transaction, CommandResult result, bool isTell) =>
+        _replies.Send(connection, transaction, result, isTell);
 }

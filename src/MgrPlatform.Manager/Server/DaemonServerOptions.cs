@@ -26,4 +26,7 @@ public sealed record DaemonServerOptions
     /// <summary>The longest command, in characters.</summary>
     [Range(1, 100_000_000)]
     public int CommandLength { get; init; } = 1 << 20;
+
+    /// <summary>Bytes of large replies that may wait for their clients. A further one is replaced by EAGAIN.</summary>
+    public long LargeReplyBytes { get; init; } = 2L << 30;
 }

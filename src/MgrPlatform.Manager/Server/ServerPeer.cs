@@ -1,6 +1,7 @@
 using MgrPlatform.Manager.Caps;
 using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Messenger.Auth;
+using MgrPlatform.Modules.Backend;
 
 namespace MgrPlatform.Manager.Server;
 
@@ -17,4 +18,7 @@ internal sealed class ServerPeer(AuthenticatedPeer identity, DaemonPeer daemon, 
     public int Commands;
 
     public volatile bool IsClosed;
+
+    /// <summary>The daemon for which it last opened a session. Unlike the session's key, it outlasts the session.</summary>
+    public DaemonKey? OpenedAs { get; set; }
 }

@@ -35,6 +35,7 @@ public sealed class ClusterState
     private volatile OsdMap[] _recentOsdMaps = [];
     private CephOptions? _published; // What the document "config" shows.
     private volatile IReadOnlyCollection<DaemonState> _daemons = [];
+    private volatile Lazy<OrderedDictionary<string, DeviceUse>> _devices = new();
     private ImmutableArray<Func<string, Document?>> _sources = [];
 
     public ClusterState(RunningOptions options)
@@ -118,7 +119,7 @@ public sealed class ClusterState
         // Ceph's manager tests for the beginning of the name: another name that begins so is empty, not unknown.
         return DeviceList.IsOne(name)
             ? new Document(
-                name, Documents.Find("devices")!.Version, () => JsonBytes.Write(json => DeviceList.WriteOne(Devices(), name, json)))
+                name, Documents.Find("devices")!.Version, () => JsonBytes.Write(json => DeviceList.WriteOne(_devices.Value, name, json)))
             : name.StartsWith("osd_map", StringComparison.Ordinal) ? new Document(name, 1, static () => EmptyObject)
             : null;
     }
@@ -320,9 +321,12 @@ public sealed class ClusterState
         }
     }
 
-    private IEnumerable<DeviceUse> Devices() => DeviceUse.Of(_daemons, DeviceRecords);
-
-    private void PublishDevices() => Documents.Replace("devices", () => JsonBytes.Write(json => DeviceList.Write(Devices(), json)));
+    private void PublishDevices()
+    {
+        var (daemons, records) = (_daemons, DeviceRecords);
+        var devices = _devices = new(() => DeviceList.Index(daemons, records));
+        Documents.Replace("devices", () => JsonBytes.Write(json => DeviceList.Write(devices.Value.Values, json)));
+    }
 
     private static ImmutableSortedDictionary<string, string> Changed(ImmutableSortedDictionary<string, string> before, MKVData keys)
     {

@@ -8,6 +8,11 @@ internal static class DeviceList
 {
     private const string Prefix = "device ";
 
+    /// <summary>By ID, in order. The module <c>devicehealth</c> asks for each device separately.</summary>
+    public static OrderedDictionary<string, DeviceUse> Index(
+        IEnumerable<DaemonState> daemons, IReadOnlyDictionary<string, string> records) =>
+        new(DeviceUse.Of(daemons, records).Select(static device => KeyValuePair.Create(device.Id, device)), StringComparer.Ordinal);
+
     public static void Write(IEnumerable<DeviceUse> devices, Utf8JsonWriter json)
     {
         json.WriteStartObject();
@@ -23,10 +28,10 @@ internal static class DeviceList
 
     /// <summary>One device, or an empty object as ceph-mgr gives for one that it does not know.</summary>
     /// <param name="name">Of the document: <c>device MODEL_SERIAL</c>.</param>
-    public static void WriteOne(IEnumerable<DeviceUse> devices, string name, Utf8JsonWriter json)
+    public static void WriteOne(IReadOnlyDictionary<string, DeviceUse> devices, string name, Utf8JsonWriter json)
     {
         json.WriteStartObject();
-        if (devices.FirstOrDefault(device => device.Id == name[Prefix.Length..]) is { } device)
+        if (devices.TryGetValue(name[Prefix.Length..], out var device))
         {
             json.WritePropertyName("device");
             device.Write(json);

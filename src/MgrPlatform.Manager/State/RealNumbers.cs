@@ -1,4 +1,6 @@
+using System.Buffers;
 using System.Collections.Frozen;
+using System.Text;
 using System.Text.Json;
 
 namespace MgrPlatform.Manager.State;
@@ -9,6 +11,8 @@ namespace MgrPlatform.Manager.State;
 /// </summary>
 internal static class RealNumbers
 {
+    private const int LongestName = 64;
+
     private static readonly FrozenSet<string> Names = new[]
     {
         "weight", "primary_affinity", "reweight", "crush_weight", "laggy_probability", "pg_autoscale_bias", "full_ratio",
@@ -27,7 +31,7 @@ internal static class RealNumbers
             return json;
         }
 
-        var restored = new byte[json.Length + (2 * places.Count)];
+        var restored = GC.AllocateUninitializedArray<byte>(json.Length + (2 * places.Count));
         var (from, to) = (0, 0);
         foreach (var place in places)
         {
@@ -48,11 +52,13 @@ internal static class RealNumbers
         List<int> places = [];
         var reader = new Utf8JsonReader(json);
         var isReal = false;
+        var names = Names.GetAlternateLookup<ReadOnlySpan<char>>();
+        Span<char> name = stackalloc char[LongestName];
         while (reader.Read())
         {
             if (reader.TokenType == JsonTokenType.PropertyName)
             {
-                isReal = Names.Contains(reader.GetString()!);
+                isReal = Ascii.ToUtf16(reader.ValueSpan, name, out var length) == OperationStatus.Done && names.Contains(name[..length]);
             }
             else if (isReal && reader.TokenType == JsonTokenType.Number && reader.ValueSpan.IndexOfAny(".eE"u8) < 0)
             {

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Commands;
-using MgrPlatform.Manager.Server;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Messenger;
 using MgrPlatform.Modules.Backend;
@@ -59,8 +58,8 @@ internal sealed partial class ActiveTerm
         },
     };
 
-    private IEnumerable<PeerConnection> Connections(int osd) => _endpoint.Connections.Where(connection =>
-        connection.Tag is ServerPeer { Session.Key: { Type: "osd" } key } && key.Id == osd.ToString(CultureInfo.InvariantCulture));
+    private IEnumerable<PeerConnection> Connections(int osd) =>
+        _server.FindConnection(new DaemonKey("osd", osd.ToString(CultureInfo.InvariantCulture))) is { } connection ? [connection] : [];
 
     private Task<CommandResult> AskMonitorsAsync(string command, CancellationToken cancellationToken) =>
         _monitors.CommandAsync(command, default, null, cancellationToken);

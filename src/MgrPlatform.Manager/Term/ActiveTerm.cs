@@ -35,7 +35,12 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
 {
     // After a fail-over all daemons of a cluster come within a second, those of a large host from one address.
     private static readonly MessengerOptions Storm =
-        MessengerOptions.Default with { Unauthenticated = 8192, UnauthenticatedPerAddress = 4096 };
+        MessengerOptions.Default with
+        {
+            Unauthenticated = 8192,
+            UnauthenticatedPerAddress = 4096,
+            Tick = TimeSpan.FromSeconds(1), // A tick visits every session, and lossy ones have no acknowledgements to send.
+        };
     private static readonly ConnectionMode[] Modes = [ConnectionMode.Secure, ConnectionMode.Crc];
     private static readonly string[] StandbySubscriptions = ["fsmap", "servicemap", "kv:mgr/", "osdmap"];
     private static readonly string[] ActiveSubscriptions = ["mgrdigest", "log-info", "kv:device/"];
@@ -93,7 +98,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         _state = new ClusterState(running) { InstalledRelease = ClusterFacts.NumberOf(identity.CephVersion) };
         _state.SetAddresses([ManagerDaemon.Place(options).Address.ToString()]); // Modules that serve on a standby listen there.
         _learner = new OptionLearner(running, options.StateDirectory, AskMonitorsAsync, _logger);
-        _pgDocuments = new PgDocumentSource(() => _state.Release);
+        _pgDocuments = new PgDocumentSource(() => _state.Release, _time);
         _state.AddSource(_pgDocuments.Find);
         _pgMap = new PgMap(new PgMapOptions(), UTime.From(_time.GetUtcNow()));
         var sender = new ClusterCommands(monitors, _tell, _state, ExecuteOwnAsync);
@@ -439,6 +444,11 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         {
             _hasNewStats = false;
             Backend.Announce(new BackendEvent.Notified(NotifyTypes.PgSummary, JsonValue.Create(""), _pgDocuments.Map.Version));
+        }
+
+        if (_pgDocuments.DropUnused() | _server.TakeLargeRepliesSent())
+        {
+            GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false); // The next full collection may be hours away.
         }
 
         _watch.OnTick(_tick);

@@ -11,6 +11,9 @@ internal sealed class OwnCommandExecutor(
     Func<int, IEnumerable<PeerConnection>> connectionsOf,
     Func<string, CancellationToken, Task<CommandResult>> askMonitors)
 {
+    // Listings of all PGs take hundreds of megabytes each in a large cluster, so they are built one at a time.
+    private readonly TaskScheduler _listings = new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler;
+
     public async Task<CommandResult> ExecuteAsync(CommandEntry entry, CommandRequest request, CancellationToken cancellationToken)
     {
         if (CommandAdmission.Refuse(entry, request, out var admitted) is { } refusal)
@@ -19,7 +22,14 @@ internal sealed class OwnCommandExecutor(
         }
 
         // Away from the connection's turn: some walk over all placement groups.
-        var answer = await Task.Run(() => OwnCommands.Answer(admitted.Command, context()), cancellationToken)
+        var isListing = request.Prefix is "pg dump" or "pg dump_json" or "pg getmap" or "pg ls" or "pg ls-by-pool";
+        var answer = await Task.Factory.StartNew(
+            () => isListing && request.HasClientGone()
+                ? OwnAnswer.Refuse(Errno.Canceled, "the client has disconnected")
+                : OwnCommands.Answer(admitted.Command, context()),
+            cancellationToken,
+            TaskCreationOptions.DenyChildAttach,
+            isListing ? _listings : TaskScheduler.Default)
             ?? throw new InvalidOperationException($"'{request.Prefix}' is in the table and has no answer");
         var result = answer.Result;
         foreach (var effect in answer.Effects)

@@ -6,6 +6,7 @@ namespace MgrPlatform.Modules.Backend;
 public interface IPackedCounters
 {
     /// <summary>Appends a number for each counter, and two for an average: its sum and its count.</summary>
+    /// <param name="time">When they were reported, in seconds since 1970; zero if never.</param>
     /// <returns>What they are of; the same array for all daemons that declare the same.</returns>
-    CounterSchema[] CopyLatest(IBufferWriter<ulong> values);
+    CounterSchema[] CopyLatest(IBufferWriter<ulong> values, out double time);
 }

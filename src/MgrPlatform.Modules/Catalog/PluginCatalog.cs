@@ -8,18 +8,24 @@ public static class PluginCatalog
     /// <summary>
     /// Every plugin below the paths; of two with one name the first path's wins. A path may also be a plugin folder itself.
     /// </summary>
-    public static ImmutableSortedDictionary<string, Plugin> Scan(IEnumerable<string> paths)
+    public static ImmutableSortedDictionary<string, Plugin> Scan(IEnumerable<string> paths) => Scan(paths, ReadIfPlugin);
+
+    /// <summary>Null for a folder that is no plugin.</summary>
+    internal static Plugin? ReadIfPlugin(string folder) => LooksLikePlugin(folder) ? Read(folder) : null;
+
+    /// <param name="read">Returns the same as <see cref="ReadIfPlugin"/>.</param>
+    internal static ImmutableSortedDictionary<string, Plugin> Scan(IEnumerable<string> paths, Func<string, Plugin?> read)
     {
         var found = ImmutableSortedDictionary.CreateBuilder<string, Plugin>(StringComparer.Ordinal);
         foreach (var path in paths.Select(path => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path))).Where(Directory.Exists))
         {
-            IEnumerable<string> folders = LooksLikePlugin(path) ? [path] : Directory.EnumerateDirectories(path).Where(LooksLikePlugin);
+            IEnumerable<string> folders = LooksLikePlugin(path) ? [path] : Directory.EnumerateDirectories(path);
             foreach (var folder in folders)
             {
                 var name = Path.GetFileName(folder);
-                if (!found.ContainsKey(name))
+                if (!found.ContainsKey(name) && read(folder) is { } plugin)
                 {
-                    found[name] = Read(folder);
+                    found[name] = plugin;
                 }
             }
         }

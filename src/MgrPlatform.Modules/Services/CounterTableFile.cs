@@ -22,12 +22,13 @@ internal sealed class CounterTableFile(IModuleBackend backend, string folder)
         {
             _values.ResetWrittenCount();
             var groups = backend.Daemons.Where(static daemon => daemon.Counters is IPackedCounters)
-                .Select(daemon => (daemon.Key, At: _values.WrittenCount, Schemas: ((IPackedCounters)daemon.Counters).CopyLatest(_values)))
+                .Select(Append)
                 .GroupBy(static daemon => (daemon.Key.Type, daemon.Schemas))
                 .Select(static group => new ServiceJson.Group(
                     group.Key.Type,
                     group.Select(static daemon => daemon.Key.Id),
                     group.Select(static daemon => daemon.At),
+                    group.Select(static daemon => daemon.Time),
                     group.Key.Schemas));
             using (var file = File.Create(_path + ".new"))
             {
@@ -39,5 +40,12 @@ internal sealed class CounterTableFile(IModuleBackend backend, string folder)
             File.Move(_path + ".new", _path, overwrite: true);
             return _path;
         }
+    }
+
+    private (DaemonKey Key, int At, double Time, CounterSchema[] Schemas) Append(DaemonState daemon)
+    {
+        var at = _values.WrittenCount;
+        var schemas = ((IPackedCounters)daemon.Counters).CopyLatest(_values, out var time);
+        return (daemon.Key, at, time, schemas);
     }
 }

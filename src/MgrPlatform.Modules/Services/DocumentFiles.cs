@@ -9,14 +9,41 @@ namespace MgrPlatform.Modules.Services;
 internal sealed class DocumentFiles(string folder, TimeProvider time) : IDisposable
 {
     private const int LongestName = 64;
+    private const int Large = 16 * 1024 * 1024;
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(60);
+
+    // For large files, and for those that have only one reader.
+    private static readonly TimeSpan ShortGrace = TimeSpan.FromSeconds(10);
     private readonly Lock _lock = new();
     private readonly Dictionary<(string Name, long Version), DocumentFile> _files = [];
     private long _lastFile;
+    private long _lastOnce;
 
     public string Folder => folder;
 
-    public string PathOf(Document document)
+    public string PathOf(Document document) => PathOf(document, document.Json.Length >= Large ? ShortGrace : Grace);
+
+    /// <summary>A file for a result that no other call shares.</summary>
+    public string PathOfOnce(string name, ReadOnlyMemory<byte> json) =>
+        PathOf(new Document($"once {name}", Interlocked.Increment(ref _lastOnce), () => json), ShortGrace);
+
+    /// <summary>Deletes the files whose time is up. The host's loop calls it, so that the last file does not stay forever.</summary>
+    public void RemoveOld()
+    {
+        lock (_lock)
+        {
+            foreach (var (key, file) in _files)
+            {
+                if (file.Path.IsValueCreated && time.GetElapsedTime(file.HandedOut) > file.Grace)
+                {
+                    _files.Remove(key);
+                    File.Delete(file.Path.Value);
+                }
+            }
+        }
+    }
+
+    private string PathOf(Document document, TimeSpan grace)
     {
         DocumentFile file;
         lock (_lock)
@@ -25,7 +52,7 @@ internal sealed class DocumentFiles(string folder, TimeProvider time) : IDisposa
             if (!_files.TryGetValue((document.Name, document.Version), out file!))
             {
                 var path = NewPath(document);
-                file = new DocumentFile(new Lazy<string>(() => Write(path, document)));
+                file = new DocumentFile(new Lazy<string>(() => Write(path, document)), grace);
                 _files[(document.Name, document.Version)] = file;
             }
 
@@ -34,9 +61,11 @@ internal sealed class DocumentFiles(string folder, TimeProvider time) : IDisposa
 
         try
         {
-            return file.Path.Value; // Outside the lock: a large one takes a while.
+            var written = file.Path.Value; // Outside the lock: a large one takes a while.
+            file.HandedOut = time.GetTimestamp();
+            return written;
         }
-        catch (IOException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             lock (_lock)
             {
@@ -65,20 +94,10 @@ internal sealed class DocumentFiles(string folder, TimeProvider time) : IDisposa
         return Path.Combine(folder, $"{name}.{document.Version}.{++_lastFile}.json");
     }
 
-    private void RemoveOld()
+    private sealed class DocumentFile(Lazy<string> path, TimeSpan grace)
     {
-        foreach (var (key, file) in _files.Where(file => time.GetElapsedTime(file.Value.HandedOut) > Grace).ToList())
-        {
-            _files.Remove(key);
-            if (file.Path.IsValueCreated)
-            {
-                File.Delete(file.Path.Value);
-            }
-        }
-    }
+        public TimeSpan Grace { get; } = grace;
 
-    private sealed class DocumentFile(Lazy<string> path)
-    {
         public Lazy<string> Path { get; } = path;
 
         public long HandedOut { get; set; }

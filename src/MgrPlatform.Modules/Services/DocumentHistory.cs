@@ -11,6 +11,9 @@ internal sealed class DocumentHistory
 {
     private const int MostNames = 32;
 
+    // Two versions of a larger one, such as pg_stats, would stay in memory for good, and they hardly resemble each other.
+    private const int LargestDocument = 32 * 1024 * 1024;
+
     // Beyond this part of the document, applying the changes is no cheaper than reading all of it.
     private const int WorthwhilePart = 8;
 
@@ -26,6 +29,12 @@ internal sealed class DocumentHistory
         Entry entry;
         lock (_lock)
         {
+            if (document.Json.Length > LargestDocument)
+            {
+                _entries.Remove(document.Name);
+                return null;
+            }
+
             entry = Advance(document);
         }
 

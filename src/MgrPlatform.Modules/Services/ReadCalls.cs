@@ -51,6 +51,11 @@ internal sealed class ReadCalls(HostContext context, CapabilityGuard guard)
     public Action<Utf8JsonWriter> GetCounter(JsonElement parameters)
     {
         guard.RequireDocument(CountersDocument);
+        if (Flag(parameters, "all"))
+        {
+            return WriteBatch(DaemonBatches.Samples(OfType(parameters), Text(parameters, "path")));
+        }
+
         var counter = Backend.FindDaemon(Key(parameters))?.Counters.GetValueOrDefault(Text(parameters, "path"));
         var samples = counter?.Samples() ?? [];
         return writer =>
@@ -77,8 +82,10 @@ internal sealed class ReadCalls(HostContext context, CapabilityGuard guard)
     {
         guard.RequireDocument(CountersDocument);
         var key = Key(parameters);
-        var daemons = Backend.Daemons.Where(daemon =>
-            (key.Type.Length == 0 || daemon.Key.Type == key.Type) && (key.Id.Length == 0 || daemon.Key.Id == key.Id));
+        IEnumerable<DaemonState> daemons = key.Type.Length > 0 && key.Id.Length > 0
+            ? (Backend.FindDaemon(key) is { } one ? [one] : [])
+            : Backend.Daemons.Where(daemon =>
+                (key.Type.Length == 0 || daemon.Key.Type == key.Type) && (key.Id.Length == 0 || daemon.Key.Id == key.Id));
         return writer =>
         {
             foreach (var daemon in daemons)
@@ -100,7 +107,8 @@ internal sealed class ReadCalls(HostContext context, CapabilityGuard guard)
     {
         guard.RequireDocument("servers");
         var hostname = OptionalText(parameters, "hostname");
-        var hosts = Backend.Daemons.GroupBy(daemon => daemon.Hostname, StringComparer.Ordinal)
+        var hosts = Backend.Daemons.Where(daemon => hostname is null || daemon.Hostname == hostname)
+            .GroupBy(daemon => daemon.Hostname, StringComparer.Ordinal)
             .OrderBy(host => host.Key, StringComparer.Ordinal);
         if (hostname is not null)
         {
@@ -128,6 +136,11 @@ internal sealed class ReadCalls(HostContext context, CapabilityGuard guard)
     public Action<Utf8JsonWriter> GetMetadata(JsonElement parameters)
     {
         guard.RequireDocument("metadata");
+        if (Flag(parameters, "all"))
+        {
+            return WriteBatch(DaemonBatches.Texts(OfType(parameters), static daemon => daemon.Metadata));
+        }
+
         var daemon = Backend.FindDaemon(Key(parameters));
         return writer => WriteTexts(writer, "metadata", daemon?.Metadata);
     }
@@ -135,8 +148,34 @@ internal sealed class ReadCalls(HostContext context, CapabilityGuard guard)
     public Action<Utf8JsonWriter> GetDaemonStatus(JsonElement parameters)
     {
         guard.RequireDocument("metadata");
+        if (Flag(parameters, "all"))
+        {
+            return WriteBatch(DaemonBatches.Texts(OfType(parameters), static daemon => daemon.Status));
+        }
+
         var daemon = Backend.FindDaemon(Key(parameters));
         return writer => WriteTexts(writer, "status", daemon?.Status);
+    }
+
+    private IEnumerable<DaemonState> OfType(JsonElement parameters)
+    {
+        var type = Text(parameters, "type");
+        return Backend.Daemons.Where(daemon => daemon.Key.Type == type);
+    }
+
+    private Action<Utf8JsonWriter> WriteBatch(ReadOnlyMemory<byte> json)
+    {
+        if (json.Length > context.Options.InlineDocumentBytes)
+        {
+            var path = context.Documents.PathOfOnce("daemons", json);
+            return writer => writer.WriteString("path", path);
+        }
+
+        return writer =>
+        {
+            writer.WritePropertyName("daemons");
+            writer.WriteRawValue(json.Span, skipInputValidation: true);
+        };
     }
 
     private static void WriteNothing(Utf8JsonWriter writer)

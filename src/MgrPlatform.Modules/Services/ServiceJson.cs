@@ -12,7 +12,8 @@ namespace MgrPlatform.Modules.Services;
 [JsonSerializable(typeof(IReadOnlyList<int>), TypeInfoPropertyName = "Numbers")]
 internal sealed partial class ServiceJson : JsonSerializerContext
 {
-    internal sealed record Group(string Type, IEnumerable<string> Ids, IEnumerable<int> Starts, CounterSchema[] Counters);
+    internal sealed record Group(
+        string Type, IEnumerable<string> Ids, IEnumerable<int> Starts, IEnumerable<double> Times, CounterSchema[] Counters);
 
     internal sealed record Row(IReadOnlyList<string[]> Key, IEnumerable<ulong[]> Counters);
 }

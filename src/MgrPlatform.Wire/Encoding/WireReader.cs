@@ -1,4 +1,6 @@
 using System.Buffers.Binary;
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using MgrPlatform.Wire.Primitives;
 
@@ -207,15 +209,21 @@ public ref struct WireReader
         return scope;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private ReadOnlySpan<byte> Take(int count)
     {
         if ((uint)count > (uint)Remaining)
         {
-            throw new WireFormatException($"truncated data: {count} bytes needed, {Remaining} left", Position);
+            ThrowTruncated(count);
         }
 
         var taken = _bytes.Slice(Position, count);
         Position += count;
         return taken;
     }
+
+    // Separate, so that every read does not pay for setting up the message.
+    [DoesNotReturn]
+    private readonly void ThrowTruncated(int count) =>
+        throw new WireFormatException($"truncated data: {count} bytes needed, {Remaining} left", Position);
 }

@@ -53,7 +53,11 @@ public static class CephJson
         json.WriteString(name, text[..(length + digits)]);
     }
 
-    public static void WriteTime(this Utf8JsonWriter json, string name, UTime time) => json.WriteString(name, time.ToString());
+    public static void WriteTime(this Utf8JsonWriter json, string name, UTime time)
+    {
+        Span<byte> text = stackalloc byte[UTime.LongestText];
+        json.WriteString(name, text[..time.Format(text)]);
+    }
 
     /// <summary>The form of the monmap, which ends in Z.</summary>
     public static void WriteZuluTime(this Utf8JsonWriter json, string name, UTime time) =>

@@ -11,6 +11,9 @@ public readonly record struct UTime(uint Seconds, uint Nanoseconds) : IWireType<
     private const long NanosecondsPerSecond = 1_000_000_000;
     private const long NanosecondsPerTick = 100;
 
+    /// <summary>Bytes that <see cref="Format"/> needs, even if a peer sent more nanoseconds than a second has.</summary>
+    public const int LongestText = 32;
+
     public static readonly UTime Zero;
 
     public static int MinimumSize => 8;
@@ -54,12 +57,29 @@ public readonly record struct UTime(uint Seconds, uint Nanoseconds) : IWireType<
     /// <summary>As in Ceph's JSON: <c>2026-11-22T16:10:22.123456+0000</c>, or <c>3.500000</c> for a duration.</summary>
     public override string ToString()
     {
-        var microseconds = Nanoseconds / 1000;
-        return Seconds < OldestDate
-            ? string.Create(CultureInfo.InvariantCulture, $"{Seconds}.{microseconds:D6}")
-            : string.Create(
-                CultureInfo.InvariantCulture,
-                $"{DateTimeOffset.UnixEpoch.AddSeconds(Seconds):yyyy-MM-ddTHH:mm:ss}.{microseconds:D6}+0000");
+        Span<byte> text = stackalloc byte[LongestText];
+        return System.Text.Encoding.ASCII.GetString(text[..Format(text)]);
+    }
+
+    /// <summary>Writes the text of <see cref="ToString"/> without allocating, and returns its length.</summary>
+    public int Format(Span<byte> text)
+    {
+        var isDate = Seconds >= OldestDate;
+        int length;
+        if (isDate)
+        {
+            DateTime.UnixEpoch.AddTicks(Seconds * TimeSpan.TicksPerSecond).TryFormat(text, out length, "s", CultureInfo.InvariantCulture);
+        }
+        else
+        {
+            Seconds.TryFormat(text, out length, default, CultureInfo.InvariantCulture);
+        }
+
+        text[length++] = (byte)'.';
+        (Nanoseconds / 1000).TryFormat(text[length..], out var digits, "D6", CultureInfo.InvariantCulture);
+        var zone = isDate ? "+0000"u8 : default;
+        zone.CopyTo(text[(length + digits)..]);
+        return length + digits + zone.Length;
     }
 
     public static bool operator <(UTime left, UTime right) => left.CompareTo(right) < 0;

@@ -19,6 +19,9 @@ internal sealed class ScenePeer(MessengerEndpoint endpoint, EntityAddressVector 
     private readonly Channel<CloseReason> _closed = Channel.CreateUnbounded<CloseReason>();
     private PeerConnection? _connection;
 
+    /// <summary>After a message, the peer reads nothing more until this completes.</summary>
+    public Task Handling { get; set; } = Task.CompletedTask;
+
     public ScenePeer Open()
     {
         _connection = endpoint.Connect(
@@ -60,8 +63,11 @@ internal sealed class ScenePeer(MessengerEndpoint endpoint, EntityAddressVector 
 
     public ValueTask OnReadyAsync(PeerConnection connection) => ValueTask.CompletedTask;
 
-    public ValueTask OnMessageAsync(PeerConnection connection, IncomingMessage message) => _received.Writer.WriteAsync(
-        (MessageCodec.Decode(message.Header, message.Front, message.Middle, message.Data), message.Header.TransactionId));
+    public async ValueTask OnMessageAsync(PeerConnection connection, IncomingMessage message)
+    {
+        await _received.Writer.WriteAsync((message.Decode(), message.Header.TransactionId));
+        await Handling;
+    }
 
     public ValueTask OnInterruptedAsync(PeerConnection connection, CloseReason reason) => ValueTask.CompletedTask;
 

@@ -147,6 +147,40 @@ public sealed class ModuleCallsTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task One_call_returns_a_counter_of_all_daemons_of_a_type()
+    {
+        var agent = Unrestricted();
+        AddDaemon("osd", "0", Counter("osd.latency", 5, 5, new CounterSample(1, 9, 3)));
+        AddDaemon("osd", "1");
+        AddDaemon("mds", "a");
+
+        var result = await _host.CallAsync(agent, "get_counter", """{"type":"osd","id":"0","path":"osd.latency","all":true}""");
+
+        var daemons = result["daemons"]!.AsObject()
+            .ToDictionary(static pair => pair.Key, static pair => Convert.ToHexString(Convert.FromBase64String((string)pair.Value!)));
+        Assert.Equal(new() { ["0"] = "03" + "000000000000F03F" + "0900000000000000" + "0300000000000000", ["1"] = "02" }, daemons);
+    }
+
+    [Fact]
+    public async Task The_file_of_a_large_batch_is_deleted_without_a_further_call()
+    {
+        var agent = Unrestricted();
+        for (var osd = 0; osd < 50; osd++)
+        {
+            AddDaemon("osd", $"{osd}");
+        }
+
+        var path = (string)(await _host.CallAsync(agent, "get_metadata", """{"type":"osd","id":"0","all":true}"""))["path"]!;
+        _host.Context.Documents.RemoveOld();
+        Assert.Equal(50, JsonNode.Parse(await File.ReadAllTextAsync(path, CancellationToken.None))!.AsObject().Count);
+
+        _host.Time.Advance(TimeSpan.FromSeconds(11));
+        _host.Context.Documents.RemoveOld();
+
+        Assert.False(File.Exists(path));
+    }
+
+    [Fact]
     public async Task Keys_are_stored_below_the_module_and_checked()
     {
         var agent = _host.Add("hello", new PluginCapabilities { Store = ["a/"] });

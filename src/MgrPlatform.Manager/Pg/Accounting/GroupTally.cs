@@ -7,8 +7,9 @@ namespace MgrPlatform.Manager.Pg.Accounting;
 internal sealed class GroupTally
 {
     private readonly Dictionary<PgState, int> _byState = [];
-    private readonly SortedDictionary<int, OsdPgCount> _byOsd = [];
+    private readonly Dictionary<int, OsdPgCount> _byOsd = [];
     private readonly SortedDictionary<int, int> _blockedBy = [];
+    private SortedList<int, OsdPgCount>? _byOsdSnapshot; // Null after a change.
 
     public int Total { get; private set; }
 
@@ -19,7 +20,7 @@ internal sealed class GroupTally
     public SortedList<PgState, int> ByState() => new(_byState);
 
     /// <summary>Entries stay at zero, as in Ceph, until the OSD is gone from the map.</summary>
-    public SortedList<int, OsdPgCount> ByOsd() => new(_byOsd);
+    public SortedList<int, OsdPgCount> ByOsd() => _byOsdSnapshot ??= new(_byOsd);
 
     public SortedList<int, int> BlockedBy() => new(_blockedBy);
 
@@ -28,6 +29,7 @@ internal sealed class GroupTally
         if (_byOsd.TryGetValue(osd, out var count) && count == default)
         {
             _byOsd.Remove(osd);
+            _byOsdSnapshot = null;
         }
     }
 
@@ -90,6 +92,11 @@ internal sealed class GroupTally
 
     private static bool Same(IReadOnlyList<int> left, IReadOnlyList<int> right)
     {
+        if (ReferenceEquals(left, right))
+        {
+            return true;
+        }
+
         if (left.Count != right.Count)
         {
             return false;
@@ -108,6 +115,7 @@ internal sealed class GroupTally
 
     private void CountPlaces(PgStat stat, int step)
     {
+        _byOsdSnapshot = null;
         foreach (var osd in stat.BlockedBy)
         {
             var blocked = _blockedBy.GetValueOrDefault(osd) + step;

@@ -13,6 +13,9 @@ internal sealed class PoolAccount(long id, PgMapOptions options, GroupTally tall
     private readonly StatDelta _delta = new(options.SmoothIntervals);
     private PgStat[] _groups = [];
     private bool _isShared; // A snapshot reads the array: the next change is made to a copy.
+    private PgCheckFields[] _checkFields = [];
+    private bool _areCheckFieldsShared;
+    private (StoreStatfs Sum, KeyValuePair<int, StoreStatfs>[] ByOsd)? _statfsSnapshot;
     private bool _hadBefore;
     private UTime _deltaStamp;
     private long _logSize;
@@ -24,6 +27,8 @@ internal sealed class PoolAccount(long id, PgMapOptions options, GroupTally tall
 
     /// <summary>By number in the pool.</summary>
     public ReadOnlySpan<PgStat> Groups => _groups;
+
+    public ReadOnlySpan<PgCheckFields> CheckFields => _checkFields;
 
     /// <summary>Notes the sums that the next delta is taken from.</summary>
     public void BeginStep()
@@ -55,6 +60,7 @@ internal sealed class PoolAccount(long id, PgMapOptions options, GroupTally tall
         Own();
         var before = _groups[seed];
         _groups[seed] = stat;
+        SetCheckFields(seed, PgCheckFields.Of(stat));
         before.Stats.SubtractFrom(_counts);
         stat.Stats.AddTo(_counts);
         _logSize += stat.LogSize - before.LogSize;
@@ -94,6 +100,9 @@ internal sealed class PoolAccount(long id, PgMapOptions options, GroupTally tall
         Array.Resize(ref _groups, count); // A new array: the shared one stays as it is.
         _isShared = false;
         var unknown = Unknown(mapModified);
+        Array.Resize(ref _checkFields, count);
+        _areCheckFieldsShared = false;
+        _checkFields.AsSpan(Math.Min(had, count)).Fill(PgCheckFields.Of(unknown));
         for (var seed = had; seed < count; seed++)
         {
             _groups[seed] = unknown;
@@ -102,30 +111,62 @@ internal sealed class PoolAccount(long id, PgMapOptions options, GroupTally tall
         }
     }
 
-    public void SetStatfs(int osd, StoreStatfs statfs) => _statfs[osd] = statfs;
+    public void SetStatfs(int osd, StoreStatfs statfs)
+    {
+        _statfs[osd] = statfs;
+        _statfsSnapshot = null;
+    }
 
     public StoreStatfs? StatfsOf(int osd) => _statfs.GetValueOrDefault(osd);
 
-    public void RemoveStatfs(int osd) => _statfs.Remove(osd);
+    public void RemoveStatfs(int osd)
+    {
+        _statfs.Remove(osd);
+        _statfsSnapshot = null;
+    }
 
     public PoolSnapshot ToSnapshot()
     {
         _isShared = true;
-        var statfs = new StatfsTally();
-        foreach (var (_, used) in _statfs)
-        {
-            statfs.Add(used);
-        }
-
+        _areCheckFieldsShared = true;
+        var statfs = _statfsSnapshot ??= (SumStatfs(), [.. _statfs]);
         return new PoolSnapshot(
             id,
             _groups,
+            _checkFields,
             new PoolStat(
-                ObjectStatSum.From(_counts), _logSize, _ondiskLogSize, _up, _acting, statfs.ToStatfs(), (uint)_statfs.Count),
+                ObjectStatSum.From(_counts), _logSize, _ondiskLogSize, _up, _acting, statfs.Sum, (uint)_statfs.Count),
             new SortedList<PgState, int>(_byState),
             _hadBefore ? new PoolStatDelta(_delta.ToStat(), _deltaStamp) : null,
             UTime.FromNanoseconds(_delta.Nanoseconds),
-            [.. _statfs]);
+            statfs.ByOsd);
+    }
+
+    private StoreStatfs SumStatfs()
+    {
+        var sum = new StatfsTally();
+        foreach (var (_, used) in _statfs)
+        {
+            sum.Add(used);
+        }
+
+        return sum.ToStatfs();
+    }
+
+    private void SetCheckFields(uint seed, PgCheckFields fields)
+    {
+        if (_checkFields[seed] == fields)
+        {
+            return;
+        }
+
+        if (_areCheckFieldsShared)
+        {
+            _checkFields = [.. _checkFields];
+            _areCheckFieldsShared = false;
+        }
+
+        _checkFields[seed] = fields;
     }
 
     private static PgStat Unknown(UTime time) => new()

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
@@ -10,6 +12,9 @@ internal static class RuleSpace
     private const float UnitWeight = 0x10000;
     private const int KiB = 10;
 
+    // Every tick needs them, and they change only with the CRUSH map.
+    private static readonly ConditionalWeakTable<CrushMap, ConcurrentDictionary<int, KeyValuePair<int, float>[]?>> KnownWeights = [];
+
     public static IReadOnlyDictionary<int, long> Of(OsdMap map, IReadOnlyDictionary<int, OsdStat> osds)
     {
         var available = new SortedList<int, long>();
@@ -17,7 +22,9 @@ internal static class RuleSpace
         {
             if (!available.ContainsKey(pool.CrushRule) && map.Client.Crush is { } crush)
             {
-                available[pool.CrushRule] = AvailableOf(map, osds, WeightsOf(crush, pool.CrushRule));
+                var weights = KnownWeights.GetValue(crush, static _ => [])
+                    .GetOrAdd(pool.CrushRule, static (rule, crush) => WeightsOf(crush, rule)?.ToArray(), crush);
+                available[pool.CrushRule] = AvailableOf(map, osds, weights);
             }
         }
 
@@ -81,9 +88,9 @@ internal static class RuleSpace
         return sum;
     }
 
-    private static long AvailableOf(OsdMap map, IReadOnlyDictionary<int, OsdStat> osds, IReadOnlyDictionary<int, float>? weights)
+    private static long AvailableOf(OsdMap map, IReadOnlyDictionary<int, OsdStat> osds, KeyValuePair<int, float>[]? weights)
     {
-        if (weights is null || weights.Count == 0)
+        if (weights is null || weights.Length == 0)
         {
             return weights is null ? -2 : 0; // What Ceph's digest carries for a rule that is not there: ENOENT.
         }

@@ -59,7 +59,9 @@ public static class DigestBuilder
         var unavailable = new SortedList<ulong, PgId[]>();
         foreach (var pool in map.Pools)
         {
-            unavailable[(ulong)pool.Id] = [.. pool.Groups
+            var isAvailable = pool.Sum.Stats[ObjectStat.ObjectsUnfound] == 0
+                && pool.ByState.Keys.All(static state => (state & (PgState.Active | PgState.Stale)) == PgState.Active);
+            unavailable[(ulong)pool.Id] = isAvailable ? [] : [.. pool.Groups
                 .Select((stat, seed) => (Stat: stat, Id: new PgId(pool.Id, (uint)seed)))
                 .Where(group => IsUnavailable(group.Stat, cutoff))
                 .Select(static group => group.Id)];

@@ -69,7 +69,19 @@ public static class PgHealth
             return;
         }
 
-        var slow = map.Groups.Where(group => group.Value.SnapTrimQueueLength >= limit).ToList();
+        List<KeyValuePair<PgId, PgStat>> slow = [];
+        foreach (var pool in map.Pools)
+        {
+            var fields = pool.CheckFields.Span;
+            for (var seed = 0; seed < fields.Length; seed++)
+            {
+                if (fields[seed].SnapTrimQueueLength >= limit)
+                {
+                    slow.Add(new(new PgId(pool.Id, (uint)seed), pool.Groups[seed]));
+                }
+            }
+        }
+
         if (slow.Count == 0)
         {
             return;

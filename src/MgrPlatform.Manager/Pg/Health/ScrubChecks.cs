@@ -1,6 +1,5 @@
 using MgrPlatform.Wire.Maps.Health;
 using MgrPlatform.Wire.Maps.Osd;
-using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Pg.Health;
@@ -29,7 +28,7 @@ internal sealed class ScrubChecks(PgMapSnapshot map, UTime now, PgHealthOptions 
         double ratio,
         int option,
         TimeSpan interval,
-        Func<PgStat, UTime> stampOf)
+        Func<PgCheckFields, UTime> stampOf)
     {
         if (ratio == 0)
         {
@@ -47,9 +46,10 @@ internal sealed class ScrubChecks(PgMapSnapshot map, UTime now, PgHealthOptions 
 
             var seconds = SecondsOf(settings, option) is > 0 and var own ? own : interval.TotalSeconds;
             var cutoff = UTime.FromNanoseconds(now.ToNanoseconds() - (long)((seconds + (seconds * ratio)) * 1e9));
-            for (var seed = 0; seed < pool.Groups.Count; seed++)
+            var fields = pool.CheckFields.Span;
+            for (var seed = 0; seed < fields.Length; seed++)
             {
-                var stamp = stampOf(pool.Groups[seed]);
+                var stamp = stampOf(fields[seed]);
                 if (stamp < cutoff)
                 {
                     total++;

@@ -50,14 +50,17 @@ internal sealed class StateChecks(PgMapSnapshot map, UTime now, PgHealthOptions 
     public void AddTo(SortedDictionary<string, HealthCheck> checks)
     {
         // The counts tell at once that a healthy cluster needs no walk over its groups.
-        if (map.PgsByState.Keys.All(static state => (state & PgState.Active) != 0 && (state & Troubles) == 0))
+        if (map.PgsByState.Keys.All(IsHealthy))
         {
             return;
         }
 
         foreach (var (id, stat) in map.Groups)
         {
-            Examine(id, stat);
+            if (!IsHealthy(stat.State))
+            {
+                Examine(id, stat);
+            }
         }
 
         foreach (var (code, causes) in _detected)
@@ -74,6 +77,8 @@ internal sealed class StateChecks(PgMapSnapshot map, UTime now, PgHealthOptions 
             checks[code] = new HealthCheck(severity, text, [.. causes.Messages.Values], causes.States.Values.Sum());
         }
     }
+
+    private static bool IsHealthy(PgState state) => (state & PgState.Active) != 0 && (state & Troubles) == 0;
 
     private static string NameOf(PgState state) => state == PgState.Active ? "inactive" : state.ToName();
 

@@ -65,6 +65,9 @@ public sealed record ObjectStatSum : IWireType<ObjectStatSum>
         ("num_objects_repaired", ObjectStat.ObjectsRepaired),
     ];
 
+    // Encoded once: a dump has them for every PG.
+    private static readonly JsonEncodedText[] DumpedNames = Array.ConvertAll(Dumped, static pair => JsonEncodedText.Encode(pair.Name));
+
     // Every placement group has one, every report ten, and most counts are zero for good: only the others are kept, in order.
     private readonly ulong _kept; // By count a bit.
     private readonly long[] _values;
@@ -196,9 +199,9 @@ public sealed record ObjectStatSum : IWireType<ObjectStatSum>
     internal void Dump(Utf8JsonWriter json)
     {
         json.WriteStartObject("stat_sum");
-        foreach (var (name, stat) in Dumped)
+        for (var i = 0; i < Dumped.Length; i++)
         {
-            json.WriteNumber(name, this[stat]);
+            json.WriteNumber(DumpedNames[i], this[Dumped[i].Stat]);
         }
 
         json.WriteEndObject();

@@ -247,8 +247,9 @@ public sealed partial record PgStat : IWireType<PgStat>
     /// </summary>
     public void Share(PgStat earlier)
     {
+        var isInPlace = ReferenceEquals(_up, _acting) && ReferenceEquals(earlier._up, earlier._acting);
         _up = Same(earlier._up, _up);
-        _acting = Same(earlier._acting, _acting);
+        _acting = isInPlace ? _up : Same(earlier._acting, _acting);
         _lasting = _lasting == earlier._lasting ? earlier._lasting : _lasting;
         _stats = _stats == earlier._stats ? earlier._stats : _stats;
     }
