@@ -140,9 +140,9 @@ class BaseMgrModule(_Base):
         whole = path
         if sub_counter is not None:
             whole += "".join("\0%s\0%s" % pair for pair in sorted(labels)) + ("\0." if labels else ".") + sub_counter
-        samples = current().samples(svc_type, svc_name, whole)
-        latest = samples[-1] if samples else []
-        return {path: latest if current().is_ceph_module else tuple(latest)}
+        host = current()
+        latest = host.latest(svc_type, svc_name, whole)
+        return {path: latest if host.is_ceph_module else tuple(latest)}
 
     def _ceph_get_perf_schema(self, svc_type: str, svc_name: str) -> Dict[str, Any]:
         return current().perf_schema(svc_type, svc_name)

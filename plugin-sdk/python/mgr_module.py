@@ -292,13 +292,13 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
 
     def get_latest(self, daemon_type: str, daemon_name: str, counter: str) -> int:
         """The newest value of a counter, 0 when there is none."""
-        samples = current().samples(daemon_type, daemon_name, counter)
-        return samples[-1][1] if samples else 0
+        sample = current().latest(daemon_type, daemon_name, counter)
+        return sample[1] if sample else 0
 
     def get_latest_avg(self, daemon_type: str, daemon_name: str, counter: str) -> Tuple[int, int]:
         """The newest (sum, count) of an average, (0, 0) when there is none."""
-        samples = current().samples(daemon_type, daemon_name, counter)
-        return (samples[-1][1], samples[-1][2]) if samples else (0, 0)
+        sample = current().latest(daemon_type, daemon_name, counter)
+        return (sample[1], sample[2]) if sample else (0, 0)
 
     def get_perf_schema(self, svc_type: str, svc_name: str) -> Dict[str, Dict[str, Dict[str, Any]]]:
         return current().perf_schema(svc_type, svc_name)

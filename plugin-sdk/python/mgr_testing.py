@@ -131,7 +131,7 @@ class FakeCluster:
                 chosen[daemon] = {"service": entry["service"], "counters": kept}
         return {"version": 1, "value": chosen}
 
-    def _do_get_counter(self, type: str, id: str, path: str) -> Any:
+    def _do_get_counter(self, type: str, id: str, path: str, all: bool = False) -> Any:
         return {"samples": [list(sample) for sample in self.counters.get((type, id, path), ())]}
 
     def _do_get_perf_schema(self, type: str, id: str) -> Any:
@@ -146,10 +146,10 @@ class FakeCluster:
                 return server
         raise HostError("no daemon has reported from host '%s'" % hostname, errno.ENOENT)
 
-    def _do_get_metadata(self, type: str, id: str) -> Any:
+    def _do_get_metadata(self, type: str, id: str, all: bool = False) -> Any:
         return {"metadata": self.metadata.get((type, id))}
 
-    def _do_get_daemon_status(self, type: str, id: str) -> Any:
+    def _do_get_daemon_status(self, type: str, id: str, all: bool = False) -> Any:
         return {"status": {}}
 
     def _do_get_ceph_option(self, name: str) -> Any:

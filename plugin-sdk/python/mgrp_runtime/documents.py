@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import gc
+import json
 import marshal
 import threading
 
@@ -14,17 +15,22 @@ if TYPE_CHECKING:
 
 _LARGE = 256 * 1024
 _KEPT = 64
+# Parsing this much takes about a second, and keeping a second copy would count against the module's memory limit.
+_HUGE = 32 * 1024 * 1024
+
+# The C parser holds the interpreter lock to the end, so the runner could not answer the host's pings. A hook lets other threads run.
+_decode_huge = json.JSONDecoder(object_hook=lambda members: members).decode
 
 
 def read_json(path: str) -> "Any":
     """Parse a file. The collector would walk every object again and again while a large one is built, so it waits."""
     with open(path, "rb") as f:
-        data = f.read()
-    pause = len(data) > _LARGE and gc.isenabled()
+        text = f.read().decode()
+    pause = len(text) > _LARGE and gc.isenabled()
     if pause:
         gc.disable()
     try:
-        return decode(data.decode())
+        return _decode_huge(text) if len(text) > _HUGE else decode(text)
     finally:
         if pause:
             gc.enable()
@@ -84,6 +90,10 @@ class Documents:
                 except FileNotFoundError:
                     kept = None  # a newer version has replaced the file meanwhile: ask again
                     continue
+            if private and answer.get("size", 0) > _HUGE:
+                with self._lock:
+                    self._kept.pop(key, None)
+                return value
             if not version:
                 return value
             fresh = (version, None, marshal.dumps(value)) if private and not self._shared else (version, value, None)

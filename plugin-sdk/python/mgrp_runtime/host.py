@@ -8,6 +8,7 @@ import threading
 import time
 
 from . import scope, transfer
+from .batches import Batches, read_counter_table
 from .ceph_options import CephOptions
 from .databases import Databases
 from .documents import Documents
@@ -71,6 +72,7 @@ class Host:
         """Written for ceph-mgr, without a manifest: it is allowed everything, and expects of every call what ceph-mgr does."""
         self._documents = Documents(channel.request, not self.is_ceph_module, scope.current().documents())
         self._session = threading.local()
+        self.batches = Batches(channel.request)
         self.queries = PerfQueries(channel.request)
         self.librados = Librados(self)
         self.databases = Databases(self)
@@ -93,14 +95,28 @@ class Host:
         return without_labels(self.counters(prio_limit, services))
 
     def counter_table(self) -> "Tuple[List[Dict[str, Any]], Sequence[int]]":
-        with open(self._channel.request("get_counter_table", {})["path"], "rb") as file:
-            return json.loads(file.readline()), memoryview(file.read()).cast("Q")
+        return read_counter_table(self._channel.request)
 
     def samples(self, service: str, daemon: str, path: str) -> "List[List[Any]]":
+        found = self.batches.samples(service, str(daemon), path)
+        return self._ask_samples(service, daemon, path) if found is None else found
+
+    def latest(self, service: str, daemon: str, path: str) -> "List[Any]":
+        """The newest sample; empty if there is none."""
+        found = self.batches.latest(service, str(daemon), path)
+        if found is not None:
+            return found
+        samples = self._ask_samples(service, daemon, path)
+        return samples[-1] if samples else []
+
+    def _ask_samples(self, service: str, daemon: str, path: str) -> "List[List[Any]]":
         answer = self._channel.request("get_counter", {"type": service, "id": str(daemon), "path": path})
         return answer.get("samples") or []
 
     def perf_schema(self, service: "Optional[str]", daemon: "Optional[str]") -> "Dict[str, Any]":
+        found = self.batches.schema(service, str(daemon)) if service and daemon else None
+        if found is not None:
+            return found
         return self._channel.request("get_perf_schema", {"type": service or "", "id": str(daemon or "")}) or {}
 
     def server(self, hostname: "Optional[str]") -> "Any":
@@ -113,9 +129,15 @@ class Host:
             return {"hostname": hostname, "services": [], "ceph_version": ""}
 
     def metadata(self, service: str, daemon: str) -> "Optional[Dict[str, str]]":
+        found = self.batches.texts("get_metadata", service, str(daemon))
+        if found is not None:
+            return found
         return self._channel.request("get_metadata", {"type": service, "id": str(daemon)}).get("metadata")
 
     def daemon_status(self, service: str, daemon: str) -> "Dict[str, str]":
+        found = self.batches.texts("get_daemon_status", service, str(daemon))
+        if found is not None:
+            return found
         status = self._channel.request("get_daemon_status", {"type": service, "id": str(daemon)}).get("status")
         return status if self.is_ceph_module else status or {}
 
@@ -256,6 +278,7 @@ class Host:
     @session.setter
     def session(self, number: "Optional[int]") -> None:
         self._session.number = number
+        self.batches.clear()
 
     def is_authorized(self, arguments: "Mapping[str, str]") -> bool:
         session = self.session

@@ -285,6 +285,8 @@ class Runner:
         def job() -> "Dict[str, Any]":
             while completed is not None and not completed.wait(1) and not self._stopping:
                 pass
+            if self._host is not None:
+                self._host.batches.clear()
             try:
                 self._module.notify(params["type"], params.get("id", ""))
             except Exception:

@@ -1,0 +1,159 @@
+"""Per-daemon reads, fetched for all daemons at once when a module loops over them.
+
+Ceph's modules ask for one counter of one daemon at a time. That is a function call in ceph-mgr and a round trip here.
+"""
+
+from __future__ import annotations
+
+import binascii
+import json
+import struct
+import threading
+import time
+
+from .documents import read_json
+from .errors import HostError
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any, Callable, Optional, Sequence
+
+    Request = Callable[[str, Any], Any]
+    Key = tuple[str, str, str]  # The method, the daemon type and the counter's path.
+
+_WINDOW_SECONDS = 0.5
+_DAEMONS_OF_A_LOOP = 8
+# One table serves all counters of all daemons, so any series of calls pays for it.
+_CALLS_FOR_THE_TABLE = 32
+# A batch has to outlast one loop, and a loop takes longer in a larger cluster.
+_SHORTEST_LIFE_SECONDS = 1.0
+_DAEMONS_PER_SECOND_OF_LIFE = 2500
+_MOST_BATCHES = 1024
+
+_TABLE = ("get_counter_table", "", "")
+_AVERAGE = 4
+_SAMPLE_FORMATS = {2: struct.Struct("<dQ"), 3: struct.Struct("<dQQ")}
+
+
+def read_counter_table(request: Request) -> tuple[list[dict[str, Any]], Sequence[int]]:
+    with open(request("get_counter_table", {})["path"], "rb") as file:
+        return json.loads(file.readline()), memoryview(file.read()).cast("Q")
+
+
+class _Layout:
+    """The counters that a group of daemons declares, and the table that holds their values."""
+
+    def __init__(self, counters: list[dict[str, Any]], values: Sequence[int]) -> None:
+        self.values = values
+        self.places: dict[str, tuple[int, bool]] = {}
+        self.schema: dict[str, dict[str, Any]] = {}
+        offset = 0
+        for counter in counters:
+            is_average = bool(counter["type"] & _AVERAGE)
+            self.places[counter["path"]] = (offset, is_average)
+            offset += 2 if is_average else 1
+            described = {name: counter[name] for name in ("type", "priority", "units", "nick", "description")}
+            if not described["nick"]:
+                del described["nick"]
+            self.schema[counter["path"]] = described
+
+
+class _Batch:
+    """One kind of read. It counts the calls until they look like a loop, and then holds the results for all daemons."""
+
+    __slots__ = ("asked", "calls", "expires", "results")
+
+    def __init__(self, expires: float) -> None:
+        self.asked: set[Any] = set()
+        self.calls = 0
+        self.expires = expires
+        self.results: Optional[dict[Any, Any]] = None
+
+
+class Batches(threading.local):
+    """Each thread has its own batches. A method returns None when the caller has to ask the host for this one daemon."""
+
+    def __init__(self, request: Request, clock: Callable[[], float] = time.monotonic) -> None:
+        self._request = request
+        self._clock = clock
+        self._batches: dict[Key, _Batch] = {}
+
+    def clear(self) -> None:
+        """Called around each command and notification, which must not see data that is older than they are."""
+        self._batches.clear()
+
+    def texts(self, method: str, service: str, daemon: str) -> Optional[dict[str, str]]:
+        """The result of `get_metadata` or `get_daemon_status`."""
+        found = self._find((method, service, ""), daemon)
+        return None if found is None else dict(found)
+
+    def samples(self, service: str, daemon: str, path: str) -> Optional[list[list[Any]]]:
+        found = self._find(("get_counter", service, path), daemon)
+        if found is None:
+            return None
+        packed = binascii.a2b_base64(found)
+        return list(map(list, _SAMPLE_FORMATS[packed[0]].iter_unpack(packed[1:])))
+
+    def latest(self, service: str, daemon: str, path: str) -> Optional[list[Any]]:
+        """The newest sample, or an empty list for a counter that the daemon does not have."""
+        found = self._find(_TABLE, (service, daemon))
+        if found is None:
+            return None
+        layout, start, reported = found
+        place = layout.places.get(path)
+        if place is None:
+            return []
+        offset, is_average = place
+        index = start + offset
+        if is_average:
+            return [reported, layout.values[index], layout.values[index + 1]]
+        return [reported, layout.values[index]]
+
+    def schema(self, service: str, daemon: str) -> Optional[dict[str, Any]]:
+        found = self._find(_TABLE, (service, daemon))
+        if found is None:
+            return None
+        counters = {path: dict(described) for path, described in found[0].schema.items()}
+        return {f"{service}.{daemon}": counters}
+
+    def _find(self, key: Key, daemon: Any) -> Any:
+        now = self._clock()
+        batch = self._batches.get(key)
+        if batch is None or now > batch.expires:
+            if len(self._batches) >= _MOST_BATCHES:
+                self._batches.clear()
+            batch = self._batches[key] = _Batch(now + _WINDOW_SECONDS)
+        if batch.results is None:
+            batch.calls += 1
+            batch.asked.add(daemon)
+            is_loop = len(batch.asked) >= _DAEMONS_OF_A_LOOP or (key is _TABLE and batch.calls >= _CALLS_FOR_THE_TABLE)
+            if not is_loop:
+                return None
+            batch.results = self._fetch(key, daemon)
+            batch.expires = self._clock() + _SHORTEST_LIFE_SECONDS + len(batch.results) / _DAEMONS_PER_SECOND_OF_LIFE
+        return batch.results.get(daemon)
+
+    def _fetch(self, key: Key, daemon: Any) -> dict[Any, Any]:
+        """Empty if the host cannot serve the batch. The single calls that follow then succeed, or report the error."""
+        try:
+            return self._fetch_table() if key is _TABLE else self._fetch_all(key, daemon)
+        except (HostError, OSError):
+            return {}
+
+    def _fetch_all(self, key: Key, daemon: str) -> dict[Any, Any]:
+        method, service, path = key
+        params = {"type": service, "id": daemon, "all": True}
+        if method == "get_counter":
+            params["path"] = path
+        result = self._request(method, params)
+        daemons: dict[Any, Any] = read_json(result["path"]) if "path" in result else result.get("daemons", {})
+        return daemons
+
+    def _fetch_table(self) -> dict[Any, Any]:
+        groups, values = read_counter_table(self._request)
+        daemons = {}
+        for group in groups:
+            layout = _Layout(group["counters"], values)
+            for daemon, start, reported in zip(group["ids"], group["starts"], group.get("times", ())):
+                daemons[group["type"], daemon] = (layout, start, reported)
+        return daemons
