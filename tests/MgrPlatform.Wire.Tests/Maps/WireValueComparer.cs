@@ -109,6 +109,9 @@ internal static class WireValueComparer
             case EntityAddressVector addresses:
                 Compare(path, addresses.Addresses, json, differences);
                 break;
+            case IReadOnlyDictionary<string, string> texts and not IDictionary:
+                Compare(path, new OrderedDictionary<string, string>(texts), json, differences);
+                break;
             case IDictionary map:
                 CompareMap(path, Pairs(map), json, differences);
                 break;
