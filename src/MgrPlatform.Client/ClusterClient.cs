@@ -2,6 +2,7 @@ using MgrPlatform.Client.Configuration;
 using MgrPlatform.Client.Daemons;
 using MgrPlatform.Client.Managers;
 using MgrPlatform.Client.Monitors;
+using MgrPlatform.Configuration;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Messenger.Transport;
@@ -53,7 +54,7 @@ public sealed class ClusterClient : IAsyncDisposable
         CephConfiguration configuration, TimeSpan? limit, ILoggerFactory loggers, CancellationToken cancellationToken)
     {
         var options = await MonitorClientOptions.FromAsync(configuration, isClient: true, cancellationToken);
-        var patience = limit ?? configuration.GetSeconds("client_mount_timeout", TimeSpan.FromMinutes(5));
+        var patience = limit ?? configuration.Snapshot.Get(ClientKeys.MountTimeout);
         return await ConnectAsync(options, patience, null, TimeProvider.System, loggers, cancellationToken);
     }
 

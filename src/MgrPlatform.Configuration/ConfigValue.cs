@@ -27,12 +27,16 @@ public static class ConfigValue
             "float" => Real(option, text, ref value),
             "bool" => Truth(text, ref value),
             ConfigOption.DebugType => DebugLevel(text, ref value),
-            "uuid" => Guid.TryParse(text, out _) ? "" : "invalid uuid",
+            "uuid" => Uuid(text, ref value),
             _ => option.Choices.Count == 0 || option.Choices.Contains(text) ? ""
                 : $"'{text}' is not one of the permitted values: {string.Join(", ", option.Choices)}",
         };
         return error.Length == 0;
     }
+
+    /// <summary>Returns the normal form of a value, whatever its option's limits; the text itself if it is not of that type.</summary>
+    public static string Normalize(ConfigOption option, string text) =>
+        TryParse(option, text, out var value, out var error) || IsRangeError(error) ? value : text;
 
     /// <summary>As Ceph reads a boolean: <c>true</c> or <c>false</c> in any case, or an integer. Null for any other text.</summary>
     public static bool? ParseBoolean(string? text)
@@ -76,6 +80,30 @@ public static class ConfigValue
 
         duration = TimeSpan.FromSeconds(Math.Min(count * unitTime.TotalSeconds, LongestSeconds));
         return true;
+    }
+
+    internal static bool IsRangeError(string error) => error.StartsWith("Value '", StringComparison.Ordinal);
+
+    /// <summary>Replaces an error that names one of Ceph's internal functions with one that shows a valid value.</summary>
+    internal static string Explain(ConfigOption option, string error) => option.Type switch
+    {
+        _ when IsRangeError(error) => error,
+        "bool" => "the value must be a number, 'true' or 'false'",
+        "float" => "the value must be a number",
+        "int" => "the value must be a whole number such as 250 or 10K",
+        "uint" => "the value must be a whole number from 0, such as 250 or 10K",
+        "size" => "the value must be a size such as 4096 or 8G",
+        "secs" => "the value must be a duration such as 90, 5m or 1h 30m",
+        "millisecs" => "the value must be a whole number of milliseconds",
+        "str" => $"the value must be one of {string.Join(", ", option.Choices)}",
+        _ => error,
+    };
+
+    private static string Uuid(string text, ref string value)
+    {
+        var isValid = Guid.TryParse(text, out var uuid);
+        value = isValid ? uuid.ToString() : text;
+        return isValid ? "" : "invalid uuid";
     }
 
     // Of things, a K is a thousand.
@@ -128,6 +156,7 @@ public static class ConfigValue
         }
 
         var unit = text[end..];
+        unit = unit is [_, 'i', 'B'] ? unit[..2] : unit; // 20.2 accepts KiB.
         if (unit.Length > 2)
         {
             return Parser + ": illegal prefix (length > 2)";
@@ -176,12 +205,14 @@ public static class ConfigValue
             ? Keep(option, (long)duration.TotalSeconds, ref value)
             : error;
 
-    // A unit would be taken for one of seconds elsewhere, a thousand times as long.
-    private static string Milliseconds(ConfigOption option, string text, ref string value) =>
-        text.Length > 0 && !text.AsSpan().ContainsAnyExceptInRange('0', '9')
-            && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+    // Ceph ignores whatever follows the digits, and so reads 5m as 5 ms. Only the suffix for which that is right is accepted here.
+    private static string Milliseconds(ConfigOption option, string text, ref string value)
+    {
+        var digits = text.EndsWith("ms", StringComparison.Ordinal) ? text[..^2] : text;
+        return long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? Keep(option, number, ref value)
             : $"Expected a whole number of milliseconds, got '{text}'";
+    }
 
     private static bool IsAddress(string text) =>
         EntityAddressParser.TryParse(text, EntityAddressType.Msgr2, out EntityAddress? _);
@@ -209,7 +240,9 @@ public static class ConfigValue
     private static string DebugLevel(string text, ref string value)
     {
         var levels = text.Split('/');
-        value = levels.Length == 1 ? $"{text.Trim()}/{text.Trim()}" : text; // One number sets the level of the log and of the memory.
+
+        // One number sets the level of the log and of the memory.
+        value = levels is [_] or [_, ""] ? $"{levels[0].Trim()}/{levels[0].Trim()}" : text;
         return !int.TryParse(levels[0], NumberStyles.Integer, CultureInfo.InvariantCulture, out var first)
             ? "value must take the form N or N/M, where N and M are integers"
             : first is < 0 or > 99 || (levels.Length > 1 && int.TryParse(levels[1], out var second) && second is < 0 or > 99) ? WrongLevel

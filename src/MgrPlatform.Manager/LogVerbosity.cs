@@ -1,5 +1,5 @@
 using System.Globalization;
-using MgrPlatform.Manager.State;
+using MgrPlatform.Configuration;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Manager;
@@ -21,13 +21,11 @@ public sealed class LogVerbosity
     /// <param name="usual">While nobody has set anything.</param>
     public LogVerbosity(LogLevel usual) => _usual = _manager = _messenger = usual;
 
-    internal static IReadOnlyList<string> Options { get; } = [Manager, Messenger];
-
     /// <param name="category">The logger's; null for none.</param>
     public bool Includes(string? category, LogLevel level) =>
         level >= (category?.StartsWith(MessengerRoom, StringComparison.Ordinal) == true ? _messenger : _manager);
 
-    internal void Follow(CephOptions options)
+    internal void Follow(ConfigSnapshot options)
     {
         _manager = Read(options, Manager) switch
         {
@@ -48,7 +46,7 @@ public sealed class LogVerbosity
     }
 
     /// <summary>Of <c>N/M</c> what is logged; what Ceph keeps in memory besides has no counterpart.</summary>
-    private static int? Read(CephOptions options, string name) =>
+    private static int? Read(ConfigSnapshot options, string name) =>
         options.FindSet(name)?.Split('/') is [var logged, ..]
             && int.TryParse(logged, CultureInfo.InvariantCulture, out var level)
             ? level

@@ -1,3 +1,4 @@
+using MgrPlatform.Configuration;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Manager;
@@ -26,6 +27,12 @@ public sealed partial class ManagerDaemon
             Level = LogLevel.Information,
             Message = "mgr.{Name} is ready for failover; warm modules: {Warm}")]
         internal static partial void Ready(ILogger logger, string name, int warm);
+
+        internal static void Notice(ILogger logger, ConfigNotice notice) =>
+            SettingIgnored(logger, notice.IsWarning ? LogLevel.Warning : LogLevel.Information, notice.Text);
+
+        [LoggerMessage(EventId = 3390, Message = "{Notice}")]
+        internal static partial void SettingIgnored(ILogger logger, LogLevel level, string notice);
 
         [LoggerMessage(EventId = 3321, Level = LogLevel.Warning, Message = "{Caution}")]
         internal static partial void ReleaseUnknown(ILogger logger, string caution);

@@ -6,6 +6,7 @@ using MgrPlatform.Client;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
 using MgrPlatform.Commands.AdminSocket;
+using MgrPlatform.Configuration;
 using MgrPlatform.Manager.Backend;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.State;
@@ -66,7 +67,9 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
         _started = _time.GetTimestamp();
         var fsid = monitors.Maps.MonMap!.Fsid;
         _identity = new ClusterIdentity(options.Configuration.Name.Id, fsid, facts.Version, facts.Release);
-        _running = new RunningOptions(CephOptions.Of(options.Configuration, OptionLearner.Recall(options.StateDirectory)));
+        var config = options.Configuration.Snapshot.ForDaemon(options.Obeyed);
+        _running = new RunningOptions(config.With(OptionLearner.Recall(options.StateDirectory) ?? config.Schema));
+        _running.Noticed += notice => Log.Notice(_logger, notice);
         _running.Changed += FollowOptions;
         FollowOptions();
         _tell = new TellWords(_running, Status, Counters);
@@ -141,6 +144,12 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
     /// <exception cref="IOException">The admin socket's path cannot be used.</exception>
     public static async Task<ManagerDaemon> StartAsync(ManagerOptions options, ILoggerFactory loggers, CancellationToken cancellationToken)
     {
+        // Before connecting, because a skipped setting may be the reason why that fails.
+        foreach (var notice in ConfigReport.Notices(options.Configuration.Snapshot.ForDaemon(options.Obeyed)))
+        {
+            Log.Notice(loggers.CreateLogger<ManagerDaemon>(), notice);
+        }
+
         var clientOptions =
             await MonitorClientOptions.FromAsync(options.Configuration, cancellationToken) with { Subscriptions = ["mgrmap"] };
         var endpoint = new MessengerEndpoint(
@@ -156,7 +165,7 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
             if (options.ChooseAddress is { } choose)
             {
                 var configured = monitors.Maps.Config ?? ReadOnlyDictionary<string, string>.Empty;
-                var place = choose(CephOptions.Of(options.Configuration).With(configured).FindSet);
+                var place = choose(options.Configuration.Snapshot.With(ConfigLevel.Monitor, configured).FindSet);
                 options = options with { ChooseAddress = _ => place };
             }
 

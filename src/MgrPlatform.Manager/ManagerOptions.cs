@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using System.Net;
 using MgrPlatform.Client.Configuration;
+using MgrPlatform.Configuration;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.Server;
-using MgrPlatform.Manager.State;
 using MgrPlatform.Messenger.Transport;
 
 namespace MgrPlatform.Manager;
@@ -67,7 +67,10 @@ public sealed record ManagerOptions
     public LogVerbosity? Verbosity { get; init; }
 
     /// <summary>Told of Ceph's options at the start and whenever they change, from any thread.</summary>
-    public Action<CephOptions>? OptionsChanged { get; init; }
+    public Action<ConfigSnapshot>? OptionsChanged { get; init; }
+
+    /// <summary>The options that the process obeys, including those that <see cref="OptionsChanged"/> applies.</summary>
+    public ObeyedOptions Obeyed { get; init; } = ManagerKeys.All;
 
     /// <summary>What health advises when Ceph's own modules are missing; null where nobody expects them.</summary>
     public string? CephModulesAdvice { get; init; }

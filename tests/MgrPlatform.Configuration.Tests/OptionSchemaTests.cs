@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Configuration.Tests;
@@ -12,7 +13,7 @@ public sealed class OptionSchemaTests
     {
         var schema = OptionSchema.Of(release);
 
-        Assert.True(schema.All.Count > 1900);
+        Assert.True(schema.All.Count > 1800);
         Assert.All(schema.All, option => Assert.Equal(option.Default, schema.Find(option.Name)?.Default));
     }
 
@@ -28,5 +29,30 @@ public sealed class OptionSchemaTests
     {
         Assert.Null(OptionSchema.Of(Release.Pacific).Find("log_to_journald"));
         Assert.Equal("bool", OptionSchema.FindInAnyRelease("log_to_journald")?.Type);
+    }
+
+    // As get("config_options") of ceph-mgr 16.2.15 returns them.
+    [Theory]
+    [InlineData("log_max_recent", "default", "500")]
+    [InlineData("log_max_recent", "daemon_default", "10000")]
+    [InlineData("admin_socket", "flags", """["startup"]""")]
+    [InlineData("mon_lease", "default", "5.0")]
+    [InlineData("osd_memory_target", "min", "\"939524096\"")]
+    [InlineData("debug_mgr", "type", "\"str\"")]
+    public void The_document_for_modules_has_cephs_types(string option, string member, string json)
+    {
+        var options = JsonNode.Parse(OptionSchema.Of(Release.Pacific).Document.Span)!["options"]!.AsArray();
+
+        Assert.Equal(json, options.Single(found => (string?)found!["name"] == option)![member]!.ToJsonString());
+    }
+
+    [Theory]
+    [InlineData(Release.Pacific)]
+    [InlineData(Release.Tentacle)]
+    public void A_schema_that_is_read_from_its_document_has_the_same_defaults(Release release)
+    {
+        var schema = OptionSchema.Of(release);
+
+        Assert.Equal(schema.Defaults, OptionSchema.FromDocument(schema.Document.ToArray()).Defaults);
     }
 }

@@ -1,5 +1,4 @@
-using System.Collections.Immutable;
-using MgrPlatform.Manager.State;
+using MgrPlatform.Configuration;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Manager.Tests;
@@ -10,7 +9,7 @@ public sealed class LogVerbosityTests
     private const string Connection = "MgrPlatform.Messenger.MessengerEndpoint";
 
     private readonly LogVerbosity _verbosity = new(LogLevel.Information);
-    private readonly CephOptions _options = new(ImmutableSortedDictionary<string, string>.Empty);
+    private readonly ConfigSnapshot _options = new(ManagerKeys.All);
 
     [Theory]
     [InlineData("0", LogLevel.Warning)]
@@ -19,7 +18,7 @@ public sealed class LogVerbosityTests
     [InlineData("20/20", LogLevel.Trace)]
     public void The_higher_debug_mgr_the_more_is_told(string value, LogLevel least)
     {
-        _verbosity.Follow(_options.WithOverride("debug_mgr", value));
+        _verbosity.Follow(_options.With(ConfigLevel.Override, "debug_mgr", value));
 
         Assert.Equal(least, Least(Daemon));
         Assert.Equal(least, Least(Connection));
@@ -28,7 +27,7 @@ public sealed class LogVerbosityTests
     [Fact]
     public void The_connections_have_a_level_of_their_own_when_debug_ms_is_set()
     {
-        _verbosity.Follow(_options.WithOverride("debug_ms", "1"));
+        _verbosity.Follow(_options.With(ConfigLevel.Override, "debug_ms", "1"));
 
         Assert.Equal((LogLevel.Information, LogLevel.Debug), (Least(Daemon), Least(Connection)));
     }
@@ -36,7 +35,7 @@ public sealed class LogVerbosityTests
     [Fact]
     public void When_nobody_sets_anything_any_more_it_is_as_at_the_start()
     {
-        _verbosity.Follow(_options.WithOverride("debug_mgr", "20"));
+        _verbosity.Follow(_options.With(ConfigLevel.Override, "debug_mgr", "20"));
         _verbosity.Follow(_options);
 
         Assert.Equal(LogLevel.Information, Least(Daemon));

@@ -18,7 +18,7 @@ internal static class ClusterConfiguration
         }
 
         var cluster = arguments.Cluster ?? CephCommandLine.ClusterOf(arguments.Conf) ?? CephConfigurationSource.DefaultCluster;
-        var keyrings = CephDefaults.ToolKeyrings(entity.Type);
+        var keyrings = EntityKeySearch.ToolKeyrings(entity.Type);
         if (arguments.Cluster is null && cluster != CephConfigurationSource.DefaultCluster)
         {
             // "-c copy.conf" often describes the default cluster, whose keyrings Ceph's CLI would then not find.

@@ -5,6 +5,7 @@ using MgrPlatform.Client;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
+using MgrPlatform.Configuration;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -32,8 +33,8 @@ internal sealed class ConnectedCluster(ClusterClient client, TimeSpan monitorTim
         try
         {
             var configuration = CephConfiguration.Load(ClusterConfiguration.Source(arguments));
-            var monitorTimeout = configuration.GetSeconds(MonitorTimeoutOption, TimeSpan.Zero);
-            var daemonTimeout = configuration.GetSeconds(DaemonTimeoutOption, TimeSpan.Zero);
+            var monitorTimeout = configuration.Snapshot.Get(ClientKeys.MonitorOpTimeout);
+            var daemonTimeout = configuration.Snapshot.Get(ClientKeys.OsdOpTimeout);
             var client =
                 await ClusterClient.ConnectAsync(configuration, arguments.Timeout ?? limit, NullLoggerFactory.Instance, cancellationToken);
             return new ConnectedCluster(client, monitorTimeout, daemonTimeout);

@@ -3,7 +3,6 @@ using MgrPlatform.Client;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Configuration;
 using MgrPlatform.Configuration.CommandLines;
-using MgrPlatform.Manager.State;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging;
@@ -11,7 +10,7 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Cli.AsCeph;
 
 /// <summary>What <c>ceph-mgr</c> and <c>ceph-mon</c> have in common: command line, user, background, pid file and log.</summary>
-internal abstract class CephDaemon(EntityType type)
+internal abstract class CephDaemon(EntityType type, ObeyedOptions obeyed)
 {
     private const string Options = """
           -i, --id ID;  -n, --name TYPE.ID     the daemon's name
@@ -57,39 +56,31 @@ internal abstract class CephDaemon(EntityType type)
         return ExitCode.Success;
     }
 
-    /// <summary>What <c>--show-config-value</c> prints.</summary>
-    internal static string Value(CephConfiguration configuration, string name)
+    /// <summary>Prints one value, or all if <paramref name="asked"/> is null. Skipped settings are reported on stderr.</summary>
+    private static int ShowConfig(ConfigSnapshot config, string? asked)
     {
-        if (name is "name" or "cluster")
+        foreach (var notice in ConfigReport.Notices(config).Where(notice => asked is null || notice.IsWarning))
         {
-            return name == "name" ? configuration.Name.ToString() : configuration.Cluster;
+            Console.Error.WriteLine(notice.Text);
         }
 
-        var catalog = OptionCatalog.Bundled;
-        foreach (var text in (string?[])[configuration.Find(name), configuration.Defaults.GetValueOrDefault(name)])
+        if (asked is not null)
         {
-            if (text is not null && !catalog.IsIgnored(name, text))
-            {
-                return catalog.Normal(name, text);
-            }
+            var value = config.Find(OptionName.Normalize(asked));
+            return Print(value ?? throw new CommandLineException($"unknown option '{OptionName.Normalize(asked)}'", ExitCode.Failure));
         }
 
-        var option = catalog.Find(name) ?? throw new CommandLineException($"unknown option '{name}'", ExitCode.Failure);
-        return catalog.Normal(name, configuration.Expand(option.Default));
+        string[] names = ["name", "cluster", .. ConfigReport.ShownNames(config, config.Schema).Except(["key"])];
+        return Print(string.Join('\n', names.Select(name => $"{name} = {config.Find(name)}")));
     }
 
     private async Task<int> RunAsync(DaemonArguments arguments, string[] words, CancellationToken cancellationToken)
     {
         var configuration = arguments.Load(type, Environment.GetEnvironmentVariable);
-        if (arguments["show-config-value"] is { } asked)
+        var config = configuration.Snapshot.ForDaemon(obeyed);
+        if (arguments.Has("show-config-value") || arguments.Has("show-config"))
         {
-            return Print(Value(configuration, OptionName.Normalize(asked)));
-        }
-
-        if (arguments.Has("show-config"))
-        {
-            string[] names = ["name", "cluster", .. OptionCatalog.Bundled.Names.Except(["", "key"]).Order(StringComparer.Ordinal)];
-            return Print(string.Join('\n', names.Select(name => $"{name} = {Value(configuration, name)}")));
+            return ShowConfig(config, arguments["show-config-value"]);
         }
 
         if (!arguments.Has("id") && !arguments.Has("name"))
@@ -112,7 +103,7 @@ internal abstract class CephDaemon(EntityType type)
 
         using var pidFile = PidFile.Take(configuration.Get("pid_file", ""));
         await using var log = new CephLog(Program, TimeProvider.System, Console.Error);
-        log.Follow(CephOptions.Of(configuration));
+        log.Follow(config);
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, _ => log.Reopen());
         log.Write(LogLevel.Information, $"{Product.VersionLine}, process {Program}, pid {Environment.ProcessId}");
         try

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Commands;
-using MgrPlatform.Manager.State;
+using MgrPlatform.Configuration;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.AsCeph;
@@ -25,14 +25,14 @@ internal sealed class CephLog(string program, TimeProvider time, TextWriter stde
     public ILogger CreateLogger(string categoryName) => new LineLogger(
         categoryName, (level, category, text, error) => Write(level, $"{category}: {text}{(error is null ? "" : $"\n{error}")}"));
 
-    public void Follow(CephOptions options)
+    public void Follow(ConfigSnapshot config)
     {
         var places = new Places(
-            options.Flag("log_to_file", true) ? options.Fill(options.Find("log_file") ?? "") : "",
-            options.Flag("log_to_stderr", false),
-            options.Flag("err_to_stderr", true),
-            options.Flag("log_to_journald", false),
-            options.Find("log_stderr_prefix") ?? "");
+            config.Get(ProcessKeys.LogToFile) ? config.Get(ProcessKeys.LogFile) : "",
+            config.Get(ProcessKeys.LogToStderr),
+            config.Get(ProcessKeys.ErrorsToStderr),
+            config.Get(ProcessKeys.LogToJournal),
+            config.Get(ProcessKeys.StderrPrefix));
         lock (_lock)
         {
             var hasMoved = places.File != _places.File;

@@ -1,12 +1,13 @@
 using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Client.Configuration;
+using MgrPlatform.Configuration;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.AsCeph;
 
 /// <summary>The manager under the name <c>ceph-mgr</c>.</summary>
-internal sealed class CephManager() : CephDaemon(EntityType.Manager)
+internal sealed class CephManager() : CephDaemon(EntityType.Manager, ManagerKeys.AsCeph)
 {
     private const string SystemPython = "/usr/bin/python3"; // It has what Ceph's modules import, whichever is first in PATH.
 
@@ -20,14 +21,15 @@ internal sealed class CephManager() : CephDaemon(EntityType.Manager)
 
     protected override Task<int> ServeAsync(CephConfiguration configuration, CephLog log, CancellationToken cancellationToken)
     {
-        var cephs = configuration.Get("mgr_module_path", "/usr/share/ceph/mgr");
-        var own = configuration.Get("mgrp_plugin_path", "")
+        var cephs = configuration.Get(ManagerKeys.ModulePath.Name, ManagerKeys.ModulePath.Default);
+        var own = configuration.Snapshot.Get(ManagerKeys.PluginPath)
             .Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         var options = ManagerService.OptionsOf(configuration, [.. own, cephs]) with
         {
-            Python = configuration.Get("mgrp_python", File.Exists(SystemPython) ? SystemPython : "python3"),
-            Node = configuration.Get("mgrp_node", "node"),
+            Python = configuration.Get(ManagerKeys.Python.Name, File.Exists(SystemPython) ? SystemPython : "python3"),
+            Node = configuration.Get(ManagerKeys.Node.Name, ManagerKeys.Node.Default),
             OptionsChanged = log.Follow,
+            Obeyed = ManagerKeys.AsCeph,
             CephModulesAdvice = $"'apt install ceph-mgr-modules-core' on its host; they start when they are in {cephs}",
         };
         return ManagerService.RunAsync(options, null, log, LogLevel.Information, cancellationToken);

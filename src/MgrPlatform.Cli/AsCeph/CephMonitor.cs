@@ -1,9 +1,8 @@
-using System.Collections.Immutable;
 using System.Net;
 using System.Runtime.InteropServices;
 using MgrPlatform.Cli.Monitors;
 using MgrPlatform.Client.Configuration;
-using MgrPlatform.Monitor.Configuration;
+using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Daemon;
 using MgrPlatform.Monitor.Mkfs;
 using MgrPlatform.Wire.Handshake;
@@ -13,7 +12,7 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Cli.AsCeph;
 
 /// <summary>The monitor under the name <c>ceph-mon</c>.</summary>
-internal sealed class CephMonitor() : CephDaemon(EntityType.Monitor)
+internal sealed class CephMonitor() : CephDaemon(EntityType.Monitor, MonitorKeys.AsCeph)
 {
     protected override string Usage => """
           --mkfs --monmap FILE --keyring FILE  create the store in mon_data and exit
@@ -40,11 +39,8 @@ internal sealed class CephMonitor() : CephDaemon(EntityType.Monitor)
 
         await using var files = new ClusterLogFiles(configuration.Expand, log);
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal => _ = files.Close());
-        var given = ConfigSchema.All(Release.Pacific).Concat(ConfigSchema.All(Release.Tentacle)).Select(static option => option.Name)
-            .Except(["key"]).Where(name => configuration.Find(name) is not null);
         var options = new MonitorDaemonOptions
         {
-            Monitor = new MonitorOptions { Given = given.ToImmutableDictionary(static name => name, name => configuration.Find(name)!) },
             ClusterLog = files,
             Name = configuration.Name.Id,
             Directory = new MonitorDirectory(Data(configuration)),
@@ -54,14 +50,7 @@ internal sealed class CephMonitor() : CephDaemon(EntityType.Monitor)
                 ? [ConnectionMode.Secure, ConnectionMode.Crc]
                 : [ConnectionMode.Secure],
         };
-        foreach (var name in MonitorSettings.Names)
-        {
-            if (configuration.Find(name) is { Length: > 0 } value && !options.TryApply($"{name}={value}", out options, out var error))
-            {
-                throw new CommandLineException(error, ExitCode.Failure);
-            }
-        }
-
+        options = options.With(configuration.Snapshot.ForDaemon(MonitorKeys.AsCeph));
         var isVerbose = int.TryParse(configuration.Get("debug_mon", "").Split('/')[0], out var level) && level >= 5;
         using var loggers =
             new LoggerFactory([log], new LoggerFilterOptions { MinLevel = isVerbose ? LogLevel.Debug : LogLevel.Information });

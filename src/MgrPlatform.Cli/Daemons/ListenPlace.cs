@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.NetworkInformation;
+using System.Net.Sockets;
 using MgrPlatform.Manager;
 using MgrPlatform.Wire.Primitives;
 
@@ -19,7 +20,8 @@ internal static class ListenPlace
     /// <param name="find">Finds an option that somebody has set.</param>
     /// <exception cref="CommandLineException">There is no such place; the message says what to do.</exception>
     public static ListenRange Choose(string? given, Func<string, string?> find, IPEndPoint monitor) =>
-        Choose(given, find, monitor, static () => [.. NetworkInterface.GetAllNetworkInterfaces()
+        Choose(given, find, monitor, () => [.. NetworkInterface.GetAllNetworkInterfaces()
+            .Where(card => Words(find("public_network_interface")) is var names && (names.Length == 0 || names.Contains(card.Name)))
             .SelectMany(static card => card.GetIPProperties().UnicastAddresses)
             .Select(static address => address.Address)]);
 
@@ -30,7 +32,7 @@ internal static class ListenPlace
         var named = (given ?? find("public_addr")) is { Length: > 0 } text ? Parse(text) : null;
         var address = named is { } endPoint && !endPoint.Address.Equals(IPAddress.Any) && !endPoint.Address.Equals(IPAddress.IPv6Any)
             ? endPoint.Address // "Any" is no address that others could come to.
-            : find("public_network") is { } networks && !string.IsNullOrWhiteSpace(networks) ? In(networks, monitor, own())
+            : find("public_network") is { } networks && !string.IsNullOrWhiteSpace(networks) ? In(networks, monitor, Allowed(own(), find))
             : LocalAddress.Towards(monitor);
         if (named is { Port: > 0 })
         {
@@ -44,6 +46,12 @@ internal static class ListenPlace
                 $"the range from ms_bind_port_min = {first} to ms_bind_port_max = {last} is empty; set both", ExitCode.Failure);
     }
 
+    private static string[] Words(string? list) => list?.Split([',', ' ', ';'], StringSplitOptions.RemoveEmptyEntries) ?? [];
+
+    /// <summary>Only an explicit <c>false</c> excludes a family, so an IPv6 network works without <c>ms_bind_ipv6</c>.</summary>
+    private static IPAddress[] Allowed(IReadOnlyList<IPAddress> own, Func<string, string?> find) =>
+        [.. own.Where(address => find(address.AddressFamily == AddressFamily.InterNetwork ? "ms_bind_ipv4" : "ms_bind_ipv6") != "false")];
+
     private static IPEndPoint Parse(string text) =>
         EntityAddressParser.TryParse(text, EntityAddressType.Msgr2, out EntityAddress? address) && address.EndPoint is { } endPoint
             ? endPoint
@@ -52,12 +60,13 @@ internal static class ListenPlace
     /// <summary>The address that faces the monitors if it is in one of the networks; else the first one that is.</summary>
     private static IPAddress In(string text, IPEndPoint monitor, IReadOnlyList<IPAddress> own)
     {
-        var networks = text.Split([',', ' ', ';'], StringSplitOptions.RemoveEmptyEntries).Select(word => Network(word, text)).ToArray();
+        var networks = Words(text).Select(word => Network(word, text)).ToArray();
         var found = networks.SelectMany(network => own.Where(network.Contains)).ToArray();
         if (found.Length == 0)
         {
             throw new CommandLineException(
-                $"this host has no address in public_network = {text}; correct the option or pass --address",
+                $"this host has no address in public_network = {text}; correct the option or pass --address. "
+                    + "ms_bind_ipv4, ms_bind_ipv6 and public_network_interface also limit the choice",
                 ExitCode.Failure);
         }
 

@@ -3,8 +3,7 @@ using System.Text.RegularExpressions;
 using MgrPlatform.Cli.AsCeph;
 using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Commands;
-using MgrPlatform.Manager.State;
-using MgrPlatform.Monitor.Configuration;
+using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Daemon;
 using MgrPlatform.Monitor.Services.Log;
 using MgrPlatform.Wire.Messages.Mon;
@@ -28,11 +27,15 @@ internal sealed partial class ClusterLogFiles(Func<string, string> expand, CephL
 
     public string Journal { get; init; } = CephLog.JournalSocket;
 
-    public void Follow(MonitorConfig config) => _places = (
-        config.Flag("mon_cluster_log_to_file") ? config["mon_cluster_log_file"] : "",
-        config.FindSet("mon_cluster_log_level") ?? config["mon_cluster_log_file_level"],
-        OptionCatalog.IsTrue(config.FindSet("mon_cluster_log_to_journald") ?? ""),
-        config.Flag("mon_cluster_log_to_stderr"));
+    public void Follow(ConfigSnapshot config)
+    {
+        own?.Follow(config);
+        _places = (
+            config.Get(MonitorKeys.ClusterLogToFile) ? config.Get(MonitorKeys.ClusterLogFile) : "",
+            config.FindSet("mon_cluster_log_level") ?? config.Find("mon_cluster_log_file_level")!,
+            config.Get(MonitorKeys.ClusterLogToJournal),
+            config.Get(MonitorKeys.ClusterLogToStderr));
+    }
 
     public void Write(LogEntry entry)
     {

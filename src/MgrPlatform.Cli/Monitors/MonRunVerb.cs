@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using MgrPlatform.Cli.Daemons;
+using MgrPlatform.Configuration;
 using MgrPlatform.Messenger.Transport;
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Daemon;
@@ -114,8 +115,8 @@ internal static class MonRunVerb
     {
         Environment.SetEnvironmentVariable(InlineCompletions, "1");
         using var transport = new SocketTransport();
-        var given = options.Monitor.Given.SetItem("host", Environment.MachineName);
-        options = options with { IsPatient = true, Monitor = options.Monitor with { Given = given } };
+        var config = options.Monitor.Config.With(ConfigLevel.Startup, MonitorKeys.Host.Name, Environment.MachineName);
+        options = options.With(config) with { IsPatient = true };
         try
         {
             await using var daemon = await MonitorDaemon.StartAsync(options, transport, WakingTime.Instance, loggers, cancellationToken);

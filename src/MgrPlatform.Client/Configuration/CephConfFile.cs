@@ -10,11 +10,13 @@ namespace MgrPlatform.Client.Configuration;
 public sealed class CephConfFile
 {
     private readonly Dictionary<string, Dictionary<string, string>> _sections;
+    private readonly Dictionary<string, int> _lines;
 
-    private CephConfFile(string path, Dictionary<string, Dictionary<string, string>> sections)
+    private CephConfFile(string path, Dictionary<string, Dictionary<string, string>> sections, Dictionary<string, int> lines)
     {
         Path = path;
         _sections = sections;
+        _lines = lines;
     }
 
     /// <summary>Where it was read from, for messages.</summary>
@@ -23,18 +25,21 @@ public sealed class CephConfFile
     /// <summary>The names of the sections, in the order of their first appearance.</summary>
     public IEnumerable<string> Sections => _sections.Keys;
 
-    public static CephConfFile Empty { get; } = new("", []);
+    public static CephConfFile Empty { get; } = new("", [], []);
 
     /// <exception cref="ClientException">The text is not a ceph.conf; the message names file and line.</exception>
     public static CephConfFile Parse(string text, string path) => ConfFiles.Parse(path, () =>
     {
         var sections = new Dictionary<string, Dictionary<string, string>>(StringComparer.Ordinal);
         var scanner = new ConfScanner(text, isForCeph: true);
+        var lines = new Dictionary<string, int>(StringComparer.Ordinal);
         Dictionary<string, string>? section = null;
+        var sectionName = "";
         while (scanner.TryRead(out var item))
         {
             if (item.Section is { } name)
             {
+                sectionName = name;
                 if (!sections.TryGetValue(name, out section))
                 {
                     sections.Add(name, section = new Dictionary<string, string>(StringComparer.Ordinal));
@@ -47,11 +52,13 @@ public sealed class CephConfFile
             }
             else
             {
-                section[OptionName.Normalize(item.Key)] = item.Value;
+                var option = OptionName.Normalize(item.Key);
+                section[option] = item.Value;
+                lines[LineKey(sectionName, option)] = item.Line;
             }
         }
 
-        return new CephConfFile(path, sections);
+        return new CephConfFile(path, sections, lines);
     });
 
     /// <summary>Reads a file.</summary>
@@ -66,4 +73,9 @@ public sealed class CephConfFile
     /// <summary>The options of a section, in their normal form.</summary>
     public IReadOnlyDictionary<string, string> OptionsOf(string section) =>
         _sections.TryGetValue(section, out var options) ? options : new Dictionary<string, string>();
+
+    /// <summary>Returns the file and line of an option that a section has.</summary>
+    internal string SourceOf(string section, string option) => $"{Path}, line {_lines[LineKey(section, option)]}";
+
+    private static string LineKey(string section, string option) => $"{section}]{option}";
 }

@@ -1,4 +1,5 @@
 using MgrPlatform.Commands;
+using MgrPlatform.Configuration;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Client.Configuration;
@@ -10,7 +11,7 @@ internal static class CephConfSearch
     public static CephConfFile Read(CephConfigurationSource source)
     {
         var asked = source.Path is { Length: > 0 } path ? path : source.Environment("CEPH_CONF");
-        var variables = new CephVariables(source.Name, source.Cluster, option => CephDefaults.Find(option, source.Name.Type));
+        var variables = new ConfigSnapshot(ClientKeys.All, source.Name, source.Cluster);
         string[] own = source.Name.Type == EntityType.Client ? [] : ["$data_dir/config"];
         var places = string.IsNullOrWhiteSpace(asked)
             ? [.. own, "/etc/ceph/$cluster.conf", "~/.ceph/$cluster.conf", "$cluster.conf"]

@@ -1,6 +1,8 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Commands.Keys;
+using MgrPlatform.Configuration;
 using MgrPlatform.Wire.Cephx;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Client.Configuration;
 
@@ -12,6 +14,13 @@ public static class EntityKeySearch
 {
     private const UnixFileMode ForOthers =
         UnixFileMode.GroupWrite | UnixFileMode.OtherRead | UnixFileMode.OtherWrite;
+
+    /// <summary>Where the CLI looks for its key. Under a daemon's name, that daemon's own keyring comes last.</summary>
+    public static string ToolKeyrings(EntityType type)
+    {
+        var ofClients = OptionSchema.FindInAnyRelease("keyring")!.Default.TrimEnd(',');
+        return type == EntityType.Client ? ofClients : $"{ofClients},${type.ToName()}_data/keyring";
+    }
 
     /// <exception cref="ClientException">There is no key; the message lists where it was looked for.</exception>
     public static EntityKey Find(CephConfiguration configuration)

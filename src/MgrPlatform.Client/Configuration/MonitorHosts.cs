@@ -30,7 +30,8 @@ public static class MonitorHosts
         CancellationToken cancellationToken,
         Func<string, IReadOnlyList<string>>? findRecords = null)
     {
-        var text = configuration.Find("mon_host") is { Length: > 0 } hosts ? hosts : string.Join(' ', configuration.MonitorSections());
+        var hosts = configuration.Get("mon_host_override", configuration.Get("mon_host", ""));
+        var text = hosts.Length > 0 ? hosts : string.Join(' ', configuration.MonitorSections());
         if (string.IsNullOrWhiteSpace(text) && findRecords is not null)
         {
             var service = configuration.Get("mon_dns_srv_name", "ceph-mon");

@@ -1,5 +1,6 @@
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Commands;
+using MgrPlatform.Configuration;
 using MgrPlatform.Wire.Cephx;
 using MgrPlatform.Wire.Handshake;
 using MgrPlatform.Wire.Primitives;
@@ -117,10 +118,10 @@ public sealed record MonitorClientOptions
                 configuration,
                 isClient ? "ms_client_mode" : configuration.Name.Type == EntityType.Manager ? "ms_mon_service_mode" : "ms_cluster_mode"),
             RotatingService = isClient ? EntityType.None : configuration.Name.Type,
-            HuntParallel = Math.Clamp((int)configuration.GetNumber("mon_client_hunt_parallel", 3), 1, 16),
-            HuntInterval = configuration.GetSeconds("mon_client_hunt_interval", TimeSpan.FromSeconds(3)),
-            HuntBackoff = Math.Clamp(configuration.GetNumber("mon_client_hunt_interval_backoff", 1.5), 1, 10),
-            HuntMaxMultiple = Math.Clamp(configuration.GetNumber("mon_client_hunt_interval_max_multiple", 10), 1, 100),
+            HuntParallel = configuration.Snapshot.Get(ClientKeys.HuntParallel),
+            HuntInterval = configuration.Snapshot.Get(ClientKeys.HuntInterval),
+            HuntBackoff = configuration.Snapshot.Get(ClientKeys.HuntBackoff),
+            HuntMaxMultiple = configuration.Snapshot.Get(ClientKeys.HuntMaxMultiple),
         };
     }
 }

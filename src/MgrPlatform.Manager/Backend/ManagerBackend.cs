@@ -64,7 +64,7 @@ public sealed class ManagerBackend(
 
     public DaemonState? FindDaemon(DaemonKey key) => daemons.Find(key);
 
-    public JsonNode? FindCephOption(string name) => state.Config.FindTyped(name);
+    public JsonNode? FindCephOption(string name) => ConfigViews.FindTyped(state.Config, name);
 
     public IDisposable Subscribe(Action<BackendEvent> handler)
     {

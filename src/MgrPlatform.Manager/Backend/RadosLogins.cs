@@ -8,12 +8,12 @@ namespace MgrPlatform.Manager.Backend;
 internal static class RadosLogins
 {
     // The command line or the environment may say these otherwise than the file, which is all that librados reads.
-    private static readonly string[] Said = ["mon_host", "mon_dns_srv_name", "mgr_data", "keyfile"];
+    private static readonly string[] Said = ["mon_host", "mon_host_override", "mon_dns_srv_name", "mgr_data", "keyfile"];
 
     public static RadosLogin Of(CephConfiguration configuration)
     {
         var options = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
-        foreach (var name in Said.Where(name => configuration.IsSet(name) || configuration.Defaults.ContainsKey(name)))
+        foreach (var name in Said.Where(name => configuration.Snapshot.FindSetting(name) is not null))
         {
             options[name] = configuration.Find(name)!;
         }

@@ -1,4 +1,5 @@
 using System.ComponentModel.DataAnnotations;
+using MgrPlatform.Configuration;
 
 namespace MgrPlatform.Manager.Server;
 
@@ -9,11 +10,11 @@ public sealed record DaemonServerOptions
 
     /// <summary>Between two reports of a daemon; Ceph's <c>mgr_stats_period</c>.</summary>
     [Range(typeof(TimeSpan), "00:00:01", "01:00:00")]
-    public TimeSpan StatsPeriod { get; init; } = TimeSpan.FromSeconds(5);
+    public TimeSpan StatsPeriod { get; init; } = ManagerKeys.StatsPeriod.Default;
 
     /// <summary>Only counters of this priority or a higher one are reported; Ceph's <c>mgr_stats_threshold</c>.</summary>
     [Range(0, 11)]
-    public int StatsThreshold { get; init; } = 5;
+    public int StatsThreshold { get; init; } = ManagerKeys.StatsThreshold.Default;
 
     /// <summary>Commands under way at the same time; one more is answered EAGAIN.</summary>
     [Range(1, 100_000)]

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
+using MgrPlatform.Configuration;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Fs;
@@ -33,7 +34,7 @@ public sealed class ClusterState
     private TaskCompletionSource _nextOsdMap = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private uint _osdEpoch;
     private volatile OsdMap[] _recentOsdMaps = [];
-    private CephOptions? _published; // What the document "config" shows.
+    private ConfigSnapshot? _published; // What the document "config" shows.
     private volatile IReadOnlyCollection<DaemonState> _daemons = [];
     private volatile Lazy<OrderedDictionary<string, DeviceUse>> _devices = new();
     private ImmutableArray<Func<string, Document?>> _sources = [];
@@ -66,7 +67,7 @@ public sealed class ClusterState
 
     public string MonStatus { get; private set; } = "";
 
-    public CephOptions Config => _options.Current;
+    public ConfigSnapshot Config => _options.Current;
 
     /// <summary>Stored options of modules, full keys.</summary>
     public ImmutableSortedDictionary<string, string> ModuleOptions { get; private set; } = NoTexts;
@@ -181,13 +182,13 @@ public sealed class ClusterState
     {
         if (Config is var config && config != _published)
         {
-            if (config.Catalog != _published?.Catalog)
+            if (config.Schema != _published?.Schema)
             {
-                Documents.Replace("config_options", () => config.Catalog.Declarations);
+                Documents.Replace("config_options", () => config.Schema.Document);
             }
 
             _published = config;
-            Documents.Replace("config", () => JsonBytes.Write(config.Write));
+            Documents.Replace("config", () => JsonBytes.Write(json => ConfigViews.Write(config, json)));
         }
     }
 

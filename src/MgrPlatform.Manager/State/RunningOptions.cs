@@ -1,30 +1,49 @@
+using MgrPlatform.Configuration;
+
 namespace MgrPlatform.Manager.State;
 
 /// <summary>The options that a manager runs with, which change while it does. For any thread.</summary>
-public sealed class RunningOptions(CephOptions first)
+public sealed class RunningOptions(ConfigSnapshot first)
 {
     private readonly Lock _lock = new();
-    private CephOptions _current = first;
+    private ConfigSnapshot _current = first;
 
-    public CephOptions Current => Volatile.Read(ref _current);
+    /// <summary>Starts with every option at its default.</summary>
+    public RunningOptions()
+        : this(new ConfigSnapshot(ManagerKeys.All))
+    {
+    }
+
+    public ConfigSnapshot Current => Volatile.Read(ref _current);
 
     /// <summary>They are others now. Called from any thread, and again for the newest when two changes meet.</summary>
     public event Action? Changed;
 
-    public void SetMonitors(IEnumerable<KeyValuePair<string, string>> monitors) => Change(options => options.With(monitors));
+    /// <summary>Raised once for each setting that becomes invalid or ineffective. Called from any thread.</summary>
+    public event Action<ConfigNotice>? Noticed;
 
-    public void SetCatalog(OptionCatalog catalog) => Change(options => options.With(catalog));
+    /// <summary>Replaces the values from the monitors' configuration database. The options of modules are kept elsewhere.</summary>
+    public void SetMonitors(IEnumerable<KeyValuePair<string, string>> monitors) => Change(config => config.With(
+        ConfigLevel.Monitor, monitors.Where(static option => !option.Key.StartsWith("mgr/", StringComparison.Ordinal))));
 
-    /// <inheritdoc cref="CephOptions.WithOverride"/>
-    public void Override(string name, string? value) => Change(options => options.WithOverride(name, value));
+    public void SetSchema(OptionSchema schema) => Change(config => config.With(schema));
 
-    private void Change(Func<CephOptions, CephOptions> change)
+    /// <summary>Sets a runtime override, or removes it if <paramref name="value"/> is null.</summary>
+    public void Override(string name, string? value) => Change(config => config.With(ConfigLevel.Override, name, value));
+
+    private void Change(Func<ConfigSnapshot, ConfigSnapshot> change)
     {
+        ConfigSnapshot before, after;
         lock (_lock)
         {
-            Volatile.Write(ref _current, change(_current));
+            (before, after) = (_current, change(_current));
+            Volatile.Write(ref _current, after);
         }
 
         Changed?.Invoke();
+        foreach (var notice in ConfigReport.NewNotices(after, before))
+        {
+            Noticed?.Invoke(notice);
+        }
     }
 }

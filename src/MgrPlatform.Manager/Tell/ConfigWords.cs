@@ -1,11 +1,11 @@
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
 using MgrPlatform.Configuration.CommandLines;
 using MgrPlatform.Manager.Commands;
 using MgrPlatform.Manager.State;
-using MgrPlatform.Manager.Term;
 using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Manager.Tell;
@@ -13,50 +13,42 @@ namespace MgrPlatform.Manager.Tell;
 /// <summary>The options that a manager runs with: shown and changed, in Ceph's words.</summary>
 internal static class ConfigWords
 {
-    public static CommandResult Get(CommandCall call, CephOptions options)
+    public static CommandResult Get(CommandCall call, ConfigSnapshot options)
     {
         var name = call.Arguments.Find("var")!;
-        return options.Find(name) is { } value
+        return ConfigViews.Find(options, name) is { } value
             ? Answer(call, json => json.WriteString(name, value))
             : Refuse(Errno.NotFound, $"error getting '{name}'");
     }
 
-    public static CommandResult Show(CommandCall call, CephOptions options) => new(0, call.JsonAnyway(options.Write), "");
+    public static CommandResult Show(CommandCall call, ConfigSnapshot options) =>
+        new(0, call.JsonAnyway(json => ConfigViews.Write(options, json)), "");
 
     /// <summary>All options that somebody has set, or the one that is asked for, with the values that it has at each level.</summary>
-    public static CommandResult Diff(CommandCall call, CephOptions options)
+    public static CommandResult Diff(CommandCall call, ConfigSnapshot options)
     {
         var asked = call.Arguments.Find("var");
-        if (asked is not null && options.Catalog.Find(asked) is null)
+        if (asked is not null && options.FindDefault(asked) is null)
         {
             return Refuse(Errno.NotFound, $"error getting '{asked}'");
         }
 
-        var set = options.ToDaemonConfig().Values;
-        var names = asked is null ? set.Keys.Order(StringComparer.Ordinal) : (IEnumerable<string>)[asked];
+        JsonObject diff = [];
+        foreach (var name in asked is null ? ConfigReport.SetNames(options) : [asked])
+        {
+            diff[name] = ConfigReport.Diff(options, name, value => ConfigJson.AsInCommands(options.FindOption(name)?.Type, value));
+        }
+
         return Answer(call, json =>
         {
-            json.WriteStartObject("diff");
-            foreach (var name in names)
-            {
-                json.WriteStartObject(name);
-                Write(json, options, "default", name, options.Catalog.Defaults[name]);
-                foreach (var (level, value) in set.GetValueOrDefault(name) ?? [])
-                {
-                    Write(json, options, ConfigCommands.NameOf(level), name, value);
-                }
-
-                Write(json, options, "final", name, options.Find(name)!);
-                json.WriteEndObject();
-            }
-
-            json.WriteEndObject();
+            json.WritePropertyName("diff");
+            diff.WriteTo(json);
         });
     }
 
-    public static CommandResult Help(CommandCall call, CephOptions options)
+    public static CommandResult Help(CommandCall call, ConfigSnapshot options)
     {
-        using var declared = JsonDocument.Parse(options.Catalog.Declarations);
+        using var declared = JsonDocument.Parse(options.Schema.Document);
         var all = declared.RootElement.GetProperty("options");
         if (call.Arguments.Find("var") is not { } name)
         {
@@ -82,7 +74,7 @@ internal static class ConfigWords
     public static CommandResult Unset(CommandCall call, RunningOptions options)
     {
         var name = call.Arguments.Find("var")!;
-        if (options.Current.Catalog.Find(name) is null)
+        if (options.Current.Schema.Find(name) is null)
         {
             return Refuse(Errno.Invalid, $"error unsetting '{name}'");
         }
@@ -129,7 +121,7 @@ internal static class ConfigWords
     private static (int Errno, string Reason) Change(RunningOptions options, string name, string text, out string said)
     {
         said = "";
-        if (options.Current.Catalog.Find(name) is not { } option)
+        if (options.Current.Schema.Find(name) is not { } option)
         {
             return (Errno.NotFound, "there is no such option");
         }
@@ -151,10 +143,10 @@ internal static class ConfigWords
     }
 
     // As Ceph: nothing of a level of logs, nor when all is as it was.
-    private static string Say(string name, CephOptions before, CephOptions now) =>
-        now.Catalog.Find(name)?.Type == ConfigOption.DebugType || before.Find(name) == now.Find(name) ? ""
+    private static string Say(string name, ConfigSnapshot before, ConfigSnapshot now) =>
+        now.Schema.Find(name)?.Type == ConfigOption.DebugType || before.Find(name) == now.Find(name) ? ""
         : $"{name} = '{now.Find(name)}' "
-            + (TermOptions.Followed.Contains(name) ? "" : "(not observed, change may require restart) ");
+            + (now.Obeyed.Find(name) is { Use: OptionUse.Runtime } ? "" : "(not observed, change may require restart) ");
 
     /// <param name="reason">What Ceph keeps to itself.</param>
     private static CommandResult Refuse(int errno, string what, string reason = "")
@@ -178,19 +170,6 @@ internal static class ConfigWords
             json.WriteEndObject();
         }),
         status);
-
-    private static void Write(Utf8JsonWriter json, CephOptions options, string level, string name, string value)
-    {
-        json.WritePropertyName(level);
-        if (options.Catalog.Find(name)?.Type is "bool" or "int" or "uint" or "float")
-        {
-            options.Typed(name, value).WriteTo(json);
-        }
-        else
-        {
-            json.WriteStringValue(value); // Sizes and times too.
-        }
-    }
 
     private static void WriteUnder(Utf8JsonWriter json, string name, JsonElement value)
     {

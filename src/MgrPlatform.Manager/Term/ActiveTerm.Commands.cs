@@ -50,7 +50,7 @@ internal sealed partial class ActiveTerm
         {
             if ((type, id) == ("mgr", _options.Configuration.Name.Id))
             {
-                return new DaemonOptions(_state.Config.ToDaemonConfig(), _state.Config.Catalog.Defaults);
+                return ConfigViews.ToDaemonOptions(_state.Config);
             }
 
             var key = new DaemonKey(type, id);

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Configuration;
 using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Backend;
@@ -26,12 +27,12 @@ internal sealed partial class OptionLearner(
     public Task Learning => _learning.Completion;
 
     /// <summary>What was learned before; null when there is nothing that can be read.</summary>
-    public static OptionCatalog? Recall(string folder)
+    public static OptionSchema? Recall(string folder)
     {
         try
         {
             var path = Path.Combine(folder, FileName);
-            return File.Exists(path) ? new OptionCatalog(File.ReadAllBytes(path)) : null;
+            return File.Exists(path) ? OptionSchema.FromDocument(File.ReadAllBytes(path)) : null;
         }
         catch (Exception error) when (IsUnreadable(error))
         {
@@ -56,16 +57,19 @@ internal sealed partial class OptionLearner(
         is IOException or UnauthorizedAccessException or JsonException or KeyNotFoundException or InvalidOperationException
         or ArgumentException;
 
+    private static bool HasDefault(OptionSchema schema, string name, string value) =>
+        schema.Find(name) is { } option && schema.Defaults[name] == OptionSchema.NormalDefault(option, value);
+
     private async Task LearnAsync(IReadOnlyDictionary<string, string> defaults, CancellationToken cancellationToken)
     {
         try
         {
-            var known = options.Current.Catalog;
-            var declared = JsonElement.Parse(known.Declarations.Span).GetProperty("options").EnumerateArray()
+            var known = options.Current.Schema;
+            var declared = JsonElement.Parse(known.Document.Span).GetProperty("options").EnumerateArray()
                 .ToDictionary(static option => option.GetProperty("name").GetString()!);
             foreach (var (name, value) in defaults)
             {
-                if (known.Find(name)?.Default != known.Normal(name, value)
+                if (!HasDefault(known, name, value)
                     && await askMonitors(
                         new JsonObject { ["prefix"] = "config help", ["key"] = name, ["format"] = "json" }.ToJsonString(),
                         cancellationToken) is { IsSuccess: true } answer)
@@ -86,7 +90,7 @@ internal sealed partial class OptionLearner(
                 json.WriteEndArray();
                 json.WriteEndObject();
             });
-            options.SetCatalog(new OptionCatalog(document));
+            options.SetSchema(OptionSchema.FromDocument(document.ToArray()));
             await File.WriteAllBytesAsync(Path.Combine(folder, FileName), document, cancellationToken); // A torn one is learned anew.
         }
         catch (Exception error) when (IsUnreadable(error))

@@ -1,4 +1,4 @@
-using System.Collections.Immutable;
+using MgrPlatform.Configuration;
 
 namespace MgrPlatform.Monitor.Configuration;
 
@@ -6,7 +6,7 @@ namespace MgrPlatform.Monitor.Configuration;
 public sealed record MonitorOptions
 {
     /// <summary>How often services look at what is due.</summary>
-    public TimeSpan TickInterval { get; init; } = TimeSpan.FromSeconds(1);
+    public TimeSpan TickInterval { get; init; } = MonitorKeys.TickInterval.Default;
 
     /// <summary>A monitor that is outside of a quorum for so long ends its clients' sessions, so that they go to another one.</summary>
     public TimeSpan OutsideLimit { get; init; } = TimeSpan.FromSeconds(10);
@@ -18,24 +18,24 @@ public sealed record MonitorOptions
     public TimeSpan ManagerReturnGrace { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>A manager that sends no beacon for so long is taken for dead.</summary>
-    public TimeSpan ManagerBeaconGrace { get; init; } = TimeSpan.FromSeconds(30);
+    public TimeSpan ManagerBeaconGrace { get; init; } = MonitorKeys.ManagerBeaconGrace.Default;
 
     /// <summary>How long a young cluster may be without a manager before health says so.</summary>
-    public TimeSpan ManagerMkfsGrace { get; init; } = TimeSpan.FromSeconds(120);
+    public TimeSpan ManagerMkfsGrace { get; init; } = MonitorKeys.ManagerMkfsGrace.Default;
 
     /// <summary>After so long without one it is an error.</summary>
-    public TimeSpan ManagerInactiveGrace { get; init; } = TimeSpan.FromSeconds(60);
+    public TimeSpan ManagerInactiveGrace { get; init; } = MonitorKeys.ManagerInactiveGrace.Default;
 
     /// <summary>How often the active manager is sent the health of the cluster.</summary>
-    public TimeSpan DigestPeriod { get; init; } = TimeSpan.FromSeconds(5);
+    public TimeSpan DigestPeriod { get; init; } = MonitorKeys.DigestPeriod.Default;
 
     /// <summary>The longest value of a config-key, in bytes.</summary>
-    public int ConfigKeyMaxEntrySize { get; init; } = 65536;
+    public int ConfigKeyMaxEntrySize { get; init; } = MonitorKeys.ConfigKeyMaxEntrySize.Default;
 
     /// <summary>How many old versions of the key-value store are kept for subscribers that come back.</summary>
     public ulong KvVersionsKept { get; init; } = 50;
 
-    public ulong LogVersionsKept { get; init; } = 500;
+    public ulong LogVersionsKept { get; init; } = MonitorKeys.LogVersionsKept.Default;
 
     public ulong MapVersionsKept { get; init; } = 500;
 
@@ -52,31 +52,31 @@ public sealed record MonitorOptions
     public TimeSpan LogProposeDelay { get; init; } = TimeSpan.FromSeconds(0.5);
 
     /// <summary><c>paxos_min_wait</c>: the shortest time between two OSD map epochs.</summary>
-    public TimeSpan OsdProposeDelay { get; init; } = TimeSpan.FromSeconds(0.05);
+    public TimeSpan OsdProposeDelay { get; init; } = MonitorKeys.ProposeMinWait.Default;
 
     /// <summary><c>paxos_propose_interval</c>: the time between two OSD map epochs while changes keep arriving.</summary>
-    public TimeSpan OsdProposeInterval { get; init; } = TimeSpan.FromSeconds(1);
+    public TimeSpan OsdProposeInterval { get; init; } = MonitorKeys.ProposeInterval.Default;
 
     /// <summary>The life of a ticket that proves who a client is.</summary>
-    public TimeSpan AuthTicketLifetime { get; init; } = TimeSpan.FromSeconds(259200);
+    public TimeSpan AuthTicketLifetime { get; init; } = MonitorKeys.AuthTicketLifetime.Default;
 
     /// <summary>The life of a ticket for a service, and of each of the service's keys.</summary>
-    public TimeSpan ServiceTicketLifetime { get; init; } = TimeSpan.FromSeconds(3600);
+    public TimeSpan ServiceTicketLifetime { get; init; } = MonitorKeys.ServiceTicketLifetime.Default;
 
     /// <summary>Global ids are taken from the quorum in blocks of this many.</summary>
     public ulong GlobalIdBlock { get; init; } = 10000;
 
     /// <summary>Below this share of free space on the store's disk, in percent, health warns.</summary>
-    public int DataAvailableWarn { get; init; } = 30;
+    public int DataAvailableWarn { get; init; } = MonitorKeys.DataAvailableWarn.Default;
 
     /// <summary>Below this share, in percent, health is in error.</summary>
-    public int DataAvailableCritical { get; init; } = 5;
+    public int DataAvailableCritical { get; init; } = MonitorKeys.DataAvailableCritical.Default;
 
     /// <summary>A store larger than this, in bytes, is warned about.</summary>
-    public long DataSizeWarn { get; init; } = 16106127360;
+    public long DataSizeWarn { get; init; } = MonitorKeys.DataSizeWarn.Default;
 
     /// <summary>A member whose clock is further off is warned about.</summary>
-    public TimeSpan ClockDriftAllowed { get; init; } = TimeSpan.FromSeconds(0.05);
+    public TimeSpan ClockDriftAllowed { get; init; } = MonitorKeys.ClockDriftAllowed.Default;
 
     public TimeSpan TimeCheckInterval { get; init; } = TimeSpan.FromSeconds(300);
 
@@ -89,6 +89,6 @@ public sealed record MonitorOptions
     /// <summary>How file systems and their metadata servers are watched.</summary>
     public FsMapOptions Filesystems { get; init; } = new();
 
-    /// <summary>All of Ceph's options that its start has named, as they were written.</summary>
-    public ImmutableDictionary<string, string> Given { get; init; } = [];
+    /// <summary>All of Ceph's options. Change it with <see cref="MonitorSettings"/>, which also updates the properties above.</summary>
+    public ConfigSnapshot Config { get; init; } = MonitorSettings.Unset;
 }

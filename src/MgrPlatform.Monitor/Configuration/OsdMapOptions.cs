@@ -1,3 +1,4 @@
+using MgrPlatform.Configuration;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
 
@@ -6,79 +7,80 @@ namespace MgrPlatform.Monitor.Configuration;
 /// <summary>How the OSD map is begun and changed. Names and defaults are Ceph's, so that operators know them.</summary>
 public sealed record OsdMapOptions
 {
-    public const uint DefaultPgPerOsd = 250;
-
     /// <summary><c>osd_pool_default_size</c>.</summary>
-    public byte PoolDefaultSize { get; init; } = 3;
+    public byte PoolDefaultSize { get; init; } = MonitorKeys.PoolSize.Default;
 
     /// <summary><c>osd_pool_default_min_size</c>; 0 for the size less its half.</summary>
-    public byte PoolDefaultMinSize { get; init; }
+    public byte PoolDefaultMinSize { get; init; } = MonitorKeys.PoolMinSize.Default;
 
     /// <summary><c>osd_pool_default_pg_num</c>.</summary>
-    public uint PoolDefaultPgCount { get; init; } = 32;
+    public uint PoolDefaultPgCount { get; init; } = MonitorKeys.PoolPgCount.Default;
 
     /// <summary><c>osd_pool_default_pg_autoscale_mode</c>.</summary>
-    public PgAutoscaleMode PoolDefaultAutoscaleMode { get; init; } = PgAutoscaleMode.On;
+    public PgAutoscaleMode PoolDefaultAutoscaleMode { get; init; } = MonitorKeys.PoolAutoscaleMode.Default;
 
     /// <summary>The profile <c>default</c> when it is made, and what others of its plugin leave unsaid.</summary>
-    public string DefaultErasureCodeProfile { get; init; } = "plugin=jerasure technique=reed_sol_van k=2 m=2";
+    public string DefaultErasureCodeProfile { get; init; } = MonitorKeys.ErasureCodeProfile.Default;
 
     /// <summary><c>osd_crush_chooseleaf_type</c>: the type over whose buckets the first rule spreads replicas; 0 OSDs, 1 hosts.</summary>
-    public int ChooseLeafType { get; init; } = 1;
+    public int ChooseLeafType { get; init; } = MonitorKeys.ChooseLeafType.Default;
 
     /// <summary><c>mon_max_pool_pg_num</c>.</summary>
-    public uint MaxPoolPgCount { get; init; } = 65536;
+    public uint MaxPoolPgCount { get; init; } = MonitorKeys.MaxPoolPgCount.Default;
 
     /// <summary><c>mon_osd_max_initial_pgs</c>: a new pool starts with at most this many PGs; 0 for no limit.</summary>
-    public uint MaxInitialPgs { get; init; } = 1024;
+    public uint MaxInitialPgs { get; init; } = MonitorKeys.MaxInitialPgs.Default;
 
     /// <summary><c>mon_osd_max_creating_pgs</c>: how many PGs the OSDs are asked to create at a time.</summary>
-    public int MaxCreatingPgs { get; init; } = 1024;
+    public int MaxCreatingPgs { get; init; } = MonitorKeys.MaxCreatingPgs.Default;
 
     /// <summary><c>mon_max_pg_per_osd</c>.</summary>
-    public uint MaxPgPerOsd { get; init; } = DefaultPgPerOsd;
+    public uint MaxPgPerOsd { get; init; } = MonitorKeys.MaxPgPerOsd.Default;
 
     /// <summary><c>mon_allow_pool_delete</c>.</summary>
-    public bool AllowPoolDelete { get; init; }
+    public bool AllowPoolDelete { get; init; } = MonitorKeys.AllowPoolDelete.Default;
 
     /// <summary><c>mon_allow_pool_size_one</c>.</summary>
-    public bool AllowPoolSizeOne { get; init; }
+    public bool AllowPoolSizeOne { get; init; } = MonitorKeys.AllowPoolSizeOne.Default;
 
     /// <summary><c>osd_heartbeat_grace</c>: how long an OSD may be silent to its peers.</summary>
-    public TimeSpan HeartbeatGrace { get; init; } = TimeSpan.FromSeconds(20);
+    public TimeSpan HeartbeatGrace { get; init; } = MonitorKeys.HeartbeatGrace.Default;
 
     /// <summary><c>mon_osd_min_down_reporters</c>: from how many subtrees reports must come.</summary>
-    public int MinDownReporters { get; init; } = 2;
+    public int MinDownReporters { get; init; } = MonitorKeys.MinDownReporters.Default;
 
     /// <summary><c>mon_osd_reporter_subtree_level</c>: reporters below one bucket of this type count once.</summary>
-    public string ReporterSubtreeLevel { get; init; } = "host";
+    public string ReporterSubtreeLevel { get; init; } = MonitorKeys.ReporterSubtreeLevel.Default;
 
     /// <summary><c>mon_osd_down_out_interval</c>: after so long an OSD that is down is marked out.</summary>
-    public TimeSpan DownOutInterval { get; init; } = TimeSpan.FromSeconds(600);
+    public TimeSpan DownOutInterval { get; init; } = MonitorKeys.DownOutInterval.Default;
 
     /// <summary><c>mon_osd_min_in_ratio</c>: below this share of OSDs that are in, none is marked out by itself.</summary>
-    public double MinInRatio { get; init; } = 0.75;
+    public double MinInRatio { get; init; } = MonitorKeys.MinInRatio.Default;
 
     /// <summary><c>mon_osd_min_up_ratio</c>: below this share of OSDs that are up, none is marked down by reports.</summary>
-    public double MinUpRatio { get; init; } = 0.3;
+    public double MinUpRatio { get; init; } = MonitorKeys.MinUpRatio.Default;
 
     /// <summary>
     /// <c>mon_osd_down_out_subtree_limit</c>: when a whole bucket of this type or a larger one is down, its OSDs stay in.
     /// </summary>
-    public string DownOutSubtreeLimit { get; init; } = "rack";
+    public string DownOutSubtreeLimit { get; init; } = MonitorKeys.DownOutSubtreeLimit.Default;
 
     /// <summary><c>mon_osd_report_timeout</c>: an OSD whose beacons stay away for so long is down.</summary>
-    public TimeSpan ReportTimeout { get; init; } = TimeSpan.FromSeconds(900);
+    public TimeSpan ReportTimeout { get; init; } = MonitorKeys.ReportTimeout.Default;
 
     /// <summary><c>mon_osd_laggy_halflife</c>.</summary>
-    public TimeSpan LaggyHalfLife { get; init; } = TimeSpan.FromSeconds(3600);
+    public TimeSpan LaggyHalfLife { get; init; } = MonitorKeys.LaggyHalfLife.Default;
 
     /// <summary><c>mon_osd_laggy_weight</c>.</summary>
-    public double LaggyWeight { get; init; } = 0.3;
+    public double LaggyWeight { get; init; } = MonitorKeys.LaggyWeight.Default;
 
     /// <summary><c>mon_osd_blocklist_default_expire</c>.</summary>
-    public TimeSpan BlocklistExpiry { get; init; } = TimeSpan.FromSeconds(3600);
+    public TimeSpan BlocklistExpiry { get; init; } = MonitorKeys.BlocklistExpiry.Default;
 
     /// <summary>Daemons of this release at least may join.</summary>
     public Release RequireOsdRelease { get; init; } = Release.Pacific;
+
+    /// <summary>The same as <see cref="MonitorOptions.Config"/>, for the options that have no property here.</summary>
+    public ConfigSnapshot Config { get; init; } = MonitorSettings.Unset;
 }

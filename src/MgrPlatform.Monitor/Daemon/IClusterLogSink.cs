@@ -1,4 +1,4 @@
-using MgrPlatform.Monitor.Configuration;
+using MgrPlatform.Configuration;
 using MgrPlatform.Wire.Messages.Mon;
 
 namespace MgrPlatform.Monitor.Daemon;
@@ -6,7 +6,7 @@ namespace MgrPlatform.Monitor.Daemon;
 /// <summary>Files and the journal. The monitor's loop calls it, so nothing here may wait for long, or throw.</summary>
 public interface IClusterLogSink
 {
-    void Follow(MonitorConfig config);
+    void Follow(ConfigSnapshot config);
 
     void Write(LogEntry entry);
 

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Threading.Channels;
 using MgrPlatform.Commands;
+using MgrPlatform.Configuration;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Messenger.Transport;
@@ -178,7 +179,7 @@ public sealed partial class MonitorDaemon : IAsyncDisposable
             () => new MonitorAuthenticator(() => _core.Keys, _peers, _options.Modes, Now, RandomNumberGenerator.Fill),
             static type => type == EntityType.Monitor ? PeerPolicy.Lossless : PeerPolicy.Lossy,
             _connections);
-        var speaksLegacy = _options.Modes.Contains(ConnectionMode.Crc) && _core.Context.Config.Flag("ms_bind_msgr1");
+        var speaksLegacy = _options.Modes.Contains(ConnectionMode.Crc) && _core.Context.Config.Get(MonitorKeys.BindsMsgr1);
         var legacy = _addresses.Addresses.Where(address => speaksLegacy && address.Type == EntityAddressType.Legacy);
         var bound = legacy.Prepend(_addresses.Msgr2!).Select(address => MonitorAddresses.ToBind(address, _options.BindAddress));
         await _endpoint.ListenAsync([.. bound], accept, cancellationToken, _addresses);

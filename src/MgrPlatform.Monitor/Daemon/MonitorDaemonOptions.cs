@@ -71,23 +71,26 @@ public sealed record MonitorDaemonOptions
         },
     };
 
-    /// <param name="setting">One of <see cref="MonitorSettings"/>, as on a command line: <c>name=value</c>.</param>
-    /// <param name="error">A sentence, when it is none.</param>
+    /// <summary>Starts the monitor with these options.</summary>
+    public MonitorDaemonOptions With(ConfigSnapshot config) =>
+        this with { Monitor = MonitorSettings.Apply(Monitor, config), Quorum = MonitorSettings.Apply(Quorum, config) };
+
+    /// <summary>Sets an option at <see cref="ConfigLevel.Startup"/>.</summary>
+    /// <param name="setting">As it is written after <c>-o</c>: <c>name=value</c>.</param>
+    /// <param name="error">Why the setting is refused.</param>
     public bool TryApply(string setting, out MonitorDaemonOptions changed, out string error)
     {
-        var (monitor, quorum) = (Monitor, Quorum);
         changed = this;
-        if (setting.Split('=', 2) is not [var name, var text] || ConfigSchema.Find(name) is not { } option)
+        if (setting.Split('=', 2) is not [var name, var text] || ConfigSchema.Find(name) is null)
         {
-            error = $"'{setting}' is not NAME=VALUE with a known option; 'ceph config ls' lists the options, such as "
-                + string.Join(", ", MonitorSettings.Names.Order(StringComparer.Ordinal));
+            error = $"'{setting}' is not NAME=VALUE with a known option, such as mon_lease=1; 'ceph config ls' lists the options";
             return false;
         }
 
-        var fault = MonitorSettings.Names.Contains(name) ? MonitorSettings.Apply(name, text, ref monitor, ref quorum)
-            : ConfigValue.TryParse(option, text, out _, out var refusal) ? null : refusal;
-        error = fault is null ? "" : $"'{setting}': {fault}";
-        changed = this with { Monitor = monitor with { Given = monitor.Given.SetItem(name, text) }, Quorum = quorum };
-        return fault is null;
+        var config = Monitor.Config.With(ConfigLevel.Startup, name, text);
+        var problem = config.Problems.FirstOrDefault(problem => problem.Name == name && problem.Level == ConfigLevel.Startup);
+        error = problem is null ? "" : $"'{setting}': {problem.Error}";
+        changed = problem is null ? With(config) : this;
+        return problem is null;
     }
 }

@@ -1,5 +1,6 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Commands.Caps;
+using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Caps;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services;
@@ -200,7 +201,7 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
         Authorize(operation.Session, command.Declaration, call);
         monitor.Activity.Begin(operation, prefix, monitor.Now);
         Refuse.If(
-            command.Declaration.Flags.HasFlag(CommandFlags.Deprecated) && monitor.Config.Flag("mon_debug_deprecated_as_obsolete"),
+            command.Declaration.Flags.HasFlag(CommandFlags.Deprecated) && monitor.Config.Get(MonitorKeys.RefusesDeprecated),
             Errno.NotSupported,
             "command is obsolete; please check usage and/or man page");
         if (command.ReadHandler is not null)

@@ -13,7 +13,7 @@ namespace MgrPlatform.Monitor.Dispatch;
 /// <summary><c>ceph tell mon.a config …</c>: the options of this one process.</summary>
 internal sealed class TellConfigCommands(MonitorContext monitor)
 {
-    private MonitorConfig Config => monitor.Config;
+    private ConfigSnapshot Config => monitor.Config;
 
     public static IReadOnlyList<MonitorCommand> Of(MonitorContext monitor)
     {
@@ -49,13 +49,15 @@ internal sealed class TellConfigCommands(MonitorContext monitor)
 
     private IEnumerable<ConfigOption> Chosen(CommandCall call) => call.Arguments.Has("var")
         ? [Named(call)]
-        : ConfigSchema.All(monitor.Release).OrderBy(static option => option.Name, StringComparer.Ordinal);
+        : ConfigReport.ShownNames(Config, OptionSchema.Of(monitor.Release))
+            .Select(name => ConfigSchema.Find(name, monitor.Release))
+            .OfType<ConfigOption>();
 
     private JsonObject Values(IEnumerable<ConfigOption> options, JsonObject into)
     {
         foreach (var option in options)
         {
-            into[option.Name] = option.Name == "fsid" ? $"{monitor.Fsid}" : Config[option.Name];
+            into[option.Name] = option.Name == "fsid" ? $"{monitor.Fsid}" : Config.Find(option.Name);
         }
 
         return into;
@@ -64,18 +66,10 @@ internal sealed class TellConfigCommands(MonitorContext monitor)
     private CommandResult Diff(CommandCall call)
     {
         JsonObject all = [];
-        foreach (var option in Chosen(call).Where(option => Config.FindSet(option.Name) is not null))
+        var asked = call.Arguments.Has("var") ? Named(call).Name : null;
+        foreach (var name in ConfigReport.SetNames(Config).Where(name => asked is null || name == asked))
         {
-            var levels = all[option.Name] = new JsonObject { ["default"] = MonitorConfig.Normal(option, option.Default) };
-            foreach (var (level, values) in new[] { ("file", Config.Started), ("mon", Config.Stored), ("override", Config.Told) })
-            {
-                if (values.TryGetValue(option.Name, out var value))
-                {
-                    levels[level] = value;
-                }
-            }
-
-            levels["final"] = Config[option.Name];
+            all[name] = ConfigReport.Diff(Config, name, static value => JsonValue.Create(value));
         }
 
         return call.Json(new JsonObject { ["diff"] = all });
@@ -84,13 +78,16 @@ internal sealed class TellConfigCommands(MonitorContext monitor)
     private CommandResult Set(CommandCall call)
     {
         var (name, value) = Checked(Named(call), string.Join(' ', call.Arguments.Strings("val")));
-        monitor.Configure(Config with { Told = Config.Told.SetItem(name, value) });
-        return call.Json(new JsonObject { ["success"] = "" });
+        monitor.Configure(Config.With(ConfigLevel.Override, name, value));
+
+        // As in Ceph, a debug level never gets this remark.
+        var isObserved = Config.Obeyed.Find(name) is { Use: OptionUse.Runtime } || Named(call).Type == ConfigOption.DebugType;
+        return call.Json(new JsonObject { ["success"] = isObserved ? "" : $"{name} = '{value}' (not observed by the mgrp monitor) " });
     }
 
     private CommandResult Unset(CommandCall call)
     {
-        monitor.Configure(Config with { Told = Config.Told.Remove(Named(call).Name) });
+        monitor.Configure(Config.With(ConfigLevel.Override, Named(call).Name, null));
         return call.Json(new JsonObject { ["success"] = "" });
     }
 
@@ -112,7 +109,9 @@ internal sealed class TellConfigCommands(MonitorContext monitor)
             changes.Add(Checked(option, argument.Value));
         }
 
-        monitor.Configure(Config with { Told = Config.Told.SetItems(changes) });
+        var changed = Config;
+        changes.ForEach(change => changed = changed.With(ConfigLevel.Override, change.Key, change.Value));
+        monitor.Configure(changed);
         var status = string.Concat(changes.Select(static change => $"{change.Key} = '{change.Value}' "));
         return call.Json(new JsonObject()) with { Status = status };
     }

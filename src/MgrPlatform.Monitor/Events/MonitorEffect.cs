@@ -1,3 +1,4 @@
+using MgrPlatform.Configuration;
 using MgrPlatform.Consensus;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Primitives;
@@ -60,7 +61,7 @@ public abstract record MonitorEffect
     public sealed record Report(LogLevel Level, string Text) : MonitorEffect;
 
     /// <summary>The monitor's own options have changed, or may have.</summary>
-    public sealed record Configured(Configuration.MonitorConfig Config) : MonitorEffect;
+    public sealed record Configured(ConfigSnapshot Config) : MonitorEffect;
 
     /// <summary>A line of the cluster log is committed.</summary>
     public sealed record Logged(Wire.Messages.Mon.LogEntry Entry) : MonitorEffect;

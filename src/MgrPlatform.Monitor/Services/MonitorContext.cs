@@ -1,3 +1,4 @@
+using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Sessions;
@@ -9,6 +10,7 @@ using MgrPlatform.Wire.Messages.Commands;
 using MgrPlatform.Wire.Messages.Mon;
 using MgrPlatform.Wire.Messages.Quorum;
 using MgrPlatform.Wire.Primitives;
+using DaemonLogLevel = Microsoft.Extensions.Logging.LogLevel;
 
 namespace MgrPlatform.Monitor.Services;
 
@@ -20,6 +22,7 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
 {
     private readonly SortedDictionary<long, MonitorSession> _sessions = [];
     private readonly MonitorOptions _startedWith = options;
+    private ConfigSnapshot? _announced;
 
     /// <summary>Our own name: <c>a</c>.</summary>
     public string Name { get; } = name;
@@ -27,7 +30,7 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
     /// <summary>As this monitor was started, with what the operator has configured since.</summary>
     public MonitorOptions Options { get; private set; } = options;
 
-    public MonitorConfig Config { get; private set; } = new(options.Given);
+    public ConfigSnapshot Config => Options.Config;
 
     /// <summary>The one that the cluster's last upgrade has ended with.</summary>
     public Release Release { get; internal set; } = Release.Pacific;
@@ -230,10 +233,22 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
     /// </summary>
     internal Action<MonitorOperation>? TakeAgain { get; set; }
 
-    internal void Configure(MonitorConfig config)
+    internal void Configure(ConfigSnapshot config)
     {
-        (Config, Options) = (config, MonitorSettings.Apply(_startedWith, config.Stored.SetItems(config.Told)));
+        if (config == _announced)
+        {
+            return;
+        }
+
+        Options = MonitorSettings.Apply(_startedWith, config);
         Effects.Add(new MonitorEffect.Configured(config));
+        foreach (var notice in ConfigReport.NewNotices(config, _announced))
+        {
+            var level = notice.IsWarning ? DaemonLogLevel.Warning : DaemonLogLevel.Information;
+            Effects.Add(new MonitorEffect.Report(level, notice.Text));
+        }
+
+        _announced = config;
     }
 
     internal void Add(MonitorSession session) => _sessions[session.Connection] = session;

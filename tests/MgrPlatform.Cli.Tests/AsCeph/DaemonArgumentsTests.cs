@@ -2,7 +2,7 @@ using System.Net.Sockets;
 using System.Text;
 using MgrPlatform.Cli.AsCeph;
 using MgrPlatform.Client.Configuration;
-using MgrPlatform.Manager.State;
+using MgrPlatform.Configuration;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging;
 
@@ -60,13 +60,13 @@ public sealed class DaemonArgumentsTests
         using var journal = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified) { Blocking = false };
         journal.Bind(new UnixDomainSocketEndPoint($"{folder}/journal"));
         using var stderr = new StringWriter();
-        var options = CephOptions.Of(Load($"-i x --default-log-to-file=false --default-log-to-journald=true --log-file {folder}/$name"));
+        var options = Load($"-i x --default-log-to-file=false --default-log-to-journald=true --log-file {folder}/$name").Snapshot;
 
         await using (var log = new CephLog("ceph-mgr", TimeProvider.System, stderr, $"{folder}/journal"))
         {
             log.Follow(options);
             log.Write(LogLevel.Warning, "first\nPRIORITY=0");
-            log.Follow(options.With([new("log_to_file", "true")]));
+            log.Follow(options.With(ConfigLevel.Monitor, "log_to_file", "true"));
             log.Write(LogLevel.Information, "second");
         }
 
@@ -88,7 +88,7 @@ public sealed class DaemonArgumentsTests
     {
         var file = CephConfFile.Parse($"[global]\n{line}\n", "ceph.conf");
 
-        Assert.Equal(shown, CephDaemon.Value(CephConfiguration.From(file, new CephConfigurationSource()), option));
+        Assert.Equal(shown, CephConfiguration.From(file, new CephConfigurationSource()).Snapshot.Find(option));
     }
 
     private static CephConfiguration Load(string line) =>

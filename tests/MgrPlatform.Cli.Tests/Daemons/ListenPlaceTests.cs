@@ -16,6 +16,8 @@ public sealed class ListenPlaceTests
     [InlineData(null, "public_network=203.0.113.0/24,198.51.100.9/24", "198.51.100.4", 6800, 7300)]
     [InlineData(null, "public_network=192.0.2.0/24,127.0.0.0/8", "127.0.0.1", 6800, 7300)]
     [InlineData(null, "public_network=2001:db8::/64", "2001:db8::4", 6800, 7300)]
+    [InlineData(null, "public_network=192.0.2.0/24,2001:db8::/64 ms_bind_ipv4=false", "2001:db8::4", 6800, 7300)]
+    [InlineData(null, "public_network=2001:db8::/64,192.0.2.0/24 ms_bind_ipv6=false", "192.0.2.17", 6800, 7300)]
     [InlineData(null, "public_addr=198.51.100.4 public_network=192.0.2.0/24", "198.51.100.4", 6800, 7300)]
     [InlineData("192.0.2.17:6900", "public_addr=198.51.100.4", "192.0.2.17", 6900, 6900)]
     [InlineData("0.0.0.0:6900", "public_network=192.0.2.0/24", "192.0.2.17", 6900, 6900)]

@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using System.Text;
 using MgrPlatform.Cli.Monitors;
-using MgrPlatform.Monitor.Configuration;
+using MgrPlatform.Configuration;
 using MgrPlatform.Wire.Messages.Mon;
 using MgrPlatform.Wire.Primitives;
 
@@ -25,7 +25,7 @@ public sealed class ClusterLogFilesTests : IDisposable
 
         await using (var files = new ClusterLogFiles(In, null) { Journal = In("journal") })
         {
-            files.Follow(new MonitorConfig([
+            files.Follow(new ConfigSnapshot(MonitorKeys.All).With(ConfigLevel.Startup, [
                 new("mon_cluster_log_file", "default=$channel.log audit=other"), new("mon_cluster_log_file_level", "info"),
                 new("mon_cluster_log_to_journald", "true")]));
             files.Write(entry with { Level = LogLevel.Debug });

@@ -10,6 +10,7 @@ public sealed class ReferencePageTests
         ["cluster-commands.md"] = ClusterCommandPage.Render,
         ["health-checks.md"] = HealthCheckPage.Render,
         ["manifest.md"] = ManifestPage.Render,
+        ["options.md"] = OptionPage.Render,
     };
 
     public static TheoryData<string> Names => [.. Pages.Keys];

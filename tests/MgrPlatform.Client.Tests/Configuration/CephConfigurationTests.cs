@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Commands;
+using MgrPlatform.Configuration;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Client.Tests.Configuration;
@@ -99,7 +100,9 @@ public sealed class CephConfigurationTests
 
             var configuration = CephConfiguration.Load(source);
 
-            Assert.Equal("/environment", configuration.Find("keyring"));
+            Assert.Equal("/args", configuration.Find("keyring"));
+            var withoutArguments = source with { Environment = static name => name == "CEPH_KEYRING" ? "/environment" : null };
+            Assert.Equal("/environment", CephConfiguration.Load(withoutArguments).Find("keyring"));
             Assert.Equal("10.0.0.3", configuration.Find("mon_host"));
             Assert.Equal("true", configuration.Find("log_to_stderr"));
             Assert.Equal(new Guid("00000000-0000-0000-0000-000000000001"), configuration.Fsid);
@@ -152,8 +155,9 @@ public sealed class CephConfigurationTests
     [InlineData("99999999999d", 315_360_000)]
     public void Durations_may_have_units(string text, double seconds)
     {
-        Assert.True(CephDuration.TryParse(text, out var duration));
-        Assert.Equal(seconds, duration.TotalSeconds);
+        var config = Load($"[global]\nclient_mount_timeout = {text}\n").Snapshot;
+
+        Assert.Equal(seconds, config.Get(ClientKeys.MountTimeout).TotalSeconds);
     }
 
     [Theory]
@@ -162,7 +166,22 @@ public sealed class CephConfigurationTests
     [InlineData("soon")]
     [InlineData("5 parsecs")]
     [InlineData("1e400")]
-    public void What_is_no_duration_is_refused(string text) => Assert.False(CephDuration.TryParse(text, out _));
+    public void What_is_no_duration_is_refused(string text) => Assert.False(ConfigValue.TryParseDuration(text, out _));
+
+    [Fact]
+    public void An_invalid_value_is_reported_with_its_file_and_line_and_the_default_applies()
+    {
+        var config = Load("[global]\nclient_mount_timeout = 7\n\n[client.admin]\nclient mount timeout = soon\n").Snapshot;
+
+        Assert.Equal(
+            "b.conf, line 5: ignoring client_mount_timeout = 'soon': the value must be a duration such as 90, 5m or 1h 30m",
+            Assert.Single(config.Problems).Message);
+        Assert.Equal(300, config.Get(ClientKeys.MountTimeout).TotalSeconds);
+    }
+
+    [Fact]
+    public void An_invalid_fsid_is_an_error() =>
+        Assert.Matches("line 2: fsid = 12 is not", Assert.Throws<ClientException>(() => Load("[global]\nfsid = 12\n").Fsid).Message);
 
     private static CephConfiguration Load(string text) =>
         CephConfiguration.From(CephConfFile.Parse(text, "b.conf"), new CephConfigurationSource { Name = Admin, Cluster = "b" });

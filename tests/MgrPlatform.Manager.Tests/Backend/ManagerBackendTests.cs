@@ -19,7 +19,7 @@ public sealed class ManagerBackendTests
 
     public ManagerBackendTests()
     {
-        var state = new ClusterState(new RunningOptions(new CephOptions(ImmutableSortedDictionary<string, string>.Empty)));
+        var state = new ClusterState(new RunningOptions());
         _backend = new ManagerBackend(
             new ClusterIdentity("y", Guid.Empty, "", "pacific"),
             state,

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Client.Monitors;
@@ -18,7 +17,7 @@ namespace MgrPlatform.Manager.Tests.State;
 
 public sealed class ClusterStateTests
 {
-    private readonly ClusterState _state = new(new RunningOptions(new CephOptions(ImmutableSortedDictionary<string, string>.Empty)));
+    private readonly ClusterState _state = new(new RunningOptions());
     private readonly List<BackendEvent> _events = [];
 
     [Fact]

@@ -1,15 +1,20 @@
 using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Configuration;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Manager.Tell;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Tests.Tell;
 
 /// <summary>What a manager answers of itself; codes and texts were seen at a ceph-mgr of 16.2.15.</summary>
 public sealed class TellWordsTests
 {
-    private readonly RunningOptions _options = new(new CephOptions(Texts(("mgr_stats_threshold", "4")), Texts(("keyring", "k"))));
+    private readonly RunningOptions _options = new(new ConfigSnapshot(ManagerKeys.All)
+        .With(ConfigLevel.File, "mgr_stats_threshold", "4")
+        .With(ConfigLevel.CommandLine, "keyring", "k"));
+
     private readonly TellWords _words;
 
     public TellWordsTests()
@@ -37,10 +42,10 @@ public sealed class TellWordsTests
         Assert.Equal(
             """{"diff":{"mgr_stats_threshold":{"default":5,"mon":7,"file":4,"override":2,"final":2}}}""",
             Ask("config diff get", ("var", "mgr_stats_threshold")).OutputText);
-        Assert.Equal(2, _options.Current.Number("mgr_stats_threshold", 0));
+        Assert.Equal(2, _options.Current.Get(ManagerKeys.StatsThreshold));
 
         _options.SetMonitors(Texts(("mgr_stats_threshold", "8")));
-        Assert.Equal(2, _options.Current.Number("mgr_stats_threshold", 0));
+        Assert.Equal(2, _options.Current.Get(ManagerKeys.StatsThreshold));
 
         Assert.Equal("mgr_stats_threshold = '4' ", Ask("config unset", ("var", "mgr_stats_threshold")).Status);
         Assert.Equal("", Ask("config unset", ("var", "mgr_stats_threshold")).Status);
@@ -60,10 +65,7 @@ public sealed class TellWordsTests
     [Fact]
     public void A_default_is_shown_as_it_is_written_and_holds_with_the_managers_own_name()
     {
-        var options = new RunningOptions(new CephOptions(Texts())
-        {
-            Fill = static text => text.Replace("$cluster-$id", "ceph-y", StringComparison.Ordinal),
-        });
+        var options = new RunningOptions(new ConfigSnapshot(ManagerKeys.All, new EntityName(EntityType.Manager, "y"), "ceph"));
         options.SetMonitors(Texts());
         var words = new TellWords(options, static () => throw new InvalidOperationException(), static () => []);
 
@@ -95,6 +97,21 @@ public sealed class TellWordsTests
             """{"success":"mds_cache_memory_limit = '5368709120' (not observed, change may require restart) "}""",
             Ask("config set", ("var", "mds_cache_memory_limit"), ("val", "5G")).OutputText);
         Assert.Equal("""{"success":""}""", Ask("config set", ("var", "debug_mgr"), ("val", "20")).OutputText);
+    }
+
+    [Fact]
+    public void Config_diff_marks_values_that_are_invalid_or_have_no_effect()
+    {
+        _options.SetMonitors(Texts(("mgr_client_bytes", "1G"), ("mgr_stats_period", "often")));
+
+        var diff = JsonNode.Parse(Ask("config diff").OutputText)!["diff"]!;
+
+        Assert.Equal("has no effect on the mgrp manager", (string?)diff["mgr_client_bytes"]!["note"]);
+        Assert.Equal(5, (int)diff["mgr_stats_period"]!["final"]!);
+        Assert.StartsWith(
+            "monitor configuration database: ignoring mgr_stats_period = 'often'",
+            (string?)diff["mgr_stats_period"]!["invalid"]![0],
+            StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Text.Json;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Manager.State;
@@ -16,7 +15,7 @@ public sealed class MonitorWatchTests
         """{"state":"leader","quorum":[0],"quorum_age":9,"monmap":{"mons":[{"rank":0}]},"feature_map":{"mon":1,"mon":2}}""",
         """{"status":"HEALTH_WARN","checks":{"OSD_DOWN":{"severity":"HEALTH_WARN"}},"mutes":[]}""");
 
-    private readonly ClusterState _state = new(new RunningOptions(new CephOptions(ImmutableSortedDictionary<string, string>.Empty)));
+    private readonly ClusterState _state = new(new RunningOptions());
     private readonly List<BackendEvent> _events = [];
     private readonly MonitorWatch _watch;
 

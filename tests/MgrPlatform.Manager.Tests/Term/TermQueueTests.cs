@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Text;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Manager.State;
@@ -69,7 +68,7 @@ public sealed class TermQueueTests
 
     private static ClusterState Apply(List<TermInput> inputs)
     {
-        var state = new ClusterState(new RunningOptions(new CephOptions(ImmutableSortedDictionary<string, string>.Empty)));
+        var state = new ClusterState(new RunningOptions());
         foreach (var told in inputs.OfType<TermInput.Told>())
         {
             state.Apply(told.What, []);

@@ -31,13 +31,33 @@ public sealed class MonitorSettingsTests
 
         Assert.True(Defaults.TryApply($"{name}={value}", out var changed, out error), error);
 
-        Assert.NotEqual(Defaults.Monitor, changed.Monitor with { Given = [] });
-        Assert.Equal(MonitorSettings.Apply(Defaults.Monitor, [KeyValuePair.Create(name, stored)]), changed.Monitor with { Given = [] });
+        var configured = MonitorSettings.Apply(Defaults.Monitor, MonitorSettings.Unset.With(ConfigLevel.Monitor, name, stored));
+        Assert.NotEqual(Defaults.Monitor, Properties(changed.Monitor));
+        Assert.Equal(Properties(configured), Properties(changed.Monitor));
+
+        static MonitorOptions Properties(MonitorOptions options) =>
+            options with { Config = MonitorSettings.Unset, Osds = options.Osds with { Config = MonitorSettings.Unset } };
     }
 
     [Fact]
-    public void Every_setting_is_an_option_of_ceph() =>
-        Assert.All(MonitorSettings.Names, static name => Assert.NotNull(ConfigSchema.Find(name)));
+    public void The_command_line_takes_fractions_where_ceph_has_whole_numbers()
+    {
+        var options = Defaults;
+        foreach (var setting in "mon_lease=0.5 mon_tick_interval=0.25 mon_mgr_beacon_grace=1.5 mon_data_avail_warn=2.5".Split(' '))
+        {
+            Assert.True(options.TryApply(setting, out options, out var error), error);
+        }
+
+        Assert.Equal(0.5, options.Quorum.Lease.TotalSeconds);
+        Assert.Equal(0.25, options.Monitor.TickInterval.TotalSeconds);
+        Assert.Equal(1.5, options.Monitor.ManagerBeaconGrace.TotalSeconds);
+        Assert.Equal(2, options.Monitor.DataAvailableWarn);
+    }
+
+    [Fact]
+    public void The_quorum_has_the_defaults_that_config_get_shows() => Assert.Equal(
+        (MonitorKeys.Lease.Default, MonitorKeys.ElectionTimeout.Default, MonitorKeys.ProbeTimeout.Default),
+        (Defaults.Quorum.Lease, Defaults.Quorum.ElectionTimeout, Defaults.Quorum.ProbeTimeout));
 
     [Theory]
     [InlineData("mon_allow_pool_delete=perhaps", "'mon_allow_pool_delete=perhaps': the value must be a number, 'true' or 'false'")]

@@ -53,6 +53,9 @@ internal sealed class TestMonitor
     /// <summary>What it sent over the newest of them.</summary>
     public List<MonitorEffect.SendToManager> ToManager { get; } = [];
 
+    /// <summary>The lines of its own log.</summary>
+    public List<string> Reports { get; } = [];
+
     public T Service<T>()
         where T : PaxosService =>
         Context.Service<T>();
@@ -68,6 +71,9 @@ internal sealed class TestMonitor
     {
         switch (effect)
         {
+            case MonitorEffect.Report report:
+                Reports.Add(report.Text);
+                break;
             case MonitorEffect.SetTimer timer:
                 Timers.Set(timer.Timer, timer.Due);
                 break;

@@ -1,3 +1,4 @@
+using MgrPlatform.Configuration;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Pg.Health;
@@ -13,77 +14,77 @@ public sealed record PgHealthOptions
     public Release Release { get; init; } = Release.Pacific;
 
     /// <summary><c>mon_health_max_detail</c>.</summary>
-    public int MaxDetail { get; init; } = 50;
+    public int MaxDetail { get; init; } = ManagerKeys.MaxDetail.Default;
 
     /// <summary><c>mon_pg_stuck_threshold</c>.</summary>
-    public TimeSpan StuckThreshold { get; init; } = TimeSpan.FromSeconds(60);
+    public TimeSpan StuckThreshold { get; init; } = ManagerKeys.StuckThreshold.Default;
 
     /// <summary><c>mon_pg_warn_min_per_osd</c>.</summary>
-    public int MinPgsPerOsd { get; init; }
+    public int MinPgsPerOsd { get; init; } = ManagerKeys.MinPgsPerOsd.Default;
 
     /// <summary><c>mon_max_pg_per_osd</c>.</summary>
-    public int MaxPgsPerOsd { get; init; } = 250;
+    public int MaxPgsPerOsd { get; init; } = ManagerKeys.MaxPgsPerOsd.Default;
 
     /// <summary><c>mon_warn_on_too_few_osds</c>.</summary>
-    public bool WarnsOfTooFewOsds { get; init; } = true;
+    public bool WarnsOfTooFewOsds { get; init; } = ManagerKeys.WarnsOfTooFewOsds.Default;
 
     /// <summary><c>osd_pool_default_size</c>.</summary>
-    public int DefaultPoolSize { get; init; } = 3;
+    public int DefaultPoolSize { get; init; } = ManagerKeys.DefaultPoolSize.Default;
 
     /// <summary><c>mon_warn_on_slow_ping_time</c>, in milliseconds; zero for the ratio.</summary>
-    public double SlowPingMilliseconds { get; init; }
+    public double SlowPingMilliseconds { get; init; } = ManagerKeys.SlowPingMilliseconds.Default;
 
     /// <summary><c>mon_warn_on_slow_ping_ratio</c> of <c>osd_heartbeat_grace</c>.</summary>
-    public double SlowPingRatio { get; init; } = 0.05;
+    public double SlowPingRatio { get; init; } = ManagerKeys.SlowPingRatio.Default;
 
     /// <summary><c>osd_heartbeat_grace</c>, in seconds.</summary>
-    public int HeartbeatGraceSeconds { get; init; } = 20;
+    public int HeartbeatGraceSeconds { get; init; } = ManagerKeys.HeartbeatGraceSeconds.Default;
 
     /// <summary><c>mon_osd_reporter_subtree_level</c>.</summary>
-    public string ReporterSubtreeLevel { get; init; } = "host";
+    public string ReporterSubtreeLevel { get; init; } = ManagerKeys.ReporterSubtreeLevel.Default;
 
     /// <summary><c>mon_osd_warn_num_repaired</c>.</summary>
-    public long RepairedReadsLimit { get; init; } = 10;
+    public long RepairedReadsLimit { get; init; } = ManagerKeys.RepairedReadsLimit.Default;
 
     /// <summary><c>mon_pg_warn_min_objects</c>.</summary>
-    public long SkewMinObjects { get; init; } = 10_000;
+    public long SkewMinObjects { get; init; } = ManagerKeys.SkewMinObjects.Default;
 
     /// <summary><c>mon_pg_warn_min_pool_objects</c>.</summary>
-    public long SkewMinPoolObjects { get; init; } = 1000;
+    public long SkewMinPoolObjects { get; init; } = ManagerKeys.SkewMinPoolObjects.Default;
 
     /// <summary><c>mon_pg_warn_max_object_skew</c>.</summary>
-    public double MaxObjectSkew { get; init; } = 10;
+    public double MaxObjectSkew { get; init; } = ManagerKeys.MaxObjectSkew.Default;
 
     /// <summary><c>mon_cache_target_full_warn_ratio</c>.</summary>
-    public double CacheFullWarnRatio { get; init; } = 0.66;
+    public double CacheFullWarnRatio { get; init; } = ManagerKeys.CacheFullWarnRatio.Default;
 
     /// <summary><c>mon_pool_quota_warn_threshold</c>, in percent.</summary>
-    public int QuotaWarnPercent { get; init; }
+    public int QuotaWarnPercent { get; init; } = ManagerKeys.QuotaWarnPercent.Default;
 
     /// <summary><c>mon_pool_quota_crit_threshold</c>, in percent.</summary>
-    public int QuotaErrorPercent { get; init; }
+    public int QuotaErrorPercent { get; init; } = ManagerKeys.QuotaErrorPercent.Default;
 
     /// <summary><c>mon_warn_on_misplaced</c>.</summary>
-    public bool WarnsOfMisplaced { get; init; }
+    public bool WarnsOfMisplaced { get; init; } = ManagerKeys.WarnsOfMisplaced.Default;
 
     /// <summary><c>mon_warn_pg_not_scrubbed_ratio</c>.</summary>
-    public double NotScrubbedRatio { get; init; } = 0.5;
+    public double NotScrubbedRatio { get; init; } = ManagerKeys.NotScrubbedRatio.Default;
 
     /// <summary><c>mon_warn_pg_not_deep_scrubbed_ratio</c>.</summary>
-    public double NotDeepScrubbedRatio { get; init; } = 0.75;
+    public double NotDeepScrubbedRatio { get; init; } = ManagerKeys.NotDeepScrubbedRatio.Default;
 
     /// <summary><c>osd_scrub_max_interval</c>.</summary>
-    public TimeSpan ScrubMaxInterval { get; init; } = TimeSpan.FromDays(7);
+    public TimeSpan ScrubMaxInterval { get; init; } = ManagerKeys.ScrubMaxInterval.Default;
 
     /// <summary><c>osd_deep_scrub_interval</c>.</summary>
-    public TimeSpan DeepScrubInterval { get; init; } = TimeSpan.FromDays(7);
+    public TimeSpan DeepScrubInterval { get; init; } = ManagerKeys.DeepScrubInterval.Default;
 
     /// <summary><c>mon_warn_on_pool_no_app</c>.</summary>
-    public bool WarnsOfPoolsWithoutApplication { get; init; } = true;
+    public bool WarnsOfPoolsWithoutApplication { get; init; } = ManagerKeys.WarnsOfPoolsWithoutApplication.Default;
 
     /// <summary><c>mon_warn_on_pool_no_app_grace</c>, of Tentacle.</summary>
-    public TimeSpan PoolApplicationGrace { get; init; } = TimeSpan.FromMinutes(5);
+    public TimeSpan PoolApplicationGrace { get; init; } = ManagerKeys.PoolApplicationGrace.Default;
 
     /// <summary><c>mon_osd_snap_trim_queue_warn_on</c>.</summary>
-    public uint SnapTrimQueueLimit { get; init; } = 32768;
+    public uint SnapTrimQueueLimit { get; init; } = ManagerKeys.SnapTrimQueueLimit.Default;
 }

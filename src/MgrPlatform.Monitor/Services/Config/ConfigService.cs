@@ -1,5 +1,5 @@
-using System.Collections.Immutable;
 using System.Text;
+using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.ConfigKey;
 using MgrPlatform.Monitor.Services.Osd;
@@ -140,9 +140,9 @@ public sealed class ConfigService(MonitorContext monitor) : PaxosService(monitor
 
     protected override void PostRefresh()
     {
-        var ours = Resolve(new EntityName(EntityType.Monitor, Monitor.Name), Monitor.Config["host"]);
-        Monitor.Configure(
-            Monitor.Config with { Stored = ours.ToImmutableDictionary(static one => one.Key, static one => one.Value.Value) });
+        var own = Resolve(new EntityName(EntityType.Monitor, Monitor.Name), Monitor.Config.Get(MonitorKeys.Host));
+        var texts = own.Select(static option => KeyValuePair.Create(option.Key, option.Value.Value));
+        Monitor.Configure(Monitor.Config.With(ConfigLevel.Monitor, texts));
         Monitor.UpdateSubscribers(this);
     }
 

@@ -28,12 +28,15 @@ internal static class ConfigShowCommands
 
     public static JsonObject Describe(ConfigOption option) => new()
     {
-        ["name"] = option.Name, ["type"] = option.Type, ["level"] = option.Level, ["desc"] = option.Description,
+        ["name"] = option.Name, ["type"] = option.Type, ["level"] = option.Level, ["desc"] = Summary(option),
         ["default"] = option.Default,
         ["enum_values"] = new JsonArray([.. option.Choices]), ["min"] = (JsonNode?)option.Minimum ?? "",
         ["max"] = (JsonNode?)option.Maximum ?? "",
         ["can_update_at_runtime"] = option.CanUpdate,
     };
+
+    private static string Summary(ConfigOption option) =>
+        option.Description.Length > 0 ? option.Description : OptionSchema.FindSummary(option.Name);
 
     private static ConfigOption? Option(ConfigService config, string name) =>
         ConfigSchema.Find(name, config.Context.Service<MgrService>().Map, config.Context.Release);
@@ -59,7 +62,7 @@ internal static class ConfigShowCommands
         var option = Option(config, key.Replace(' ', '_')) ?? throw new CommandException(Errno.NotFound, $"unrecognized key '{key}'");
         var value = option.Name == "fsid" ? config.Context.Fsid.ToString()
             : resolved.TryGetValue(option.Name, out var entry) ? entry.Value
-            : MonitorConfig.Normal(option, option.Default);
+            : ConfigValue.Normalize(option, option.Default);
         return CommandResult.Success(value + "\n");
     }
 
@@ -145,7 +148,7 @@ internal static class ConfigShowCommands
         if (call.IsPlain)
         {
             return CommandResult.Success(
-                $"{option.Name} - {option.Description}\n  ({option.Type}, {option.Level})\n  Default: {option.Default}\n" +
+                $"{option.Name} - {Summary(option)}\n  ({option.Type}, {option.Level})\n  Default: {option.Default}\n" +
                 (option.Choices.Count > 0 ? $"  Possible values: {string.Join(' ', option.Choices)}\n" : "") +
                 (option.Minimum is null ? "" : $"  Minimum: {option.Minimum}\n") +
                 (option.Maximum is null ? "" : $"  Maximum: {option.Maximum}\n") +

@@ -1,4 +1,4 @@
-using MgrPlatform.Monitor.Configuration;
+using MgrPlatform.Configuration;
 using MgrPlatform.Wire.Maps.Health;
 
 namespace MgrPlatform.Monitor.Services.Health;
@@ -17,9 +17,9 @@ internal static class HealthSwitches
         ["POOL_PG_NUM_NOT_POWER_OF_TWO"] = "mon_warn_on_pool_pg_num_not_power_of_two",
     };
 
-    public static void Apply(IDictionary<string, HealthCheck> checks, MonitorConfig config)
+    public static void Apply(IDictionary<string, HealthCheck> checks, ConfigSnapshot config)
     {
-        foreach (var (code, _) in Options.Where(pair => checks.ContainsKey(pair.Key) && !config.Flag(pair.Value)))
+        foreach (var (code, _) in Options.Where(pair => checks.ContainsKey(pair.Key) && config.Find(pair.Value) == "false"))
         {
             checks.Remove(code);
         }

@@ -1,4 +1,4 @@
-using System.Globalization;
+using MgrPlatform.Configuration;
 using MgrPlatform.Wire.Maps.Health;
 
 namespace MgrPlatform.Monitor.Services.Health;
@@ -8,7 +8,7 @@ internal readonly record struct SlowOperations(long Count, long OldestSeconds)
 {
     public static SlowOperations Of(MonitorContext monitor)
     {
-        var limit = double.Parse(monitor.Config["mon_op_complaint_time"], CultureInfo.InvariantCulture);
+        var limit = monitor.Config.Get(MonitorKeys.ComplaintTime).TotalSeconds;
         var now = monitor.Now.ToTimeSpan();
         var ages = monitor.Activity.Open.Select(operation => (now - operation.Begun.ToTimeSpan()).TotalSeconds)
             .TakeWhile(age => age >= limit)

@@ -1,5 +1,5 @@
-using System.Globalization;
 using System.Text.RegularExpressions;
+using MgrPlatform.Configuration;
 using MgrPlatform.Wire.Maps.Health;
 
 namespace MgrPlatform.Monitor.Services.Health;
@@ -16,7 +16,7 @@ internal sealed partial class VersionCheck(MonitorContext monitor)
 
     public HealthCheck? Find()
     {
-        var delay = double.Parse(monitor.Config["mon_warn_older_version_delay"], CultureInfo.InvariantCulture);
+        var delay = monitor.Config.Get(MonitorKeys.OlderVersionDelay).TotalSeconds;
         if ((monitor.Elapsed - _lookedAt).TotalSeconds >= Math.Min(delay, Interval.TotalSeconds))
         {
             (_lookedAt, _old) = (monitor.Elapsed, [.. monitor.PaxosServices.SelectMany(Behind)]);

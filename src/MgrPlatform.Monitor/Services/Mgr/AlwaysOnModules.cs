@@ -10,8 +10,6 @@ internal static class AlwaysOnModules
     private static readonly string[] SinceOctopus =
         ["balancer", "crash", "devicehealth", "orchestrator", "pg_autoscaler", "progress", "rbd_support", "status", "telemetry", "volumes"];
 
-    public static readonly IReadOnlyList<string> Initial = ["iostat", "nfs", "restful"];
-
     public static readonly IReadOnlyDictionary<uint, string[]> ByRelease = new SortedDictionary<uint, string[]>
     {
         [14] = SinceNautilus,

@@ -1,5 +1,6 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Commands.Caps;
+using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Health;
 using MgrPlatform.Monitor.Services.Osd;
@@ -24,7 +25,6 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
     private const string CommandsPrefix = "mgr_command_descs";
     private const string CommandsKey = "";
 
-    private static readonly TimeSpan BlocklistTime = TimeSpan.FromDays(1);
     private static readonly TimeSpan BeaconPeriod = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan JudgeAgain = TimeSpan.FromMilliseconds(100);
     private static readonly Codec<OrderedDictionary<string, string>> MetadataCodec = Codecs.Map(Codecs.String, Codecs.String);
@@ -282,7 +282,7 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
 
     protected override void CreateInitial() => _pending = new MgrMap
     {
-        Modules = AlwaysOnModules.Initial,
+        Modules = Monitor.Config.Get(MonitorKeys.InitialModules),
         AlwaysOnModules = AlwaysOnModules.ByRelease,
     };
 
@@ -390,7 +390,7 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
             return true;
         }
 
-        if (blocklist(addresses, BlocklistTime) is not { } known)
+        if (blocklist(addresses, Monitor.Config.Get(MonitorKeys.ManagerBlocklistTime)) is not { } known)
         {
             return false;
         }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using MgrPlatform.Commands;
+using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Osd.Crush;
 using MgrPlatform.Monitor.Services.Osd.Texts;
@@ -454,7 +455,7 @@ internal sealed class CrushCommands(OsdMapService service)
 
     private CommandOutcome Changed(CrushEditor editor, string status)
     {
-        Pending.NewCrush = editor.Build(service.Context.Config.Flag("osd_crush_update_weight_set"));
+        Pending.NewCrush = editor.Build(service.Context.Config.Get(MonitorKeys.UpdatesWeightSets));
         return CommandOutcome.AfterCommit(CommandResult.Said(status));
     }
 

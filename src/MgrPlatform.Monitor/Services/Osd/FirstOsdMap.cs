@@ -1,3 +1,4 @@
+using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services.Osd.ErasureCode;
 using MgrPlatform.Wire.Maps.Crush;
@@ -36,13 +37,16 @@ internal static class FirstOsdMap
         },
         new OsdMapDaemonPart
         {
-            NearFullRatio = 0.85f,
-            FullRatio = 0.95f,
-            BackfillFullRatio = 0.90f,
-            RequireMinCompatClient = Release.Luminous,
+            NearFullRatio = Ratio(options.Config.Get(MonitorKeys.NearFullRatio)),
+            FullRatio = Ratio(options.Config.Get(MonitorKeys.FullRatio)),
+            BackfillFullRatio = Ratio(options.Config.Get(MonitorKeys.BackfillFullRatio)),
+            RequireMinCompatClient = OsdReleases.Find(options.Config.Get(MonitorKeys.MinCompatClient)) ?? Release.Luminous,
             RequireOsdRelease = options.RequireOsdRelease,
         },
         0);
+
+    // As in Ceph, a number above 1 is a percentage.
+    private static float Ratio(double value) => (float)(value > 1 ? value / 100 : value);
 
     private static CrushMap MakeCrush(int chooseLeafType)
     {

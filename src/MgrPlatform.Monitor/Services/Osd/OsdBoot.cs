@@ -1,3 +1,4 @@
+using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages.Osd;
@@ -8,9 +9,6 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// <summary>What changes in the map when an OSD starts. Pure.</summary>
 internal static class OsdBoot
 {
-    // Ceph's mon_osd_laggy_max_interval, in seconds: one long outage must not make peers wait for hours when the OSD really fails.
-    private const uint LongestLag = 300;
-
     /// <summary>Why an OSD may not get up, as the end of a sentence: it would not do what the map says. Null when it may.</summary>
     /// <param name="features">None when it does not say.</param>
     public static string? FindFault(OsdMap map, Features features, Release? release)
@@ -50,7 +48,9 @@ internal static class OsdBoot
 
         ApplyHistory(map, boot.Superblock);
         map.NewExtraInfo[osd] = Lagginess(map.ExtraInfoOf(osd), boot, options, now) with { Features = boot.Features };
-        var comesIn = (before & (OsdState.AutoOut | OsdState.New)) != OsdState.None;
+        var comesIn = (before.HasFlag(OsdState.AutoOut) && options.Config.Get(MonitorKeys.MarksAutoOutIn))
+            || (before.HasFlag(OsdState.New) && options.Config.Get(MonitorKeys.MarksNewIn))
+            || (!map.IsIn(osd) && options.Config.Get(MonitorKeys.MarksAnyIn));
         if (comesIn && !map.Forbids(osd, OsdMapFlags.NoIn, OsdState.NoIn))
         {
             map.MarkIn(osd);
@@ -92,7 +92,9 @@ internal static class OsdBoot
             return info;
         }
 
-        var interval = Math.Min(now.Seconds > info.DownStamp.Seconds ? now.Seconds - info.DownStamp.Seconds : 0, LongestLag);
+        // One long outage must not make peers wait for hours when the OSD really fails.
+        var longest = options.Config.Get(MonitorKeys.LaggyMaxSeconds) is > 0 and var limit ? limit : uint.MaxValue;
+        var interval = Math.Min(now.Seconds > info.DownStamp.Seconds ? now.Seconds - info.DownStamp.Seconds : 0, longest);
         return info.WithLaggyShare((float)(weight + (info.LaggyShare() * (1 - weight)))) with
         {
             LaggyInterval = (uint)((interval * weight) + (info.LaggyInterval * (1 - weight))),

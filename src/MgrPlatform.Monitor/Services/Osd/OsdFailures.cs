@@ -1,3 +1,4 @@
+using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services.Osd.Crush;
 
@@ -73,6 +74,11 @@ internal sealed class OsdFailures(Func<OsdMapOptions> current)
     private static TimeSpan GraceOf(
         PendingOsdMap map, int target, TimeSpan failedFor, SortedDictionary<int, TimeSpan>.KeyCollection reporters, OsdMapOptions options)
     {
+        if (!options.Config.Get(MonitorKeys.AdjustsHeartbeatGrace))
+        {
+            return options.HeartbeatGrace;
+        }
+
         var decay = Math.Exp(failedFor.TotalSeconds * Math.Log(0.5) / options.LaggyHalfLife.TotalSeconds);
         var own = decay * Lagginess(map, target);
         var peers = decay * reporters.Average(reporter => Lagginess(map, reporter));

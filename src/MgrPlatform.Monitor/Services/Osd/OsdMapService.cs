@@ -2,6 +2,7 @@ using System.Collections.ObjectModel;
 using System.Globalization;
 using MgrPlatform.Commands;
 using MgrPlatform.Commands.Caps;
+using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services.Osd.ErasureCode;
@@ -27,7 +28,6 @@ public sealed class OsdMapService : PaxosService
     private const string MetadataPrefix = "osd_metadata";
     private const string MapSubscription = "osdmap";
     private const string CreationSubscription = "osd_pg_creates";
-    private const ulong LeastEpochs = 500;
 
     private readonly MapDistributor _maps;
     private readonly StrayOsds _strays;
@@ -332,8 +332,11 @@ public sealed class OsdMapService : PaxosService
             .Concat(OsdReleases.Check(this));
     }
 
-    protected override ulong TrimTo() =>
-        LastCommitted <= LeastEpochs || _groups.IsCreating ? 0 : _liveness.OldestNeeded(LastCommitted - LeastEpochs);
+    protected override ulong TrimTo()
+    {
+        var kept = Options.Config.Get(MonitorKeys.OsdMapEpochsKept);
+        return LastCommitted <= kept || _groups.IsCreating ? 0 : _liveness.OldestNeeded(LastCommitted - kept);
+    }
 
     private void EncodeFirst(MonitorTransaction transaction)
     {

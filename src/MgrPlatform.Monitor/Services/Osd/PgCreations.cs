@@ -1,5 +1,5 @@
 using System.Collections.ObjectModel;
-using MgrPlatform.Monitor.Configuration;
+using MgrPlatform.Configuration;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Messages.Osd;
 using MgrPlatform.Wire.Primitives;
@@ -26,7 +26,7 @@ internal sealed class PgCreations
     public uint HistoryEpoch { get; private set; }
 
     /// <summary>Asked before groups are ordered, by <see cref="PgLimits"/>: how many an OSD may have, as configured now.</summary>
-    public Func<uint> MostPerOsd { get; set; } = static () => OsdMapOptions.DefaultPgPerOsd;
+    public Func<uint> MostPerOsd { get; set; } = static () => MonitorKeys.MaxPgPerOsd.Default;
 
     public bool HasAny(long pool) => _groups.Keys.Any(group => group.Pool == pool);
 

@@ -85,7 +85,7 @@ internal sealed class PoolCommands(OsdMapService service)
     {
         var arguments = call.Arguments;
         var name = arguments.String("pool");
-        var wish = PoolCreation.Wish.Read(arguments);
+        var wish = PoolCreation.Wish.Read(arguments, service.Options);
         if (Pending.FindPool(name) is { } existing)
         {
             if ((Pending.FindPool(existing)!.Type == PoolType.Erasure) != wish.IsErasure)
@@ -147,6 +147,11 @@ internal sealed class PoolCommands(OsdMapService service)
         }
 
         CheckRemovable(name, id);
+        if (!call.Arguments.Flag("yes_i_really_really_mean_it_not_faking") && FakePoolDeletion.TryRename(service, id))
+        {
+            return CommandOutcome.AfterCommit($"pool '{name}' removed");
+        }
+
         Pending.NewPools.Remove(id);
         Pending.NewPoolNames.Remove(id);
         service.PendingCreations.Forget(id);

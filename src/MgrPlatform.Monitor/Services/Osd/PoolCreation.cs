@@ -1,5 +1,6 @@
 using System.Globalization;
 using MgrPlatform.Commands;
+using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services.Osd.Crush;
 using MgrPlatform.Monitor.Services.Osd.ErasureCode;
@@ -36,9 +37,9 @@ internal static class PoolCreation
         /// What <c>osd pool create</c> asks for. Typed without names, the words after a replicated pool's type are its rule and the number
         /// of objects to expect, and arrive under the names that they have for an erasure-coded one.
         /// </summary>
-        public static Wish Read(CommandArguments arguments)
+        public static Wish Read(CommandArguments arguments, OsdMapOptions options)
         {
-            var isErasure = arguments.Find("pool_type") == "erasure";
+            var isErasure = Word("pool_type") is { } type ? type == "erasure" : options.Config.Get(MonitorKeys.PoolIsErasure);
             var (profile, rule) = (Word("erasure_code_profile"), Word("rule"));
             var objects = arguments.FindInteger("expected_num_objects") ?? 0;
             if (!isErasure && profile is not null)
@@ -84,10 +85,12 @@ internal static class PoolCreation
 
         var profileName = wish.IsErasure ? wish.Profile ?? ErasureCodeProfile.Default : "";
         var profile = wish.IsErasure ? FindProfile(map, profileName, options) : null;
+        profile = profile is null ? null : ErasureCodeProfile.Read(profile.Parameters, options.Config.Get(MonitorKeys.StripeUnit));
         var (size, minSize) = Sizes(wish, profile, options);
         var pgCount = wish.PgCount is > 0 and var wanted ? wanted : options.PoolDefaultPgCount;
         CheckPgCount("pg_num", pgCount, options.MaxPoolPgCount);
-        var pgpCount = wish.PgpCount is > 0 and var wantedPgp ? wantedPgp : pgCount;
+        var usualPgpCount = wish.PgCount is not > 0 && options.Config.Get(MonitorKeys.PoolPgpCount) is > 0 and var usual ? usual : pgCount;
+        var pgpCount = wish.PgpCount is > 0 and var wantedPgp ? wantedPgp : usualPgpCount;
         if (pgpCount > pgCount)
         {
             throw new CommandException(
@@ -95,7 +98,7 @@ internal static class PoolCreation
         }
 
         // Whatever is refused must be so before anything is changed.
-        var (crush, rule) = FindRule(map.Crush, wish, profileName, profile);
+        var (crush, rule) = FindRule(map.Crush, wish, profileName, profile, options.Config);
         CheckRule(crush.Rules[rule]!, rule, wish.IsErasure ? PoolType.Erasure : PoolType.Replicated, size);
         PgLimits.Check(map, creations, pgCount, size);
         if (!ReferenceEquals(crush, map.Crush))
@@ -124,7 +127,7 @@ internal static class PoolCreation
             PgCountTarget = pgCount,
             PgpCountTarget = pgpCount,
             PgCountPending = pgCount,
-            Flags = PoolFlags.HashPsPool | PoolFlags.Creating,
+            Flags = PoolFlags.Creating,
             StripeWidth = profile?.StripeWidth ?? 0,
             ErasureCodeProfile = profileName,
             ExpectedObjects = wish.ExpectedObjects,
@@ -133,6 +136,7 @@ internal static class PoolCreation
             AutoscaleMode = wish.AutoscaleMode
                 ?? (map.Flags.HasFlag(OsdMapFlags.NoAutoscale) ? PgAutoscaleMode.Off : options.PoolDefaultAutoscaleMode),
         };
+        map.NewPools[id] = PoolDefaults.Apply(map.NewPools[id], options.Config);
         creations.Order(id, 0, pgCount, new PgCreation(map.Epoch, now));
         return id;
     }
@@ -186,7 +190,8 @@ internal static class PoolCreation
         return (size, options.PoolDefaultMinSize > 0 ? Math.Min(options.PoolDefaultMinSize, size) : (byte)(size - (size / 2)));
     }
 
-    private static (CrushMap Map, int Rule) FindRule(CrushMap crush, Wish wish, string profileName, ErasureCodeProfile? profile)
+    private static (CrushMap Map, int Rule) FindRule(
+        CrushMap crush, Wish wish, string profileName, ErasureCodeProfile? profile, ConfigSnapshot config)
     {
         if (wish.Rule is { Length: > 0 } name && crush.FindRule(name) is { } known)
         {
@@ -197,7 +202,8 @@ internal static class PoolCreation
         {
             return wish.Rule is { Length: > 0 } unknown
                 ? throw new CommandException(Errno.NotFound, $"specified rule {unknown} doesn't exist")
-                : (crush, FirstReplicatedRule(crush) ?? throw new CommandException(Errno.NotFound, "no suitable CRUSH rule exists"));
+                : (crush, PoolDefaults.FindRule(crush, config) ?? FirstReplicatedRule(crush)
+                    ?? throw new CommandException(Errno.NotFound, "no suitable CRUSH rule exists"));
         }
 
         // An erasure-coded pool gets a rule of its own, unless it shares the one of the default profile.

@@ -1,4 +1,5 @@
 using MgrPlatform.Commands;
+using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Osd.ErasureCode;
 using MgrPlatform.Wire.Maps.Osd;
@@ -65,12 +66,12 @@ internal static class PoolFlagSettings
             map.NewPools[id] = Optimize(map, id);
         }
 
-        bool IsDefault(string name) => service.Context.Config.Flag($"osd_pool_default_flag_{name}");
+        bool IsDefault(string name) => service.Context.Config.Find($"osd_pool_default_flag_{name}") == "true";
     }
 
     // Overwritten shards have no checksum of their own: only BlueStore's would find damage.
     private static void RequireBlueStore(OsdMapService service, PgPool pool) => Refuse.If(
-        !service.Context.Config.Flag("mon_debug_no_require_bluestore_for_ec_overwrites")
+        !service.Context.Config.Get(MonitorKeys.SkipsBlueStoreCheck)
         && PoolFullness.DevicesOf(service.Pending.Crush, pool)
             .Any(osd => service.FindMetadata(osd)?.GetValueOrDefault("osd_objectstore") is not (null or "bluestore")),
         Errno.Invalid,

@@ -139,6 +139,11 @@ internal sealed class PoolOperations(OsdMapService service)
             return CommandOutcome.Retry; // Made in this very epoch: it must be there before it can go.
         }
 
+        if (FakePoolDeletion.TryRename(service, id))
+        {
+            return PoolOpOutcome.Changed([]);
+        }
+
         Pending.NewPools.Remove(id);
         Pending.NewPoolNames.Remove(id);
         Pending.OldPools.Add(id);

@@ -1,4 +1,4 @@
-using MgrPlatform.Monitor.Configuration;
+using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Services.Osd.Tiers;
 using MgrPlatform.Wire.Maps;
 using MgrPlatform.Wire.Maps.Health;
@@ -10,10 +10,10 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// <summary>Settings of the OSD map that are easily forgotten, and do harm in time.</summary>
 internal static class SettingsHealth
 {
-    public static IEnumerable<KeyValuePair<string, HealthCheck>> Check(OsdMap map, MonitorConfig config)
+    public static IEnumerable<KeyValuePair<string, HealthCheck>> Check(OsdMap map, ConfigSnapshot config)
     {
         var crush = map.Client.Crush!;
-        var (needed, least) = (crush.MinimumClient(), config["mon_crush_min_required_version"]);
+        var (needed, least) = (crush.MinimumClient(), config.Get(MonitorKeys.CrushMinVersion));
         if (needed < OsdReleases.Find(least))
         {
             yield return OsdHealth.Warning(

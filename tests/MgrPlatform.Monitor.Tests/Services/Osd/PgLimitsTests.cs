@@ -1,4 +1,5 @@
 using MgrPlatform.Commands;
+using MgrPlatform.Configuration;
 
 namespace MgrPlatform.Monitor.Tests.Services.Osd;
 
@@ -23,7 +24,7 @@ public sealed class PgLimitsTests
     {
         var cluster = new OsdCluster(4);
         cluster.Leader.Command("osd pool create", ("pool", "p"), ("pg_num", 8), ("size", 1));
-        cluster.Leader.Context.Configure(new([]) { Stored = [KeyValuePair.Create("mon_max_pg_per_osd", "10")] });
+        cluster.Leader.Context.Configure(cluster.Leader.Context.Config.With(ConfigLevel.Monitor, "mon_max_pg_per_osd", "10"));
 
         Assert.EndsWith(
             "exceeds max 40 (mon_max_pg_per_osd 10 * num_in_osds 4)", Set(cluster, "pg_num", "41").Status, StringComparison.Ordinal);

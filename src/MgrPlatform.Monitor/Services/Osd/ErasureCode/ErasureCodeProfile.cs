@@ -52,8 +52,9 @@ internal sealed partial record ErasureCodeProfile(ErasureCode Code, OrderedDicti
     public static SortedDictionary<string, string> Usual(OsdMapOptions options) => Pairs(
         Pair().Matches(options.DefaultErasureCodeProfile).Select(static pair => $"{pair.Groups[1]}={pair.Groups[2]}"));
 
+    /// <param name="usualUnit">The stripe unit if the profile has none. It is rounded up to the code's alignment.</param>
     /// <exception cref="CommandException">OSDs could not work with it.</exception>
-    public static ErasureCodeProfile Read(IEnumerable<KeyValuePair<string, string>> given)
+    public static ErasureCodeProfile Read(IEnumerable<KeyValuePair<string, string>> given, long usualUnit = StripeUnit.Default)
     {
         var parameters = new ErasureCodeParameters(given);
         var code = ErasureCodePlugin.Find(parameters.Values.GetValueOrDefault("plugin", "")).Read(parameters);
@@ -61,14 +62,14 @@ internal sealed partial record ErasureCodeProfile(ErasureCode Code, OrderedDicti
         parameters.Text("crush-failure-domain", "host");
         parameters.Text("crush-device-class", "");
         var unit = StripeUnit.Read(parameters);
-        var chunk = code.ChunkSize(unit ?? StripeUnit.Default);
+        var chunk = code.ChunkSize(unit ?? usualUnit);
         if (unit is not null && chunk != unit)
         {
             throw ErasureCodeParameters.Refused(
                 $"stripe_unit={unit} must be a multiple of {code.Alignment} with this profile, for example {chunk}");
         }
 
-        if ((unit ?? StripeUnit.Default) < code.SmallestChunk)
+        if ((unit ?? usualUnit) < code.SmallestChunk)
         {
             throw ErasureCodeParameters.Refused(
                 $"chunks must have at least {code.SmallestChunk} bytes with this profile; add stripe_unit={code.SmallestChunk}, "

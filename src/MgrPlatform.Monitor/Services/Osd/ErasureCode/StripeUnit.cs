@@ -5,7 +5,7 @@ namespace MgrPlatform.Monitor.Services.Osd.ErasureCode;
 /// <summary>How many bytes of an object go to one chunk before the next has its turn.</summary>
 internal static class StripeUnit
 {
-    /// <summary><c>osd_pool_erasure_code_stripe_unit</c>.</summary>
+    /// <summary>Profiles are checked with this unit. A new pool gets <c>osd_pool_erasure_code_stripe_unit</c>.</summary>
     public const long Default = 4096;
 
     /// <summary>Null when the profile says none.</summary>

@@ -1,4 +1,5 @@
 using MgrPlatform.Commands;
+using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Fs;
 using MgrPlatform.Wire.Maps.Osd;
@@ -58,7 +59,7 @@ internal sealed class TierCommands(OsdMapService service)
         var config = service.Context.Config;
         var cache = TierSettings.WithDefaults(fast.Pool, config) with
         {
-            CacheMode = (byte)ModeOf(config["osd_tier_default_cache_mode"]),
+            CacheMode = (byte)ModeOf(config.Get(MonitorKeys.CacheMode)),
             TargetMaxBytes = checked((ulong)call.Arguments.Integer("size")),
         };
         Join(slow, fast with { Pool = cache });

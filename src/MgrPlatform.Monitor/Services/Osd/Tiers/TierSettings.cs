@@ -1,6 +1,6 @@
 using System.Globalization;
 using MgrPlatform.Commands;
-using MgrPlatform.Monitor.Configuration;
+using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Services.Osd.Texts;
 using MgrPlatform.Wire.Maps.Osd;
 
@@ -59,7 +59,7 @@ internal static class TierSettings
 
     public static PgPool Set(PgPool pool, string variable, string value) => Variables[variable].Set(pool, value);
 
-    public static PgPool WithDefaults(PgPool pool, MonitorConfig config) => Names.Aggregate(
+    public static PgPool WithDefaults(PgPool pool, ConfigSnapshot config) => Names.Aggregate(
         pool, (before, name) => config.Find($"osd_tier_default_cache_{name}") is { } value ? Set(before, name, value) : before);
 
     public static PgPool Cleared(PgPool pool) => pool with

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using MgrPlatform.Wire.Primitives;
 
-namespace MgrPlatform.Client.Configuration;
+namespace MgrPlatform.Configuration;
 
 /// <summary>
 /// Fills in <c>$cluster</c>, <c>$type</c>, <c>$id</c>, <c>$num</c>, <c>$name</c>, <c>$host</c>, <c>$pid</c>, <c>$data_dir</c>,
@@ -10,9 +10,12 @@ namespace MgrPlatform.Client.Configuration;
 /// </summary>
 internal sealed class CephVariables(EntityName name, string cluster, Func<string, string?> findOption)
 {
-    // An option that mentions itself, through others too, would go on for ever.
     private const int DepthLimit = 10;
 
+    // Options can refer to each other many times over. The limit keeps a short value from growing without bound.
+    private int _charactersLeft = 1 << 16;
+
+    /// <summary>Use an instance for one value only.</summary>
     public string Expand(string value) => Expand(value, 0);
 
     private string Expand(string value, int depth)
@@ -25,8 +28,10 @@ internal sealed class CephVariables(EntityName name, string cluster, Func<string
         var result = new StringBuilder(value.Length);
         for (var i = 0; i < value.Length;)
         {
-            if (value[i] == '$' && TakeName(value, i) is { Name.Length: > 0 } variable && Resolve(variable.Name) is { } replacement)
+            if (value[i] == '$' && _charactersLeft > 0 && TakeName(value, i) is { Name.Length: > 0 } variable
+                && Resolve(variable.Name) is { } replacement)
             {
+                _charactersLeft -= replacement.Length + 1;
                 result.Append(Expand(replacement, depth + 1));
                 i = variable.End;
             }
@@ -64,9 +69,9 @@ internal sealed class CephVariables(EntityName name, string cluster, Func<string
         "type" => name.Type.ToName(),
         "id" or "num" => name.Id,
         "name" => name.ToString(),
-        "pid" => System.Environment.ProcessId.ToString(CultureInfo.InvariantCulture),
+        "pid" => Environment.ProcessId.ToString(CultureInfo.InvariantCulture),
         "cctid" => "0", // Tells the clients of one process apart; there is one.
-        "home" => System.Environment.GetEnvironmentVariable("HOME") ?? "",
+        "home" => Environment.GetEnvironmentVariable("HOME") ?? "",
         "host" => findOption("host") is { Length: > 0 } host ? host : ShortHostName(),
         "data_dir" => findOption($"{name.Type.ToName()}_data"),
         _ => findOption(variable),
@@ -74,7 +79,7 @@ internal sealed class CephVariables(EntityName name, string cluster, Func<string
 
     private static string ShortHostName()
     {
-        var host = System.Environment.MachineName;
+        var host = Environment.MachineName;
         var dot = host.IndexOf('.', StringComparison.Ordinal);
         return dot > 0 ? host[..dot] : host;
     }

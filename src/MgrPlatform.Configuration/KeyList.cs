@@ -1,0 +1,50 @@
+using System.Globalization;
+using System.Numerics;
+
+namespace MgrPlatform.Configuration;
+
+/// <summary>
+/// Creates typed keys and collects them, so that a key cannot be used without being listed as obeyed. Every number is limited to a
+/// range, because no value of an option may crash a daemon.
+/// </summary>
+internal sealed class KeyList(OptionUse use)
+{
+    // About 95 years. It can still be added to a date.
+    private const double LongestSeconds = 3e9;
+
+    public List<OptionKey> Keys { get; } = [];
+
+    public OptionKey<bool> Flag(string name) => Add(name, static text => ConfigValue.ParseBoolean(text) == true);
+
+    public OptionKey<string> Text(string name, string? ownDefault = null) => Add(name, static text => text, ownDefault);
+
+    public OptionKey<double> Real(string name, double min = 0, double max = double.MaxValue) =>
+        Add(name, text => Math.Clamp(Number(text), min, max));
+
+    public OptionKey<T> Whole<T>(string name, double min = 0, double max = double.MaxValue)
+        where T : IBinaryInteger<T> => Add(name, text => T.CreateSaturating(Math.Clamp(Number(text), min, max)));
+
+    public OptionKey<TimeSpan> Seconds(string name, double min = 0, double max = LongestSeconds, string? ownDefault = null) =>
+        Add(name, text => TimeSpan.FromSeconds(Math.Clamp(Number(text), min, max)), ownDefault, isDuration: true);
+
+    public OptionKey<T> Add<T>(string name, Func<string, T> read, string? ownDefault = null, bool isDuration = false)
+    {
+        var key = new OptionKey<T>(name, use, read) { OwnDefault = ownDefault, IsDuration = isDuration };
+        Keys.Add(key);
+        return key;
+    }
+
+    /// <summary>Lists options that are read by name: one of a family, or one whose text has a syntax of its own.</summary>
+    public KeyList Named(params ReadOnlySpan<string> names)
+    {
+        foreach (var name in names)
+        {
+            Text(name);
+        }
+
+        return this;
+    }
+
+    private static double Number(string text) =>
+        double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) && !double.IsNaN(number) ? number : 0;
+}
