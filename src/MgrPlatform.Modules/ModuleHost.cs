@@ -7,6 +7,7 @@ using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Options;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Runtimes.Child;
 using MgrPlatform.Modules.Runtimes.DotNet;
@@ -280,6 +281,11 @@ public sealed partial class ModuleHost : IAsyncDisposable
                 }
 
                 writer.WriteEndArray();
+                if (method == "options")
+                {
+                    NormalizedOptions.Write(
+                        writer, module.Where(pairs.ContainsKey).Select(key => KeyValuePair.Create(key[prefix..], pairs[key])));
+                }
             });
         }
     }

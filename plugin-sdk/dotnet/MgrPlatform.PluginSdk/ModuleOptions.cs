@@ -12,9 +12,9 @@ public sealed class ModuleOptions
     private readonly IHostChannel _channel;
     private readonly string _module;
     private readonly string _localPrefix;
-    private readonly ConcurrentDictionary<string, string> _stored = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, StoredOption> _stored = new(StringComparer.Ordinal);
 
-    internal ModuleOptions(IHostChannel channel, string module, string mgrId, IEnumerable<KeyValuePair<string, string>> stored)
+    internal ModuleOptions(IHostChannel channel, string module, string mgrId, IEnumerable<KeyValuePair<string, StoredOption>> stored)
     {
         _channel = channel;
         _module = module;
@@ -25,13 +25,12 @@ public sealed class ModuleOptions
     /// <summary>The stored value for this manager, else the stored value for all, else null.</summary>
     /// <param name="name">The option's name.</param>
     /// <returns>The text, or null when nothing is stored.</returns>
-    public string? Find(string name) =>
-        _stored.TryGetValue(_localPrefix + name, out var local) ? local : _stored.GetValueOrDefault(name);
+    public string? Find(string name) => FindStored(name, localized: true)?.Text;
 
     /// <summary>The stored value for all managers, or null.</summary>
     /// <param name="name">The option's name.</param>
     /// <returns>The text, or null when nothing is stored.</returns>
-    public string? FindCommon(string name) => _stored.GetValueOrDefault(name);
+    public string? FindCommon(string name) => FindStored(name, localized: false)?.Text;
 
     /// <summary>Stores or (null) removes an option of this module.</summary>
     /// <param name="name">The option's name.</param>
@@ -70,7 +69,10 @@ public sealed class ModuleOptions
     public Task SetOfModuleAsync(string module, string name, string? value, CancellationToken cancellationToken) =>
         SetAsync(module, name, value, false, cancellationToken);
 
-    internal void Apply(IEnumerable<KeyValuePair<string, string>> set, IEnumerable<string> removed)
+    internal StoredOption? FindStored(string name, bool localized) =>
+        localized && _stored.TryGetValue(_localPrefix + name, out var local) ? local : _stored.GetValueOrDefault(name);
+
+    internal void Apply(IEnumerable<KeyValuePair<string, StoredOption>> set, IEnumerable<string> removed)
     {
         foreach (var name in removed)
         {

@@ -6,7 +6,10 @@ const TYPES = new Set(['uint', 'int', 'str', 'float', 'bool', 'addr', 'addrvec',
 const SIZE_POWERS = { '': 0, b: 0, k: 1, m: 2, g: 3, t: 4, p: 5, e: 6 };
 const SECONDS = { '': 1, s: 1, sec: 1, second: 1, m: 60, min: 60, minute: 60, h: 3600, hr: 3600, hour: 3600, d: 86400, day: 86400, w: 604800, week: 604800 };
 
-/** The value of a stored text, or undefined when the text is not of the type. */
+/**
+ * The value of a text, or undefined when the text is not of the type. The host normalizes what Ceph accepts; the units here are for
+ * declared defaults, the test host, and texts that Ceph rejects, such as "yes".
+ */
 function parseOption(type, text) {
   switch (type) {
     case 'int': return integer(text);
@@ -43,7 +46,7 @@ function size(text) {
 function seconds(text) {
   let total = 0;
   let rest = text.trim().toLowerCase();
-  if (rest === '') {
+  if (rest === '' || /[\d\s]ms/.test(rest)) { // "ms" is not the plural of "m".
     return undefined;
   }
   while (rest !== '') {
@@ -87,13 +90,15 @@ function declareOptions(options) {
 /** The stored options of one module, read as their declared types. Reads cost nothing; the host pushes each change. */
 class Options {
   #stored;
+  #normalized;
   #declared = [];
   #mgrId;
   #onInvalid;
   #values = Object.freeze({});
 
-  constructor(stored, mgrId, onInvalid) {
+  constructor(stored, mgrId, onInvalid, normalized) {
     this.#stored = new Map(Object.entries(stored ?? {}));
+    this.#normalized = new Map(Object.entries(normalized ?? {}));
     this.#mgrId = mgrId;
     this.#onInvalid = onInvalid;
   }
@@ -115,17 +120,19 @@ class Options {
   /** The value that this manager alone has (`x/interval`), or the common one. */
   localized(name) {
     const declaration = this.#declared.find((option) => option.name === name);
-    const text = this.#stored.get(`${this.#mgrId}/${name}`);
-    return declaration === undefined || text === undefined ? this.#values[name] : this.#typed(declaration, text);
+    const key = `${this.#mgrId}/${name}`;
+    return declaration === undefined || !this.#stored.has(key) ? this.#values[name] : this.#typed(declaration, key);
   }
 
   /** @returns the names that changed, localized ones without their manager. */
-  apply({ set = {}, removed = [] }) {
+  apply({ set = {}, removed = [], normalized = {} }) {
     for (const [key, value] of Object.entries(set)) {
       this.#stored.set(key, value);
+      this.#normalized.set(key, normalized[key]);
     }
     for (const key of removed) {
       this.#stored.delete(key);
+      this.#normalized.delete(key);
     }
     this.#values = this.#read();
     const prefix = `${this.#mgrId}/`;
@@ -135,14 +142,15 @@ class Options {
   #read() {
     const values = {};
     for (const declaration of this.#declared) {
-      const text = this.#stored.get(declaration.name);
-      values[declaration.name] = text === undefined ? defaultOf(declaration) : this.#typed(declaration, text);
+      const { name } = declaration;
+      values[name] = this.#stored.has(name) ? this.#typed(declaration, name) : defaultOf(declaration);
     }
     return Object.freeze(values);
   }
 
-  #typed(declaration, text) {
-    const value = parseOption(declaration.type, text);
+  #typed(declaration, key) {
+    const text = this.#stored.get(key);
+    const value = parseOption(declaration.type, this.#normalized.get(key)?.[declaration.type] ?? text);
     if (value === undefined) {
       this.#onInvalid(`option ${declaration.name} is "${text}", which is not of type ${declaration.type}: the default is used`);
       return defaultOf(declaration);

@@ -94,7 +94,7 @@ class Runner {
     this.#log.setLevel(params.options?.log_level);
     const log = this.#log.logger(params.module);
     const call = (method, args, options) => this.#host.call(method, args, options);
-    this.#options = new Options(params.options, params.mgr_id, (sentence) => log.warning('%s', sentence));
+    this.#options = new Options(params.options, params.mgr_id, (sentence) => log.warning('%s', sentence), params.normalized);
     this.#store = new Store(params.store, call);
     const documents = new Documents(call, params.documents !== 'private');
     try {

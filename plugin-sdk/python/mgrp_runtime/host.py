@@ -15,7 +15,7 @@ from .documents import Documents
 from .errors import HostError
 from .librados import Librados
 from .queries import PerfQueries
-from .settings import LocalCopy, Options, typed
+from .settings import LocalCopy, Options, stored_text, stored_texts, typed
 from .wire import CALL_TIMEOUT
 
 TYPE_CHECKING = False
@@ -66,7 +66,7 @@ class Host:
         self.ceph_version: str = init.get("ceph_version") or ""
         self.release: str = init.get("release") or ""
         self.data_dir: str = init.get("data_dir") or ""
-        self.options = Options(init.get("options") or {}, self.mgr_id)
+        self.options = Options(stored_texts(init, "options"), self.mgr_id)
         self.store = LocalCopy(_stored(init))
         self.is_ceph_module: bool = init.get("documents") == "private"
         """Written for ceph-mgr, without a manifest: it is allowed everything, and expects of every call what ceph-mgr does."""
@@ -168,7 +168,7 @@ class Host:
         if text is None:
             return None
         try:
-            return typed(answer.get("type") or self._announced_type(module, name), text)
+            return typed(answer.get("type") or self._announced_type(module, name), stored_text(text, answer.get("normalized")))
         except ValueError:
             return text
 
@@ -207,7 +207,7 @@ class Host:
             raise TypeError("store values must be strings: set_store(%r, …) was given %s" % (key, type(value).__name__))
         self.store.write(key, value, lambda accepted: self._write("set_store", {"key": key, "value": value}, accepted))
 
-    def _write(self, method: str, params: "Any", accepted: "Callable[[], None]") -> None:
+    def _write(self, method: str, params: "Any", accepted: "Callable[[Any], None]") -> None:
         """A call whose success must be seen in the order of the connection: `accepted` runs as the answer is read."""
         ready = threading.Lock()
         ready.acquire()
@@ -215,7 +215,7 @@ class Host:
 
         def done(result: "Any", error: "Any") -> None:
             if error is None:
-                accepted()
+                accepted(result)
             outcome.append(error)
             ready.release()
 

@@ -14,6 +14,7 @@ from . import PROTOCOL, VERSION, databases, logs, scope, transfer
 from .declarations import Declarations
 from .errors import BAD_PARAMS, METHOD_NOT_FOUND, HostError, NoClusterAccess, ProtocolFailure
 from .loader import Plugin, trimmed_traceback
+from .settings import stored_texts
 from .wire import Connection, encode
 from .workers import Workers
 
@@ -156,7 +157,7 @@ class Runner:
         host = self._host
         if host is None:
             return
-        host.options.changed(params.get("set") or {}, params.get("removed") or ())
+        host.options.changed(stored_texts(params, "set"), params.get("removed") or ())
         self._follow_log_level()
         if self._module is not None:
             self._notifies.submit(self._config_notify)

@@ -15,8 +15,31 @@ _SIZES = {"k": 10, "m": 20, "g": 30, "t": 40, "p": 50, "e": 60}
 _SECONDS = {"s": 1, "m": 60, "h": 3600, "d": 86400, "w": 604800}
 
 
+class StoredText(str):
+    """An option's stored text, with the host's normalized text for each type where that differs."""
+
+    normalized: "Mapping[str, str]"
+
+
+def stored_text(text: str, normalized: "Optional[Mapping[str, str]]") -> str:
+    if not normalized:
+        return text
+    stored = StoredText(text)
+    stored.normalized = normalized
+    return stored
+
+
+def stored_texts(params: "Mapping[str, Any]", member: str) -> "Dict[str, str]":
+    """The options in a message of the host."""
+    normalized = params.get("normalized") or {}
+    return {name: stored_text(text, normalized.get(name)) for name, text in (params.get(member) or {}).items()}
+
+
 def typed(kind: str, text: str) -> "Any":
     """An option's stored text as its declared type. Raises ValueError when the text does not fit."""
+    # The host has applied Ceph's rules. The rest of this function also accepts some texts that Ceph rejects, such as "yes".
+    if isinstance(text, StoredText):
+        text = text.normalized.get(kind, str(text))
     if kind in ("int", "uint"):
         return int(text, 0)
     if kind == "float":
@@ -68,27 +91,27 @@ class LocalCopy:
                 self._values.pop(key, None)
             for write in self._writes:
                 if write[0] in values or write[0] in removed:
-                    write[2] = True
+                    write[1] = True
 
-    def write(self, key: str, value: "Optional[str]", call: "Callable[[Callable[[], None]], None]") -> None:
+    def write(self, key: str, value: "Optional[str]", call: "Callable[[Callable[[Any], None]], None]") -> None:
         """Send a write through `call`, which is given what to do at the moment the host accepts it."""
-        write = [key, value, False]
+        write = [key, False]
         with self._lock:
             self._writes.append(write)
         try:
-            call(lambda: self._accepted(write))
+            call(lambda result: self._accepted(write, (result or {}).get("value", value)))
         finally:
             with self._lock:
                 self._writes.remove(write)
 
-    def _accepted(self, write: "List[Any]") -> None:
+    def _accepted(self, write: "List[Any]", stored: "Optional[str]") -> None:
         with self._lock:
-            if write[2]:
+            if write[1]:
                 return  # the host has told us of this key since: that is at least as new as our write
-            if write[1] is None:
+            if stored is None:
                 self._values.pop(write[0], None)
             else:
-                self._values[write[0]] = write[1]
+                self._values[write[0]] = stored
 
 
 class Options(LocalCopy):

@@ -67,7 +67,7 @@ public sealed record ConnectionArguments
         "name" => this with { Name = value, HasFullName = true, NamesCluster = true },
         "id" when !HasFullName => this with { Name = $"client.{value}", NamesCluster = true },
         "connect-timeout" => this with { Timeout = ParseTimeout(value) },
-        _ => this, // Ceph's CLI ignores --no-config-file too, and this client never reads the monitors' configuration.
+        _ => this, // --no-config-file and --no-mon-config are accepted for the scripts that pass them.
     };
 
     /// <param name="isTrailing">The option follows the start of the command, so it may be meant for the command.</param>

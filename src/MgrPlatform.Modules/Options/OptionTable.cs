@@ -63,10 +63,6 @@ public sealed class OptionTable
     public OptionValue? Default(string name) =>
         _byName.TryGetValue(name, out var option) && option.Default is { } given ? OptionText.Read(option.Type, Text(given)) : null;
 
-    /// <summary>The value that counts: what is stored when that is valid, the default otherwise.</summary>
-    public OptionValue? Effective(string name, string? stored) =>
-        stored is not null && Parse(name, stored, out _) is { } value ? value : Default(name);
-
     /// <summary>A sentence for each declaration that contradicts itself, for the author; the module can run with them.</summary>
     public IEnumerable<string> Contradictions()
     {
@@ -103,7 +99,7 @@ public sealed class OptionTable
     }
 
     private static double? Number(OptionDeclaration option, JsonNode? limit) =>
-        limit is not null && OptionText.Read(option.Type, Text(limit)) is { } value
+        limit is not null && Text(limit).Length > 0 && OptionText.Read(option.Type, Text(limit)) is { } value
             ? double.Parse(value.Text, CultureInfo.InvariantCulture)
             : null;
 

@@ -1,30 +1,24 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Configuration;
 
 namespace MgrPlatform.Modules.Options;
 
-/// <summary>Reads an option's text as the monitors of Ceph read it for each type.</summary>
+/// <summary>Gives a module option's text to <see cref="ConfigValue"/>, and types the result.</summary>
 internal static class OptionText
 {
-    private const string Letters = "KMGTPE";
-
     /// <returns>The value, or null when the text is none of that type.</returns>
     internal static OptionValue? Read(string type, string text) => type switch
     {
         "str" => new OptionValue(text, text),
-        "bool" => ReadBool(text),
-        "int" => ReadScaled(text, 1000, "") is { } value && value >= long.MinValue && value <= long.MaxValue ? Whole((long)value) : null,
-        "uint" => ReadScaled(text, 1000, "") is { } value ? Natural(value) : null,
-        "size" => ReadSize(text) is { } value ? Natural(value) : null,
-        "secs" => DurationText.ReadSeconds(text) is { } value ? Natural(value) : null,
-        "millisecs" => DurationText.ReadMilliseconds(text) is { } value ? Natural(value) : null,
-        "float" => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var value) && double.IsFinite(value)
-            ? new OptionValue(value.ToString("R", CultureInfo.InvariantCulture), NumberText.FloatNode(value))
-            : null,
-        "addr" => text == "-" || AddressText.CheckEntity(text).Length == 0 ? new OptionValue(text, text) : null,
-        "addrvec" => text == "-" || AddressText.CheckVector(text).Length == 0 ? new OptionValue(text, text) : null,
-        "uuid" => Guid.TryParseExact(text, "D", out var value) ? new OptionValue(value.ToString("D"), value.ToString("D")) : null,
+        "bool" => Normalize(type, text) is { } word ? new OptionValue(word, word == "true") : null,
+        "int" => long.TryParse(Normalize(type, text), CultureInfo.InvariantCulture, out var number) ? Whole(number) : null,
+        "uint" or "size" or "secs" => Natural(Normalize(type, text) ?? text), // A module may use all 64 bits; Ceph stops at 63.
+        "millisecs" => ReadMilliseconds(text),
+        "float" => Normalize(type, text) is not null ? Real(text) : null,
+        "addr" or "addrvec" => text == "-" || Normalize(type, text) is not null ? new OptionValue(text, text) : null,
+        "uuid" => Guid.TryParse(Normalize(type, text), out var id) ? new OptionValue(id.ToString("D"), id.ToString("D")) : null,
         _ => null,
     };
 
@@ -45,44 +39,42 @@ internal static class OptionText
         _ => type,
     };
 
-    private static OptionValue? ReadBool(string text)
+    private static string? Normalize(string type, string text) =>
+        ConfigValue.TryParse(new ConfigOption("", type, "advanced", true, "", []), text, out var normal, out _) ? normal : null;
+
+    /// <summary>Ceph ignores the unit of these values. Here it applies: <c>5m</c> is 300000, and <c>2s 5ms</c> is 2005.</summary>
+    private static OptionValue? ReadMilliseconds(string text)
     {
-        // Ceph reads any number but 0 as true.
-        bool? value = bool.TryParse(text, out var word) ? word
-            : long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? number != 0 : null;
-        return value is { } flag ? new OptionValue(flag ? "true" : "false", flag) : null;
+        var bare = text.Trim();
+        bare = bare.EndsWith("ms", StringComparison.Ordinal) ? bare[..^2].TrimEnd() : bare;
+        var unitsEnd = bare.AsSpan().LastIndexOfAnyInRange('a', 'z') + 1;
+        if (unitsEnd == 0)
+        {
+            var whole = bare.Split('.') is [var digits, var fraction] && fraction.All(char.IsAsciiDigit) ? digits : bare;
+            return Natural(Normalize("millisecs", whole)); // As in Ceph, a fraction is dropped.
+        }
+
+        var rest = bare[unitsEnd..].TrimStart();
+        return long.TryParse(Normalize("secs", bare[..unitsEnd]), CultureInfo.InvariantCulture, out var seconds)
+            && uint.TryParse(rest.Length > 0 ? rest : "0", NumberStyles.None, CultureInfo.InvariantCulture, out var milliseconds)
+            ? Whole((seconds * 1000) + milliseconds)
+            : null;
     }
 
-    private static Int128? ReadSize(string text)
-    {
-        // 4K, 4KB and 4Ki are the same; B alone is bytes.
-        var isLong = text.Length > 1 && text[^1] is 'B' or 'i' && Letters.Contains(text[^2], StringComparison.Ordinal);
-        var value = isLong ? ReadScaled(text[..^1], 1024, "") : ReadScaled(text, 1024, "B");
-        return value >= 0 ? value : null;
-    }
+    // The normalized text has only six decimals, so the original is parsed.
+    private static OptionValue? Real(string text) => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var value)
+        ? new OptionValue(value.ToString("R", CultureInfo.InvariantCulture), NumberText.FloatNode(value))
+        : null;
 
-    private static Int128? ReadScaled(string text, int step, string plainUnit)
+    private static OptionValue Whole(long value) => new(value.ToString(CultureInfo.InvariantCulture), NumberText.IntNode(value));
+
+    private static OptionValue? Natural(string? digits)
     {
-        var power = text.Length > 1 ? Letters.IndexOf(text[^1], StringComparison.Ordinal) + 1 : 0;
-        var digits = power > 0 ? text[..^1]
-            : plainUnit.Length > 0 && text.EndsWith(plainUnit, StringComparison.Ordinal) ? text[..^plainUnit.Length]
-            : text;
-        if (digits.Length > 20 || !Int128.TryParse(digits, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var value))
+        if (!ulong.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var value))
         {
             return null;
         }
 
-        for (var i = 0; i < power; i++)
-        {
-            value *= step; // 20 digits and six steps of 1024 stay within 128 bits.
-        }
-
-        return value;
+        return value <= long.MaxValue ? Whole((long)value) : new OptionValue(value.ToString(CultureInfo.InvariantCulture), value);
     }
-
-    private static OptionValue Whole(long value) => new(value.ToString(CultureInfo.InvariantCulture), NumberText.IntNode(value));
-
-    private static OptionValue? Natural(Int128 value) => value < 0 || value > ulong.MaxValue ? null
-        : value <= long.MaxValue ? Whole((long)value)
-        : new OptionValue(value.ToString(CultureInfo.InvariantCulture), (ulong)value);
 }

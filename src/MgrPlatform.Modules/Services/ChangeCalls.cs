@@ -51,8 +51,9 @@ internal sealed class ChangeCalls(HostContext context, CapabilityGuard guard, Mo
         if (module == agent.Name)
         {
             // Like its store, these are the module's own state: 'balancer on' must work in observe mode.
-            await context.SetOptionAsync(module, name, value, localized, isLoading: agent.Current?.Number != run, cancellationToken);
-            return null;
+            var isLoading = agent.Current?.Number != run;
+            var stored = await context.SetOptionAsync(module, name, value, localized, isLoading, cancellationToken);
+            return writer => writer.WriteString("value", stored);
         }
 
         var text = DescribeOptionChange($"mgr/{module}/{(localized ? $"{context.Backend.Identity.ManagerId}/" : "")}{name}", value);

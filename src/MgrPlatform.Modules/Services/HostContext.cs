@@ -114,7 +114,8 @@ internal sealed class HostContext(
     /// <param name="isLoading">
     /// The module sets it while it is constructed, as cephadm does: it has not told yet what options there are, so nothing is validated.
     /// </param>
-    public async Task SetOptionAsync(
+    /// <returns>The text that was stored.</returns>
+    public async Task<string?> SetOptionAsync(
         string module, string name, string? value, bool localized, bool isLoading, CancellationToken cancellationToken)
     {
         if (!isLoading)
@@ -129,6 +130,7 @@ internal sealed class HostContext(
 
         var prefix = localized ? $"mgr/{module}/{Backend.Identity.ManagerId}/" : $"mgr/{module}/";
         await Backend.SetOptionAsync(prefix + name, value, cancellationToken);
+        return value;
     }
 
     /// <summary>Writes the params of <c>initialize</c> (plugin-sdk/protocol, 3.1).</summary>
@@ -147,7 +149,9 @@ internal sealed class HostContext(
         writer.WriteString("ceph_version", identity.CephVersion);
         writer.WriteString("release", identity.Release);
         writer.WritePropertyName("options");
-        WritePairs(writer, Backend.Options, $"mgr/{plugin.Name}/");
+        var stored = Backend.Options;
+        WritePairs(writer, stored, $"mgr/{plugin.Name}/");
+        NormalizedOptions.Write(writer, Below(stored, $"mgr/{plugin.Name}/"));
         WriteStore(writer, plugin);
         writer.WriteString("documents", plugin.IsCephPlugin ? "private" : "shared");
         writer.WriteStartObject("limits");

@@ -5,6 +5,7 @@ using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Options;
 using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.PluginSdk;
 using Microsoft.Extensions.Logging;
@@ -140,6 +141,7 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
         return writer =>
         {
             writer.WriteString("value", value);
+            NormalizedOptions.Write(writer, value);
             if (type is not null)
             {
                 writer.WriteString("type", type);

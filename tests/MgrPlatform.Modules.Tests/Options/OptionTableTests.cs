@@ -22,6 +22,7 @@ public sealed class OptionTableTests
     [InlineData("size", "1Ki", "1024", "1024")]
     [InlineData("size", "1G", "1073741824", "1073741824")]
     [InlineData("size", "1B", "1", "1")]
+    [InlineData("secs", "", "0", "0")]
     [InlineData("secs", "5m", "300", "300")]
     [InlineData("secs", "1h 30m", "5400", "5400")]
     [InlineData("secs", " 5 ", "5", "5")]
@@ -64,7 +65,6 @@ public sealed class OptionTableTests
     [InlineData("secs", "5.5")]
     [InlineData("secs", "-5")]
     [InlineData("secs", "0x10")]
-    [InlineData("secs", "")]
     [InlineData("float", "nan")]
     [InlineData("float", "abc")]
     [InlineData("addr", "any")]
@@ -110,16 +110,6 @@ public sealed class OptionTableTests
         Assert.Equal(["true", "", "false", "info"], table.Declarations.Select(option => table.Default(option.Name)!.Text));
         Assert.NotNull(table.Parse("log_level", "debug", out _));
         Assert.Null(table.Parse("log_level", "loud", out _));
-    }
-
-    [Fact]
-    public void A_stored_value_that_is_no_longer_valid_gives_way_to_the_default()
-    {
-        var table = Table(Option("count", "uint") with { Default = 3, Max = 10 });
-
-        Assert.Equal("5", table.Effective("count", "5")!.Text);
-        Assert.Equal("3", table.Effective("count", "50")!.Text);
-        Assert.Equal("3", table.Effective("count", null)!.Text);
     }
 
     private static OptionTable Table(params OptionDeclaration[] options) => new("hello", options);

@@ -217,7 +217,7 @@ public sealed class ModuleCallsTests : IAsyncDisposable
 
         Assert.Equal(("4096", "8"), (_host.Backend.Options["mgr/hello/size"], _host.Backend.Options["mgr/hello/x/size"]));
         Assert.Equal(
-            """{"value":"4096","type":"size"}""",
+            """{"value":"4096","normalized":{"bool":"true"},"type":"size"}""",
             (await _host.CallAsync(agent, "get_module_option", """{"module":"hello","name":"size"}""")).ToJsonString());
         Assert.Equal(-22, await ErrnoAsync(agent, "set_module_option", """{"module":"hello","name":"size","value":"much"}"""));
         Assert.Equal(-22, await ErrnoAsync(agent, "set_module_option", """{"module":"hello","name":"sice","value":"1"}"""));

@@ -122,17 +122,16 @@ public sealed class ModuleInstance : IAsyncDisposable
 
     private void Apply(LoadedModule loaded, string method, JsonElement parameters)
     {
-        var set = Answers.Pairs(parameters, "set");
         var removed = Answers.Texts(parameters, "removed");
         switch (method)
         {
             case "options":
-                loaded.Host.Options.Apply(set, removed);
+                loaded.Host.Options.Apply(StoredOption.Read(parameters, "set"), removed);
                 _log.Minimum = LogBatch.Level(loaded.Host.Options.Find("log_level"));
                 loaded.OptionsChanged(_stopping.Token);
                 break;
             case "store":
-                loaded.Host.Store.Apply(set, removed);
+                loaded.Host.Store.Apply(Answers.Pairs(parameters, "set"), removed);
                 break;
             default:
                 break;
@@ -187,7 +186,7 @@ public sealed class ModuleInstance : IAsyncDisposable
             Answers.Text(parameters, "fsid") ?? "",
             Answers.Text(parameters, "ceph_version") ?? "",
             Answers.Text(parameters, "release") ?? "");
-        var options = new ModuleOptions(_channel, identity.Module, identity.MgrId, Answers.Pairs(parameters, "options"));
+        var options = new ModuleOptions(_channel, identity.Module, identity.MgrId, StoredOption.Read(parameters, "options"));
         var host = new ModuleHost(_channel, identity, options, new ModuleStore(_channel, Answers.Pairs(parameters, "store")), _time);
         _log.Minimum = LogBatch.Level(options.Find("log_level"));
         var loaded = new LoadedModule(_type, host, _log.Logger(identity.Module));

@@ -6,6 +6,8 @@ namespace MgrPlatform.PluginSdk.Hosting;
 /// <summary>The properties of a module that are options: their declarations, and their values as they change.</summary>
 internal sealed class OptionTable
 {
+    private const string Milliseconds = "millisecs";
+
     private readonly MgrModule _module;
     private readonly List<(string Name, PropertyInfo Property, ModuleOptionAttribute Attribute, object? Default)> _options = [];
 
@@ -46,11 +48,12 @@ internal sealed class OptionTable
         {
             var type = TypeOf(property);
             var allowed = attribute.Allowed.Length > 0 || !type.IsEnum ? attribute.Allowed : ValueConversion.EnumWords(type).Split('|');
+            var initial = value is TimeSpan time && attribute.Type == Milliseconds ? (long)time.TotalMilliseconds : value;
             list.Add(new JsonObject
             {
                 ["name"] = name,
                 ["type"] = attribute.Type ?? ValueConversion.OptionType(type),
-                ["default"] = PlainJson.From(value),
+                ["default"] = PlainJson.From(initial),
                 ["desc"] = attribute.Description,
                 ["long_desc"] = attribute.LongDescription,
                 ["min"] = Bound(attribute.Min, type),
@@ -71,19 +74,32 @@ internal sealed class OptionTable
         var refused = new List<string>();
         foreach (var (name, property, declared, fallback) in _options)
         {
-            var text = declared.Localized ? stored.Find(name) : stored.FindCommon(name);
+            var option = stored.FindStored(name, declared.Localized);
             var value = fallback;
-            if (text is not null && !ValueConversion.TryConvert(text, TypeOf(property), out value))
+            if (option is not null && !TryConvert(option, TypeOf(property), declared.Type, out value))
             {
                 value = fallback;
                 refused.Add(
-                    $"option {name}: '{text}' is not a valid {ValueConversion.OptionType(TypeOf(property))}; the default is used");
+                    $"option {name}: '{option.Text}' is not a valid {ValueConversion.OptionType(TypeOf(property))}; the default is used");
             }
 
             property.SetValue(_module, value);
         }
 
         return refused;
+    }
+
+    // "declared" is null if the option's type follows from the property's type.
+    private static bool TryConvert(StoredOption option, Type type, string? declared, out object? value)
+    {
+        var text = type == typeof(string) ? option.Text : option.TextFor(declared ?? ValueConversion.OptionType(type)!);
+        var isValid = ValueConversion.TryConvert(text, type, out value);
+        if (value is TimeSpan seconds && declared == Milliseconds)
+        {
+            value = seconds / 1000;
+        }
+
+        return isValid;
     }
 
     private static Type TypeOf(PropertyInfo property) => Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType;

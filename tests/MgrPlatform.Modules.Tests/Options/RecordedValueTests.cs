@@ -1,0 +1,110 @@
+using System.Globalization;
+using System.Text.Json;
+using MgrPlatform.TestKit;
+using MgrPlatform.TestKit.Hosting;
+
+namespace MgrPlatform.Modules.Tests.Options;
+
+/// <summary>Replays the values that were recorded from Ceph against a module in each language, in a real host.</summary>
+public sealed class RecordedValueTests
+{
+    private const string Rejected = "!";
+
+    /// <summary>Ceph ignores the unit of a <c>millisecs</c> value; a module gets the time that was written.</summary>
+    private static readonly Dictionary<string, string> Corrected = new() { ["millisecs 200s"] = "200000", ["millisecs 500m"] = "30000000" };
+
+    /// <summary>Ceph rejects these texts, and every SDK accepts them.</summary>
+    private static readonly string[] Common = ["bool yes", "bool no", "bool on", "bool off", "uint 18446744073709551615"];
+
+    /// <summary>Ceph rejects these too, and the released Python SDK accepts them.</summary>
+    private static readonly string[] PythonOnly =
+    [
+        "bool ", "int 0x10", "int 9223372036854775808", "int 1_000", "uint -7", "size 4k", "size 16E", "size 1.5G", "size 8 G", "size -1",
+        "secs 0.5", "secs -1", "secs 5S", "uuid 3f6b1b7e",
+    ];
+
+    /// <summary>Ceph rejects these too, and the released JavaScript SDK accepts them.</summary>
+    private static readonly string[] JavaScriptOnly =
+    [
+        "int 9223372036854775808", "size 4k", "size 16E", "size 1.5G", "size 8 G", "size 4Bi", "secs 5S", "uuid 3f6b1b7e",
+    ];
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    /// <summary>Each module, with the other rejected texts that its SDK accepts for compatibility.</summary>
+    public static IEnumerable<TheoryDataRow<string, string[]>> Modules =>
+    [
+        new("values_py", PythonOnly),
+        new("values_js", JavaScriptOnly),
+        new TheoryDataRow<string, string[]>("values_net", []).WithTrait("matrix", "full"), // Its start is a build.
+    ];
+
+    [Theory]
+    [MemberData(nameof(Modules))]
+    public async Task A_module_reads_each_value_as_Ceph_does(string module, string[] lenient)
+    {
+        await using var test = await StartAsync(module);
+        Assert.Equal(("10000", "500"), (await ReadAsync(test, "int"), await ReadAsync(test, "millisecs"))); // Stored before it started.
+
+        List<string> differences = [];
+        List<string> accepted = [];
+        foreach (var row in File.ReadLines(RepositoryFolder.File("tests/assets/configuration/values.tsv")).Skip(1))
+        {
+            var cells = row.Split('\t');
+            var (type, text, key) = (cells[0], cells[1], $"{cells[0]} {cells[1]}");
+            var expected = Corrected.GetValueOrDefault(key) ?? cells[2..].FirstOrDefault(static cell => cell != Rejected);
+            await test.Backend.SetOptionAsync($"mgr/{module}/{type}", text, Token);
+
+            var value = await ReadAsync(test, type);
+
+            if (expected is null && value is not null)
+            {
+                accepted.Add(key);
+            }
+            else if (expected is not null && !IsSame(expected, value))
+            {
+                differences.Add($"{key}: {value ?? "the default"} instead of {expected}");
+            }
+        }
+
+        Assert.Equal("", string.Join("; ", differences));
+        Assert.Equal(Sorted([.. Common, .. lenient]), Sorted(accepted));
+    }
+
+    [Fact]
+    public async Task A_Python_module_reads_back_the_value_with_a_unit_that_it_has_stored()
+    {
+        await using var test = await StartAsync("values_py");
+
+        Assert.Equal("2000", (await test.CallAsync("store", ("name", "uint"), ("text", "2K"))).OutputText);
+    }
+
+    private static string Sorted(IEnumerable<string> keys) => string.Join('|', keys.Order(StringComparer.Ordinal));
+
+    // Ceph prints six decimals, and JavaScript has only doubles.
+    private static bool IsSame(string expected, string? value) => expected == value
+        || (double.TryParse(expected, CultureInfo.InvariantCulture, out var number)
+            && double.TryParse(value, CultureInfo.InvariantCulture, out var read)
+            && Math.Round(read, 6) == number);
+
+    /// <returns>Null if the module has fallen back to its default.</returns>
+    private static async Task<string?> ReadAsync(TestModuleHost test, string option)
+    {
+        var result = await test.CallAsync("value", ("name", option));
+        Assert.True(result.IsSuccess, result.Status);
+        return JsonElement.Parse(result.OutputText).ValueKind == JsonValueKind.Null ? null : result.OutputText.Trim('"');
+    }
+
+    private static async Task<TestModuleHost> StartAsync(string module)
+    {
+        var test = await TestModuleHost.StartAsync((plugins, backend) =>
+        {
+            TestModules.Copy(module, plugins);
+            backend.SetOptionAsync($"mgr/{module}/int", "10K", Token);
+            backend.SetOptionAsync($"mgr/{module}/millisecs", "500ms", Token);
+            backend.Enable(module);
+        });
+        await test.UntilRunningAsync(module);
+        return test;
+    }
+}
