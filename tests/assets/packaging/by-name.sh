@@ -42,6 +42,7 @@ says "a store of Ceph's own monitor" fails ./ceph-mon -i a --mon-data cephs
 ./ceph-mon --mkfs -i a --fsid "$fsid" --monmap monmap --keyring keyring --mon-data mon
 ./ceph-mon -i a --public-addr "$ip"
 says "$fsid" ceph fsid
+says "$fsid" ./ceph -m "$ip:6789" fsid
 says leader ./ceph daemon "$PWD/ceph-mon.a.asok" mon_status
 says 'already running' fails ./ceph-mon -f -i a
 
@@ -71,3 +72,11 @@ monmaptool --addv a "[v2:$ip:3301]" moved
 ./ceph-mon -i a --inject-monmap moved
 ./ceph-mon -i a
 says mgr.x ceph -m "v2:$ip:3301" auth ls
+stop mon.a
+
+step "the monitor listens on public_bind_addr and keeps its address in the map"
+bound=127.2.${ip#127.1.}
+./ceph-mon -i a --public-bind-addr="$bound"
+: < "/dev/tcp/$bound/3301"
+says refused fails bash -c ": < /dev/tcp/$ip/3301"
+says "leader.*$ip:3301" ./ceph mon_status --admin-daemon "$PWD/ceph-mon.a.asok"
