@@ -38,6 +38,15 @@ public sealed record ConfigSetting(string Name, string Text, ConfigLevel Level, 
             return unparsed with { Value = value, Exact = option.Type == "float" ? Text : value };
         }
 
+        // Limits, choices and even types change between releases, and a daemon serves clusters of all of them.
+        foreach (var other in OptionSchema.FindInEachRelease(Name))
+        {
+            if (ConfigValue.TryParse(other, Text, out _, out _))
+            {
+                return Parse(other, isDuration);
+            }
+        }
+
         // A monitor accepts its v2 and v1 addresses together in public_addr.
         if (option.Type == "addr" && ConfigValue.TryParse(option with { Type = "addrvec" }, Text, out _, out _))
         {

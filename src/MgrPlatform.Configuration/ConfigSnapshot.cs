@@ -142,10 +142,10 @@ public sealed class ConfigSnapshot
 
     private string? BuiltInDefault(string name, OptionKey? key)
     {
-        // The tables have the clients' search path, which a daemon replaces.
-        if (name == "keyring" && _identity is { Name.Type: not EntityType.Client and var type })
+        // The tables have the clients' search path, which a daemon replaces. That of 16.2 ends with a comma.
+        if (name == "keyring" && _identity?.Name.Type is { } type)
         {
-            return $"${type.ToName()}_data/keyring";
+            return type == EntityType.Client ? FindOption(name)?.Default.TrimEnd(',') : $"${type.ToName()}_data/keyring";
         }
 
         return key?.OwnDefault ?? FindOption(name)?.Default;

@@ -11,10 +11,13 @@ public static class ManagerKeys
         "public_addr", "public_network", "public_network_interface", "ms_bind_ipv4", "ms_bind_ipv6", "ms_bind_port_min",
         "ms_bind_port_max");
 
-    private static readonly KeyList Local =
-        new KeyList(OptionUse.Local).Named("mgr_data", "auth_cluster_required", "ms_mon_cluster_mode", "ms_mon_service_mode");
+    private static readonly KeyList Local = new KeyList(OptionUse.Local).Named("mgr_data", "auth_cluster_required", "ms_mon_cluster_mode");
 
     private static readonly KeyList Process = new(OptionUse.Local);
+
+    /// <summary>Whether new connections may be unencrypted. Ceph's manager also uses the monitors' option.</summary>
+    public static readonly OptionKey<bool> AcceptsCrc =
+        Runtime.Add("ms_mon_service_mode", static modes => modes.Contains("crc", StringComparison.Ordinal));
 
     // Reports. systemd's watchdog counts the ticks, so they must not be far apart.
     public static readonly OptionKey<TimeSpan> TickPeriod = Runtime.Seconds("mgr_tick_period", 1, 10);
@@ -69,15 +72,21 @@ public static class ManagerKeys
     public static readonly OptionKey<string> Node = Process.Text("mgrp_node", ownDefault: "node");
 
     /// <summary>Of <c>mgrp mgr run</c> and <c>mgrp dev</c>.</summary>
-    public static ObeyedOptions All { get; } = new(Program, IsExpected, Runtime, Addresses, Local, ClientKeys.Connection);
+    public static ObeyedOptions All { get; } =
+        new(Program, IsExpected, Runtime, Addresses, Local, ClientKeys.Connection) { FindReason = FindReason };
 
     /// <summary>Of the manager that is started as <c>ceph-mgr</c>.</summary>
     public static ObeyedOptions AsCeph { get; } =
-        new(Program, IsExpected, Runtime, Addresses, Local, ClientKeys.Connection, Process, ProcessKeys.Process, ProcessKeys.Log);
+        new(Program, IsExpected, Runtime, Addresses, Local, ClientKeys.Connection, Process, ProcessKeys.Process, ProcessKeys.Log)
+        {
+            FindReason = FindReason,
+        };
 
     // Options are often set for all daemons at once. One that the monitors obey has its effect there.
     private static bool IsExpected(string name) =>
         (ProcessKeys.IsCommon(name) || ObeyedOptions.HasPrefix(name, "mgr_", "mgrp_", "mon_client_", "mon_delta_", "mon_stat_", "mon_pg_"))
         && MonitorKeys.All.Find(name) is null
         && !ObeyedOptions.HasPrefix(name, "auth_allow_", "auth_expose_");
+
+    private static string FindReason(string name) => $"has no effect on {Program}, but its modules can read it";
 }

@@ -78,6 +78,7 @@ public static class MonitorKeys
     public static readonly OptionKey<TimeSpan> ProposeInterval = Runtime.Seconds("paxos_propose_interval", 0, 60);
     public static readonly OptionKey<TimeSpan> ProposeMinWait = Runtime.Seconds("paxos_min_wait", 0, 60);
     public static readonly OptionKey<ulong> OsdMapEpochsKept = Runtime.Whole<ulong>("mon_min_osdmap_epochs", 1, int.MaxValue);
+    public static readonly OptionKey<int> MaxOsds = Runtime.Whole<int>("mon_max_osd", 1, 100_000);
     public static readonly OptionKey<TimeSpan> BlocklistExpiry = Runtime.Seconds("mon_osd_blocklist_default_expire", 1, TenYears);
     public static readonly OptionKey<bool> UpdatesWeightSets = Runtime.Flag("osd_crush_update_weight_set");
 

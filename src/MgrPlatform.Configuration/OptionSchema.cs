@@ -77,4 +77,8 @@ public sealed class OptionSchema
     /// <summary>During an upgrade, daemons of several releases share one configuration.</summary>
     public ConfigOption? FindHereOrInOtherReleases(string name) =>
         Find(name) ?? Reef.Find(name) ?? Tentacle.Find(name) ?? Pacific.Find(name);
+
+    /// <summary>Lists the declarations of an option in all built-in tables, the latest release first.</summary>
+    internal static IEnumerable<ConfigOption> FindInEachRelease(string name) =>
+        ((ConfigOption?[])[Tentacle.Find(name), Reef.Find(name), Pacific.Find(name)]).OfType<ConfigOption>();
 }

@@ -36,6 +36,14 @@ public sealed class ConfigSnapshotTests
     }
 
     [Fact]
+    public void A_value_that_only_a_later_release_accepts_is_valid()
+    {
+        Assert.DoesNotContain("btree", OptionSchema.Of(Release.Pacific).Find("bluestore_allocator")!.Choices);
+
+        Assert.Equal("btree", Monitor.With(ConfigLevel.Monitor, "bluestore_allocator", "btree").Find("bluestore_allocator"));
+    }
+
+    [Fact]
     public void A_float_is_shown_with_six_decimals_and_used_exactly()
     {
         var config = Monitor.With(ConfigLevel.File, "mon_osd_min_in_ratio", "0.1234567");

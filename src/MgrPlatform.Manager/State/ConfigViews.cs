@@ -57,7 +57,14 @@ internal static class ConfigViews
             }
         }
 
+        var ignored = config.Settings
+            .Where(setting => setting.Level == ConfigLevel.Monitor && IsIgnored(config, setting))
+            .ToDictionary(static setting => setting.Name, static setting => setting.Text);
         var defaults = new Dictionary<string, string>(config.Schema.Defaults) { ["keyring"] = config.FindDefault("keyring") ?? "" };
-        return new DaemonOptions(new DaemonConfig(values, new Dictionary<string, string>()), defaults);
+        return new DaemonOptions(new DaemonConfig(values, ignored), defaults);
     }
+
+    // An option that only modules read is not marked, because a module may well use it.
+    private static bool IsIgnored(ConfigSnapshot config, ConfigSetting setting) => setting.Error is not null
+        || (config.Obeyed.Find(setting.Name) is not null && ConfigReport.FindNote(config, setting.Name) is not null);
 }

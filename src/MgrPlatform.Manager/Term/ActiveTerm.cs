@@ -17,7 +17,6 @@ using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Modules;
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Wire.Handshake;
 using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages.Mgr;
@@ -41,7 +40,6 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
             UnauthenticatedPerAddress = 4096,
             Tick = TimeSpan.FromSeconds(1), // A tick visits every session, and lossy ones have no acknowledgements to send.
         };
-    private static readonly ConnectionMode[] Modes = [ConnectionMode.Secure, ConnectionMode.Crc];
     private static readonly string[] StandbySubscriptions = ["fsmap", "servicemap", "kv:mgr/", "osdmap"];
     private static readonly string[] ActiveSubscriptions = ["mgrdigest", "log-info", "kv:device/"];
 
@@ -172,7 +170,10 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
 
         var addresses = await ManagerDaemon.Place(_options).OpenAsync(place => _endpoint.ListenAsync(
             [place],
-            new AcceptOptions(() => _monitors.Credentials.VerifierFor(EntityType.Manager, Modes), static _ => PeerPolicy.Lossy, _server),
+            new AcceptOptions(
+                () => _monitors.Credentials.VerifierFor(EntityType.Manager, TermOptions.Modes(_running.Current)),
+                static _ => PeerPolicy.Lossy,
+                _server),
             cancellationToken));
         _state.SetAddresses([.. addresses.Addresses.Select(static address => address.EndPoint!.Address.ToString()).Distinct()]);
         Log.Serving(_logger, addresses.ToString());

@@ -6,6 +6,7 @@ using MgrPlatform.Manager.Pg.Scaling;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.Server;
 using MgrPlatform.Modules;
+using MgrPlatform.Wire.Handshake;
 
 namespace MgrPlatform.Manager.Term;
 
@@ -80,6 +81,10 @@ internal static class TermOptions
         StatsPeriod = config.Get(ManagerKeys.StatsPeriod),
         StatsThreshold = config.Get(ManagerKeys.StatsThreshold),
     };
+
+    /// <summary>The connection modes that daemons and clients may choose from.</summary>
+    public static ConnectionMode[] Modes(ConfigSnapshot config) =>
+        config.Get(ManagerKeys.AcceptsCrc) ? [ConnectionMode.Secure, ConnectionMode.Crc] : [ConnectionMode.Secure];
 
     public static TimeSpan TickPeriod(ConfigSnapshot config) => config.Get(ManagerKeys.TickPeriod);
 

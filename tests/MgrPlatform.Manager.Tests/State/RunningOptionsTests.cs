@@ -3,6 +3,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Manager.Term;
+using MgrPlatform.Wire.Handshake;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Tests.State;
@@ -66,7 +67,23 @@ public sealed class RunningOptionsTests
         options.SetMonitors([new("mgr_client_bytes", "1G")]);
         options.SetMonitors([new("mgr_client_bytes", "1G"), new("mgr_stats_period", "9")]);
 
-        Assert.Equal(["monitor configuration database: mgr_client_bytes has no effect on the mgrp manager"], notices);
+        Assert.Matches("^monitor configuration database: mgr_client_bytes has no effect", Assert.Single(notices));
+    }
+
+    [Fact]
+    public void Unencrypted_connections_are_refused_if_the_service_mode_lacks_crc()
+    {
+        Assert.Contains(ConnectionMode.Crc, TermOptions.Modes(Start("").Current));
+        Assert.Equal([ConnectionMode.Secure], TermOptions.Modes(Start("ms_mon_service_mode = secure").Current));
+    }
+
+    [Fact]
+    public void Config_show_marks_a_stored_value_that_the_manager_reads_only_locally()
+    {
+        var options = Start("");
+        options.SetMonitors([new("ms_mon_cluster_mode", "secure"), new("mgr_stats_period", "9")]);
+
+        Assert.Equal(["ms_mon_cluster_mode"], ConfigViews.ToDaemonOptions(options.Current).Config!.Ignored.Keys);
     }
 
     [Fact]

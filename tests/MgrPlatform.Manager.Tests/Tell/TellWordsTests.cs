@@ -106,7 +106,7 @@ public sealed class TellWordsTests
 
         var diff = JsonNode.Parse(Ask("config diff").OutputText)!["diff"]!;
 
-        Assert.Equal("has no effect on the mgrp manager", (string?)diff["mgr_client_bytes"]!["note"]);
+        Assert.Equal("has no effect on the mgrp manager, but its modules can read it", (string?)diff["mgr_client_bytes"]!["note"]);
         Assert.Equal(5, (int)diff["mgr_stats_period"]!["final"]!);
         Assert.StartsWith(
             "monitor configuration database: ignoring mgr_stats_period = 'often'",

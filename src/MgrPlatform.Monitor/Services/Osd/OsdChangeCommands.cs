@@ -1,5 +1,6 @@
 using System.Globalization;
 using MgrPlatform.Commands;
+using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Osd.Texts;
 using MgrPlatform.Wire.Maps.Osd;
@@ -79,9 +80,10 @@ internal sealed class OsdChangeCommands(OsdMapService service)
     private CommandOutcome SetMaxOsd(CommandCall call)
     {
         var count = call.Arguments.Integer("newmax");
-        if (count is < 0 or > 10000)
+        var limit = service.Context.Config.Get(MonitorKeys.MaxOsds);
+        if (count < 0 || count > limit)
         {
-            throw new CommandException(34, $"'newmax' must be greater than 0 and less than or equal to 10000 (adjust mon_max_osd)");
+            throw new CommandException(34, $"'newmax' must be greater than 0 and less than or equal to {limit} (adjust mon_max_osd)");
         }
 
         for (var osd = (int)count; osd < Pending.MaxOsd; osd++)

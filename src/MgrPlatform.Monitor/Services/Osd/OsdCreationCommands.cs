@@ -1,4 +1,5 @@
 using MgrPlatform.Commands;
+using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Osd.Crush;
 using MgrPlatform.Wire.Maps.Osd;
@@ -38,9 +39,10 @@ internal sealed class OsdCreationCommands(OsdMapService service)
         }
 
         int? wanted = call.Arguments.Has("id") ? call.Arguments.Osd() : null;
-        if (wanted is < 0 or >= OsdArguments.MostOsds)
+        var limit = service.Context.Config.Get(MonitorKeys.MaxOsds); // The map has lists as long as the highest ID.
+        if (wanted < 0 || wanted >= limit)
         {
-            throw new CommandException(Errno.Invalid, $"invalid osd id {wanted}: it must be from 0 to {OsdArguments.MostOsds - 1}");
+            throw new CommandException(Errno.Invalid, $"invalid osd id {wanted}: it must be from 0 to {limit - 1}");
         }
 
         if (uuid != Guid.Empty && FindOsd(uuid) is { } known)

@@ -50,6 +50,7 @@ public sealed class ObeyedOptionsTests
         Assert.Equal(1, cluster.Map.Client.Pools[1].CrushRule);
     }
 
+    // ceph-mon 16.2.15 has these two flags swapped, which defeats the option.
     [Theory]
     [InlineData("yes_i_really_really_mean_it", "p.1.DELETED")]
     [InlineData("yes_i_really_really_mean_it_not_faking", null)]
@@ -62,6 +63,12 @@ public sealed class ObeyedOptionsTests
 
         Assert.Equal(left, cluster.Map.Client.PoolNames.Values.SingleOrDefault());
     }
+
+    [Theory]
+    [InlineData(20, 0)]
+    [InlineData(21, -34)]
+    public void The_highest_osd_id_is_limited_by_mon_max_osd(int count, int code) =>
+        Assert.Equal(code, Start("mon_max_osd=20").Leader.Command("osd setmaxosd", ("newmax", count)).Code);
 
     [Fact]
     public void A_new_cluster_gets_the_configured_ratios_and_oldest_client()
