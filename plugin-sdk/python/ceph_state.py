@@ -37,7 +37,7 @@ def send_command(handle: str, completion: Any, *rest: Any) -> None:
 
 def get_config(handle: str, key: str) -> Optional[str]:
     value = current().options.get(key)
-    return current().store.get(key) if value is None else value
+    return current().store.get(key) if value is None else str(value)
 
 
 def set_config(handle: str, key: str, value: Optional[str]) -> None:

@@ -22,7 +22,8 @@ internal sealed class ClusterVerb(ICluster cluster, CephArguments arguments, Str
         }
 
         // Not disposed of: the process ends now, and a goodbye to every daemon would take longer than the command.
-        var cluster = await ConnectedCluster.ConnectAsync(arguments.Connection, arguments.Help ? HelpPatience : null, cancellationToken);
+        var cluster = await ConnectedCluster.ConnectAsync(
+            arguments.Connection, arguments.Help ? HelpPatience : null, Console.Error, cancellationToken);
         await using var stdout = TerminalStream.OpenStandardOutput();
         var verb = new ClusterVerb(cluster, arguments, stdout, Console.Error);
         return await (piped is null ? verb.RunAsync(cancellationToken) : verb.RunAsync(piped, cancellationToken));

@@ -13,11 +13,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace MgrPlatform.CephTool.Clusters;
 
 /// <summary>A cluster that we are connected to over its own protocol.</summary>
-internal sealed class ConnectedCluster(ClusterClient client, TimeSpan monitorTimeout, TimeSpan daemonTimeout) : ICluster
+internal sealed class ConnectedCluster(ClusterClient client, ConfigSnapshot options) : ICluster
 {
-    private const string MonitorTimeoutOption = "rados_mon_op_timeout";
-    private const string DaemonTimeoutOption = "rados_osd_op_timeout";
-
     /// <summary>A timer cannot wait much longer.</summary>
     private static readonly TimeSpan LongestTimeout = TimeSpan.FromDays(24);
 
@@ -26,18 +23,22 @@ internal sealed class ConnectedCluster(ClusterClient client, TimeSpan monitorTim
 
     private static readonly TimeSpan PingPatience = TimeSpan.FromSeconds(30);
 
+    /// <param name="warnings">Receives a line for each invalid value in the configuration.</param>
     /// <exception cref="CommandLineException">The cluster refuses us, nobody answers, or the configuration lacks something.</exception>
     public static async Task<ConnectedCluster> ConnectAsync(
-        ConnectionArguments arguments, TimeSpan? limit, CancellationToken cancellationToken)
+        ConnectionArguments arguments, TimeSpan? limit, TextWriter warnings, CancellationToken cancellationToken)
     {
         try
         {
             var configuration = CephConfiguration.Load(ClusterConfiguration.Source(arguments));
-            var monitorTimeout = configuration.Snapshot.Get(ClientKeys.MonitorOpTimeout);
-            var daemonTimeout = configuration.Snapshot.Get(ClientKeys.OsdOpTimeout);
+            foreach (var problem in configuration.Snapshot.Problems)
+            {
+                await warnings.WriteLineAsync($"mgrp: ceph: {problem.Message}");
+            }
+
             var client =
                 await ClusterClient.ConnectAsync(configuration, arguments.Timeout ?? limit, NullLoggerFactory.Instance, cancellationToken);
-            return new ConnectedCluster(client, monitorTimeout, daemonTimeout);
+            return new ConnectedCluster(client, configuration.Snapshot);
         }
         catch (ClientException error)
         {
@@ -52,9 +53,8 @@ internal sealed class ConnectedCluster(ClusterClient client, TimeSpan monitorTim
     public async Task<CommandResult> SendAsync(
         CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
     {
-        var (option, timeout) = target.Type is "osd" or "pg" or "mds"
-            ? (DaemonTimeoutOption, daemonTimeout)
-            : (MonitorTimeoutOption, monitorTimeout);
+        var option = target.Type is "osd" or "pg" or "mds" ? ClientKeys.OsdOpTimeout : ClientKeys.MonitorOpTimeout;
+        var timeout = TimeoutOf(option);
         if (timeout <= TimeSpan.Zero || timeout > LongestTimeout)
         {
             return await RouteAsync(target, command, input, cancellationToken);
@@ -69,9 +69,13 @@ internal sealed class ConnectedCluster(ClusterClient client, TimeSpan monitorTim
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             var seconds = timeout.TotalSeconds.ToString(CultureInfo.InvariantCulture);
-            return CommandResult.Failure(Errno.TimedOut, $"no reply within {seconds} s ({option}); the command may still take effect");
+            return CommandResult.Failure(Errno.TimedOut, $"no reply within {seconds} s ({option.Name}); the command may still take effect");
         }
     }
+
+    private TimeSpan TimeoutOf(OptionKey<TimeSpan> option) => client.Monitors.Maps.Config?.GetValueOrDefault(option.Name) is { } central
+        ? options.With(ConfigLevel.Monitor, option.Name, central).Get(option)
+        : options.Get(option);
 
     private async Task<CommandResult> RouteAsync(
         CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)

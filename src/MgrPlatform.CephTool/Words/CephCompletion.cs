@@ -77,7 +77,7 @@ public static class CephCompletion
             return await ClusterConnection.Open(arguments).DescribeAsync(cancellationToken);
         }
 
-        await using var cluster = await ConnectedCluster.ConnectAsync(connection, Patience, cancellationToken);
+        await using var cluster = await ConnectedCluster.ConnectAsync(connection, Patience, TextWriter.Null, cancellationToken);
         return await CommandDialogue.DescribeAsync(cluster, new CommandTarget("mon", ""), cancellationToken);
     }
 

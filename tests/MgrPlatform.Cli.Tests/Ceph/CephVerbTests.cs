@@ -67,6 +67,17 @@ public sealed class CephVerbTests
     }
 
     [Fact]
+    public async Task An_invalid_value_in_ceph_conf_is_reported_with_its_line()
+    {
+        const string Conf = "[global]\nmon_host = ,\nclient_mount_timeout = soon\n";
+        await File.WriteAllTextAsync(Path.Combine(_folder, "ceph.conf"), Conf, TestContext.Current.CancellationToken);
+
+        var run = await RunAsync("ceph", "-c", "ceph.conf", "-s");
+
+        Assert.StartsWith("mgrp: ceph: ceph.conf, line 3: ignoring client_mount_timeout = 'soon'", run.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_version_is_one_line()
     {
         var line = (await RunAsync("--version")).Output;
