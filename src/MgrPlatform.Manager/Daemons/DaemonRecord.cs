@@ -64,15 +64,16 @@ internal sealed class DaemonRecord
     public IReadOnlyDictionary<string, string> Defaults { get; set; } = NoTexts;
 
     /// <summary>False when it is what is known.</summary>
-    public bool SetMetadata(IEnumerable<KeyValuePair<string, string>> metadata)
+    public bool SetMetadata(IReadOnlyDictionary<string, string> metadata)
     {
-        var texts = metadata.ToImmutableSortedDictionary(StringComparer.Ordinal);
         NeedsMetadata = false;
-        if (texts.SequenceEqual(_state.Metadata))
+        var known = _state.Metadata;
+        if (metadata.Count == known.Count && metadata.All(pair => known.TryGetValue(pair.Key, out var value) && value == pair.Value))
         {
             return false;
         }
 
+        var texts = metadata.ToImmutableSortedDictionary(StringComparer.Ordinal);
         _state = _state with { Metadata = texts, Hostname = texts.GetValueOrDefault("hostname", "") };
         return true;
     }

@@ -215,7 +215,7 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
     }
 
     /// <summary>What the monitors know of a daemon, reporting or not.</summary>
-    public void SetMetadata(DaemonKey key, IEnumerable<KeyValuePair<string, string>> metadata)
+    public void SetMetadata(DaemonKey key, IReadOnlyDictionary<string, string> metadata)
     {
         var isNew = !_records.ContainsKey(key);
         if (_records.GetOrAdd(key, static key => new DaemonRecord(key)).SetMetadata(metadata) || isNew)

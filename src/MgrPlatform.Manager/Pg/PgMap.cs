@@ -7,9 +7,9 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Manager.Pg;
 
 /// <summary>
-/// What OSDs report of their placement groups, held against the OSD map, with sums and rates. A report is only noted;
-/// <see cref="Advance"/> and <see cref="Follow"/> take over what was noted, as Ceph's manager does with each tick and each map:
-/// between two steps nothing that a reader sees changes. Pure and single-threaded; <see cref="Current"/> may be read by anyone.
+/// What OSDs report of their placement groups, held against the OSD map, with sums and rates. Reports become visible with
+/// <see cref="Advance"/> and <see cref="Follow"/>, as in Ceph's manager with each tick and each map: between two steps nothing that a
+/// reader sees changes. Pure and single-threaded; <see cref="Current"/> may be read by anyone.
 /// </summary>
 public sealed class PgMap
 {
@@ -25,13 +25,13 @@ public sealed class PgMap
     private readonly HashSet<int> _reported = [];
 
     // What was reported since the last step; bounded by what the OSD map has.
-    private readonly Dictionary<PgId, PgStat> _newGroups = [];
     private readonly Dictionary<int, OsdStat> _newOsds = [];
     private readonly Dictionary<(long Pool, int Osd), StoreStatfs> _newStatfs = [];
 
     private IReadOnlyDictionary<int, OsdStat>? _osdsSnapshot; // Null after a change.
     private OsdMap? _osdMap;
     private UTime _stamp;
+    private long[] _totalBefore = new long[ObjectStatSum.Count]; // At the end of the last step.
     private bool _wasReady; // At the end of the last step.
     private long _version;
     private int _firstAwaited; // Every OSD below it has reported or is down.
@@ -61,20 +61,7 @@ public sealed class PgMap
         }
 
         NoteOsd(osd, report.OsdStat, map);
-        var taken = 0;
-        foreach (var (id, stat) in report.PgStats)
-        {
-            if (stat.ActingPrimary == osd && Known(id) is { } known && IsNewer(stat, known))
-            {
-                stat.Share(known);
-                if (stat.ReportedSequence != known.ReportedSequence || stat != known) // An OSD repeats the report of an idle PG.
-                {
-                    _newGroups[id] = stat;
-                }
-
-                taken++;
-            }
-        }
+        var taken = TakeGroups(osd, report);
 
         foreach (var (pool, statfs) in report.Pools)
         {
@@ -139,11 +126,35 @@ public sealed class PgMap
         }
     }
 
-    /// <summary>Null when no pool has such a group.</summary>
-    private PgStat? Known(PgId id) =>
-        !_pools.TryGetValue(id.Pool, out var pool) || id.Seed >= pool.Groups.Length ? null
-        : _newGroups.TryGetValue(id, out var noted) ? noted
-        : pool.Groups[(int)id.Seed];
+    /// <summary>
+    /// PGs are accounted at once, while their statistics are in the CPU's cache. The last snapshot keeps its own arrays and sums.
+    /// </summary>
+    private int TakeGroups(int osd, MPGStats report)
+    {
+        var taken = 0;
+        foreach (var (id, stat) in report.PgStats)
+        {
+            if (stat.ActingPrimary != osd || !_pools.TryGetValue(id.Pool, out var pool) || id.Seed >= pool.Groups.Length)
+            {
+                continue;
+            }
+
+            var known = pool.Groups[(int)id.Seed];
+            if (!IsNewer(stat, known))
+            {
+                continue;
+            }
+
+            taken++;
+            stat.Share(known);
+            if (stat.ReportedSequence != known.ReportedSequence || stat != known) // An OSD repeats the report of an idle PG.
+            {
+                pool.Set(id.Seed, stat);
+            }
+        }
+
+        return taken;
+    }
 
     private static bool IsNewer(PgStat stat, PgStat known) =>
         (stat.ReportedEpoch, stat.ReportedSequence).CompareTo((known.ReportedEpoch, known.ReportedSequence)) >= 0;
@@ -166,12 +177,6 @@ public sealed class PgMap
 
     private PgMapSnapshot Step(UTime now, OsdMap map, bool isNewMap)
     {
-        var before = Total();
-        foreach (var (_, pool) in _pools)
-        {
-            pool.BeginStep();
-        }
-
         TakeNoted(map);
         if (isNewMap)
         {
@@ -182,9 +187,10 @@ public sealed class PgMap
 
         // While not all was known the sums of those who report late would look like a burst of writes.
         // Ceph looks only whether anything was.
-        if (_wasReady && before.AsSpan().ContainsAnyExcept(0))
+        var total = Total();
+        if (_wasReady && _totalBefore.AsSpan().ContainsAnyExcept(0))
         {
-            _delta.Add(before, Total(), now.ToNanoseconds() - _stamp.ToNanoseconds());
+            _delta.Add(_totalBefore, total, now.ToNanoseconds() - _stamp.ToNanoseconds());
         }
 
         foreach (var (_, pool) in _pools)
@@ -196,6 +202,12 @@ public sealed class PgMap
         _stamp = now;
         _version++;
         Current = Snapshot(map);
+        _totalBefore = total;
+        foreach (var (_, pool) in _pools)
+        {
+            pool.BeginStep();
+        }
+
         return Current;
     }
 
@@ -216,15 +228,6 @@ public sealed class PgMap
 
     private void TakeNoted(OsdMap map)
     {
-        foreach (var (id, stat) in _newGroups)
-        {
-            // The pool may have shrunk or gone since.
-            if (_pools.TryGetValue(id.Pool, out var pool) && id.Seed < pool.Groups.Length)
-            {
-                pool.Set(id.Seed, stat);
-            }
-        }
-
         foreach (var ((id, osd), statfs) in _newStatfs)
         {
             if (_pools.TryGetValue(id, out var pool) && map.Exists(osd))
@@ -239,7 +242,6 @@ public sealed class PgMap
             _osdsSnapshot = null;
         }
 
-        _newGroups.Clear();
         _newStatfs.Clear();
         _newOsds.Clear();
     }

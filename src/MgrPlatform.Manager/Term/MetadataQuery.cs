@@ -51,11 +51,12 @@ internal static class MetadataQuery
             _ => Array.Empty<JsonElement>(),
         };
         List<(DaemonKey, Dictionary<string, string>)> read = [];
+        HashSet<string> known = new(StringComparer.Ordinal);
         foreach (var daemon in daemons.Where(static daemon => daemon.ValueKind == JsonValueKind.Object))
         {
             var texts = daemon
                 .EnumerateObject()
-                .ToDictionary(static field => field.Name, static field => Text(field.Value), StringComparer.Ordinal);
+                .ToDictionary(field => Shared(known, field.Name), field => Shared(known, Text(field.Value)), StringComparer.Ordinal);
             var name = texts.Remove("id", out var id) || texts.Remove("name", out id) ? id : asked;
             if (!string.IsNullOrEmpty(name) && texts.Count > 0)
             {
@@ -64,6 +65,18 @@ internal static class MetadataQuery
         }
 
         return read;
+    }
+
+    /// <summary>Daemons have the same keys and mostly the same values, and all of them stay in memory.</summary>
+    private static string Shared(HashSet<string> known, string text)
+    {
+        if (known.TryGetValue(text, out var earlier))
+        {
+            return earlier;
+        }
+
+        known.Add(text);
+        return text;
     }
 
     private static JsonDocument? Parse(ReadOnlyMemory<byte> answer)
