@@ -32,7 +32,7 @@ _MOST_BATCHES = 1024
 
 _TABLE = ("get_counter_table", "", "")
 _AVERAGE = 4
-_SAMPLE_FORMATS = {2: struct.Struct("<dQ"), 3: struct.Struct("<dQQ")}
+_SAMPLE_FORMATS = {2: struct.Struct("=dQ"), 3: struct.Struct("=dQQ")}
 
 
 def read_counter_table(request: Request) -> tuple[list[dict[str, Any]], Sequence[int]]:

@@ -53,7 +53,7 @@ class Channel:
     @staticmethod
     def packed(samples: list[list[Any]]) -> str:
         fields = len(samples[0]) if samples else 2
-        data = b"".join(struct.pack("<d" + "Q" * (fields - 1), *sample) for sample in samples)
+        data = b"".join(struct.pack("=d" + "Q" * (fields - 1), *sample) for sample in samples)
         return base64.b64encode(bytes([fields]) + data).decode()
 
     def write_table(self) -> dict[str, str]:

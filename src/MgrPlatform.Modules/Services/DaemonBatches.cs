@@ -1,4 +1,4 @@
-using System.Buffers.Binary;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
@@ -48,11 +48,11 @@ internal static class DaemonBatches
         for (var i = 0; i < samples.Length; i++)
         {
             var sample = bytes.AsSpan(1 + (i * numbers * Number));
-            BinaryPrimitives.WriteDoubleLittleEndian(sample, samples[i].Time);
-            BinaryPrimitives.WriteUInt64LittleEndian(sample[Number..], samples[i].Value);
+            MemoryMarshal.Write(sample, samples[i].Time);
+            MemoryMarshal.Write(sample[Number..], samples[i].Value);
             if (isAverage)
             {
-                BinaryPrimitives.WriteUInt64LittleEndian(sample[(2 * Number)..], samples[i].Count);
+                MemoryMarshal.Write(sample[(2 * Number)..], samples[i].Count);
             }
         }
 
