@@ -1,7 +1,8 @@
 """A python3 that has the SDK loaded and forks a runner for each module, so that they share its memory and its start.
 
-The host writes a JSON line for each: `{"id", "environment", "stdout", "stderr"}`, with the paths of its pipes. It reads `{"id", "pid"}`,
-later `{"id", "exit"}`. This process ends with its stdin, and never has a second thread: a fork would copy that one's locks.
+The host writes a JSON line for each: `{"id", "environment", "stdout", "stderr", "sandbox"}`, with the paths of its pipes. It reads
+`{"id", "pid"}` and later `{"id", "exit"}`, or `{"id", "refused"}` if this Python cannot set up a sandbox. This process ends with its stdin,
+and never has a second thread: a fork would copy that one's locks.
 """
 
 from __future__ import annotations
@@ -15,6 +16,10 @@ import signal
 import sys
 
 import mgrp_runner
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any, Callable
 
 
 def _overwrite(field: int, words: list[str]) -> None:
@@ -32,7 +37,14 @@ def _set_environment(variables: dict[str, str]) -> None:
     _overwrite(50, [f"{name}={value}" for name, value in variables.items() if name != "MGRP_TOKEN"])
 
 
-def _become_runner(environment: dict[str, str], outputs: list[int], ahead: set[str]) -> None:
+def _confinement(rules: dict[str, Any] | None) -> Callable[[], None] | None:
+    if rules is None:
+        return None
+    from mgrp_runtime import sandbox  # Only now, because ctypes costs memory and may be missing.
+    return lambda: sandbox.confine(rules)
+
+
+def _become_runner(environment: dict[str, str], outputs: list[int], ahead: set[str], confine: Callable[[], None] | None) -> None:
     os.setsid()
     signal.set_wakeup_fd(-1)
     signal.signal(signal.SIGCHLD, signal.SIG_DFL)
@@ -50,7 +62,7 @@ def _become_runner(environment: dict[str, str], outputs: list[int], ahead: set[s
     for name in ahead & {file.removesuffix(".py") for place in places for file in os.listdir(place)}:
         del sys.modules[name]
     gc.enable()
-    mgrp_runner.main()
+    mgrp_runner.main(confine)
 
 
 def _tell(**news: int) -> None:
@@ -83,9 +95,14 @@ def main() -> None:
             return
         *lines, rest = (rest + more).split(b"\n")
         for order in map(json.loads, lines):
+            try:
+                confine = _confinement(order.get("sandbox"))
+            except ImportError:
+                _tell(id=order["id"], refused=1)
+                continue
             outputs = [os.open(order[name], os.O_WRONLY) for name in ("stdout", "stderr")]
             if (pid := os.fork()) == 0:
-                return _become_runner(order["environment"], outputs, ahead)
+                return _become_runner(order["environment"], outputs, ahead, confine)
             runs[pid] = order["id"]
             _tell(id=order["id"], pid=pid)
             for output in outputs:

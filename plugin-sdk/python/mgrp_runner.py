@@ -10,10 +10,14 @@ import os
 import signal
 import sys
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Callable
+
 SDK = os.path.dirname(os.path.abspath(__file__))
 
 
-def main() -> None:
+def main(confine: Callable[[], None] | None = None) -> None:
     if sys.version_info < (3, 9):
         sys.exit("mgrp_runner.py needs Python 3.9 or later; this is %s" % sys.version.split()[0])
     missing = [name for name in ("MGRP_SOCKET", "MGRP_TOKEN", "MGRP_MODULE", "MGRP_PATH") if not os.environ.get(name)]
@@ -36,6 +40,8 @@ def main() -> None:
         sock.connect(os.environ["MGRP_SOCKET"])
     except OSError as e:
         sys.exit("cannot connect to the host at %s: %s. Is the manager running?" % (os.environ["MGRP_SOCKET"], e.strerror))
+    if confine is not None:
+        confine()  # After connecting, and before the first thread or any code of the module.
     runner = Runner(sock, SDK)
     runner.greet(token, os.environ["MGRP_MODULE"])
     try:

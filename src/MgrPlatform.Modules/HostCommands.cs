@@ -8,6 +8,7 @@ using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Runtimes.Sharing;
+using MgrPlatform.Modules.Sandbox;
 using MgrPlatform.Modules.Services;
 
 namespace MgrPlatform.Modules;
@@ -39,7 +40,7 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
             "module ls" => WantsJson(request)
                 ? Json(new JsonArray([.. host.Modules.Select(status => (JsonNode)Describe(status))]), request.Format)
                 : CommandResult.Success(Table(host.Modules)),
-            "module info" when request.Format == "plain" => CommandResult.Success(ModuleSummary.Of(host.FindAgent(module)!)),
+            "module info" when request.Format == "plain" => CommandResult.Success(ModuleSummary.Of(host.FindAgent(module)!, context)),
             "module info" => Info(host.FindAgent(module)!, request.Format),
             "module logs" => Logs(host.FindAgent(module)!, request),
             "module options" => StoredSettings.List(context.Backend, host.FindAgent(module)!, request),
@@ -99,7 +100,7 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
             text, agent.Log.Dropped > 0 ? $"{agent.Log.Dropped} lines were dropped because the module exceeded its log rate limit" : "");
     }
 
-    private static CommandResult Info(ModuleAgent agent, string format)
+    private CommandResult Info(ModuleAgent agent, string format)
     {
         var json = Describe(agent.Status());
         if (agent.Plugin is { } plugin)
@@ -119,6 +120,7 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
                     ["cluster_log"] = plugin.Capabilities.ClusterLog,
                     ["rados"] = plugin.Capabilities.Rados,
                 };
+            json["sandbox"] = new SandboxStatus(agent, plugin, context.Sandboxes).ToJson();
             var limits = agent.LimitsOf(plugin, agent.Declarations);
             json["limits"] = new JsonObject
             {

@@ -229,6 +229,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
                 Notify(notified);
                 break;
             case BackendEvent.OptionsChanged options:
+                _context.Sandboxes.FollowOptions(_agents.Values);
                 Push("options", options.Keys, _context.Backend.Options);
                 break;
             case BackendEvent.StoreChanged store:
@@ -322,6 +323,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
 
             _registry.Apply();
             await _registry.ForgetGoneAsync();
+            _context.Sandboxes.Follow(_agents.Values, now);
             _mirror.Sweep(_agents.Values.SelectMany(static agent => agent.Runs.Folders));
             _versions.Look(_agents.Values, _mirror.State);
             if (_context.Commands.IsTakingOver && AreModulesSettled())

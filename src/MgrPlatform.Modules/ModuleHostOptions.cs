@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Runtimes.Rpc;
 
@@ -34,6 +35,10 @@ public sealed record ModuleHostOptions
 
     /// <summary>Python modules without an interpreter of their own are forked from one parent.</summary>
     public bool ForksPython { get; init; } = true;
+
+    /// <summary>Limits sandboxes to what an older kernel has; 0 is a kernel without Landlock.</summary>
+    public int? HighestLandlockAbi { get; init; } =
+        int.TryParse(Environment.GetEnvironmentVariable("MGRP_LANDLOCK_ABI"), CultureInfo.InvariantCulture, out var abi) ? abi : null;
 
     /// <summary>How long a module without a process of its own may compute on after it was ended.</summary>
     public TimeSpan EndPatience { get; init; } = TimeSpan.FromSeconds(5);

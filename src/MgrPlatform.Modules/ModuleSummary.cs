@@ -4,13 +4,15 @@ using System.Text;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Sandbox;
+using MgrPlatform.Modules.Services;
 
 namespace MgrPlatform.Modules;
 
 /// <summary><c>module info</c> for a person. Programs read the JSON form.</summary>
 internal static class ModuleSummary
 {
-    public static string Of(ModuleAgent agent)
+    public static string Of(ModuleAgent agent, HostContext context)
     {
         var status = agent.Status();
         var text = new StringBuilder();
@@ -18,6 +20,7 @@ internal static class ModuleSummary
         if (agent.Plugin is { Problem: null } plugin)
         {
             AppendSection(text, "Capabilities", Capabilities(plugin.Capabilities));
+            AppendSection(text, "Sandbox", new SandboxStatus(agent, plugin, context.Sandboxes).Rows());
             AppendSection(text, "Limits", Limits(agent.LimitsOf(plugin, agent.Declarations)));
         }
 

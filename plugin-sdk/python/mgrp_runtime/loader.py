@@ -192,4 +192,8 @@ def trimmed_traceback(e: BaseException) -> str:
     while trace is not None and (trace.tb_frame.f_code.co_filename.startswith(_HERE)
                                  or trace.tb_frame.f_code.co_filename.startswith("<frozen importlib")):
         trace = trace.tb_next
-    return "".join(traceback.format_exception(type(e), e, trace))
+    text = "".join(traceback.format_exception(type(e), e, trace))
+    if "MGRP_SANDBOX" in os.environ:
+        from .denials import address_line
+        text += address_line(e)
+    return text

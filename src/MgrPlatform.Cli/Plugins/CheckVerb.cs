@@ -152,5 +152,10 @@ internal static class CheckVerb
         {
             output.WriteLine($"  notify   {type}");
         }
+
+        foreach (var grant in plugin.Manifest?.Sandbox?.Grants() ?? [])
+        {
+            output.WriteLine($"  sandbox  may {grant}");
+        }
     }
 }

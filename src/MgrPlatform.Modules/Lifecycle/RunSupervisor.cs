@@ -91,7 +91,10 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
         try
         {
             var start = new RunnerStart(
-                plugin, ModuleAgent.DescribingRun, new ModuleCalls(context, agent, plugin, ModuleAgent.DescribingRun), agent.Log);
+                plugin, ModuleAgent.DescribingRun, new ModuleCalls(context, agent, plugin, ModuleAgent.DescribingRun), agent.Log)
+            {
+                Confinement = context.Sandboxes.Plan(agent, plugin),
+            };
             var runtime = context.RuntimeFor(plugin);
             if (runtime.FindObstacle(start) is { } obstacle)
             {
@@ -196,6 +199,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
                 {
                     TellAttachLine = line => agent.Post(new ModuleInput.AttachReady(number, line)),
                     IsRestart = isRestart,
+                    Confinement = attach ? null : context.Sandboxes.Plan(agent, plugin),
                 };
                 var runtime = context.RuntimeFor(plugin);
                 if (runtime.FindObstacle(start) is { } obstacle)

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using MgrPlatform.Modules.Accounts;
+using MgrPlatform.Modules.Sandbox;
 
 namespace MgrPlatform.Modules.Runtimes;
 
@@ -16,6 +17,9 @@ public interface IRunner : IAsyncDisposable
 
     /// <summary>Its process is mgrp-shared, which has one limit of memory for all.</summary>
     bool IsShared => false;
+
+    /// <summary>Its sandbox; null when it is unconfined.</summary>
+    Confinement? Confinement => null;
 
     /// <summary>It has ended for another module's fault.</summary>
     bool IsBlameless => false;

@@ -11,6 +11,7 @@ public static class InterpreterLookup
     /// <summary>Asks what the plugin's start will ask. Hosts of this process find the answer, and tell what is wrong with it.</summary>
     public static Task AskAheadAsync(Plugin plugin, string python, string node) => Task.Run(() => plugin switch
     {
+        { Manifest: { Sandbox: not null, Interpreter: not null } } => null, // It must run only inside the sandbox.
         { Language: PluginLanguage.Python } => Interpreter.Find(plugin.Manifest?.Interpreter ?? python, PythonPlanner.Question),
         { Language: PluginLanguage.JavaScript, Manifest: { Engine: not ScriptEngine.Jint } manifest } =>
             Interpreter.Find(manifest.Interpreter ?? node, NodePlanner.Question),

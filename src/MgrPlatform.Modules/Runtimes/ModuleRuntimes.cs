@@ -6,6 +6,7 @@ using MgrPlatform.Modules.Runtimes.DotNet;
 using MgrPlatform.Modules.Runtimes.JavaScript;
 using MgrPlatform.Modules.Runtimes.Python;
 using MgrPlatform.Modules.Runtimes.Sharing;
+using MgrPlatform.Modules.Sandbox;
 using MgrPlatform.Modules.Services;
 
 namespace MgrPlatform.Modules.Runtimes;
@@ -44,6 +45,12 @@ internal sealed class ModuleRuntimes(HostContext context, string runDirectory, S
         var manifest = launch.Start.Run == ModuleAgent.DescribingRun ? null : launch.Start.Plugin.Manifest;
         var isForked = context.Options.ForksPython && launch.Start.Plugin is { Language: PluginLanguage.Python } plugin
             && plugin.Manifest?.Interpreter is null;
+        if (launch.Start.Confinement is { } confinement)
+        {
+            return (isForked && ForkedSandbox.IsPossible(confinement) ? await _parents.TryForkAsync(launch) : null)
+                ?? await ConfinedProcess.StartAsync(launch, confinement);
+        }
+
         if (manifest is { IsInHost: true })
         {
             return RuntimeFeature.IsDynamicCodeSupported ? new HostedScript(launch, context.Options, reportLeak) : throw NoLoader();

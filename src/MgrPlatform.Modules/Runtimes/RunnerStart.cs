@@ -1,6 +1,7 @@
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Sandbox;
 
 namespace MgrPlatform.Modules.Runtimes;
 
@@ -16,4 +17,7 @@ public sealed record RunnerStart(
 {
     /// <summary>After a failure, and not on anybody's request: what was built for the run before will do.</summary>
     public bool IsRestart { get; init; }
+
+    /// <summary>Null for an unconfined run.</summary>
+    public Confinement? Confinement { get; init; }
 }

@@ -9,6 +9,7 @@ using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Options;
 using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Modules.Sandbox;
 using MgrPlatform.PluginSdk;
 using Microsoft.Extensions.Logging;
 
@@ -39,6 +40,8 @@ internal sealed class HostContext(
     public DocumentFiles Documents { get; } = documents;
 
     public CounterTableFile CounterTable { get; } = new(backend, documents.Folder);
+
+    public ModuleSandboxes Sandboxes { get; } = new(options, backend, new DocumentLinks(documents.Folder, time));
 
     public DocumentHistory History { get; } = new();
 

@@ -91,6 +91,7 @@ internal sealed class NativeModule(ScriptRun run)
             IOException { HResult: 17 } => "EEXIST",
             IOException { HResult: 28 } => "ENOSPC",
             IOException { HResult: 13 } or UnauthorizedAccessException => "EACCES",
+            SocketException { SocketErrorCode: SocketError.AccessDenied } => "EACCES",
             SocketException { SocketErrorCode: SocketError.ConnectionRefused } => "ECONNREFUSED",
             SocketException { SocketErrorCode: SocketError.ConnectionReset } => "ECONNRESET",
             SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.TryAgain } => "ENOTFOUND",
@@ -98,7 +99,10 @@ internal sealed class NativeModule(ScriptRun run)
             ArgumentException or FormatException or CryptographicException => "EINVAL",
             _ => "EIO",
         };
-        return run.Error($"{code}: {error.GetBaseException().Message}", "code", code);
+
+        // Only the outer message names the path or port, which a sandbox must grant.
+        var cause = code == "EACCES" ? error : error.GetBaseException();
+        return run.Error($"{code}: {cause.Message}", "code", code);
     }
 
     private void AddProcess()

@@ -90,6 +90,26 @@ public sealed class CheckVerbTests
     }
 
     [Fact]
+    public async Task A_new_plugin_is_sandboxed_and_a_denied_operation_names_the_line_to_add()
+    {
+        var (manifest, token) = (Path.Combine(_folder, "plugin.json"), TestContext.Current.CancellationToken);
+        await File.AppendAllTextAsync(
+            Path.Combine(_folder, "module.py"),
+            "\n    def serve(self):\n        import subprocess\n        subprocess.run(['/bin/true'])\n",
+            token);
+
+        var denied = await CheckAsync();
+        var text = await File.ReadAllTextAsync(manifest, token);
+        await File.WriteAllTextAsync(manifest, text.Replace("{}", """{"programs": true}""", StringComparison.Ordinal), token);
+        var granted = await CheckAsync();
+
+        Assert.Equal(1, denied.ExitCode);
+        Assert.Contains("add \"programs\": true to \"sandbox\" in plugin.json", denied.Error, StringComparison.Ordinal);
+        Assert.True(granted.ExitCode == 0, granted.Everything);
+        Assert.Contains("sandbox  may start programs", granted.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Every_problem_of_a_manifest_is_a_line_of_its_own()
     {
         await File.WriteAllTextAsync(

@@ -6,6 +6,7 @@ using MgrPlatform.Modules.Accounts;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.Modules.Runtimes.Sharing;
+using MgrPlatform.Modules.Sandbox;
 using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Modules.Runtimes.Child;
@@ -40,7 +41,9 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
 
     public ProcessUsage? Usage => _process is null && ProcessId is { } id ? ProcessTable.UsageOfFamily(id) : _process?.Usage;
 
-    private string LastWords => launch.Errors.LastWords;
+    public Confinement? Confinement => launch.Start.Confinement;
+
+    private string LastWords => launch.LastWords;
 
     public void Own(IRunProcess process) => (_process, ProcessId) = (process, process.Id);
 
@@ -49,7 +52,7 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
     {
         _token = token;
         using var waiting = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var accept = listener.AcceptAsync(waiting.Token).AsTask();
+        var accept = _process?.Connection?.WaitAsync(waiting.Token) ?? listener.AcceptAsync(waiting.Token).AsTask();
         var exit = _process?.Exited ?? Task.Delay(Timeout.Infinite, waiting.Token);
         if (await Task.WhenAny(accept, exit) == exit && !accept.IsCompletedSuccessfully)
         {
@@ -81,7 +84,9 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
 
     public RunnerCall Begin(string method, Action<Utf8JsonWriter> writeParameters)
     {
-        var call = _connection!.Begin(method, writeParameters);
+        var call = Confinement is { } confinement
+            ? ConfinedReplies.Begin(_connection!, method, writeParameters, confinement)
+            : _connection!.Begin(method, writeParameters);
         (_process as SharedTenant)?.NoteCall(method, call.Answer);
         return launch.Start.Plugin.Language switch
         {

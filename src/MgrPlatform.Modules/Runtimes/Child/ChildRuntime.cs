@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text.Json;
 using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Sandbox;
 using MgrPlatform.PluginSdk;
 using Microsoft.Extensions.Logging;
 
@@ -28,7 +29,14 @@ internal sealed class ChildRuntime(
         var folder = Path.Combine(runDirectory, $"{start.Plugin.Name}.{start.Run}");
         CreatePrivate(folder);
         var (path, token) = (Path.Combine(folder, "s"), Convert.ToHexString(RandomNumberGenerator.GetBytes(16)));
-        var launch = new RunLaunch(start, plan, OwnProcess.Inherited.SetItems(plan.Environment)
+        var environment = OwnProcess.Inherited.SetItems(plan.Environment);
+        if (start.Confinement is { } confinement)
+        {
+            environment = environment.SetItems(confinement.Prepare(plan, folder));
+            start = start with { Calls = new ConfinedCalls(start.Calls, confinement) };
+        }
+
+        var launch = new RunLaunch(start, plan, environment
             .Add("MGRP_SOCKET", path).Add("MGRP_TOKEN", token).Add("MGRP_MODULE", start.Plugin.Name).Add("MGRP_PATH", start.Plugin.Folder)
             .Add(ChildFamily.Mark, ChildFamily.MarkOf(runDirectory, Path.GetFileName(folder))));
         var runner = new ChildRunner(launch, folder);
@@ -66,13 +74,13 @@ internal sealed class ChildRuntime(
             runner.DumpStacks();
             await runner.DisposeAsync();
             throw new RunnerStartException(
-                $"it did not connect to the manager within {patience.TotalSeconds:0} s{launch.Errors.LastWords}");
+                $"it did not connect to the manager within {patience.TotalSeconds:0} s{launch.LastWords}");
         }
         catch (Exception error) when (error is RpcException or ModuleCallException or IOException or SocketException
             or System.ComponentModel.Win32Exception)
         {
             await runner.DisposeAsync();
-            throw new RunnerStartException($"{error.Message}{launch.Errors.LastWords}");
+            throw new RunnerStartException($"{error.Message}{launch.LastWords}");
         }
         catch
         {

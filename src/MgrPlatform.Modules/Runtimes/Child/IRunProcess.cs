@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using MgrPlatform.Modules.Accounts;
 
 namespace MgrPlatform.Modules.Runtimes.Child;
@@ -15,6 +16,9 @@ internal interface IRunProcess : IAsyncDisposable
     Task Drained => Task.CompletedTask;
 
     ProcessUsage? Usage => null;
+
+    /// <summary>The runner's connection, if its sandbox provides that instead of the run's listening socket.</summary>
+    Task<Socket>? Connection => null;
 
     static string Describe(int code) => code > 128 ? $"it was killed by signal {code - 128}" : $"it exited with code {code}";
 

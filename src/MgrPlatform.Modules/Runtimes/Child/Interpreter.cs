@@ -35,6 +35,14 @@ internal sealed record Interpreter(string Path, Version Version)
             : null;
     }
 
+    /// <summary>A sandboxed module's own interpreter, which must not be asked anything: that would run it outside the sandbox.</summary>
+    public static string? Untrusted(RunnerStart start) => start.Confinement is null ? null : start.Plugin.Manifest?.Interpreter;
+
+    /// <summary>The same as the other overload, but only checks that an untrusted interpreter exists.</summary>
+    public static string? FindObstacle(
+        RunnerStart start, string program, ImmutableArray<string> question, Version oldest, string product) =>
+        Untrusted(start) is not null && Resolve(program) is not null ? null : FindObstacle(program, question, oldest, product);
+
     /// <summary>The program's path, looked up in PATH as a shell does; null when there is none.</summary>
     public static string? Resolve(string program)
     {

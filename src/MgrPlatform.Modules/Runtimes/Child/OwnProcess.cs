@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
+using System.Net.Sockets;
 using MgrPlatform.Modules.Accounts;
 
 namespace MgrPlatform.Modules.Runtimes.Child;
@@ -36,6 +37,8 @@ internal sealed class OwnProcess : IRunProcess
     public Task<string> Exited { get; }
 
     public Task Drained { get; }
+
+    public Task<Socket>? Connection { get; init; }
 
     public ProcessUsage? Usage => ProcessTable.UsageOfFamily(_id);
 

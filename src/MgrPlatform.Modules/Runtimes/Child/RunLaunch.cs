@@ -13,6 +13,9 @@ internal sealed record RunLaunch(RunnerStart Start, LaunchPlan Plan, ImmutableDi
 
     public RunOutput Errors { get; } = new(line => Start.Log.Write(LogLevel.Warning, "stderr", line));
 
+    /// <summary>The end of its stderr, and the sandbox's part in that, to follow the reason of a failure.</summary>
+    public string LastWords => Start.Confinement?.Explain(Errors.LastWords) ?? Errors.LastWords;
+
     public void Print(int stream, string text) => (stream == 1 ? Output : Errors).Take(Encoding.UTF8.GetBytes(text));
 
     public JsonObject EnvironmentAsJson() => new(Environment.Select(static pair => KeyValuePair.Create(pair.Key, (JsonNode?)pair.Value)));

@@ -13,7 +13,7 @@ internal sealed class NodePlanner(ModuleHostOptions options) : ILaunchPlanner
     private string Runner => Path.Combine(options.SdkDirectory, "javascript", "runner.mjs");
 
     public string? FindObstacle(RunnerStart start) =>
-        Interpreter.FindObstacle(Program(start), Question, Oldest, "Node.js")
+        Interpreter.FindObstacle(start, Program(start), Question, Oldest, "Node.js")
         ?? (File.Exists(Runner) ? null : $"the JavaScript SDK is not at {Runner}");
 
     public Task<LaunchPlan> PlanAsync(RunnerStart start, CancellationToken cancellationToken)
@@ -21,7 +21,7 @@ internal sealed class NodePlanner(ModuleHostOptions options) : ILaunchPlanner
         // The heap ends a little below the limit: node then says itself that it is out of memory, with a stack.
         var heap = Math.Max(16, start.Plugin.Limits.MemoryMib * 9 / 10);
         return Task.FromResult(new LaunchPlan(
-            Interpreter.Find(Program(start), Question)?.Path ?? Program(start),
+            Interpreter.Untrusted(start) ?? Interpreter.Find(Program(start), Question)?.Path ?? Program(start),
             [string.Create(CultureInfo.InvariantCulture, $"--max-old-space-size={heap}"), Runner],
             ImmutableDictionary<string, string>.Empty,
             start.Plugin.Manifest?.Entry,

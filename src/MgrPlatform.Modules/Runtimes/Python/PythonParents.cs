@@ -1,6 +1,7 @@
 using System.IO.Pipes;
 using System.Text.Json.Nodes;
 using MgrPlatform.Modules.Runtimes.Child;
+using MgrPlatform.Modules.Sandbox;
 using MgrPlatform.Modules.Services;
 using Microsoft.Extensions.Logging;
 
@@ -9,6 +10,8 @@ namespace MgrPlatform.Modules.Runtimes.Python;
 /// <summary>For each interpreter one <c>mgrp_parent.py</c>, which forks the runners. Its children outlive it.</summary>
 internal sealed class PythonParents(HostContext context, string runDirectory) : IAsyncDisposable
 {
+    private const int Refused = 0;
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RetryAfter = TimeSpan.FromMinutes(1);
 
@@ -25,11 +28,24 @@ internal sealed class PythonParents(HostContext context, string runDirectory) : 
         AnonymousPipeServerStream output = new(PipeDirection.In), errors = new(PipeDirection.In);
         TaskCompletionSource<int> forked = new(TaskCreationOptions.RunContinuationsAsynchronously);
         TaskCompletionSource<int> exited = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        parent.Order(
-            Launcher.NextId(),
-            new JsonObject { ["environment"] = launch.EnvironmentAsJson(), ["stdout"] = PathOf(output), ["stderr"] = PathOf(errors) },
-            news => (news.TryGetProperty("pid", out var number) ? forked : news.TryGetProperty("exit", out number) ? exited : null)
-                ?.TrySetResult(number.GetInt32()));
+        var order = new JsonObject
+        {
+            ["environment"] = launch.EnvironmentAsJson(),
+            ["stdout"] = PathOf(output),
+            ["stderr"] = PathOf(errors),
+            ["sandbox"] = launch.Start.Confinement is { } confinement ? ForkedSandbox.Describe(confinement) : null,
+        };
+        parent.Order(Launcher.NextId(), order, news =>
+        {
+            if (news.TryGetProperty("exit", out var code))
+            {
+                exited.TrySetResult(code.GetInt32());
+            }
+            else
+            {
+                forked.TrySetResult(news.TryGetProperty("pid", out var id) ? id.GetInt32() : Refused);
+            }
+        });
 
         // Not to be cancelled: the parent opens the pipes by numbers that must stay theirs until it has.
         if (await Task.WhenAny(forked.Task, parent.Ended, Task.Delay(Patience)) != forked.Task)
@@ -39,13 +55,13 @@ internal sealed class PythonParents(HostContext context, string runDirectory) : 
 
         output.DisposeLocalCopyOfClientHandle();
         errors.DisposeLocalCopyOfClientHandle();
-        if (forked.Task.IsCompleted)
+        if (forked.Task.IsCompleted && await forked.Task != Refused)
         {
             return new OwnProcess(launch, await forked.Task, ExitAsync(await forked.Task, exited.Task, parent), output, errors);
         }
 
-        launch.Start.Log.Write(
-            LogLevel.Information, "host", $"starting a new interpreter, because the fork server exited: {await parent.Ended}");
+        var reason = forked.Task.IsCompleted ? "cannot set up a sandbox without ctypes" : $"exited: {await parent.Ended}";
+        launch.Start.Log.Write(LogLevel.Information, "host", $"starting a new interpreter, because the fork server {reason}");
         await output.DisposeAsync();
         await errors.DisposeAsync();
         return null;

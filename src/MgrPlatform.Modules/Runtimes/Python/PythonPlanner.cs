@@ -14,18 +14,25 @@ internal sealed class PythonPlanner(ModuleHostOptions options) : ILaunchPlanner
     private string Runner => Path.Combine(options.SdkDirectory, "python", "mgrp_runner.py");
 
     public string? FindObstacle(RunnerStart start) =>
-        Interpreter.FindObstacle(Program(start.Plugin), Question, Oldest, "Python")
+        Interpreter.FindObstacle(start, Program(start.Plugin), Question, Oldest, "Python")
         ?? (File.Exists(Runner) ? null : $"the Python SDK is not at {Runner}");
 
     public Task<LaunchPlan> PlanAsync(RunnerStart start, CancellationToken cancellationToken) =>
         Task.FromResult(new LaunchPlan(
-            Interpreter.Find(Program(start.Plugin), Question)?.Path ?? Program(start.Plugin),
+            Interpreter.Untrusted(start) ?? Interpreter.Find(Program(start.Plugin), Question)?.Path ?? Program(start.Plugin),
             [Runner],
             ImmutableDictionary<string, string>.Empty.Add("PYTHONUNBUFFERED", "1").Add("PYTHONDONTWRITEBYTECODE", "1"),
             start.Plugin.Manifest?.Entry,
             CanDumpStacks: true) { Engine = "python" });
 
-    public Version? VersionFor(Plugin plugin) => Interpreter.Find(Program(plugin), Question)?.Version;
+    /// <summary>Null when it is not known. Asking runs the interpreter unconfined, so a package cannot name just any program.</summary>
+    public Version? VersionFor(Plugin plugin)
+    {
+        var isTrusted = plugin.Manifest?.Interpreter is not { } own
+            || (Path.GetFullPath(own) is var path && SandboxPaths.IsWithin(path, "/usr")
+                && Path.GetFileName(path).StartsWith("python", StringComparison.Ordinal));
+        return isTrusted ? Interpreter.Find(Program(plugin), Question)?.Version : null;
+    }
 
     private string Program(Plugin plugin) => plugin.Manifest?.Interpreter ?? options.Python;
 }

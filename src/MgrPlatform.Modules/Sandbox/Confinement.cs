@@ -1,0 +1,132 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Runtimes.Child;
+using MgrPlatform.Modules.Sandbox.Kernel;
+using MgrPlatform.Modules.Services;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Modules.Sandbox;
+
+/// <summary>The sandbox of one run. The kernel cannot widen it, so a change of the policy needs a new run.</summary>
+public sealed class Confinement
+{
+    private const int MostReports = 64;
+
+    private readonly ModuleAgent _agent;
+    private readonly ModuleHostOptions _options;
+    private readonly DocumentLinks _links;
+    private readonly HashSet<string> _reported = [];
+    private string _runDirectory = "";
+    private volatile bool _isOutdated;
+
+    internal Confinement(
+        ModuleAgent agent, Plugin plugin, SandboxPolicy policy, KernelSupport kernel, ModuleHostOptions options, DocumentLinks links)
+    {
+        (_agent, _options, _links, Plugin, Policy, Kernel) = (agent, options, links, plugin, policy, kernel);
+        Rules = new LandlockRules(kernel.LandlockAbi, Sandbox);
+    }
+
+    internal Plugin Plugin { get; }
+
+    internal SandboxPolicy Policy { get; }
+
+    internal PluginSandbox Sandbox => Policy.Sandbox!;
+
+    internal KernelSupport Kernel { get; }
+
+    internal LandlockRules Rules { get; }
+
+    /// <summary>A rule applies to the file that a path named at the start, not to one that replaces it.</summary>
+    internal GrantedFiles Files { get; private set; } = GrantedFiles.None;
+
+    /// <summary>A run with another sandbox is about to replace this one, so what it is denied meanwhile is not reported.</summary>
+    internal bool IsOutdated
+    {
+        get => _isOutdated;
+        set => _isOutdated = value;
+    }
+
+    /// <summary>Completes the rules for the runner that is about to start; returns the variables to add to its environment.</summary>
+    internal ImmutableDictionary<string, string> Prepare(LaunchPlan plan, string runDirectory)
+    {
+        _runDirectory = runDirectory;
+        var data = Path.Combine(Path.GetFullPath(_options.StateDirectory), "data", Plugin.Name);
+        var temporary = Path.Combine(data, "tmp");
+        if (!Path.Exists(temporary))
+        {
+            PrivateFolder.Ensure(data);
+            PrivateFolder.Ensure(temporary);
+        }
+
+        var network = Sandbox.Connect.IsEmpty && Sandbox.Listen.IsEmpty ? [] : RuntimePaths.Network;
+        Files = GrantedFiles.Of([.. Sandbox.Read.Paths, .. Sandbox.Write.Paths, .. network]);
+        Rules.AllowReading([.. RuntimePaths.System, .. RuntimePaths.CodeOf(Plugin, plan, _options)], mayExecute: true);
+        Rules.AllowReading([.. RuntimePaths.Settings, .. network], mayExecute: false);
+        Rules.AllowReading(Sandbox.Read.Paths, Sandbox.Programs);
+        Rules.AllowWriting([data, "/dev/null", .. Sandbox.Write.Paths], Sandbox.Programs);
+        Rules.AllowConnecting(runDirectory);
+        return ImmutableDictionary<string, string>.Empty
+            .Add("MGRP_SANDBOX", "1")
+            .Add("HOME", data)
+            .Add("TMPDIR", temporary)
+            .Add("DOTNET_EnableDiagnostics", "0") // It would listen on a Unix socket.
+            .Add("UV_USE_IO_URING", "0");
+    }
+
+    /// <summary>False for a new file at a granted path that the rule of a directory above it covers.</summary>
+    internal bool LacksRuleFor(string path)
+    {
+        try
+        {
+            var target = File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;
+            var directory = Path.GetDirectoryName(target) ?? "/";
+            return !(Sandbox.Write.Paths.Contains(path) ? Rules.AllowsWriting(directory) : Rules.AllowsReading(directory));
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return false; // It has changed again, and is checked again.
+        }
+    }
+
+    /// <inheritdoc cref="DocumentLinks.WriteMembers"/>
+    internal void WriteWithLinks(Utf8JsonWriter writer, JsonElement message) => _links.WriteMembers(writer, message, _runDirectory);
+
+    /// <summary>If an error text shows an operation that the sandbox denied, logs and counts it.</summary>
+    /// <returns>What was denied and how to allow it; null when the sandbox is not the cause.</returns>
+    internal string? Diagnose(string text)
+    {
+        if (IsOutdated || DenialReader.Find(text, Sandbox, Rules, Plugin.Folder) is not { } denial)
+        {
+            return null;
+        }
+
+        var place = Plugin.Manifest?.Sandbox is null
+            ? $"the option {OperatorSandbox.KeyOf(Plugin.Name)}"
+            : $"\"sandbox\" in {PluginManifest.FileName}";
+        var remedy = denial.Grant is null ? denial.Note : $"to allow it, add {denial.Grant} to {place}{denial.Note}";
+        return Report(denial.Operation, remedy);
+    }
+
+    /// <summary>An error text, followed by its diagnosis if it has one.</summary>
+    internal string Explain(string text) => Diagnose(text) is { } advice ? $"{text}; {advice}" : text;
+
+    /// <summary>Counts a denied operation, and logs it the first time.</summary>
+    /// <returns>The message.</returns>
+    internal string Report(string operation, string remedy)
+    {
+        var message = ModuleText.OneLine($"the sandbox does not allow the module to {operation}; {remedy}");
+        _agent.Account.CountDenied(operation);
+        lock (_reported)
+        {
+            if (IsOutdated || _reported.Count >= MostReports || !_reported.Add(operation))
+            {
+                return message;
+            }
+        }
+
+        _agent.Log.Write(LogLevel.Warning, "host", message);
+        return message;
+    }
+}

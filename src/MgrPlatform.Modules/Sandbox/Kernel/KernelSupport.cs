@@ -1,0 +1,60 @@
+using System.ComponentModel;
+
+namespace MgrPlatform.Modules.Sandbox.Kernel;
+
+/// <summary>What this host's kernel can enforce.</summary>
+/// <param name="LandlockAbi">0 without Landlock.</param>
+/// <param name="CanSupervise">A seccomp filter can pass calls to the manager, see <see cref="CallSupervisor"/>.</param>
+internal sealed record KernelSupport(int LandlockAbi, bool HasSeccomp, bool CanSupervise)
+{
+    private static readonly Lazy<KernelSupport> Probed = new(Probe);
+
+    public bool ConfinesFiles => LandlockAbi >= 1;
+
+    public bool ConfinesTruncation => LandlockAbi >= 3;
+
+    public bool ConfinesTcpPorts => LandlockAbi >= 4;
+
+    public bool ScopesSignals => LandlockAbi >= 6;
+
+    public bool ConfinesUnixSockets => LandlockAbi >= 9;
+
+    public bool ConfinesUdpPorts => LandlockAbi >= 10;
+
+    /// <summary>What is missing to keep a module from the manager's key and from other processes; null when nothing is.</summary>
+    public string? Shortcoming =>
+        !ConfinesFiles ? "Landlock (Linux 5.13 or later, with 'landlock' among the enabled security modules)"
+        : !HasSeccomp ? "seccomp filters for this architecture"
+        : !CanSupervise ? "seccomp user notifications, or the container runtime already uses them"
+        : null;
+
+    /// <param name="highestAbi">Makes the manager use no more of Landlock than an older kernel has.</param>
+    public static KernelSupport OfThisHost(int? highestAbi) =>
+        Probed.Value with { LandlockAbi = Math.Clamp(highestAbi ?? int.MaxValue, 0, Probed.Value.LandlockAbi) };
+
+    private static KernelSupport Probe()
+    {
+        if (!SystemCall.AreKnown)
+        {
+            return new KernelSupport(0, HasSeccomp: false, CanSupervise: false);
+        }
+
+        // The supervisor hands out descriptors, which Linux 5.9 introduced.
+        var canSupervise = Environment.OSVersion.Version >= new Version(5, 9) && CanFilter(isSupervised: true);
+        return new KernelSupport(LandlockRules.ProbeAbi(), canSupervise || CanFilter(isSupervised: false), canSupervise);
+    }
+
+    private static bool CanFilter(bool isSupervised)
+    {
+        try
+        {
+            using var supervisor = isSupervised ? new CallSupervisor(mayConnect: false) : null;
+            ConfinedThread.Run(ruleset: -1, Bpf.ToBytes(Bpf.Allow), supervisor, spawn: null);
+            return true;
+        }
+        catch (Win32Exception)
+        {
+            return false;
+        }
+    }
+}

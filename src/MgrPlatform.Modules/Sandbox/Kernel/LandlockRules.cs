@@ -1,0 +1,164 @@
+using System.Runtime.InteropServices;
+using MgrPlatform.Modules.Catalog;
+
+namespace MgrPlatform.Modules.Sandbox.Kernel;
+
+/// <summary>A Landlock ruleset for one ABI. Every right that it handles is denied unless a rule grants it.</summary>
+internal sealed unsafe class LandlockRules
+{
+    /// <summary>The rights that apply to a single file. The kernel refuses a rule that gives a file any other.</summary>
+    public const ulong FileRights = Execute | WriteFile | ReadFile | Truncate | DeviceIoctl | UseUnixSocket;
+
+    private const ulong Execute = 1, WriteFile = 2, ReadFile = 4, ReadDirectory = 8, RemoveDirectory = 1 << 4, RemoveFile = 1 << 5;
+    private const ulong MakeDirectory = 1 << 7, MakeFile = 1 << 8, MakeFifo = 1 << 10, RightsOfAbi1 = (1 << 13) - 1;
+    private const ulong Refer = 1 << 13, Truncate = 1 << 14, DeviceIoctl = 1 << 15, UseUnixSocket = 1 << 16;
+    private const ulong BindTcp = 1, ConnectTcp = 2, BindUdp = 4, SendUdp = 8;
+    private const ulong ScopeAbstractSockets = 1, ScopeSignals = 2;
+    private const ulong Read = ReadFile | ReadDirectory;
+
+    // Not symbolic links: the manager follows them when it resolves the granted paths for the next start.
+    private const ulong Write =
+        Read | WriteFile | RemoveDirectory | RemoveFile | MakeDirectory | MakeFile | MakeFifo | Refer | Truncate | DeviceIoctl;
+
+    private const int PathOnly = 0x200000, InvalidArgument = 22, PathRuleType = 1, PortRuleType = 2, QueryVersion = 1, DnsPort = 53;
+
+    private readonly List<(string Path, ulong Rights)> _paths = [];
+    private readonly List<(int Port, ulong Rights)> _ports = [];
+
+    public LandlockRules(int abi, PluginSandbox sandbox)
+    {
+        ulong Since(int first, ulong rights) => abi >= first ? rights : 0;
+        HandledFiles = Since(1, RightsOfAbi1) | Since(2, Refer) | Since(3, Truncate) | Since(5, DeviceIoctl) | Since(9, UseUnixSocket);
+        HandledNetwork = (sandbox.Connect.IsAny ? 0 : Since(4, ConnectTcp) | Since(10, SendUdp))
+            | (sandbox.Listen.IsAny ? 0 : Since(4, BindTcp) | Since(10, BindUdp));
+        Scopes = Since(6, ScopeAbstractSockets | ScopeSignals);
+        AddPorts(sandbox.Listen.Numbers, BindTcp | BindUdp);
+        if (!sandbox.Connect.IsEmpty)
+        {
+            AddPorts([.. sandbox.Connect.Numbers, DnsPort], ConnectTcp | SendUdp);
+
+            // A UDP client gets an ephemeral port, and getaddrinfo finds the source address by connecting to port 0.
+            AddPorts([0], BindUdp | SendUdp);
+        }
+    }
+
+    public ulong HandledFiles { get; }
+
+    public ulong HandledNetwork { get; }
+
+    public ulong Scopes { get; }
+
+    public IReadOnlyList<(string Path, ulong Rights)> Paths => _paths;
+
+    public IReadOnlyList<(int Port, ulong Rights)> Ports => _ports;
+
+    /// <summary>The highest ABI that works; 0 when Landlock is missing, disabled or blocked by a container's profile.</summary>
+    public static int ProbeAbi()
+    {
+        // Some EL9 kernels report an ABI whose rights they then refuse.
+        for (var abi = (int)Libc.Call(SystemCall.LandlockCreateRuleset, 0, 0, QueryVersion); abi > 0; abi--)
+        {
+            if (new LandlockRules(abi, PluginSandbox.Strictest).CreateEmpty() is >= 0 and var ruleset)
+            {
+                Libc.Close(ruleset);
+                return abi;
+            }
+        }
+
+        return 0;
+    }
+
+    public void AllowReading(IEnumerable<string> paths, bool mayExecute) => AddPaths(paths, Read | (mayExecute ? Execute : 0));
+
+    public void AllowWriting(IEnumerable<string> paths, bool mayExecute) => AddPaths(paths, Write | (mayExecute ? Execute : 0));
+
+    /// <summary>For the directory with the run's socket and documents.</summary>
+    public void AllowConnecting(string directory) => AddPaths([directory], Read | UseUnixSocket);
+
+    public bool AllowsReading(string path) => Allows(path, ReadFile);
+
+    public bool AllowsWriting(string path) => Allows(path, WriteFile);
+
+    /// <summary>Creates the ruleset in the kernel, skipping paths that do not exist.</summary>
+    /// <returns>Its descriptor, which the caller closes; -1 without Landlock.</returns>
+    public int Create()
+    {
+        if (HandledFiles == 0)
+        {
+            return -1;
+        }
+
+        var ruleset = Libc.Check(CreateEmpty(), "landlock_create_ruleset");
+        try
+        {
+            _paths.ForEach(rule => AddPathRule(ruleset, rule.Path, rule.Rights));
+            foreach (var (port, rights) in _ports)
+            {
+                Libc.Check(AddRule(ruleset, PortRuleType, rights, port), $"the Landlock rule for port {port}");
+            }
+
+            return ruleset;
+        }
+        catch
+        {
+            Libc.Close(ruleset);
+            throw;
+        }
+    }
+
+    private static void AddPathRule(int ruleset, string path, ulong rights)
+    {
+        var descriptor = Libc.Open(path, PathOnly | Libc.CloseOnExec);
+        if (descriptor < 0)
+        {
+            return;
+        }
+
+        try
+        {
+            var result = AddRule(ruleset, PathRuleType, rights, descriptor);
+            if (result < 0 && Marshal.GetLastPInvokeError() == InvalidArgument)
+            {
+                result = AddRule(ruleset, PathRuleType, rights & FileRights, descriptor);
+            }
+
+            Libc.Check(result, $"the Landlock rule for {path}");
+        }
+        finally
+        {
+            Libc.Close(descriptor);
+        }
+    }
+
+    /// <summary>Both kinds of rule are the rights followed by a little-endian number.</summary>
+    private static nint AddRule(int ruleset, int type, ulong rights, int target)
+    {
+        var rule = stackalloc ulong[] { rights, (ulong)target };
+        return Libc.Call(SystemCall.LandlockAddRule, ruleset, type, (nint)rule);
+    }
+
+    private int CreateEmpty()
+    {
+        var attributes = stackalloc ulong[] { HandledFiles, HandledNetwork, Scopes };
+        return (int)Libc.Call(SystemCall.LandlockCreateRuleset, (nint)attributes, 3 * sizeof(ulong));
+    }
+
+    private bool Allows(string path, ulong right) =>
+        HandledFiles == 0 || _paths.Exists(rule => (rule.Rights & right) != 0 && SandboxPaths.IsWithin(path, rule.Path));
+
+    private void AddPaths(IEnumerable<string> paths, ulong rights)
+    {
+        foreach (var path in paths)
+        {
+            _paths.Add((path, rights & HandledFiles));
+        }
+    }
+
+    private void AddPorts(IEnumerable<int> ports, ulong rights)
+    {
+        if ((rights & HandledNetwork) != 0)
+        {
+            _ports.AddRange(ports.Select(port => (port, rights & HandledNetwork)));
+        }
+    }
+}

@@ -1,0 +1,82 @@
+using System.Globalization;
+using System.Runtime.InteropServices;
+
+namespace MgrPlatform.Modules.Sandbox.Kernel;
+
+/// <summary>The arguments of <c>posix_spawn</c> in native memory, for a process in a session of its own.</summary>
+internal sealed unsafe class SpawnArguments : IDisposable
+{
+    private const int StructureSize = 1024; // Both are opaque, and smaller in every C library.
+    private const short ResetSignalMask = 0x08, NewSession = 0x80;
+    private const int GetDescriptorFlags = 1;
+
+    // .NET opens everything with close-on-exec, so these come from whatever started the manager.
+    private static readonly Lazy<int[]> Inherited = new(FindInherited);
+
+    private readonly List<nint> _allocated = [];
+
+    /// <param name="standardStreams">The descriptors that become 0, 1 and 2.</param>
+    public SpawnArguments(IEnumerable<string> command, IEnumerable<string> environment, int[] standardStreams)
+    {
+        Command = Strings([.. command]);
+        Environment = Strings([.. environment]);
+        Attributes = Allocate(StructureSize);
+        Actions = Allocate(StructureSize);
+        var error = Libc.InitActions(Actions) | Libc.InitAttributes(Attributes) | Libc.SetFlags(Attributes, ResetSignalMask | NewSession);
+        for (var number = 0; number < standardStreams.Length; number++)
+        {
+            error |= Libc.AddDuplicate(Actions, standardStreams[number], number);
+        }
+
+        foreach (var descriptor in Inherited.Value)
+        {
+            error |= Libc.AddClose(Actions, descriptor);
+        }
+
+        if (error != 0)
+        {
+            Dispose();
+            throw Libc.Failure(error, "preparing posix_spawn");
+        }
+    }
+
+    public nint* Command { get; }
+
+    public nint* Environment { get; }
+
+    public void* Attributes { get; }
+
+    public void* Actions { get; }
+
+    public void Dispose()
+    {
+        Libc.DestroyActions(Actions);
+        _allocated.ForEach(Marshal.FreeCoTaskMem);
+    }
+
+    private static int[] FindInherited() =>
+    [
+        .. Directory.GetFileSystemEntries("/proc/self/fd")
+            .Select(static path => int.Parse(Path.GetFileName(path), CultureInfo.InvariantCulture))
+            .Where(static descriptor => descriptor > 2 && Libc.Call(SystemCall.Fcntl, descriptor, GetDescriptorFlags) == 0),
+    ];
+
+    private void* Allocate(int size)
+    {
+        _allocated.Add(Marshal.AllocCoTaskMem(size));
+        NativeMemory.Clear((void*)_allocated[^1], (nuint)size);
+        return (void*)_allocated[^1];
+    }
+
+    private nint* Strings(string[] texts)
+    {
+        var list = (nint*)Allocate((texts.Length + 1) * sizeof(nint));
+        for (var index = 0; index < texts.Length; index++)
+        {
+            list[index] = Marshal.StringToCoTaskMemUTF8(texts[index]);
+            _allocated.Add(list[index]);
+        }
+
+        return list;
+    }
+}

@@ -1,0 +1,77 @@
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Runtimes.Child;
+
+namespace MgrPlatform.Modules.Sandbox;
+
+/// <summary>What every sandboxed module may read, because its runtime needs it.</summary>
+internal static class RuntimePaths
+{
+    private static readonly string[] CertificateVariables = ["SSL_CERT_FILE", "SSL_CERT_DIR", "NODE_EXTRA_CA_CERTS", "REQUESTS_CA_BUNDLE"];
+
+    /// <summary>Programs and libraries. Most of these are links into /usr.</summary>
+    public static string[] System { get; } =
+        [.. Existing("/usr", "/bin", "/sbin", "/lib", "/lib64").Where(static path => new DirectoryInfo(path).LinkTarget is null)];
+
+    /// <summary>All of /proc, because a rule cannot name /proc/self. Landlock still hides other processes' memory and files.</summary>
+    public static string[] Settings { get; } = Existing(
+        "/proc", "/sys/devices/system/cpu", "/sys/fs/cgroup", "/dev/urandom", "/dev/random", "/dev/zero", "/etc/ld.so.cache",
+        "/etc/localtime", "/etc/ssl/openssl.cnf", "/etc/pki/tls/openssl.cnf", "/etc/pki/tls/openssl.d", "/etc/crypto-policies",
+        "/etc/mime.types", "/etc/os-release", "/etc/passwd", "/etc/group");
+
+    /// <summary>For name resolution and TLS. Tools replace these files while a module runs.</summary>
+    public static string[] Network { get; } =
+    [
+        "/etc/hosts", "/etc/resolv.conf", "/etc/nsswitch.conf", "/etc/host.conf", "/etc/gai.conf", "/etc/services", "/etc/ssl/certs",
+        "/etc/pki/tls/certs", "/etc/pki/ca-trust",
+        .. CertificateVariables.SelectMany(static name => Environment.GetEnvironmentVariable(name)?.Split(':') ?? [])
+            .Where(Path.IsPathRooted),
+    ];
+
+    /// <summary>The module's code, the SDK, and the installation of an interpreter that is not in /usr.</summary>
+    public static IEnumerable<string> CodeOf(Plugin plugin, LaunchPlan plan, ModuleHostOptions options)
+    {
+        // Ceph's modules import mgr_module.py and each other from the directory above.
+        List<string> paths = [plugin.IsCephPlugin ? Path.GetDirectoryName(plugin.Folder)! : plugin.Folder, options.SdkDirectory];
+        if (plugin.Language == PluginLanguage.DotNet)
+        {
+            paths.Add(Path.GetDirectoryName(plan.Entry)!);
+        }
+
+        if (plan.Engine is "dotnet" or "jint")
+        {
+            paths.Add(Path.GetFullPath("../runtime", options.SdkDirectory));
+            paths.Add("/etc/dotnet");
+            paths.AddRange(Environment.GetEnvironmentVariable("DOTNET_ROOT") is { } root && Path.IsPathRooted(root) ? [root] : []);
+        }
+
+        if (Interpreter.Resolve(plan.Program) is { } program)
+        {
+            paths.AddRange(InstallationOf(program));
+            if (File.ResolveLinkTarget(program, returnFinalTarget: true) is { } target)
+            {
+                paths.AddRange(InstallationOf(target.FullName));
+            }
+        }
+
+        return paths.Distinct().Where(static path => !Array.Exists(System, directory => SandboxPaths.IsWithin(path, directory)));
+    }
+
+    /// <summary>Not the whole prefix, which may be a home directory.</summary>
+    private static string[] InstallationOf(string program)
+    {
+        if (!Interpreter.IsExecutable(program))
+        {
+            return []; // A manifest can name any file as its interpreter.
+        }
+
+        var directory = Path.GetDirectoryName(program)!;
+        if (Path.GetFileName(directory) == "bin" && Path.GetDirectoryName(directory) is { } prefix and not "/")
+        {
+            return [program, .. Existing($"{prefix}/lib", $"{prefix}/lib64", $"{prefix}/pyvenv.cfg")];
+        }
+
+        return [Directory.Exists($"{directory}/host/fxr") ? directory : program];
+    }
+
+    private static string[] Existing(params string[] paths) => Array.FindAll(paths, Path.Exists);
+}

@@ -1,0 +1,94 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using MgrPlatform.Modules.Catalog;
+
+namespace MgrPlatform.Modules.Sandbox;
+
+/// <summary>The sandbox that a module's manifest and options call for on one manager.</summary>
+internal sealed record SandboxPolicy(OperatorSandbox Operator)
+{
+    /// <summary>With the values of options filled in; null when the module is unconfined.</summary>
+    public PluginSandbox? Sandbox { get; private init; }
+
+    /// <summary>Why there is no sandbox.</summary>
+    public string Reason { get; private init; } = "";
+
+    /// <summary>Why the module must not start.</summary>
+    public string? Refusal { get; private init; }
+
+    /// <summary>The options that the sandbox depends on.</summary>
+    public ImmutableArray<string> Options { get; private init; } = [];
+
+    /// <summary>Differs whenever a running module must be reloaded; empty for an unconfined one.</summary>
+    public string Signature => Refusal ?? Sandbox?.ToJson().ToJsonString() ?? "";
+
+    public static SandboxPolicy Of(Plugin plugin, string managerId, IReadOnlyDictionary<string, string> options)
+    {
+        var key = OperatorSandbox.KeyOf(plugin.Name);
+        var policy = new SandboxPolicy(OperatorSandbox.Of(plugin.Name, options));
+        if (policy.Operator.Problem is { } problem)
+        {
+            return policy with { Refusal = $"the option {key} is invalid: {problem}" };
+        }
+
+        if (policy.Operator.ApplyTo(plugin.Manifest?.Sandbox) is not { } sandbox)
+        {
+            var reason = policy.Operator.IsOff ? $"{key} is 'off'"
+                : plugin.Manifest is null ? "the module has no manifest"
+                : "its manifest has no \"sandbox\"";
+            return policy with { Reason = reason };
+        }
+
+        // The operator may confine a module that needs librados only for a feature that is off.
+        var conditional = sandbox with { UnlessOption = sandbox.UnlessOption ?? plugin.Manifest?.Sandbox?.UnlessOption };
+        if (plugin.Manifest is { } manifest && SandboxReader.FindConflict(manifest, conditional) is { } conflict)
+        {
+            return policy with { Refusal = $"{key} cannot be enforced, because {conflict}; remove it with 'ceph config rm mgr {key}'" };
+        }
+
+        // Both, because only the module knows whether it reads the option per manager.
+        IEnumerable<string> ValuesOf(string option) => ((string[])[$"{managerId}/{option}", option])
+            .Select(name => options.GetValueOrDefault($"mgr/{plugin.Name}/{name}", "").Trim())
+            .Where(static value => value.Length > 0);
+        if (sandbox.UnlessOption is { } unless && ValuesOf(unless).Any(static value => value is not ("false" or "False" or "0")))
+        {
+            return policy with { Reason = $"its option '{unless}' is set" };
+        }
+
+        return policy with
+        {
+            Options = [.. sandbox.Options],
+            Sandbox = new PluginSandbox
+            {
+                Connect = Resolve(sandbox.Connect, ValuesOf),
+                Listen = Resolve(sandbox.Listen, ValuesOf),
+                Read = Resolve(sandbox.Read, ValuesOf),
+                Write = Resolve(sandbox.Write, ValuesOf),
+                Programs = sandbox.Programs,
+            },
+        };
+    }
+
+    private static SandboxPorts Resolve(SandboxPorts ports, Func<string, IEnumerable<string>> valuesOf) =>
+        ports with { Numbers = [.. ports.Numbers.Union(ports.Options.SelectMany(valuesOf).Select(PortOf).OfType<int>())], Options = [] };
+
+    private static SandboxPaths Resolve(SandboxPaths paths, Func<string, IEnumerable<string>> valuesOf)
+    {
+        var named = paths.Options.SelectMany(valuesOf)
+            .Where(static value => value.StartsWith('/') && !value.Contains('\0', StringComparison.Ordinal))
+            .Select(static value => SandboxReader.NormalizePath(Path.GetFullPath(value)));
+        return new SandboxPaths([.. paths.Paths.Union(named.OfType<string>())], []);
+    }
+
+    /// <summary>The value may be a port, HOST:PORT or a URL.</summary>
+    private static int? PortOf(string value)
+    {
+        if (value.Contains("://", StringComparison.Ordinal))
+        {
+            return Uri.TryCreate(value, UriKind.Absolute, out var url) && url.Port >= 0 ? url.Port : null;
+        }
+
+        var last = value[(value.LastIndexOf(':') + 1)..];
+        return ushort.TryParse(last, NumberStyles.None, CultureInfo.InvariantCulture, out var port) ? port : null;
+    }
+}

@@ -1,0 +1,127 @@
+using System.Text.Json.Nodes;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Sandbox;
+using MgrPlatform.Modules.Sandbox.Kernel;
+using MgrPlatform.TestKit;
+using MgrPlatform.TestKit.Hosting;
+
+namespace MgrPlatform.Modules.Tests.Sandbox;
+
+/// <summary>An error that the sandbox caused names the line to add to the manifest.</summary>
+public sealed class DiagnosisTests
+{
+    private const string Place = "to \"sandbox\" in plugin.json";
+
+    [Theory]
+    [InlineData("python")]
+    [InlineData("node")]
+    public Task A_failed_command_names_the_grant(string runtime) => CheckAsync(runtime);
+
+    [Theory]
+    [Trait("matrix", "full")]
+    [InlineData("jint")]
+    [InlineData("dotnet")]
+    public Task So_it_does_on_the_other_runtimes(string runtime) => CheckAsync(runtime);
+
+    [Theory]
+    [InlineData("open('FILE')")]
+    [InlineData("class Module(MgrModule):\n    def serve(self):\n        open('FILE')")]
+    public async Task A_failure_to_load_or_to_serve_names_the_grant(string code)
+    {
+        var file = RepositoryFolder.File("LICENSE");
+        await using var probe = await ProbeHost.CreateAsync("python", prepare: (plugins, _) => TestModuleHost.WriteFile(
+            plugins, "probe_py", "module.py", $"from mgr_module import MgrModule\n{code.Replace("FILE", file, StringComparison.Ordinal)}"));
+
+        var status = await probe.Test.UntilAsync(probe.Name, static status => status.LastError.Length > 0, "failed");
+
+        Assert.Contains($$"""add "files": {"read": ["{{file}}"]} {{Place}}""", status.LastError, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_program_that_exits_with_a_denial_names_the_grant()
+    {
+        var file = RepositoryFolder.File("LICENSE");
+        await using var probe = await ProbeHost.CreateAsync("python", change: manifest =>
+        {
+            manifest.Remove("language");
+            manifest["command"] = new JsonArray("cat", file);
+        });
+
+        var status = await probe.Test.UntilAsync(probe.Name, static status => status.State == ModuleState.Backoff, "failed");
+
+        Assert.Contains($$"""add "files": {"read": ["{{file}}"]} {{Place}}""", status.Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_denial_that_the_module_only_logs_is_counted_and_explained_once()
+    {
+        await using var probe = await ProbeHost.StartAsync("python");
+        var file = probe.CreateFile("settings");
+
+        await probe.DoAsync("log", file);
+        await probe.DoAsync("log", file);
+
+        var status = await probe.Test.UntilAsync(probe.Name, static status => status.Denied == 2, "denied twice");
+        Assert.Equal($"open {file}", status.LastDenial);
+        Assert.Single(probe.Test.Logs(probe.Name).Split('\n'), static line => line.Contains(Place, StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("socket.gaierror: [Errno -3] Temporary failure in name resolution\nAddress: example.org:443", "[443]")]
+    [InlineData("Error: getaddrinfo EAI_AGAIN example.org", "[PORT]")]
+    [InlineData("HttpRequestException: Resource temporarily unavailable (example.org:443)\n"
+        + "SocketException (11): Resource temporarily unavailable", "[443]")]
+    public void A_failed_name_lookup_is_blamed_on_a_sandbox_without_a_network(string text, string ports)
+    {
+        Assert.Equal($$"""
+            "network": {"connect": {{ports}}}
+            """, Find(text, PluginSandbox.Strictest)?.Grant);
+        Assert.Null(Find(text, new PluginSandbox { Connect = SandboxPorts.Any }));
+    }
+
+    [Theory]
+    [InlineData("Error EACCES: access denied")]
+    [InlineData("Error EPERM: pool deletion is disabled")]
+    [InlineData("module 'a' may not read 'osd_map'; add \"documents\": [\"osd_map\"] to \"capabilities\" in its plugin.json")]
+    [InlineData("Error: connect EACCES 10.0.0.1:443")]
+    [InlineData("PermissionError: [Errno 13] Permission denied: '/granted/file'")]
+    [InlineData("PermissionError: [Errno 13] Permission denied: '/a\0b'")]
+    public void Other_errors_are_not_blamed_on_the_sandbox(string text) =>
+        Assert.Null(Find(text, new PluginSandbox { Connect = new SandboxPorts(IsAny: false, [443], []) }));
+
+    private static Denial? Find(string text, PluginSandbox sandbox)
+    {
+        var rules = new LandlockRules(10, sandbox);
+        rules.AllowWriting(["/granted"], mayExecute: false);
+        return DenialReader.Find(text, sandbox, rules, "/plugins/a");
+    }
+
+    private static async Task CheckAsync(string runtime)
+    {
+        using var targets = new ProbeTargets();
+        await using var probe = await ProbeHost.StartAsync(runtime);
+        var (file, server, free) = (probe.CreateFile("etc/file"), targets.TcpServer(), ProbeTargets.FreePort());
+        List<(string Operation, object Target, string Advice)> cases =
+        [
+            ("read", file, $$"""add "files": {"read": ["{{file}}"]} {{Place}}"""),
+            ("write", file + ".new", $$"""add "files": {"write": ["{{Path.GetDirectoryName(file)}}"]} {{Place}}"""),
+            ("write", "cache", "its own directory is read-only, so write to its data directory"),
+            ("http", server, $$"""add "network": {"connect": [{{server}}]} {{Place}}"""),
+        ];
+        if (runtime != "jint")
+        {
+            // .NET does not put the address into the exception.
+            var port = runtime == "dotnet" ? "PORT" : $"{free}";
+            cases.Add(("listen", free, $$"""add "network": {"listen": [{{port}}]} {{Place}}"""));
+            cases.Add(("program", "/bin/true", $"add \"programs\": true {Place}"));
+            cases.Add(("chmod", file, "change the mode, owner or times of a file"));
+        }
+
+        foreach (var (operation, target, advice) in cases)
+        {
+            var error = await probe.FailAsync(operation, target);
+            Assert.True(error.Contains(advice, StringComparison.Ordinal), $"expected {advice} in:\n{error}");
+        }
+    }
+}
