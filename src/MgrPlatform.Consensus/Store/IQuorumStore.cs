@@ -9,7 +9,8 @@ public interface IQuorumStore
     byte[]? Get(string prefix, string key);
 
     /// <summary>
-    /// At most <paramref name="limit"/> keys of the prefix after <paramref name="after"/> (empty: from the first), in order.
+    /// At most <paramref name="limit"/> keys of the prefix after <paramref name="after"/> (empty: from the first), in order. A store
+    /// reads little more than is enumerated, because values can be large.
     /// </summary>
-    IReadOnlyList<KeyValuePair<string, byte[]>> Scan(string prefix, string after, int limit);
+    IEnumerable<KeyValuePair<string, byte[]>> Scan(string prefix, string after, int limit);
 }

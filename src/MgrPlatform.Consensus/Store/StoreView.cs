@@ -37,7 +37,7 @@ internal sealed class StoreView(IQuorumStore store, IQuorumCodec codec)
     public ulong GetNumber(string prefix, string key) =>
         Get(prefix, key) is { } bytes && codec.TryDecodeNumber(bytes, out var number) ? number : 0;
 
-    public IReadOnlyList<KeyValuePair<string, byte[]>> Scan(string prefix, string after, int limit) => store.Scan(prefix, after, limit);
+    public IEnumerable<KeyValuePair<string, byte[]>> Scan(string prefix, string after, int limit) => store.Scan(prefix, after, limit);
 
     public void Remember(StoreTransaction transaction)
     {

@@ -150,13 +150,12 @@ internal sealed class SyncProvider(MachineContext context, PaxosLog log)
         {
             var prefix = context.Options.SyncPrefixes[session.PrefixIndex];
             var limit = Math.Min(keys, 256);
-            var found = context.Store.Scan(prefix, session.LastKey, limit);
             var taken = 0;
-            foreach (var (key, value) in found)
+            foreach (var (key, value) in context.Store.Scan(prefix, session.LastKey, limit))
             {
                 if (left <= 0)
                 {
-                    break;
+                    return;
                 }
 
                 chunk.Put(prefix, key, value);
@@ -166,7 +165,7 @@ internal sealed class SyncProvider(MachineContext context, PaxosLog log)
                 taken++;
             }
 
-            if (taken == found.Count && found.Count < limit)
+            if (taken < limit)
             {
                 session.PrefixIndex++;
                 session.LastKey = "";

@@ -15,6 +15,9 @@ public sealed class SqliteMonitorStore : IMonitorStore
     // More than this does not stay in memory: some hundred commits, and a pause of some 10 ms to write them.
     private const long GatheredLimit = 1024 * 1024;
 
+    private const int PieceEntries = 256;
+    private const long PieceBytes = 1024 * 1024;
+
     // For the process before us to end, in seconds; whoever has the store longer than that keeps it.
     private const int LockPatience = 2;
     private const int Busy = 5; // SQLITE_BUSY
@@ -43,10 +46,8 @@ public sealed class SqliteMonitorStore : IMonitorStore
         _connection = Connect(path);
         // NORMAL is FULL without the sync at the end of a commit, which is the log's.
         Execute(FreePages.Setting + "PRAGMA journal_mode=WAL; PRAGMA synchronous=NORMAL; PRAGMA journal_size_limit=67108864;");
-        Execute(
-            "CREATE TABLE IF NOT EXISTS entries "
-            + "(prefix TEXT NOT NULL, key TEXT NOT NULL, value BLOB NOT NULL, PRIMARY KEY (prefix, key)) WITHOUT ROWID; "
-            + "CREATE TABLE IF NOT EXISTS commits (number INTEGER PRIMARY KEY, operations BLOB NOT NULL);");
+        EntriesTable.Prepare(_connection);
+        Execute("CREATE TABLE IF NOT EXISTS commits (number INTEGER PRIMARY KEY, operations BLOB NOT NULL);");
         _get = Prepare("SELECT value FROM entries WHERE prefix = $prefix AND key = $key", "$prefix", "$key");
         _put = Prepare(
             "INSERT INTO entries (prefix, key, value) VALUES ($prefix, $key, $value) "
@@ -104,18 +105,17 @@ public sealed class SqliteMonitorStore : IMonitorStore
     public IEnumerable<KeyValuePair<string, byte[]>> Read(string prefix, string from = "")
     {
         // In pieces: whoever reads may write in between, and a whole store need not fit into memory.
-        const int piece = 256;
         var after = from;
         var inclusive = true;
         while (true)
         {
-            var entries = ReadPiece(prefix, after, inclusive, piece);
+            var (entries, isLast) = ReadPiece(prefix, after, inclusive);
             foreach (var entry in entries)
             {
                 yield return entry;
             }
 
-            if (entries.Count < piece)
+            if (isLast)
             {
                 yield break;
             }
@@ -244,7 +244,8 @@ public sealed class SqliteMonitorStore : IMonitorStore
         }
     }
 
-    private List<KeyValuePair<string, byte[]>> ReadPiece(string prefix, string after, bool inclusive, int limit) => Guard(_path, () =>
+    private (List<KeyValuePair<string, byte[]>> Entries, bool IsLast) ReadPiece(
+        string prefix, string after, bool inclusive) => Guard(_path, () =>
     {
         WriteGathered();
         using var command = _connection.CreateCommand();
@@ -254,15 +255,17 @@ public sealed class SqliteMonitorStore : IMonitorStore
             : "SELECT key, value FROM entries WHERE prefix = $prefix AND key > $after ORDER BY key LIMIT $limit";
         command.Parameters.AddWithValue("$prefix", prefix);
         command.Parameters.AddWithValue("$after", after);
-        command.Parameters.AddWithValue("$limit", limit);
+        command.Parameters.AddWithValue("$limit", PieceEntries);
         using var reader = command.ExecuteReader();
         List<KeyValuePair<string, byte[]>> entries = [];
-        while (reader.Read())
+        long bytes = 0;
+        while (bytes < PieceBytes && reader.Read())
         {
             entries.Add(new(reader.GetString(0), (byte[])reader.GetValue(1)));
+            bytes += entries[^1].Value.Length;
         }
 
-        return entries;
+        return (entries, entries.Count < PieceEntries && bytes < PieceBytes);
     });
 
     private void Gather(StoreOperation operation)

@@ -49,6 +49,24 @@ public sealed class StoreFormatTests : IDisposable
     }
 
     [Fact]
+    public void Opening_an_older_store_moves_its_values_out_of_the_search_tree_and_keeps_all_of_them()
+    {
+        const string Layout = "SELECT sql FROM sqlite_master WHERE name = 'entries'";
+        const string Content =
+            "SELECT group_concat(line) FROM (SELECT prefix || key || hex(value) AS line FROM entries ORDER BY prefix, key)";
+        File.Copy(Path.Combine(AppContext.BaseDirectory, "stores", "format-2.db"), Folder.Store, overwrite: true);
+        Query("DELETE FROM commits");
+        var before = Query(Content);
+        Assert.Contains("WITHOUT ROWID", Query(Layout), StringComparison.Ordinal);
+
+        SqliteMonitorStore.Open(Folder.Store).Dispose();
+
+        Assert.DoesNotContain("WITHOUT ROWID", Query(Layout), StringComparison.Ordinal);
+        Assert.NotNull(before);
+        Assert.Equal(before, Query(Content));
+    }
+
+    [Fact]
     public void A_store_of_a_later_release_is_left_as_it_is_and_named()
     {
         using (var connection = new SqliteConnection($"Data Source={Folder.Store};Pooling=false"))
@@ -100,6 +118,15 @@ public sealed class StoreFormatTests : IDisposable
         }
 
         Assert.InRange(new FileInfo(Folder.Store).Length, 0, before * 2);
+    }
+
+    private string? Query(string text)
+    {
+        using var connection = new SqliteConnection($"Data Source={Folder.Store};Pooling=false");
+        connection.Open();
+        using var command = connection.CreateCommand();
+        command.CommandText = text;
+        return command.ExecuteScalar() as string;
     }
 
     /// <summary>A megabyte and a little each time, with which a store brings all that has gathered to its place.</summary>

@@ -22,7 +22,7 @@ public sealed class VirtualStore : IQuorumStore
     public byte[]? Get(string prefix, string key) =>
         _prefixes.TryGetValue(prefix, out var keys) && keys.TryGetValue(key, out var value) ? value : null;
 
-    public IReadOnlyList<KeyValuePair<string, byte[]>> Scan(string prefix, string after, int limit)
+    public IEnumerable<KeyValuePair<string, byte[]>> Scan(string prefix, string after, int limit)
     {
         if (!_prefixes.TryGetValue(prefix, out var keys))
         {
