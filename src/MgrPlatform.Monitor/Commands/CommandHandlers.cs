@@ -22,11 +22,16 @@ internal sealed class CommandHandlers(CommandCatalog catalog)
         return this;
     }
 
-    public CommandHandlers Write(string prefix, Func<CommandCall, CommandOutcome> handler)
+    public CommandHandlers Write(
+        string prefix, Func<CommandCall, CommandOutcome> handler, Func<CommandCall, CommandResult?>? redundancyCheck = null)
     {
         var row = Row(prefix, writes: true);
         var endsLine = row.Traits.HasFlag(CommandTraits.Newline);
-        _commands.Add(new MonitorCommand(prefix, row) { WriteHandler = call => handler(call with { EndsLine = endsLine }) });
+        _commands.Add(new MonitorCommand(prefix, row)
+        {
+            WriteHandler = call => handler(call with { EndsLine = endsLine }),
+            RedundancyCheck = redundancyCheck,
+        });
         return this;
     }
 

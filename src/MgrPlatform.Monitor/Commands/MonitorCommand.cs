@@ -10,4 +10,7 @@ public sealed record MonitorCommand(string Prefix, CommandDeclaration Declaratio
 
     /// <summary>Does it at the leader, while the service has a pending state.</summary>
     internal Func<CommandCall, CommandOutcome>? WriteHandler { get; init; }
+
+    /// <summary>Returns the result if the committed state already is as the write wants it, else null. Runs on any monitor.</summary>
+    internal Func<CommandCall, CommandResult?>? RedundancyCheck { get; init; }
 }

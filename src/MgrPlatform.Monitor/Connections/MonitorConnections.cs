@@ -6,6 +6,7 @@ using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Events;
 using MgrPlatform.Wire.Messages;
+using MgrPlatform.Wire.Messages.Quorum;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Connections;
@@ -23,8 +24,12 @@ internal sealed class MonitorConnections(
     private readonly ConcurrentDictionary<long, PeerConnection> _clients = [];
     private readonly ConcurrentDictionary<string, PeerConnection> _monitors = [];
     private readonly HashSet<PeerConnection> _queued = [];
+    private readonly Dictionary<string, RequestLane> _lanes = [];
     private MessengerEndpoint? _endpoint;
     private long _last;
+
+    /// <summary>Messages wait for room on a connection to another monitor, so <see cref="Flush"/> must be called again soon.</summary>
+    public bool HasUnsent => _lanes.Count > 0;
 
     /// <summary>Before anything is sent or accepted.</summary>
     public void Use(MessengerEndpoint endpoint) => _endpoint = endpoint;
@@ -40,20 +45,41 @@ internal sealed class MonitorConnections(
 
     public void Send(MonitorEffect.SendToMonitor effect)
     {
-        if (!_monitors.TryGetValue(effect.Address, out var connection))
+        if (effect.Message is MForward or MRoute)
         {
-            connection = Connect(effect.Address);
-        }
+            if (!_lanes.TryGetValue(effect.Address, out var lane))
+            {
+                _lanes[effect.Address] = lane = new RequestLane();
+            }
 
-        if (connection is not null)
+            lane.Add(effect.Message);
+        }
+        else if (FindMonitor(effect.Address) is { } connection)
         {
             Queue(connection, effect.Message, 0);
         }
     }
 
+    /// <summary>After an election: peons send their requests again.</summary>
+    public void DiscardUnsent() => _lanes.Clear();
+
     /// <summary>What was sent since the last time goes out.</summary>
     public void Flush()
     {
+        foreach (var (address, lane) in _lanes)
+        {
+            var peer = FindMonitor(address);
+            if (peer is not null)
+            {
+                lane.Drain(peer.Held, message => Queue(peer, message, 0));
+            }
+
+            if (peer is null || lane.IsEmpty)
+            {
+                _lanes.Remove(address);
+            }
+        }
+
         foreach (var connection in _queued)
         {
             connection.Flush();
@@ -169,6 +195,8 @@ internal sealed class MonitorConnections(
                 break;
         }
     }
+
+    private PeerConnection? FindMonitor(string address) => _monitors.GetValueOrDefault(address) ?? Connect(address);
 
     /// <summary>
     /// One of ours from now on, which is there already if the monitor has come to us; null for a hint that is no address.

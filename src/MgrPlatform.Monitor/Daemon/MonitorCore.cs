@@ -37,6 +37,7 @@ public sealed class MonitorCore
     private readonly CommandDispatcher _commands;
     private TimeSpan _nextTick;
     private TimeSpan? _announcedTick;
+    private TimeSpan? _backlogSince;
     private TimeSpan? _outsideSince = TimeSpan.Zero;
 
     public MonitorCore(MonitorIdentity identity, MonitorOptions options, QuorumOptions quorum, IMonitorStore store, FillRandom random)
@@ -51,6 +52,7 @@ public sealed class MonitorCore
         _managers = new ManagerForwarder(_monitor);
         _requests = new RequestDispatcher(_monitor, forward, _managers, _proposals, _commands, _answers);
         _monitor.TakeAgain = _requests.TakeLater;
+        _monitor.Defer = _requests.Defer;
         _subscriptions = new SubscriptionDispatcher(_monitor);
         var machine = new QuorumMachine(identity.ToQuorum(), quorum, new QuorumStore(store), new QuorumCodec());
         _quorum = new QuorumDriver(_monitor, machine, _proposals, _requests, _subscriptions, _answers);
@@ -62,6 +64,13 @@ public sealed class MonitorCore
     /// <summary>The committed keys, for handshakes; may be asked from any thread.</summary>
     public KeyServer Keys => _monitor.Service<AuthService>().Keys;
 
+    /// <summary>Lets the core cut long steps short. Its effects then also depend on what this reports.</summary>
+    public ILoopPressure? Pressure
+    {
+        get => _monitor.Budget.Pressure;
+        set => _monitor.Budget.Pressure = value;
+    }
+
     /// <param name="now">The wall clock.</param>
     /// <param name="elapsed">A steady clock, never going back.</param>
     public void Step(MonitorInput input, UTime now, TimeSpan elapsed, List<MonitorEffect> effects)
@@ -69,6 +78,7 @@ public sealed class MonitorCore
         _monitor.Now = now;
         _monitor.Elapsed = elapsed;
         _monitor.Effects = effects;
+        _monitor.Budget.BeginStep();
         _quorum.Look();
         Take(input);
         _quorum.Propose();
@@ -127,6 +137,7 @@ public sealed class MonitorCore
                 break;
             case MonitorInput.Tick:
                 OnTick();
+                ServeBacklog();
                 break;
         }
     }
@@ -241,8 +252,7 @@ public sealed class MonitorCore
         }
     }
 
-    private int RankOf(string address) =>
-        _monitor.MonMap.Ranks.ToList().FindIndex(name => _monitor.MonMap.Monitors[name].Addresses.ToString() == address);
+    private int RankOf(string address) => _quorum.RankOf(address);
 
     private void OnForward(string address, MForward forward)
     {
@@ -306,9 +316,18 @@ public sealed class MonitorCore
         }
     }
 
+    private void ServeBacklog()
+    {
+        _backlogSince = null;
+        _subscriptions.UpdateOwed();
+        _requests.ServeBacklog();
+    }
+
     private void AnnounceTick()
     {
+        _backlogSince = _requests.HasBacklog || _subscriptions.HasBacklog ? _backlogSince ?? _monitor.Elapsed : null;
         var due = _proposals.Due is { } proposal && proposal < _nextTick ? proposal : _nextTick;
+        due = _backlogSince is { } backlog && backlog < due ? backlog : due;
         due = _managers.WakeAt is { } manager && manager < due ? manager : due;
         if (_monitor.IsInQuorum)
         {

@@ -11,10 +11,12 @@ using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Connections;
 using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Mkfs;
+using MgrPlatform.Monitor.Services;
 using MgrPlatform.Monitor.Services.Auth;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Cephx;
 using MgrPlatform.Wire.Handshake;
+using MgrPlatform.Wire.Messages.Quorum;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging;
 
@@ -24,13 +26,14 @@ namespace MgrPlatform.Monitor.Daemon;
 /// A monitor's process: one loop that feeds the core and carries out what it wants. Everything that decides is in the core; here are the
 /// clock, the sockets and the disk.
 /// </summary>
-public sealed partial class MonitorDaemon : IAsyncDisposable
+public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
 {
     private const int InputsPerSync = 128;
     // Timers and finished writes wait for no more than this, whatever clients ask for.
     private static readonly TimeSpan TurnLimit = TimeSpan.FromMilliseconds(20);
     // For as long it may go on where it was woken, which spares two changes of threads.
     private static readonly TimeSpan HoldLimit = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan FlushAgain = TimeSpan.FromMilliseconds(2);
     private static readonly TimeSpan LazySync = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan SpaceInterval = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(2);
@@ -58,6 +61,7 @@ public sealed partial class MonitorDaemon : IAsyncDisposable
     private MonitorEffect.Exit? _exit;
     private long _unsynced;
     private TimeSpan? _syncBy;
+    private TimeSpan _stepBegan;
     private TimeSpan _measureAt;
     private TimeSpan _loadAt;
     private long _wakesAt = long.MaxValue;
@@ -76,7 +80,7 @@ public sealed partial class MonitorDaemon : IAsyncDisposable
         _inputs = Channel.CreateBounded<MonitorInput>(
             new BoundedChannelOptions(options.QueueLength) { SingleReader = true, AllowSynchronousContinuations = true });
         _peers = new PeerKeys(key);
-        _core = new MonitorCore(identity, options.Monitor, options.Quorum, store, RandomNumberGenerator.Fill);
+        _core = new MonitorCore(identity, options.Monitor, options.Quorum, store, RandomNumberGenerator.Fill) { Pressure = this };
         _inbox = new ClientInbox(
             options.QueueLength, options.ClientBytes, options.PerClient, () => _inputs.Writer.TryWrite(new MonitorInput.Tick()));
         _connections = new MonitorConnections(_inputs.Writer, _inbox, _peers, Now);
@@ -93,6 +97,10 @@ public sealed partial class MonitorDaemon : IAsyncDisposable
     public Task<MonitorEffect.Exit> Completion => CompleteAsync();
 
     public EntityAddressVector Addresses => _addresses;
+
+    bool ILoopPressure.IsStepOverdue => Elapsed() - _stepBegan > TurnLimit;
+
+    bool ILoopPressure.HasMonitorInputs => _inputs.Reader.Count > 0;
 
     /// <summary>Opens the store, listens and runs.</summary>
     /// <exception cref="MonitorStoreException">There is no store, or not this monitor's, or no room for more.</exception>
@@ -199,8 +207,11 @@ public sealed partial class MonitorDaemon : IAsyncDisposable
             {
                 busySince ??= Elapsed();
                 var end = Elapsed() + TurnLimit;
-                for (var i = 0; i < InputsPerSync && _exit is null && Elapsed() < end && TryNext(out var input); i++)
+                var taken = 0;
+                while (taken < InputsPerSync && _exit is null && Elapsed() < end && TryNext(out var input))
                 {
+                    // The core only queues these while more inputs wait, and a heartbeat may be behind thousands of them.
+                    taken += input is MonitorInput.MonitorMessage { Message: MForward } ? 0 : 1;
                     if (input is not MonitorInput.Tick)
                     {
                         Step(input); // A tick only wakes us: what is due is known here.
@@ -210,6 +221,7 @@ public sealed partial class MonitorDaemon : IAsyncDisposable
                 Sync();
                 StepTimers();
                 Sync();
+                _connections.Flush();
                 if (_inputs.Reader.Count == 0 && _inbox.IsEmpty)
                 {
                     busySince = null;
@@ -250,6 +262,11 @@ public sealed partial class MonitorDaemon : IAsyncDisposable
             next = sync;
         }
 
+        if (_connections.HasUnsent && Elapsed() + FlushAgain is var flush && (next is null || flush < next))
+        {
+            next = flush;
+        }
+
         if (next is { } due && due.Ticks < Volatile.Read(ref _wakesAt))
         {
             // Each commit puts leases off. A timer that comes too early costs less than one that is set anew each time.
@@ -282,7 +299,9 @@ public sealed partial class MonitorDaemon : IAsyncDisposable
             Step(new MonitorInput.Slowed(_load.Measure()));
         }
 
-        while (_exit is null && _timers.Take(Elapsed()) is { } due)
+        // What becomes due meanwhile waits for the next turn, or a long backlog would keep the loop from reading its inputs.
+        var now = Elapsed();
+        while (_exit is null && _timers.Take(now) is { } due)
         {
             Step(due);
         }
@@ -315,7 +334,14 @@ public sealed partial class MonitorDaemon : IAsyncDisposable
     private void Step(MonitorInput input)
     {
         _effects.Clear();
-        _core.Step(input, Now(), Elapsed(), _effects);
+        _stepBegan = Elapsed();
+        var election = _core.Context.ElectionEpoch;
+        _core.Step(input, Now(), _stepBegan, _effects);
+        if (election != _core.Context.ElectionEpoch)
+        {
+            _connections.DiscardUnsent();
+        }
+
         foreach (var effect in _effects)
         {
             Execute(effect);

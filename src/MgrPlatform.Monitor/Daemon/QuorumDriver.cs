@@ -43,6 +43,9 @@ internal sealed partial class QuorumDriver
         _answers = answers;
     }
 
+    /// <summary>The rank of the monitor at this address; -1 if the map has none.</summary>
+    public int RankOf(string address) => _machine.Map.RankOf(address);
+
     /// <summary>Asks the machine what may be done at this moment.</summary>
     public void Look()
     {
@@ -183,6 +186,10 @@ internal sealed partial class QuorumDriver
         .SelectMany(static committed => committed.Value.Operations).Select(static operation => operation.Prefix)
         .ToHashSet(StringComparer.Ordinal);
 
+    private IEnumerable<string> ChangedKeys(string prefix) => _effects.OfType<QuorumEffect.Committed>()
+        .SelectMany(static committed => committed.Value.Operations)
+        .Where(operation => operation.Prefix == prefix).Select(static operation => operation.Key);
+
     private bool MaySend(QuorumEffect.Send send) => _fellows.MaySend(send.Address, send.Message)
         && (!_monitor.IsWithdrawn || send.Message is ElectionMessage { Operation: ElectionOperation.StepDown });
 
@@ -304,7 +311,8 @@ internal sealed partial class QuorumDriver
             _answers.Follow();
         }
 
-        var changed = _monitor.PaxosServices.Where(service => prefixes?.Contains(service.Name) != false && service.Refresh()).ToList();
+        Func<string, IEnumerable<string>>? keys = prefixes is null ? null : ChangedKeys;
+        var changed = _monitor.PaxosServices.Where(service => prefixes?.Contains(service.Name) != false && service.Refresh(keys)).ToList();
         Look();
         var monmap = _monitor.Service<MonmapService>();
         if (monmap.LastCommitted > 0 && monmap.Map.Epoch > _machine.Map.Epoch)

@@ -98,6 +98,25 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
         }
     }
 
+    /// <summary>Returns the result of a write that the committed state makes unnecessary; null if the leader must run it.</summary>
+    public CommandResult? RunIfRedundant(MonitorOperation operation, MMonCommand message, CommandVerdict.Write write)
+    {
+        try
+        {
+            var result = write.Command.RedundancyCheck?.Invoke(write.Call);
+            if (result is not null)
+            {
+                Audit(operation, write.Command.Declaration, $"cmd={Text(message)}: dispatch");
+            }
+
+            return result;
+        }
+        catch (Exception error) when (error is CommandException or OverflowException)
+        {
+            return null; // The leader reports the error.
+        }
+    }
+
     /// <summary>A command for this monitor by name (<c>ceph tell mon.a</c>): answered at once, quorum or not.</summary>
     public MCommandReply Tell(MonitorSession session, MCommand message)
     {

@@ -1,6 +1,7 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Dispatch;
 
@@ -18,7 +19,11 @@ internal abstract record CommandVerdict
     public sealed record Read(MonitorCommand Command, CommandCall Call) : CommandVerdict;
 
     /// <summary>Run it at the leader.</summary>
-    public sealed record Write(MonitorCommand Command, CommandCall Call, PaxosService Service) : CommandVerdict;
+    public sealed record Write(MonitorCommand Command, CommandCall Call, PaxosService Service) : CommandVerdict
+    {
+        /// <summary>A command that every OSD sends at each start, and that rarely changes anything.</summary>
+        public bool IsOsdStartup => Command.RedundancyCheck is not null && Call.Session.Type == EntityType.Osd;
+    }
 
     /// <summary>Hand it on to the active manager, which takes our word that the client may.</summary>
     public sealed record HandOn(CommandDeclaration Command) : CommandVerdict;

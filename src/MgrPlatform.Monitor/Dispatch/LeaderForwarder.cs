@@ -9,17 +9,13 @@ namespace MgrPlatform.Monitor.Dispatch;
 
 /// <summary>
 /// Requests of our clients that the leader answers. Each is kept until its answer has come; after an election all of them are sent again,
-/// to whoever leads now, so that a client loses nothing but time. No more are under way at once than a connection holds, for what it does
-/// not hold is lost.
+/// to whoever leads now, so that a client loses nothing but time. The number under way is limited, because the leader keeps them all.
 /// </summary>
 internal sealed class LeaderForwarder(MonitorContext monitor)
 {
-    // Half of what a connection between monitors holds: the quorum's own business needs room, too.
-    private const int MostUnderWay = 2048;
+    /// <summary>Enough for every OSD of a large cluster to wait for the same epoch without delaying other requests.</summary>
+    public const int MostUnderWay = 8192;
     private const long MostBytesUnderWay = 32 * 1024 * 1024;
-
-    // One client's: it is closed before it costs others their places.
-    private const int SessionLimit = 1000;
 
     private readonly SortedDictionary<ulong, Kept> _underWay = [];
     private readonly Queue<Kept> _line = [];
@@ -44,7 +40,7 @@ internal sealed class LeaderForwarder(MonitorContext monitor)
             return;
         }
 
-        if (session.Forwarded >= SessionLimit)
+        if (session.Forwarded >= WaitingRequests.SessionLimit)
         {
             monitor.Close(session, "too many requests are waiting for the leader");
             return;
@@ -55,11 +51,12 @@ internal sealed class LeaderForwarder(MonitorContext monitor)
         SendNext();
     }
 
-    public void OnRoute(MRoute route)
+    /// <returns>The operation, if this monitor must still send it OSD maps.</returns>
+    public MonitorOperation? OnRoute(MRoute route)
     {
         if (!_underWay.Remove(route.ForwardId, out var kept))
         {
-            return; // It was answered before the election.
+            return null; // It was answered before the election.
         }
 
         if (kept.Counts)
@@ -70,10 +67,16 @@ internal sealed class LeaderForwarder(MonitorContext monitor)
             SendNext();
         }
 
+        if (route.SendOsdMapFrom > 0)
+        {
+            kept.Operation.MapsOwedFrom = route.SendOsdMapFrom;
+            return kept.Operation;
+        }
+
         if (route.Reply is null)
         {
             kept.Operation.IsAnswered = true;
-            return;
+            return null;
         }
 
         try
@@ -84,6 +87,8 @@ internal sealed class LeaderForwarder(MonitorContext monitor)
         {
             monitor.Close(kept.Operation.Session, $"cannot decode the leader's reply: {error.Message}");
         }
+
+        return null;
     }
 
     /// <summary>What the leader owes to clients that are still there, to be dispatched anew.</summary>
@@ -122,7 +127,7 @@ internal sealed class LeaderForwarder(MonitorContext monitor)
 
     private void Send(Kept kept)
     {
-        var id = ++_lastId;
+        var id = ++_lastId | ForwardRoute.SendsOwnMapsBit;
         var session = kept.Operation.Session;
         _underWay[id] = kept;
         monitor.SendToMonitor(monitor.LeaderName!, new MForward(

@@ -7,6 +7,7 @@ namespace MgrPlatform.Monitor.Dispatch;
 /// <summary>
 /// Brings pending states to the quorum: all services that have changes go into one transaction, and whoever waits for it is told what
 /// became of it. While one is on its way its services take no changes; the requests that come meanwhile go into the next one together.
+/// A <see cref="PaxosService.IsPaced"/> service joins a proposal only when it is due itself.
 /// </summary>
 internal sealed class Proposer(MonitorContext monitor, ReplyCache answers)
 {
@@ -19,6 +20,7 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache answers)
     private readonly HashSet<RequestIdentity> _awaited = [];
     private long _lastTicket;
     private long _gathered;
+    private long _gatheredPaced;
 
     /// <summary>When the next proposal is due; null when nothing is pending. Answers alone gather while another is on its way.</summary>
     public TimeSpan? Due => _withoutChange.Count > 0 && _flights.Count == 0 ? TimeSpan.Zero
@@ -40,6 +42,7 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache answers)
         }
 
         _gathered += size;
+        _gatheredPaced += service.IsPaced ? size : 0;
         waiters.Add(new Waiter(answer, finished));
         if (answer is not null)
         {
@@ -69,12 +72,12 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache answers)
             return null;
         }
 
-        // Those that are not due yet are taken along.
-        var services = monitor.PaxosServices.Where(static service => service.ProposeAt is not null).ToList();
+        var services = monitor.PaxosServices.Where(JoinsNextProposal).ToList();
         var transaction = new MonitorTransaction();
         var flight = new Flight(services, [.. _withoutChange]);
         _withoutChange.Clear();
-        _gathered = 0;
+        _gatheredPaced = services.Any(static service => service.IsPaced) ? 0 : _gatheredPaced;
+        _gathered = _gatheredPaced;
         foreach (var service in services)
         {
             service.Encode(transaction);
@@ -120,9 +123,13 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache answers)
             .Concat(_withoutChange).ToList();
         _gathering.Clear();
         _withoutChange.Clear();
-        _gathered = 0;
+        (_gathered, _gatheredPaced) = (0, 0);
         Finish(waiters, isCommitted: false);
     }
+
+    // Services that are not due yet are taken along. A paced one is only if its requests are the main reason that there is no room.
+    private bool JoinsNextProposal(PaxosService service) => service.ProposeAt is { } due
+        && (!service.IsPaced || due <= monitor.Elapsed || (!HasRoom && _gatheredPaced >= LargestValue / 2));
 
     private void Finish(List<Waiter> waiters, bool isCommitted)
     {

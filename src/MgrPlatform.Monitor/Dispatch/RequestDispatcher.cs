@@ -17,22 +17,81 @@ internal sealed class RequestDispatcher(
     MonitorContext monitor, LeaderForwarder forward, ManagerForwarder managers, Proposer proposals, CommandDispatcher commands,
     ReplyCache answers)
 {
-    // Far above what a quorum holds back in a second; a client that causes more is not to be helped.
-    private const int WaitingLimit = 50_000;
-
-    // In bytes. What another monitor forwards is bounded there.
-    private const long WaitingSizeLimit = 256 * 1024 * 1024;
-
-    // One client's: it is closed before it costs others their places.
-    private const int SessionWaitingLimit = 1000;
-
     private readonly SortedDictionary<MessageType, MonitorService> _byType = [];
-    private List<MonitorOperation> _waiting = [];
-    private long _waitingSize;
+    private readonly WaitingRequests _waiting = new(monitor);
 
     public int Waiting => _waiting.Count;
 
+    /// <summary>Requests wait only because an earlier step had no time for them.</summary>
+    public bool HasBacklog => _waiting.HasReady;
+
+    /// <summary>A request has arrived. It does not overtake earlier ones of its client that only wait for time.</summary>
     public void Take(MonitorOperation operation)
+    {
+        // Forwarded requests share a connection with the peon's heartbeats, which must not wait until all of them are served.
+        var mustQueue = operation.Route is null
+            ? HasBacklog && operation.Session.Waiting > 0
+            : HasBacklog || monitor.Budget.Pressure?.HasMonitorInputs == true;
+        if (mustQueue)
+        {
+            _waiting.Defer(operation);
+        }
+        else
+        {
+            Dispatch(operation);
+        }
+    }
+
+    /// <summary>Something has changed: all that wait are tried again, in their order.</summary>
+    public void Retry()
+    {
+        _waiting.Unblock();
+        ServeBacklog();
+    }
+
+    /// <summary>Serves at least one request of the backlog, and more as long as the step's budget lasts.</summary>
+    public void ServeBacklog()
+    {
+        while (_waiting.Take(proposals.HasRoom) is { } operation)
+        {
+            Dispatch(operation);
+            if (monitor.Budget.IsSpent)
+            {
+                return;
+            }
+        }
+    }
+
+    /// <summary>Not now, but as soon as something has changed.</summary>
+    public void TakeLater(MonitorOperation operation) => Wait(operation);
+
+    /// <summary>Not in this step, but in one of the next.</summary>
+    public void Defer(MonitorOperation operation) => _waiting.Defer(operation);
+
+    public void OnRoute(Wire.Messages.Quorum.MRoute route)
+    {
+        if (forward.OnRoute(route) is { } owedMaps)
+        {
+            Dispatch(owedMaps);
+        }
+    }
+
+    /// <summary>What the last leader owed is asked of the next one.</summary>
+    public void TakeForwardedAgain()
+    {
+        foreach (var operation in forward.TakeAll())
+        {
+            Dispatch(operation);
+        }
+    }
+
+    public void Drop(MonitorSession session)
+    {
+        _waiting.Drop(session);
+        managers.Drop(session);
+    }
+
+    private void Dispatch(MonitorOperation operation)
     {
         if (operation.IsAnswered || (operation.Route is not null && operation.ElectionEpoch != monitor.ElectionEpoch))
         {
@@ -59,56 +118,6 @@ internal sealed class RequestDispatcher(
         }
     }
 
-    /// <summary>Something has changed: all that wait are tried again, in their order.</summary>
-    public void Retry()
-    {
-        if (_waiting.Count == 0)
-        {
-            return;
-        }
-
-        var waiting = _waiting;
-        _waiting = [];
-        _waitingSize = 0;
-        foreach (var operation in waiting)
-        {
-            operation.Session.Waiting = 0;
-        }
-
-        foreach (var operation in waiting)
-        {
-            if (proposals.HasRoom)
-            {
-                Take(operation);
-            }
-            else
-            {
-                Wait(operation); // To read them all again for each proposal would take longer than the proposals.
-            }
-        }
-    }
-
-    /// <summary>Not now, but as soon as something has changed.</summary>
-    public void TakeLater(MonitorOperation operation) => Wait(operation);
-
-    public void OnRoute(Wire.Messages.Quorum.MRoute route) => forward.OnRoute(route);
-
-    /// <summary>What the last leader owed is asked of the next one.</summary>
-    public void TakeForwardedAgain()
-    {
-        foreach (var operation in forward.TakeAll())
-        {
-            Take(operation);
-        }
-    }
-
-    public void Drop(MonitorSession session)
-    {
-        _waiting.RemoveAll(operation => ReferenceEquals(operation.Session, session));
-        _waitingSize = _waiting.Sum(static operation => (long)operation.Size);
-        managers.Drop(session);
-    }
-
     private void Serve(MonitorOperation operation, MMonCommand message)
     {
         switch (commands.Judge(operation, message))
@@ -119,11 +128,20 @@ internal sealed class RequestDispatcher(
             case CommandVerdict.Read read when monitor.IsReadable:
                 Reply(operation, message, CommandDispatcher.Run(read.Command, read.Call));
                 break;
+            case CommandVerdict.Write write when write.IsOsdStartup && !monitor.IsReadable:
+                Wait(operation);
+                break;
+            case CommandVerdict.Write write when write.IsOsdStartup && commands.RunIfRedundant(operation, message, write) is { } result:
+                Reply(operation, message, result);
+                break;
             case CommandVerdict.Write write when monitor.IsInQuorum && !monitor.IsLeader:
                 forward.Forward(operation);
                 break;
             case CommandVerdict.Write write when monitor.IsLeader && write.Service.IsWriteable && proposals.HasRoom:
                 Serve(operation, message, write);
+                break;
+            case CommandVerdict.Write write:
+                _waiting.Block(operation, write.Service);
                 break;
             case CommandVerdict.HandOn handOn when monitor.IsInQuorum:
                 commands.AuditHandedOn(operation, message, handOn);
@@ -152,10 +170,10 @@ internal sealed class RequestDispatcher(
         switch (commands.Run(operation, message, write))
         {
             case CommandOutcome.Now now:
-                FinishUnchanged(operation, Recorded(identity, now.Result), () => Reply(operation, message, now.Result));
+                FinishUnchanged(operation, write.Service, Recorded(identity, now.Result), () => Reply(operation, message, now.Result));
                 break;
             case CommandOutcome.Later later:
-                write.Service.Propose();
+                write.Service.Propose(cause: operation);
                 WaitForCommit(operation, write.Service, Recorded(identity, later.Result), () =>
                 {
                     commands.AuditFinished(operation, message, write);
@@ -194,7 +212,7 @@ internal sealed class RequestDispatcher(
         }
         else if (!stored.IsWriteable || !proposals.HasRoom)
         {
-            Wait(operation);
+            _waiting.Block(operation, stored);
         }
         else
         {
@@ -223,15 +241,18 @@ internal sealed class RequestDispatcher(
             {
                 Wait(operation);
             }
+            else if (outcome.Finish is not null)
+            {
+                FinishUnchanged(operation, service, Recorded(identity, outcome.Answer), outcome.Finish);
+            }
 
-            FinishUnchanged(operation, Recorded(identity, outcome.Answer), () => outcome.Finish?.Invoke());
             return;
         }
 
-        service.Propose();
+        service.Propose(cause: operation);
         if (outcome.StartsAnew)
         {
-            WaitForCommit(operation, service, null, () => Take(operation));
+            WaitForCommit(operation, service, null, () => Dispatch(operation));
         }
         else if (outcome.Finish is { } finish)
         {
@@ -284,9 +305,15 @@ internal sealed class RequestDispatcher(
         proposals.WaitFor(service, operation.Size, answer, WhenCommitted(operation, finish));
 
     /// <summary>The answer is committed all the same: a copy may wait at a monitor that leads when it would change something.</summary>
-    private void FinishUnchanged(MonitorOperation operation, RecordedAnswer? answer, Action finish)
+    private void FinishUnchanged(MonitorOperation operation, PaxosService service, RecordedAnswer? answer, Action finish)
     {
-        if (answer is null)
+        if (service is { IsPaced: true, ProposeAt: not null })
+        {
+            // The answer may rest on pending changes ("it is set already"), and a proposal of answers would not take those along.
+            service.Propose(cause: operation);
+            WaitForCommit(operation, service, answer, finish);
+        }
+        else if (answer is null)
         {
             finish();
         }
@@ -309,20 +336,7 @@ internal sealed class RequestDispatcher(
             }
         };
 
-    private void Wait(MonitorOperation operation)
-    {
-        if (_waiting.Count < WaitingLimit && operation.Session.Waiting < SessionWaitingLimit
-            && (_waitingSize < WaitingSizeLimit || operation.Route is not null))
-        {
-            _waitingSize += operation.Size;
-            operation.Session.Waiting++;
-            _waiting.Add(operation);
-        }
-        else
-        {
-            monitor.Close(operation.Session, "too many requests are waiting for a quorum");
-        }
-    }
+    private void Wait(MonitorOperation operation) => _waiting.Block(operation);
 
     private bool FindService(MessageType type, [System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out MonitorService? service)
     {

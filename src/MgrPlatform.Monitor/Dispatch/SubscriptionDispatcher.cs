@@ -9,7 +9,9 @@ namespace MgrPlatform.Monitor.Dispatch;
 internal sealed class SubscriptionDispatcher(MonitorContext monitor)
 {
     private const int SubscriptionLimit = 256;
-    private bool _isOwing;
+
+    /// <summary>Updates that were put off can be sent now.</summary>
+    public bool HasBacklog => monitor.IsReadable && !monitor.Owed.IsEmpty;
 
     public void Take(MonitorSession session, MMonSubscribe message)
     {
@@ -39,31 +41,40 @@ internal sealed class SubscriptionDispatcher(MonitorContext monitor)
             }
             else
             {
-                _isOwing = true;
+                monitor.Owed.Add(session, subscription);
             }
         }
     }
 
     /// <summary>Whoever missed something is told as soon as the state may be shown.</summary>
-    public void OweAll() => _isOwing = true;
+    public void OweAll()
+    {
+        foreach (var session in monitor.Sessions)
+        {
+            foreach (var subscription in session.Subscriptions.Values)
+            {
+                monitor.Owed.Add(session, subscription);
+            }
+        }
+    }
 
     /// <summary>
     /// The state may be shown now. It may not while a commit is under way, and who subscribes at such a moment would else wait until
-    /// something changes: for ever, perhaps.
+    /// something changes: for ever, perhaps. Serves at least one session, and more as long as the step's budget lasts.
     /// </summary>
     public void UpdateOwed()
     {
-        if (!_isOwing)
+        while (monitor.IsReadable && monitor.Owed.Take() is { } session)
         {
-            return;
-        }
-
-        _isOwing = false;
-        foreach (var session in monitor.Sessions)
-        {
-            foreach (var subscription in session.Subscriptions.Values.ToList())
+            foreach (var subscription in session.Subscriptions.Values.Where(static subscription => subscription.IsOwed).ToList())
             {
+                subscription.IsOwed = false;
                 Update(session, subscription);
+            }
+
+            if (monitor.Budget.IsSpent)
+            {
+                return;
             }
         }
     }

@@ -21,6 +21,7 @@ namespace MgrPlatform.Monitor.Services;
 public sealed class MonitorContext(string name, MonitorOptions options, IMonitorStore store, FillRandom random)
 {
     private readonly SortedDictionary<long, MonitorSession> _sessions = [];
+    private readonly SubscriberIndex _subscribers = new();
     private readonly MonitorOptions _startedWith = options;
     private ConfigSnapshot? _announced;
 
@@ -36,6 +37,10 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
     public Release Release { get; internal set; } = Release.Pacific;
 
     internal MonitorActivity Activity { get; } = new();
+
+    internal StepBudget Budget { get; } = new();
+
+    internal OwedSubscriptions Owed { get; } = new();
 
     /// <summary>After <c>quorum exit</c>: it neither hears nor tells the other monitors.</summary>
     internal bool IsWithdrawn { get; set; }
@@ -157,6 +162,13 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
         operation.IsAnswered = true;
     }
 
+    /// <summary>Has the monitor that forwarded an operation send the OSD maps from an epoch on as its answer.</summary>
+    internal void ReplyWithOwnMaps(MonitorOperation operation, ForwardRoute route, uint from)
+    {
+        operation.IsAnswered = true;
+        Effects.Add(new MonitorEffect.SendToMonitor(route.Address, new MRoute(route.ForwardId, null, from)));
+    }
+
     /// <summary>It changes nothing and gets no answer.</summary>
     public UpdateOutcome Ignore(MonitorOperation operation)
     {
@@ -174,6 +186,7 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
 
         if (session.Connection != 0)
         {
+            Budget.Charge(StepBudget.BytesPerMessage + message.Data.Length);
             Effects.Add(new MonitorEffect.Send(session.Connection, message, transactionId, session.Features));
         }
     }
@@ -202,10 +215,13 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
     /// <param name="which">Only subscriptions of these names; null for all of the service's.</param>
     public void UpdateSubscribers(MonitorService service, Func<string, bool>? which = null)
     {
-        foreach (var session in _sessions.Values)
+        foreach (var (session, subscription) in _subscribers.Find(name => service.Offers(name) && which?.Invoke(name) != false))
         {
-            foreach (var subscription in session.Subscriptions.Values
-                .Where(subscription => service.Offers(subscription.What) && which?.Invoke(subscription.What) != false).ToList())
+            if (Budget.IsSpent)
+            {
+                Owed.Add(session, subscription);
+            }
+            else
             {
                 service.Update(session, subscription);
             }
@@ -233,6 +249,9 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
     /// </summary>
     internal Action<MonitorOperation>? TakeAgain { get; set; }
 
+    /// <summary>Takes a request again in one of the next steps; the dispatcher sets it.</summary>
+    internal Action<MonitorOperation>? Defer { get; set; }
+
     internal void Configure(ConfigSnapshot config)
     {
         if (config == _announced)
@@ -251,9 +270,25 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
         _announced = config;
     }
 
-    internal void Add(MonitorSession session) => _sessions[session.Connection] = session;
+    internal void Add(MonitorSession session)
+    {
+        _sessions[session.Connection] = session;
+        session.Subscribers = _subscribers;
+    }
 
     internal MonitorSession? Find(long connection) => _sessions.GetValueOrDefault(connection);
 
-    internal void Remove(long connection) => _sessions.Remove(connection);
+    internal void Remove(long connection)
+    {
+        if (!_sessions.Remove(connection, out var session))
+        {
+            return;
+        }
+
+        Owed.Remove(connection);
+        foreach (var name in session.Subscriptions.Keys)
+        {
+            _subscribers.Remove(name, session);
+        }
+    }
 }

@@ -29,7 +29,9 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
     private const ulong TrimAtMost = 500;
 
     private static readonly IReadOnlyDictionary<string, HealthCheck> Healthy = new SortedDictionary<string, HealthCheck>();
-    private TimeSpan? _proposeAt;
+    private TimeSpan? _changedAt;
+    private bool _isUrgent;
+    private Func<string, IEnumerable<string>>? _changedKeys;
     private bool _isLoaded;
 
     /// <summary>Ceph's prefix in the store: <c>osdmap</c>, <c>mdsmap</c>, <c>logm</c> …</summary>
@@ -48,12 +50,12 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
     internal bool HasPending { get; private set; }
 
     /// <summary>When the pending state should be proposed, on the steady clock; null when it has no changes.</summary>
-    internal TimeSpan? ProposeAt => _proposeAt;
+    internal TimeSpan? ProposeAt => _changedAt is not { } first ? null : _isUrgent ? first : DueAfter(first);
+
+    /// <summary>Its versions are so costly that the proposals of other services do not take its changes along.</summary>
+    internal virtual bool IsPaced => false;
 
     protected IMonitorStore Store => Monitor.Store;
-
-    /// <summary>How long changes may gather before they are proposed. A proposal of another service takes them along.</summary>
-    protected virtual TimeSpan ProposeDelay => TimeSpan.Zero;
 
     /// <summary>The kind of daemon that this service keeps metadata of: <c>mon</c>, <c>osd</c> …; empty for none.</summary>
     public virtual string DaemonKind => "";
@@ -70,6 +72,17 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
     public virtual void AnswerAgain(MonitorOperation operation, CommandResult answer)
     {
     }
+
+    /// <summary>When to propose a pending state that was first changed at this time.</summary>
+    protected virtual TimeSpan DueAfter(TimeSpan firstChange) => firstChange;
+
+    /// <summary>The pending state has changed, because of this request if there is one.</summary>
+    protected virtual void OnChange(MonitorOperation? cause)
+    {
+    }
+
+    /// <summary>During <see cref="UpdateFromStore"/>: the keys that the new version wrote or erased; null if unknown.</summary>
+    protected IEnumerable<string>? ChangedKeys(string prefix) => _changedKeys?.Invoke(prefix);
 
     /// <summary>Reads the committed state up to <see cref="LastCommitted"/>.</summary>
     protected abstract void UpdateFromStore();
@@ -109,15 +122,16 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
     /// <summary>
     /// The pending state has changes that are to be committed. Prepare and command handlers need not call it; ticks must.
     /// </summary>
-    protected internal void Propose(bool immediately = false)
+    protected internal void Propose(bool immediately = false, MonitorOperation? cause = null)
     {
         if (!Monitor.IsLeader || !HasPending)
         {
             return;
         }
 
-        var at = Monitor.Elapsed + (immediately || LastCommitted <= 1 ? TimeSpan.Zero : ProposeDelay);
-        _proposeAt = _proposeAt is { } earlier && earlier < at ? earlier : at;
+        _changedAt ??= Monitor.Elapsed;
+        _isUrgent |= immediately || LastCommitted <= 1;
+        OnChange(cause);
     }
 
     /// <summary>Writes a version, increment or whole, and makes it the last one.</summary>
@@ -162,7 +176,8 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
         Store.Load<T>(Name, FullKey(version));
 
     /// <summary>Takes the newest committed versions from the store. True when there were any.</summary>
-    internal bool Refresh()
+    /// <param name="changedKeys">By prefix, the keys of the commits that are being announced, if they are known.</param>
+    internal bool Refresh(Func<string, IEnumerable<string>>? changedKeys = null)
     {
         var first = Store.GetNumber(Name, FirstCommittedKey);
         var last = Store.GetNumber(Name, LastCommittedKey);
@@ -183,9 +198,11 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
             return false;
         }
 
+        _changedKeys = _isLoaded && last == LastCommitted + 1 ? changedKeys : null;
         LastCommitted = last;
         _isLoaded = true;
         UpdateFromStore();
+        _changedKeys = null;
         HealthChecks = Store.Get(HealthPrefix, Name) is { } health
             ? StoreReading.Decode(HealthPrefix, Name, health, static (ref reader) => reader.Read<HealthCheckMap>()).Checks
             : Healthy;
@@ -199,7 +216,7 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
     {
         CreatePending();
         HasPending = true;
-        _proposeAt = null;
+        (_changedAt, _isUrgent) = (null, false);
         if (LastCommitted == 0)
         {
             CreateInitial();
@@ -210,14 +227,14 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
     internal void EndLeading()
     {
         HasPending = false;
-        _proposeAt = null;
+        (_changedAt, _isUrgent) = (null, false);
     }
 
     /// <summary>Writes the pending state, which is no longer ours to change.</summary>
     internal void Encode(MonitorTransaction transaction)
     {
         HasPending = false;
-        _proposeAt = null;
+        (_changedAt, _isUrgent) = (null, false);
         EncodePending(transaction);
         EncodeHealth(transaction);
         EncodeTrim(transaction);

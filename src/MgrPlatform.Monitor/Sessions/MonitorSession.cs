@@ -54,12 +54,22 @@ public sealed record MonitorSession(
     /// <summary>Requests of this session that the active manager is to answer.</summary>
     internal int HandedOn { get; set; }
 
+    /// <summary>The monitor's index, which lists this session's subscriptions; null for a client of another monitor.</summary>
+    internal SubscriberIndex? Subscribers { get; set; }
+
     /// <summary>Whether its caps let it do this with a service: <c>osd</c>, <c>mgr</c> …</summary>
     public bool May(string service, CapPermissions needed) =>
         Caps.Allow(new CapRequest(Name, service, "", needed, Socket.EndPoint?.Address));
 
-    internal SessionSubscription Subscribe(string what, ulong start, bool isOnce) =>
-        _subscriptions[what] = new SessionSubscription(what, start, isOnce);
+    internal SessionSubscription Subscribe(string what, ulong start, bool isOnce)
+    {
+        Subscribers?.Add(what, this);
+        return _subscriptions[what] = new SessionSubscription(what, start, isOnce);
+    }
 
-    internal void Unsubscribe(string what) => _subscriptions.Remove(what);
+    internal void Unsubscribe(string what)
+    {
+        Subscribers?.Remove(what, this);
+        _subscriptions.Remove(what);
+    }
 }

@@ -14,4 +14,7 @@ public sealed class SessionSubscription(string what, ulong next, bool isOnce)
 
     /// <summary>One answer, then it is forgotten.</summary>
     public bool IsOnce { get; } = isOnce;
+
+    /// <summary>It is queued for an update in a later step.</summary>
+    internal bool IsOwed { get; set; }
 }

@@ -171,7 +171,9 @@ public sealed record EntityAddress(
             return;
         }
 
-        var ip = EndPoint.Address.GetAddressBytes();
+        Span<byte> ip = stackalloc byte[16];
+        EndPoint.Address.TryWriteBytes(ip, out var length);
+        ip = ip[..length];
         var isIPv4 = ip.Length == 4;
         writer.WriteUInt32(isIPv4 ? (uint)SockaddrIn : SockaddrIn6);
         writer.WriteUInt16(isIPv4 ? Inet : Inet6);

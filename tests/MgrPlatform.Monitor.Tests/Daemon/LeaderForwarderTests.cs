@@ -19,9 +19,6 @@ namespace MgrPlatform.Monitor.Tests.Daemon;
 /// <summary>What a peon has under way to its leader.</summary>
 public sealed class LeaderForwarderTests
 {
-    // What a connection between monitors holds before it loses messages.
-    private const int Outbox = 4096;
-
     private readonly MonitorContext _peon;
     private readonly LeaderForwarder _desk;
     private long _connections;
@@ -45,7 +42,7 @@ public sealed class LeaderForwarderTests
         [.. _peon.Effects.OfType<MonitorEffect.SendToMonitor>().Select(static send => send.Message).OfType<MForward>()];
 
     [Fact]
-    public void No_more_is_under_way_than_a_connection_holds_and_the_rest_follows_as_answers_come()
+    public void Only_a_limited_number_is_under_way_and_the_rest_follows_as_answers_come()
     {
         const int Requests = 10_000;
         for (var i = 0; i < Requests; i++)
@@ -53,10 +50,11 @@ public sealed class LeaderForwarderTests
             _desk.Forward(Request(new MMonCommand(0, TestCluster.Fsid, ["{}"])));
         }
 
-        Assert.InRange(Sent.Count, 1, Outbox - 1);
+        Assert.Equal(LeaderForwarder.MostUnderWay, Sent.Count);
         for (var i = 0; i < Requests; i++)
         {
-            _desk.OnRoute(new MRoute(Sent[i].ForwardId, null, 0));
+            var forward = (MForward)((MonitorEffect.SendToMonitor)_peon.Effects[i]).Message;
+            _desk.OnRoute(new MRoute(forward.ForwardId, null, 0));
         }
 
         Assert.Equal(Requests, Sent.Count);
@@ -65,7 +63,7 @@ public sealed class LeaderForwarderTests
     [Fact]
     public void Reports_that_the_leader_keeps_without_an_answer_hold_no_command_up()
     {
-        for (var i = 0; i < Outbox; i++)
+        for (var i = 0; i < LeaderForwarder.MostUnderWay; i++)
         {
             _desk.Forward(Request(new MOSDFailure(1, TestCluster.Fsid, i, TestCluster.Address(9), 1, OsdFailureFlags.Failed, 30)));
         }

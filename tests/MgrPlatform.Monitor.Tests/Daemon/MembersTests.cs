@@ -1,3 +1,4 @@
+using MgrPlatform.Monitor.Dispatch;
 using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Monitor.Tests.Harness;
@@ -89,7 +90,7 @@ public sealed class MembersTests
         var flooding = cluster.Connect("c");
         var honest = cluster.Connect("c");
 
-        for (var i = 0; i < 2000; i++)
+        for (var i = 0; i <= WaitingRequests.SessionLimit; i++)
         {
             flooding.Ask(new Dictionary<string, object> { ["prefix"] = "config-key set", ["key"] = "k", ["val"] = "v" });
         }

@@ -54,6 +54,9 @@ internal sealed class TestCluster
     /// <summary>Who may speak with whom; both ways must be allowed for a message to pass.</summary>
     public HashSet<string> Unreachable { get; } = [];
 
+    /// <summary>Sees the effects of every step of every monitor.</summary>
+    public Action<TestMonitor, IReadOnlyList<MonitorEffect>>? OnStep { get; set; }
+
     public UTime Wall => UTime.From(new DateTimeOffset(2026, 11, 25, 12, 0, 0, TimeSpan.Zero) + Elapsed);
 
     public TestMonitor Leader => _monitors.Values.Single(static monitor => monitor.Context.IsLeader && monitor.IsRunning);
@@ -88,12 +91,13 @@ internal sealed class TestCluster
     }
 
     /// <summary>A client that has logged in at a monitor.</summary>
-    public TestClient Connect(string monitor, string name = "client.admin", string caps = "allow *", ulong globalId = 0)
+    public TestClient Connect(
+        string monitor, string name = "client.admin", string caps = "allow *", ulong globalId = 0, EntityAddressVector? address = null)
     {
         Assert.True(EntityName.TryParse(name, out var entity));
         var id = ++_connections;
         var gid = globalId != 0 ? globalId : 4000 + (ulong)id;
-        var address = new EntityAddressVector([
+        address ??= new EntityAddressVector([
             new EntityAddress(EntityAddressType.Any, (uint)id, new System.Net.IPEndPoint(System.Net.IPAddress.Loopback, 0)),
         ]);
         var client = new TestClient(this, monitor, id);
@@ -190,6 +194,7 @@ internal sealed class TestCluster
 
     private void Execute(TestMonitor monitor, IReadOnlyList<MonitorEffect> effects)
     {
+        OnStep?.Invoke(monitor, effects);
         foreach (var effect in effects)
         {
             switch (effect)

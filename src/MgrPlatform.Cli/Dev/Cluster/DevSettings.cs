@@ -27,6 +27,7 @@ internal static class DevSettings
                 : throw new InvalidOperationException(error);
         }
 
-        return options.WithGrace(Grace) with { Monitor = options.Monitor with { OsdProposeDelay = OsdProposeDelay } };
+        var monitor = options.Monitor with { OsdProposeDelay = OsdProposeDelay, OsdProposeInterval = OsdProposeDelay };
+        return options.WithGrace(Grace) with { Monitor = monitor };
     }
 }

@@ -162,10 +162,18 @@ public sealed class AuthService(MonitorContext monitor) : PaxosService(monitor, 
 
     protected override void UpdateFromStore()
     {
-        var entities = ImmutableSortedDictionary.CreateBuilder<EntityName, EntityAuth>(EntityOrder.Instance);
-        foreach (var (key, value) in Store.Read(EntitiesPrefix))
+        // A large cluster has a key for each of its OSDs, and most commits change one key or none.
+        var changed = ChangedKeys(EntitiesPrefix);
+        var entities = (changed is null ? KeyServer.Empty : _keys).Entities.ToBuilder();
+        foreach (var (key, value) in changed?.Select(key => (key, Store.Get(EntitiesPrefix, key))) ?? ReadAllEntities())
         {
-            if (EntityName.TryParse(key, out var name))
+            if (!EntityName.TryParse(key, out var name))
+            {
+                continue;
+            }
+
+            entities.Remove(name);
+            if (value is not null)
             {
                 entities[name] = StoreReading.Decode(EntitiesPrefix, key, value, static (ref r) => r.Read<EntityAuth>());
             }
@@ -266,6 +274,9 @@ public sealed class AuthService(MonitorContext monitor) : PaxosService(monitor, 
     internal void OnPolicyChanged() => Propose();
 
     private KeyType ServiceCipher => (KeyType)Monitor.MonMap.AuthServiceCipher;
+
+    private IEnumerable<(string Key, byte[]? Value)> ReadAllEntities() =>
+        Store.Read(EntitiesPrefix).Select(static entry => (entry.Key, (byte[]?)entry.Value));
 
     private void RaiseLimit()
     {

@@ -117,7 +117,7 @@ internal sealed class FsChangeCommands(FsMapService service)
         metadata[key] = name;
         applications[FsPools.Application] = new OrderedDictionary<string, string>(metadata);
         osds.NewPools[id] = pool with { Applications = applications };
-        service.Osds.Propose();
+        service.Osds.Propose(immediately: true); // Both maps change in one proposal.
     }
 
     // Metadata are few and precious: more groups than their size asks for, and recovered first.

@@ -37,8 +37,6 @@ public sealed class LogService : PaxosService
 
     public override IReadOnlyList<MessageType> Messages => [MessageType.Log];
 
-    protected override TimeSpan ProposeDelay => Monitor.Options.LogProposeDelay;
-
     /// <summary>The newest lines, the oldest first.</summary>
     public IEnumerable<LogEntry> Recent => _recent;
 
@@ -153,6 +151,8 @@ public sealed class LogService : PaxosService
             _ours.Clear();
         }
     }
+
+    protected override TimeSpan DueAfter(TimeSpan firstChange) => firstChange + Monitor.Options.LogProposeDelay;
 
     protected override void UpdateFromStore()
     {

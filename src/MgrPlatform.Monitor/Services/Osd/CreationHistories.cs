@@ -11,7 +11,7 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// <param name="changes">What made an epoch; null likewise.</param>
 internal sealed class CreationHistories(Func<uint, OsdMap?> find, Func<uint, OsdMapIncremental?> changes)
 {
-    private static readonly SortedDictionary<PgId, CreatingGroup> NoGroups = [];
+    private static readonly Dictionary<PgId, CreatingGroup> NoGroups = [];
 
     private OsdMap? _map;
 
@@ -28,11 +28,10 @@ internal sealed class CreationHistories(Func<uint, OsdMap?> find, Func<uint, Osd
         }
 
         var from = _map is not null && _map.Epoch <= map.Epoch ? _map : Begin(map, ordered);
-        var known = new SortedDictionary<PgId, CreatingGroup>();
-        var all = new SortedDictionary<PgId, CreatingGroup>(Groups.ToDictionary());
+        var known = new Dictionary<PgId, CreatingGroup>(ordered.Groups.Count);
         foreach (var (group, order) in ordered.Groups)
         {
-            if (all.TryGetValue(group, out var former) && former.Order == order)
+            if (Groups.TryGetValue(group, out var former) && former.Order == order)
             {
                 known[group] = former;
             }
@@ -56,7 +55,7 @@ internal sealed class CreationHistories(Func<uint, OsdMap?> find, Func<uint, Osd
     }
 
     private OsdMap Step(
-        SortedDictionary<PgId, CreatingGroup> known, PgCreations ordered, OsdMap last, OsdMap newest, PgMapper newestMapper)
+        Dictionary<PgId, CreatingGroup> known, PgCreations ordered, OsdMap last, OsdMap newest, PgMapper newestMapper)
     {
         var epoch = last.Epoch + 1;
         if (changes(epoch) is not { } change)
@@ -78,7 +77,7 @@ internal sealed class CreationHistories(Func<uint, OsdMap?> find, Func<uint, Osd
         return next;
     }
 
-    private static void Move(SortedDictionary<PgId, CreatingGroup> known, OsdMap last, OsdMap next, PgMapper mapper)
+    private static void Move(Dictionary<PgId, CreatingGroup> known, OsdMap last, OsdMap next, PgMapper mapper)
     {
         foreach (var (group, state) in known.ToList())
         {
@@ -86,7 +85,7 @@ internal sealed class CreationHistories(Func<uint, OsdMap?> find, Func<uint, Osd
         }
     }
 
-    private static void Add(SortedDictionary<PgId, CreatingGroup> known, PgCreations ordered, OsdMap map, PgMapper? mapper)
+    private static void Add(Dictionary<PgId, CreatingGroup> known, PgCreations ordered, OsdMap map, PgMapper? mapper)
     {
         foreach (var (group, order) in ordered.Groups)
         {

@@ -25,12 +25,12 @@ internal sealed class CrushCommands(OsdMapService service)
             .Read("osd crush class ls-osd", words.ListClassOsds)
             .Read("osd crush get-device-class", call => call.IsPlain ? words.NameClasses(call) : words.GetClasses(call))
             .Read("osd crush weight-set ls", words.ListWeightSets)
-            .Write("osd crush create-or-move", words.CreateOrMove)
+            .Write("osd crush create-or-move", words.CreateOrMove, call => OsdStartupCommands.CheckLocation(service.Map, call))
             .Write("osd crush set", call => call.Input.IsEmpty || call.Arguments.Has("weight")
                 ? words.Set(call, "set")
                 : words.SetMap(call, call.Arguments.FindInteger(call.Arguments.Has("prior_version") ? "prior_version" : "id")))
             .Write("osd crush add", call => words.Set(call, "add"))
-            .Write("osd crush set-device-class", words.SetClass)
+            .Write("osd crush set-device-class", words.SetClass, call => OsdStartupCommands.CheckClass(service.Map, call))
             .Write("osd crush rm-device-class", words.RemoveClass)
             .Write("osd crush add-bucket", words.AddBucket)
             .Write("osd crush move", words.Move)
@@ -144,7 +144,7 @@ internal sealed class CrushCommands(OsdMapService service)
         var weight = call.Arguments.Real("weight");
         RequireOsd(osd);
         var editor = new CrushEditor(Pending.Crush);
-        var shown = $"item name 'osd.{osd}' weight {NumberFormat.Number(weight)} at location {OsdArguments.Text(location)} to crush map";
+        var shown = OsdStartupCommands.DescribeMove(call);
         if (!editor.CreateOrMove(osd, CrushEditor.ToWeight(weight), $"osd.{osd}", location))
         {
             return Unchanged($"create-or-move updated {shown}");
@@ -198,10 +198,7 @@ internal sealed class CrushCommands(OsdMapService service)
             }
             else
             {
-                text.Append(CultureInfo.InvariantCulture, $"osd.{osd} already set to class {className}. ");
-                text.Append(
-                    CultureInfo.InvariantCulture,
-                    $"set-device-class item id {osd} name 'osd.{osd}' device_class '{className}': no change. ");
+                text.Append(OsdStartupCommands.DescribeSameClass(osd, className));
             }
         }
 

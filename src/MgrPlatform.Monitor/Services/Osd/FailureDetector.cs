@@ -6,7 +6,6 @@ using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages.Mon;
 using MgrPlatform.Wire.Messages.Osd;
-using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
@@ -14,9 +13,9 @@ namespace MgrPlatform.Monitor.Services.Osd;
 internal sealed class FailureDetector(OsdMapService service, MapDistributor maps)
 {
     private readonly OsdFailures _failures = new(() => service.Options);
-    private readonly SortedDictionary<int, TimeSpan> _downSince = [];
-    private readonly SortedDictionary<int, OsdBeaconSeen> _beacons = [];
-    private readonly List<(MonitorOperation Operation, MOSDFailure Failure)> _reporters = [];
+    private readonly Dictionary<int, TimeSpan> _downSince = [];
+    private readonly Dictionary<int, OsdBeaconSeen> _beacons = [];
+    private readonly WaitingReporters _reporters = new();
     private TimeSpan? _lastTick;
 
     private MonitorContext Monitor => service.Context;
@@ -43,12 +42,11 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
     public void OnRestart()
     {
         _failures.Clear();
-        foreach (var (operation, _) in _reporters.Where(static kept => kept.Operation.Route is null))
+        foreach (var operation in _reporters.Take(static _ => true).Where(static operation => operation.Route is null))
         {
             Monitor.TakeAgain?.Invoke(operation); // An OSD says it once. Monitors that forwarded reports send them again by themselves.
         }
 
-        _reporters.Clear();
         _downSince.Clear();
         _beacons.Clear(); // A new leader gives every OSD its whole time again.
     }
@@ -172,54 +170,55 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
         if (!failure.Flags.HasFlag(OsdFailureFlags.Failed))
         {
             _failures.Withdraw(target, reporter);
-            ForgetReporter(target, operation.Session.Name);
+            Dismiss(_reporters.Remove(target, reporter));
             return Monitor.Ignore(operation);
         }
 
-        _failures.Report(target, reporter, Monitor.Elapsed - TimeSpan.FromSeconds(failure.FailedForSeconds));
-        if (!CanMarkDown(target)
-            || (!failure.Flags.HasFlag(OsdFailureFlags.Immediate) && !_failures.IsFailed(Pending, target, Monitor.Elapsed)))
+        var isImmediate = failure.Flags.HasFlag(OsdFailureFlags.Immediate);
+        var wasUp = Pending.IsUp(target);
+        if (wasUp)
         {
-            KeepReporter(operation, failure);
-            return UpdateOutcome.Done;
+            _failures.Report(target, reporter, Monitor.Elapsed - TimeSpan.FromSeconds(failure.FailedForSeconds));
         }
 
-        Pending.MarkDown(target);
-        if (failure.Flags.HasFlag(OsdFailureFlags.Immediate))
+        // Most reports arrive after the first few have marked their target down in the pending map.
+        OsdCounts? counts = null;
+        var goesDown = wasUp && (isImmediate || _failures.IsFailed(Pending, target, Monitor.Elapsed)) && TryMarkDown(target, ref counts);
+        if (isImmediate && !Pending.IsUp(target) && Pending.Exists(target))
         {
             // Its process is gone: nobody need wait until its read leases end.
             Pending.NewExtraInfo[target] = Pending.ExtraInfoOf(target) with { DeadEpoch = Pending.Epoch };
-            Monitor.Log(LogLevel.Information, $"osd.{target} reported immediately failed by osd.{reporter}");
-        }
-        else
-        {
-            Monitor.Log(
-                LogLevel.Information,
-                $"osd.{target} failed ({Reporters(target)} reporters from different {Options.ReporterSubtreeLevel})");
         }
 
+        if (!goesDown)
+        {
+            Dismiss(_reporters.Add(target, reporter, operation));
+            return UpdateOutcome.Done;
+        }
+
+        Monitor.Log(LogLevel.Information, isImmediate
+            ? $"osd.{target} reported immediately failed by osd.{reporter}"
+            : $"osd.{target} failed ({Options.MinDownReporters} reporters from different {Options.ReporterSubtreeLevel})");
         return UpdateOutcome.AfterCommit(() => maps.ReplyMaps(operation, failure.Epoch + 1));
     }
 
     public void AnswerReporters()
     {
-        foreach (var (operation, failure) in _reporters.Where(kept => !Map.IsUp(kept.Failure.Target)).ToList())
+        foreach (var operation in _reporters.Take(target => !Map.IsUp(target)))
         {
-            maps.ReplyMaps(operation, failure.Epoch + 1);
+            maps.ReplyMaps(operation, ((MOSDFailure)operation.Message).Epoch + 1);
         }
-
-        _reporters.RemoveAll(static kept => kept.Operation.IsAnswered);
     }
 
     private bool MarkFailed()
     {
         _failures.ForgetReporters(Map.IsUp);
         var any = false;
+        OsdCounts? counts = null;
         foreach (var osd in _failures.Suspects.ToList())
         {
-            if (Pending.IsUp(osd) && CanMarkDown(osd) && _failures.IsFailed(Pending, osd, Monitor.Elapsed))
+            if (Pending.IsUp(osd) && _failures.IsFailed(Pending, osd, Monitor.Elapsed) && TryMarkDown(osd, ref counts))
             {
-                Pending.MarkDown(osd);
                 any = true;
             }
         }
@@ -230,9 +229,10 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
     private bool MarkSilent(TimeSpan patience)
     {
         var any = false;
+        OsdCounts? counts = null;
         for (var osd = 0; osd < Map.Client.MaxOsd; osd++)
         {
-            if (!Pending.IsUp(osd))
+            if (!Map.IsUp(osd))
             {
                 continue;
             }
@@ -241,12 +241,11 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
             {
                 _beacons[osd] = new OsdBeaconSeen(Monitor.Elapsed, 0);
             }
-            else if (Monitor.Elapsed - beacon.At > patience && CanMarkDown(osd))
+            else if (Monitor.Elapsed - beacon.At > patience && Pending.IsUp(osd) && TryMarkDown(osd, ref counts))
             {
                 Monitor.Log(
                     LogLevel.Information,
                     $"osd.{osd} marked down after no beacon for {(Monitor.Elapsed - beacon.At).TotalSeconds:F0} seconds");
-                Pending.MarkDown(osd);
                 any = true;
             }
         }
@@ -257,6 +256,7 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
     private bool MarkOutTheDown()
     {
         var any = false;
+        OsdCounts? counts = null;
         var subtrees = new SortedDictionary<int, bool>();
         for (var osd = 0; osd < Map.Client.MaxOsd; osd++)
         {
@@ -276,23 +276,17 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
             if (Monitor.Elapsed - since >= Options.DownOutInterval
                 && !Map.StateOf(osd).HasFlag(OsdState.New)
                 && !Pending.Forbids(osd, OsdMapFlags.NoOut, OsdState.NoOut)
-                && HasEnoughIn())
+                && (counts ??= Pending.CountOsds()).HasInRatio(Options.MinInRatio))
             {
                 Monitor.Log(
                     LogLevel.Information, $"Marking osd.{osd} out (has been down for {(Monitor.Elapsed - since).TotalSeconds:F0} seconds)");
                 Pending.MarkOut(osd, automatically: true);
+                counts = counts.Value with { In = counts.Value.In - 1 };
                 any = true;
             }
         }
 
         return any;
-    }
-
-    private bool HasEnoughIn()
-    {
-        var count = Enumerable.Range(0, Pending.MaxOsd).Count(Pending.Exists);
-        var inside = Enumerable.Range(0, Pending.MaxOsd).Count(Pending.IsIn);
-        return count > 0 && inside / (double)count >= Options.MinInRatio;
     }
 
     // Of the type of the limit or a larger one, whichever is the nearest above the OSD.
@@ -313,42 +307,26 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
         return isDown;
     }
 
-    // Whoever reports a failure is told when it is in the map. Of the same reporter the last report counts.
-    private void KeepReporter(MonitorOperation operation, MOSDFailure failure)
+    private void Dismiss(MonitorOperation? report)
     {
-        var former = _reporters.FindIndex(
-            kept => kept.Failure.Target == failure.Target && kept.Operation.Session.Name == operation.Session.Name);
-        if (former >= 0)
+        if (report is not null)
         {
-            Monitor.NoReply(_reporters[former].Operation);
-            _reporters.RemoveAt(former);
+            Monitor.NoReply(report);
         }
-
-        _reporters.Add((operation, failure));
     }
 
-    private void ForgetReporter(int target, EntityName name)
+    /// <summary>Marks an OSD that is up in the pending map down, unless a flag or <c>mon_osd_min_up_ratio</c> forbids it.</summary>
+    /// <param name="counts">Null at first. A caller that marks many OSDs passes it on, so that they are counted only once.</param>
+    private bool TryMarkDown(int osd, ref OsdCounts? counts)
     {
-        foreach (var (operation, _) in _reporters.Where(kept => kept.Failure.Target == target && kept.Operation.Session.Name == name))
-        {
-            Monitor.NoReply(operation);
-        }
-
-        _reporters.RemoveAll(static kept => kept.Operation.IsAnswered);
-    }
-
-    private int Reporters(int target) => _failures.Suspects.Contains(target) ? Options.MinDownReporters : 0;
-
-    private bool CanMarkDown(int osd)
-    {
-        if (Pending.Forbids(osd, OsdMapFlags.NoDown, OsdState.NoDown))
+        if (Pending.Forbids(osd, OsdMapFlags.NoDown, OsdState.NoDown) || !(counts ??= Pending.CountOsds()).HasUpRatio(Options.MinUpRatio))
         {
             return false;
         }
 
-        var count = Enumerable.Range(0, Pending.MaxOsd).Count(Pending.Exists);
-        var up = Enumerable.Range(0, Pending.MaxOsd).Count(Pending.IsUp);
-        return count > 0 && up / (double)count >= Options.MinUpRatio;
+        Pending.MarkDown(osd);
+        counts = counts.Value with { Up = counts.Value.Up - 1 };
+        return true;
     }
 
     private sealed record OsdBeaconSeen(TimeSpan At, uint LastEpochClean)

@@ -19,7 +19,11 @@ internal sealed class MapDistributor(OsdMapService service)
 {
     private const int EpochsInOneMessage = 40;
     private const int ToldAtOnce = 2;
+    private const ulong CachedEpochs = 8;
 
+    // After a commit thousands of clients want the same few epochs.
+    private readonly Dictionary<ulong, byte[]> _newestIncrementals = [];
+    private (ulong Epoch, byte[]? Bytes) _newestFull;
     private uint _sharedEpoch;
     private long _lastTold;
 
@@ -64,8 +68,7 @@ internal sealed class MapDistributor(OsdMapService service)
     {
         if (next == 0)
         {
-            yield return MapMessage(
-                ReadOnlyDictionary<uint, byte[]>.Empty, Only(service.LastCommitted, service.GetFull(service.LastCommitted)));
+            yield return MapMessage(ReadOnlyDictionary<uint, byte[]>.Empty, Only(service.LastCommitted, ReadFull(service.LastCommitted)));
             yield break;
         }
 
@@ -82,8 +85,7 @@ internal sealed class MapDistributor(OsdMapService service)
             var end = Math.Min(service.LastCommitted, next + EpochsInOneMessage - 1);
             for (; next <= end; next++)
             {
-                changes[(uint)next] = service.GetVersion(next)
-                    ?? throw new MonitorStoreException($"the store has no {service.Name}/{next}");
+                changes[(uint)next] = ReadIncremental(next) ?? throw new MonitorStoreException($"the store has no {service.Name}/{next}");
             }
 
             yield return MapMessage(changes, ReadOnlyDictionary<uint, byte[]>.Empty);
@@ -92,6 +94,28 @@ internal sealed class MapDistributor(OsdMapService service)
 
     /// <summary>Answers with the maps that the sender does not have; says that there is no answer if it has them all.</summary>
     public void ReplyMaps(MonitorOperation operation, ulong next)
+    {
+        if (next == 0 || next > service.LastCommitted)
+        {
+            SendMaps(operation, next);
+        }
+        else if (operation.Route is { SendsOwnMaps: true } route)
+        {
+            Monitor.ReplyWithOwnMaps(operation, route, (uint)next);
+        }
+        else if (Monitor.Budget.IsSpent && Monitor.Defer is { } defer)
+        {
+            operation.MapsOwedFrom = next;
+            defer(operation);
+        }
+        else
+        {
+            SendMaps(operation, next);
+        }
+    }
+
+    /// <summary>As <see cref="ReplyMaps"/>, but in this step and from this monitor's store.</summary>
+    public void SendMaps(MonitorOperation operation, ulong next)
     {
         if (next > service.LastCommitted)
         {
@@ -124,8 +148,8 @@ internal sealed class MapDistributor(OsdMapService service)
             return;
         }
 
-        var maps = Epochs(wanted.FullFirst, wanted.FullLast, service.GetFull, EpochsInOneMessage);
-        var changes = Epochs(wanted.ChangesFirst, wanted.ChangesLast, service.GetVersion, EpochsInOneMessage - maps.Count);
+        var maps = Epochs(wanted.FullFirst, wanted.FullLast, ReadFull, EpochsInOneMessage);
+        var changes = Epochs(wanted.ChangesFirst, wanted.ChangesLast, ReadIncremental, EpochsInOneMessage - maps.Count);
         Monitor.Reply(operation, MapMessage(changes, maps));
     }
 
@@ -158,9 +182,47 @@ internal sealed class MapDistributor(OsdMapService service)
         return found;
     }
 
-    private MOSDMap MapMessage(IReadOnlyDictionary<uint, byte[]> changes, IReadOnlyDictionary<uint, byte[]> maps) => new MOSDMap(
-        Monitor.Fsid, changes, maps, (uint)service.FirstCommitted, (uint)service.LastCommitted,
-        ReadOnlyDictionary<long, SnapInterval[]>.Empty).WrittenFor(OsdReleases.Encoding(Map.Daemons.RequireOsdRelease));
+    private byte[]? ReadFull(ulong epoch)
+    {
+        if (epoch == service.LastCommitted && _newestFull.Epoch != epoch)
+        {
+            _newestFull = (epoch, service.GetFull(epoch));
+        }
+
+        return _newestFull.Epoch == epoch ? _newestFull.Bytes : service.GetFull(epoch);
+    }
+
+    private byte[]? ReadIncremental(ulong epoch)
+    {
+        if (_newestIncrementals.TryGetValue(epoch, out var bytes))
+        {
+            return bytes;
+        }
+
+        bytes = service.GetVersion(epoch);
+        if (bytes is not null && IsCached(epoch))
+        {
+            foreach (var old in _newestIncrementals.Keys.Where(known => !IsCached(known)).ToList())
+            {
+                _newestIncrementals.Remove(old);
+            }
+
+            _newestIncrementals[epoch] = bytes;
+        }
+
+        return bytes;
+    }
+
+    private bool IsCached(ulong epoch) => epoch + CachedEpochs > service.LastCommitted;
+
+    private MOSDMap MapMessage(IReadOnlyDictionary<uint, byte[]> changes, IReadOnlyDictionary<uint, byte[]> maps)
+    {
+        Monitor.Budget.Charge(changes.Values.Concat(maps.Values).Sum(static bytes => (long)bytes.Length));
+        var message = new MOSDMap(
+            Monitor.Fsid, changes, maps, (uint)service.FirstCommitted, (uint)service.LastCommitted,
+            ReadOnlyDictionary<long, SnapInterval[]>.Empty);
+        return message.WrittenFor(OsdReleases.Encoding(Map.Daemons.RequireOsdRelease));
+    }
 
     private SortedDictionary<uint, byte[]> Only(ulong epoch, byte[]? map) =>
         new() { [(uint)epoch] = map ?? throw new MonitorStoreException($"the store has no {service.Name}/full_{epoch}") };

@@ -64,6 +64,11 @@ internal sealed class OsdCreationCommands(OsdMapService service)
         }
 
         service.Keys?.Make(id, uuid, secrets);
+        if (secrets.Cephx is not null)
+        {
+            service.Propose(immediately: true); // With the keys, which do not wait.
+        }
+
         if (Pending.Exists(id))
         {
             Pending.SetBits(id, OsdState.Destroyed | (~Pending.StateOf(id) & OsdState.New));
@@ -121,18 +126,17 @@ internal sealed class OsdCreationCommands(OsdMapService service)
 
     private int? FindOsd(Guid uuid)
     {
-        for (var osd = 0; osd < Pending.MaxOsd; osd++)
+        var committed = Pending.Current.Daemons.Uuids;
+        for (var osd = 0; osd < committed.Count; osd++)
         {
-            var known = Pending.NewUuid.TryGetValue(osd, out var pending) ? pending
-                : osd < Pending.Current.Daemons.Uuids.Count ? Pending.Current.Daemons.Uuids[osd]
-                : Guid.Empty;
-            if (known == uuid && Pending.Exists(osd))
+            if (committed[osd] == uuid && !Pending.NewUuid.ContainsKey(osd) && Pending.Exists(osd))
             {
                 return osd;
             }
         }
 
-        return null;
+        return Pending.NewUuid.Where(pair => pair.Value == uuid && Pending.Exists(pair.Key)).Select(static pair => (int?)pair.Key)
+            .FirstOrDefault();
     }
 
     private int FirstFree()

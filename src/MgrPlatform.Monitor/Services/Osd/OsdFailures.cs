@@ -7,7 +7,7 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// <summary>Who says of which OSD that it does not answer, and when that is enough to mark it down. Known by the leader only.</summary>
 internal sealed class OsdFailures(Func<OsdMapOptions> current)
 {
-    private readonly SortedDictionary<int, SortedDictionary<int, TimeSpan>> _reports = [];
+    private readonly SortedDictionary<int, Dictionary<int, TimeSpan>> _reports = [];
 
     /// <summary>The OSDs of which someone reports a failure.</summary>
     public IReadOnlyCollection<int> Suspects => _reports.Keys;
@@ -57,22 +57,24 @@ internal sealed class OsdFailures(Func<OsdMapOptions> current)
         }
 
         var options = current();
-        var places = reports.Keys.Select(reporter => PlaceOf(map, reporter, options)).Distinct(StringComparer.Ordinal).Count();
         var failedFor = now - reports.Values.Max();
-        return places >= options.MinDownReporters && failedFor >= GraceOf(map, target, failedFor, reports.Keys, options);
+        var places = reports.Keys.Select(reporter => PlaceOf(map, reporter, options)).Distinct().Take(options.MinDownReporters);
+        return failedFor >= options.HeartbeatGrace
+            && places.Count() >= options.MinDownReporters
+            && failedFor >= GraceOf(map, target, failedFor, reports.Keys, options);
     }
 
-    private static string PlaceOf(PendingOsdMap map, int osd, OsdMapOptions options)
+    private static int PlaceOf(PendingOsdMap map, int osd, OsdMapOptions options)
     {
         var crush = map.Crush;
         var place = crush.AncestorsOf(osd).FirstOrDefault(
             bucket => crush.TypeNames.GetValueOrDefault(bucket.Type) == options.ReporterSubtreeLevel);
-        return place is null ? $"osd.{osd}" : crush.ItemNames.GetValueOrDefault(place.Id, "");
+        return place?.Id ?? osd;
     }
 
     // An OSD that was marked down before and came back soon was only slow: it gets longer. So does one that slow OSDs accuse.
     private static TimeSpan GraceOf(
-        PendingOsdMap map, int target, TimeSpan failedFor, SortedDictionary<int, TimeSpan>.KeyCollection reporters, OsdMapOptions options)
+        PendingOsdMap map, int target, TimeSpan failedFor, Dictionary<int, TimeSpan>.KeyCollection reporters, OsdMapOptions options)
     {
         if (!options.Config.Get(MonitorKeys.AdjustsHeartbeatGrace))
         {

@@ -61,9 +61,8 @@ internal static class OsdHealth
 
     private static IEnumerable<KeyValuePair<string, HealthCheck>> CheckOrphans(OsdMap map)
     {
-        var devices = map.Client.Crush?.Buckets.OfType<CrushBucket>().SelectMany(static bucket => bucket.Items)
-            .Where(static item => item >= 0).Distinct().Order() ?? Enumerable.Empty<int>();
-        var orphans = devices.Where(osd => !map.Exists(osd)).ToList();
+        var items = map.Client.Crush?.Buckets.SelectMany(static bucket => bucket?.Items ?? []) ?? [];
+        var orphans = items.Where(item => item >= 0 && !map.Exists(item)).Distinct().Order().ToList();
         if (orphans.Count > 0)
         {
             yield return Warning(

@@ -239,7 +239,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
         RequireDown(osd);
         if (!Pending.StateOf(osd).HasFlag(OsdState.Destroyed))
         {
-            service.Keys?.Remove(osd, UuidOf(osd));
+            RemoveKeys(osd);
             Pending.SetBits(osd, OsdState.Destroyed);
             Pending.NewUuid[osd] = Guid.Empty;
             service.RemoveMetadata(osd);
@@ -289,9 +289,15 @@ internal sealed class OsdLifeCommands(OsdMapService service)
             Pending.NewCrush = crush.Build();
         }
 
-        service.Keys?.Remove(osd, UuidOf(osd));
+        RemoveKeys(osd);
         Forget(osd);
         return CommandOutcome.AfterCommit($"purged osd.{osd}");
+    }
+
+    private void RemoveKeys(int osd)
+    {
+        service.Keys?.Remove(osd, UuidOf(osd));
+        service.Propose(immediately: true); // With the keys, which do not wait.
     }
 
     private void Forget(int osd)
@@ -331,7 +337,9 @@ internal sealed class OsdLifeCommands(OsdMapService service)
         words = OsdArguments.IsAll(words)
             ? [.. Enumerable.Range(0, Pending.MaxOsd).Where(Pending.Exists).Select(static osd => $"{osd}")]
             : words;
-        foreach (var osd in words.Where(who => Pending.Crush.FindItem(who) is not < 0 && Pending.Crush.FindClass(who) is null))
+        var buckets = Pending.Crush.ItemNames.Where(static item => item.Key < 0)
+            .DistinctBy(static item => item.Value).ToDictionary(static item => item.Value, static item => item.Key, StringComparer.Ordinal);
+        foreach (var osd in words.Where(who => !buckets.ContainsKey(who) && Pending.Crush.FindClass(who) is null))
         {
             Refuse.If(
                 !OsdArguments.TryId(osd, out var id) || !Pending.Exists(id),
@@ -341,16 +349,16 @@ internal sealed class OsdLifeCommands(OsdMapService service)
 
         foreach (var who in words)
         {
-            Group(who, bits, isSet);
+            Group(who, buckets, bits, isSet);
         }
 
         return CommandOutcome.AfterCommit("");
     }
 
-    private void Group(string who, OsdState bits, bool isSet)
+    private void Group(string who, Dictionary<string, int> buckets, OsdState bits, bool isSet)
     {
         var crush = Pending.Crush;
-        if (crush.FindItem(who) is { } item && item < 0)
+        if (buckets.TryGetValue(who, out var item))
         {
             var old = Pending.NewCrushNodeFlags.TryGetValue(item, out var pending)
                 ? pending

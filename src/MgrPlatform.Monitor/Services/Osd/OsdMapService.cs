@@ -1,5 +1,3 @@
-using System.Collections.ObjectModel;
-using System.Globalization;
 using MgrPlatform.Commands;
 using MgrPlatform.Commands.Caps;
 using MgrPlatform.Configuration;
@@ -25,7 +23,6 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// </summary>
 public sealed class OsdMapService : PaxosService
 {
-    private const string MetadataPrefix = "osd_metadata";
     private const string MapSubscription = "osdmap";
     private const string CreationSubscription = "osd_pg_creates";
 
@@ -37,9 +34,10 @@ public sealed class OsdMapService : PaxosService
     private readonly PoolOperations _pools;
     private readonly MapUpkeep _upkeep;
     private readonly PurgedSnaps _purgedSnaps;
-    private readonly SortedDictionary<int, SortedDictionary<string, string>> _pendingMetadata = [];
-    private readonly SortedSet<int> _pendingMetadataRemovals = [];
+    private readonly OsdMetadataStore _metadata;
+    private readonly EpochPace _pace = new();
     private PendingOsdMap? _pending;
+    private OsdMap? _proposed;
     private PgMapper? _mapper;
 
     public OsdMapService(MonitorContext monitor)
@@ -52,6 +50,7 @@ public sealed class OsdMapService : PaxosService
         _groups = new PgLifecycle(this, _maps);
         _pools = new PoolOperations(this);
         _upkeep = new MapUpkeep(this);
+        _metadata = new OsdMetadataStore(monitor.Store);
         _purgedSnaps = new PurgedSnaps(monitor.Store, Name);
         BlocklistExtensions = new BlocklistExtensions(monitor.Store, Name);
         Snapshots = new SnapshotLifecycle(this, _purgedSnaps);
@@ -61,7 +60,7 @@ public sealed class OsdMapService : PaxosService
     public OsdMap Map { get; private set; } = new(new OsdMapClientPart(), new OsdMapDaemonPart(), 0);
 
     /// <summary>Where the groups of <see cref="Map"/> lie.</summary>
-    public PgMapper Mapper => _mapper ??= new PgMapper(Map);
+    public PgMapper Mapper => ReferenceEquals(_mapper?.OsdMap, Map) ? _mapper : _mapper = new PgMapper(Map, _mapper);
 
     public override IReadOnlyList<MonitorCommand> Commands =>
     [
@@ -80,12 +79,7 @@ public sealed class OsdMapService : PaxosService
 
     public override string DaemonKind => "osd";
 
-    public override IEnumerable<KeyValuePair<string, IReadOnlyDictionary<string, string>>> DaemonMetadata =>
-        Store.Read(MetadataPrefix)
-            .Select(
-                static entry => (IsNumber: int.TryParse(entry.Key, NumberStyles.None, CultureInfo.InvariantCulture, out var osd), Osd: osd))
-            .Where(static entry => entry.IsNumber).Select(static entry => entry.Osd).Order()
-            .Select(osd => KeyValuePair.Create(osd.ToString(CultureInfo.InvariantCulture), FindMetadata(osd)!));
+    public override IEnumerable<KeyValuePair<string, IReadOnlyDictionary<string, string>>> DaemonMetadata => _metadata.All();
 
     /// <summary>As this monitor was started, with what the operator has configured since.</summary>
     internal OsdMapOptions Options => Monitor.Options.Osds;
@@ -96,6 +90,8 @@ public sealed class OsdMapService : PaxosService
     internal PgCreations PendingCreations => _groups.PendingCreations;
 
     internal MonitorContext Context => Monitor;
+
+    internal override bool IsPaced => true;
 
     internal SnapshotLifecycle Snapshots { get; }
 
@@ -142,6 +138,12 @@ public sealed class OsdMapService : PaxosService
 
     public override bool TryAnswer(MonitorOperation operation)
     {
+        if (operation.MapsOwedFrom is { } owed)
+        {
+            _maps.SendMaps(operation, owed);
+            return true;
+        }
+
         if (operation.Message is not (MPoolOp or MMonGetOSDMap or MRemoveSnaps) && !operation.Session.May("osd", CapPermissions.Execute))
         {
             Monitor.NoReply(operation);
@@ -201,8 +203,13 @@ public sealed class OsdMapService : PaxosService
     public override void Tick()
     {
         var changes = _liveness.Tick();
-        if (IsWriteable && LastCommitted > 0
-            && (changes | _upkeep.ExpireBlocklist() | _upkeep.CheckUpmapsOnce() | Snapshots.ForgetPurgedSnaps() | _upkeep.EnforceQuotas()))
+        if (!IsWriteable || LastCommitted == 0)
+        {
+            return;
+        }
+
+        changes |= _upkeep.ExpireBlocklist() | _upkeep.CheckUpmapsOnce() | Snapshots.ForgetPurgedSnaps() | _upkeep.EnforceQuotas();
+        if (changes || _groups.IsQueueStalled)
         {
             Propose();
         }
@@ -228,10 +235,7 @@ public sealed class OsdMapService : PaxosService
     }
 
     /// <summary>What an OSD told of itself when it booted; null when it never did.</summary>
-    public IReadOnlyDictionary<string, string>? FindMetadata(int osd) =>
-        Store.Get(MetadataPrefix, MonitorTransaction.Version((ulong)osd)) is { } bytes
-            ? StoreReading.Decode(MetadataPrefix, $"{osd}", bytes, static (ref reader) => reader.ReadMap(Codecs.String, Codecs.String))
-            : null;
+    public IReadOnlyDictionary<string, string>? FindMetadata(int osd) => _metadata.Find(osd);
 
     /// <summary>The map of an epoch; null for one that is no longer kept, or not made yet.</summary>
     internal OsdMap? FindMap(ulong epoch) =>
@@ -240,23 +244,33 @@ public sealed class OsdMapService : PaxosService
             : null;
 
     /// <summary>As of the next epoch.</summary>
-    internal Release? ReleaseOf(int osd) => OsdReleases.Of(_pendingMetadata.GetValueOrDefault(osd) ?? FindMetadata(osd));
+    internal Release? ReleaseOf(int osd) => _metadata.ReleaseOf(osd);
 
     internal CleanEpochs CleanEpochs() => _liveness.CleanEpochs();
 
-    internal void SetMetadata(int osd, IReadOnlyDictionary<string, string> metadata)
-    {
-        _pendingMetadata[osd] = new SortedDictionary<string, string>(metadata.ToDictionary(), StringComparer.Ordinal);
-        _pendingMetadataRemovals.Remove(osd);
-    }
+    internal void SetMetadata(int osd, IReadOnlyDictionary<string, string> metadata) => _metadata.Set(osd, metadata);
 
-    internal void RemoveMetadata(int osd)
-    {
-        _pendingMetadata.Remove(osd);
-        _pendingMetadataRemovals.Add(osd);
-    }
+    internal void RemoveMetadata(int osd) => _metadata.Remove(osd);
 
-    protected override TimeSpan ProposeDelay => Monitor.Options.OsdProposeDelay;
+    protected override TimeSpan DueAfter(TimeSpan firstChange) => _pace.Due(firstChange, Map.Client.MaxOsd, Monitor.Options);
+
+    protected override void OnChange(MonitorOperation? cause)
+    {
+        switch (cause)
+        {
+            case null:
+                _pace.OnOwnChange(Monitor.Elapsed);
+                break;
+            case { Message: MOSDPGCreated created } when PendingCreations.HasOrders(created.Pg.Pool):
+                break; // Only a pool's last PG changes the map.
+            case { Session.Type: EntityType.Osd }:
+                _pace.OnOsdRequest(Monitor.Elapsed);
+                break;
+            default:
+                _pace.OnClientRequest(Monitor.Elapsed);
+                break;
+        }
+    }
 
     protected override void UpdateFromStore()
     {
@@ -265,9 +279,10 @@ public sealed class OsdMapService : PaxosService
             return;
         }
 
-        Map = LoadFull<OsdMap>(LastCommitted);
+        Map = ApplyLastIncremental() ?? LoadFull<OsdMap>(LastCommitted);
+        _proposed = null;
+        _metadata.OnCommitted(ChangedKeys(OsdMetadataStore.Prefix));
         Monitor.Release = (Release)Math.Max((int)Release.Pacific, (int)Map.Daemons.RequireOsdRelease);
-        _mapper = null;
         _groups.Load();
         BlocklistExtensions.Load();
         _liveness.ForgetTheDead();
@@ -286,8 +301,8 @@ public sealed class OsdMapService : PaxosService
     {
         _pending = new PendingOsdMap(Map);
         _groups.CreatePending();
-        _pendingMetadata.Clear();
-        _pendingMetadataRemovals.Clear();
+        _metadata.CreatePending();
+        _pace.BeginEpoch();
     }
 
     protected override void EncodePending(MonitorTransaction transaction)
@@ -302,32 +317,22 @@ public sealed class OsdMapService : PaxosService
         PoolFullness.Apply(Pending);
         BlocklistExtensions.Encode(transaction, Pending);
         var features = OsdReleases.Encoding(Pending.OsdRelease);
-        var (incremental, next) = Pending.Build(Monitor.Now, features);
+        (var incremental, _proposed, var full) = Pending.Build(Monitor.Now, features);
+        _pace.OnProposed(Monitor.Elapsed);
         PutVersion(transaction, WireWriter.Encode(incremental, features));
-        PutFull(transaction, WireWriter.Encode(next, features));
+        PutFull(transaction, full);
         _purgedSnaps.Add(transaction, Pending);
         _groups.Encode(transaction);
-        foreach (var (osd, metadata) in _pendingMetadata)
-        {
-            var writer = new WireWriter();
-            writer.WriteMap(metadata, Codecs.String, Codecs.String);
-            transaction.Put(MetadataPrefix, MonitorTransaction.Version((ulong)osd), writer.ToArray());
-        }
-
-        foreach (var osd in _pendingMetadataRemovals)
-        {
-            transaction.Erase(MetadataPrefix, MonitorTransaction.Version((ulong)osd));
-        }
+        _metadata.Encode(transaction);
     }
 
     protected override IEnumerable<KeyValuePair<string, HealthCheck>> CheckHealth()
     {
-        if (_pending is null || LastCommitted == 0)
+        if (_proposed is not { } map)
         {
             return [];
         }
 
-        var map = _pending.Preview();
         return OsdHealth.Check(map).Concat(ErasureCodeHealth.Check(map)).Concat(SettingsHealth.Check(map, Monitor.Config))
             .Concat(OsdReleases.Check(this));
     }
@@ -336,6 +341,24 @@ public sealed class OsdMapService : PaxosService
     {
         var kept = Options.Config.Get(MonitorKeys.OsdMapEpochsKept);
         return LastCommitted <= kept || _groups.IsCreating ? 0 : _liveness.OldestNeeded(LastCommitted - kept);
+    }
+
+    /// <summary>
+    /// Decoding a large map costs several times as much as this, and would discard everything that is cached for its CRUSH map.
+    /// </summary>
+    /// <returns>Null if the full map must be read from the store.</returns>
+    private OsdMap? ApplyLastIncremental()
+    {
+        if (Map.Epoch == 0 || Map.Epoch + 1 != LastCommitted)
+        {
+            return null;
+        }
+
+        var incremental = LoadVersion<OsdMapIncremental>(LastCommitted);
+        var next = OsdMapUpdate.Apply(Map, incremental);
+
+        // A leader of another release may have applied it differently.
+        return _proposed?.Crc == incremental.FullCrc || OsdMapUpdate.Verify(next, incremental) ? next : null;
     }
 
     private void EncodeFirst(MonitorTransaction transaction)

@@ -15,8 +15,10 @@ internal static class OsdReleases
     // Those on which the encoding of a map depends; Ceph stores no others with an epoch.
     private const Features SignificantInPacific = (Features)0x0f00088010212a04;
 
-    public static Release? Find(string? name) => Enumerable.Range(1, (int)Release.Tentacle).Select(static number => (Release?)number)
-        .FirstOrDefault(release => release!.Value.ToName() == name);
+    private static readonly Dictionary<string, Release> ByName = Enumerable.Range(1, (int)Release.Tentacle)
+        .Select(static number => (Release)number).ToDictionary(static release => release.ToName(), StringComparer.Ordinal);
+
+    public static Release? Find(string? name) => name is not null && ByName.TryGetValue(name, out var release) ? release : null;
 
     /// <returns>Null for one that is newer than all that we know, or does not say.</returns>
     public static Release? Of(IReadOnlyDictionary<string, string>? metadata) => Find(metadata?.GetValueOrDefault("ceph_release"));

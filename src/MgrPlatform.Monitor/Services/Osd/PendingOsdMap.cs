@@ -14,6 +14,8 @@ internal sealed partial class PendingOsdMap(OsdMap current)
 {
     private const int FullWeight = 0x10000;
 
+    private OsdCounts? _committedCounts;
+
     public OsdMap Current { get; } = current;
 
     public uint Epoch => Current.Epoch + 1;
@@ -142,6 +144,22 @@ internal sealed partial class PendingOsdMap(OsdMap current)
 
     public bool IsIn(int osd) => Exists(osd) && WeightOf(osd) > 0;
 
+    /// <summary>Counts the OSDs of the next epoch. After the first call it visits only those that have changed.</summary>
+    public OsdCounts CountOsds()
+    {
+        var (existing, up, inside) = _committedCounts ??= OsdCounts.Of(Current);
+        foreach (var osd in NewState.Keys.Union(NewWeight.Keys).Union(NewUpClient.Keys))
+        {
+            existing += Difference(Current.Exists(osd), Exists(osd));
+            up += Difference(Current.IsUp(osd), IsUp(osd));
+            inside += Difference(Current.IsIn(osd), IsIn(osd));
+        }
+
+        return new OsdCounts(existing, up, inside);
+
+        static int Difference(bool before, bool after) => before == after ? 0 : after ? 1 : -1;
+    }
+
     /// <summary>Whether the map or the OSD forbids something: <see cref="OsdMapFlags.NoUp"/> and the like.</summary>
     public bool Forbids(int osd, OsdMapFlags everywhere, OsdState here) => Flags.HasFlag(everywhere) || Current.FlagsOf(osd).HasFlag(here);
 
@@ -219,13 +237,14 @@ internal sealed partial class PendingOsdMap(OsdMap current)
 
     /// <summary>The changes and the map that they lead to, which agree to the byte.</summary>
     /// <param name="features">For which maps are written; the checksum depends on them.</param>
-    public (OsdMapIncremental Incremental, OsdMap Next) Build(UTime now, Features features)
+    public (OsdMapIncremental Incremental, OsdMap Next, byte[] Encoded) Build(UTime now, Features features)
     {
         KeepRules();
         var draft = new OsdMapIncremental(BuildClient(now), BuildDaemons(features), 0, 0);
         var next = OsdMapUpdate.Apply(Current, draft);
-        var crc = OsdMap.CrcOf(WireWriter.Encode(next, features));
-        return (draft with { FullCrc = crc }, next with { Crc = crc });
+        var encoded = next.EncodeSized(features).ToArray();
+        var crc = OsdMap.CrcOf(encoded);
+        return (draft with { FullCrc = crc }, next with { Crc = crc }, encoded);
     }
 
     /// <summary>The map as it will be, for who must look ahead.</summary>

@@ -6,7 +6,10 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
-/// <summary>The placement groups that were ordered and that no OSD has reported yet. Stored beside the map.</summary>
+/// <summary>
+/// The PGs that no OSD has reported as created yet. A PG is first <em>queued</em>, and <em>ordered</em> from its primary when fewer than
+/// <c>mon_osd_max_creating_pgs</c> others are. Stored beside the map.
+/// </summary>
 internal sealed class PgCreations
 {
     private const byte HistoryVersion = 2;
@@ -14,7 +17,15 @@ internal sealed class PgCreations
     // Who reads version 1 alone leaves out the histories, and can lead a quorum that others have joined already.
     private const byte OldestReader = 1;
 
-    private readonly SortedDictionary<PgId, PgCreation> _groups = [];
+    // A pool's queue is stored as an order of its first queued PG for this epoch. Releases without a queue keep such an order but never
+    // send it, so the pool stays in the state 'creating' until a newer monitor leads.
+    private const uint QueuedEpoch = uint.MaxValue;
+
+    private SortedDictionary<PgId, PgCreation> _groups = [];
+    private Dictionary<long, int> _ordersByPool = [];
+
+    // By pool, its first PG that is not ordered yet. All later ones are queued too, because pg_num is fixed while a pool is created.
+    private SortedDictionary<long, uint> _queues = [];
 
     /// <summary>By group the epoch and time of its order.</summary>
     public IReadOnlyDictionary<PgId, PgCreation> Groups => _groups;
@@ -28,21 +39,68 @@ internal sealed class PgCreations
     /// <summary>Asked before groups are ordered, by <see cref="PgLimits"/>: how many an OSD may have, as configured now.</summary>
     public Func<uint> MostPerOsd { get; set; } = static () => MonitorKeys.MaxPgPerOsd.Default;
 
-    public bool HasAny(long pool) => _groups.Keys.Any(group => group.Pool == pool);
+    public bool HasQueued => _queues.Count > 0;
+
+    public int CountOrders(long pool) => _ordersByPool.GetValueOrDefault(pool);
+
+    public bool HasOrders(long pool) => CountOrders(pool) > 0;
+
+    public bool HasAny(long pool) => HasOrders(pool) || _queues.ContainsKey(pool);
+
+    /// <summary>Whether the PG is ordered or queued.</summary>
+    public bool Contains(PgId group) =>
+        _groups.ContainsKey(group) || (_queues.TryGetValue(group.Pool, out var first) && group.Seed >= first);
+
+    /// <summary>Queues all PGs of a new pool.</summary>
+    public void Enqueue(long pool) => _queues[pool] = 0;
+
+    /// <summary>Orders queued PGs in the next epoch until <paramref name="most"/> are ordered, those of older pools first.</summary>
+    public void OrderQueued(PendingOsdMap map, int most)
+    {
+        foreach (var (id, first) in _queues.ToList())
+        {
+            _queues.Remove(id);
+            if (map.FindPool(id) is not { } pool)
+            {
+                continue;
+            }
+
+            var end = (uint)Math.Min(pool.PgCount, first + (long)Math.Max(0, most - _groups.Count));
+            Order(id, first, end, new PgCreation(map.Epoch, pool.CreateTime));
+            if (end < pool.PgCount)
+            {
+                _queues[id] = end;
+            }
+        }
+    }
 
     public void Order(long pool, uint first, uint end, PgCreation creation)
     {
+        var before = _groups.Count;
         for (var seed = first; seed < end; seed++)
         {
             _groups[new PgId(pool, seed)] = creation;
         }
+
+        _ordersByPool[pool] = CountOrders(pool) + _groups.Count - before;
     }
 
     /// <summary>False when it was not waited for.</summary>
-    public bool Created(PgId group) => _groups.Remove(group);
+    public bool Created(PgId group)
+    {
+        if (!_groups.Remove(group))
+        {
+            return false;
+        }
+
+        _ordersByPool[group.Pool]--;
+        return true;
+    }
 
     public void Forget(long pool)
     {
+        _queues.Remove(pool);
+        _ordersByPool.Remove(pool);
         foreach (var group in _groups.Keys.Where(group => group.Pool == pool).ToList())
         {
             _groups.Remove(group);
@@ -53,20 +111,18 @@ internal sealed class PgCreations
     public void Note(uint epoch, IReadOnlyDictionary<PgId, CreatingGroup> groups)
     {
         HistoryEpoch = epoch;
-        Histories = new SortedDictionary<PgId, CreatingGroup>(
-            groups.Where(static pair => !pair.Value.PastIntervals.IsEmpty).ToDictionary());
+        Histories = groups.Where(static pair => !pair.Value.PastIntervals.IsEmpty).ToDictionary();
     }
 
-    public PgCreations Copy()
+    public PgCreations Copy() => new()
     {
-        var copy = new PgCreations { Histories = Histories, HistoryEpoch = HistoryEpoch, MostPerOsd = MostPerOsd };
-        foreach (var (group, creation) in _groups)
-        {
-            copy._groups[group] = creation;
-        }
-
-        return copy;
-    }
+        Histories = Histories,
+        HistoryEpoch = HistoryEpoch,
+        MostPerOsd = MostPerOsd,
+        _groups = new(_groups),
+        _ordersByPool = new(_ordersByPool),
+        _queues = new(_queues),
+    };
 
     public static PgCreations Decode(ref WireReader reader)
     {
@@ -74,7 +130,14 @@ internal sealed class PgCreations
         var scope = reader.BeginStruct(HistoryVersion);
         foreach (var (group, creation) in reader.ReadMap(Codecs.Of<PgId>(), Codecs.Of<PgCreation>()))
         {
-            creations._groups[group] = creation;
+            if (creation.Epoch == QueuedEpoch)
+            {
+                creations._queues[group.Pool] = group.Seed;
+            }
+            else
+            {
+                creations.Order(group.Pool, group.Seed, group.Seed + 1, creation);
+            }
         }
 
         if (scope.Version >= HistoryVersion)
@@ -91,12 +154,18 @@ internal sealed class PgCreations
     {
         var writer = new WireWriter();
         var scope = writer.BeginStruct(HistoryVersion, OldestReader);
-        writer.WriteMap(_groups, Codecs.Of<PgId>(), Codecs.Of<PgCreation>());
+        var orders = new OrderedDictionary<PgId, PgCreation>(_groups);
+        foreach (var (pool, first) in _queues)
+        {
+            orders[new PgId(pool, first)] = new PgCreation(QueuedEpoch, UTime.Zero);
+        }
+
+        writer.WriteMap(orders, Codecs.Of<PgId>(), Codecs.Of<PgCreation>());
 
         // Without groups the same bytes each time: nothing is to be stored then.
         writer.WriteUInt32(_groups.Count > 0 ? HistoryEpoch : 0);
-        writer.WriteMap(
-            Histories.Where(pair => _groups.ContainsKey(pair.Key)).ToDictionary(), Codecs.Of<PgId>(), Codecs.Of<CreatingGroup>());
+        var histories = _groups.Keys.Where(Histories.ContainsKey).ToDictionary(static group => group, group => Histories[group]);
+        writer.WriteMap(histories, Codecs.Of<PgId>(), Codecs.Of<CreatingGroup>());
         writer.EndStruct(scope);
         return writer.ToArray();
     }

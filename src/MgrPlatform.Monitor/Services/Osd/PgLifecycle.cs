@@ -18,15 +18,22 @@ internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
     private const string CreatingPrefix = "osd_pg_creating";
     private const string CreatingKey = "creating";
 
+    // Reached only with a raised mon_osd_max_creating_pgs, or in the store of a release that ordered a whole pool at once.
+    private const int ManyOrders = 4096;
+
     private static readonly Comparer<ShardedPgId> ByGroup = Comparer<ShardedPgId>.Create(
         static (left, right) => left.Pg != right.Pg ? left.Pg.CompareTo(right.Pg) : left.Shard.CompareTo(right.Shard));
 
     private CreationHistories? _histories;
     private PgCreations _creations = new();
+    private ILookup<int, KeyValuePair<PgId, CreatingGroup>>? _byPrimary;
 
     public PgCreations PendingCreations { get; private set; } = new();
 
     public bool IsCreating => _creations.Groups.Count > 0;
+
+    /// <summary>Queued PGs could be ordered, but no epoch is coming: the limit was raised, or an older release was leading.</summary>
+    public bool IsQueueStalled => _creations.HasQueued && _creations.Groups.Count < Options.MaxCreatingPgs;
 
     private MonitorContext Monitor => service.Context;
 
@@ -44,7 +51,13 @@ internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
             epoch => epoch >= service.FirstCommitted && epoch <= service.LastCommitted && service.GetVersion(epoch) is { } bytes
                 ? StoreReading.Decode(service.Name, $"{epoch}", bytes, static (ref reader) => reader.Read<OsdMapIncremental>())
                 : null);
+        foreach (var pool in Map.Client.Pools.Keys.Where(pool => _creations.CountOrders(pool) >= ManyOrders))
+        {
+            service.Mapper.Compute(pool); // Later epochs then run CRUSH only for the PGs that they can move.
+        }
+
         _histories.Follow(service.Mapper, Map, _creations);
+        _byPrimary = null;
         _creations.Note(Map.Epoch, _histories.Groups);
         _creations.MostPerOsd = () => Options.MaxPgPerOsd;
     }
@@ -56,16 +69,21 @@ internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
             return;
         }
 
+        _byPrimary ??= _histories.Groups.ToLookup(static group => group.Value.Placement.ActingPrimary);
+        if (!_byPrimary.Contains(osd))
+        {
+            return;
+        }
+
         // An OSD asks for what is newer than what it was told last. But a monitor of an older release may have told it, which left out what
         // OSDs of 18.2 need: whoever subscribes hears of all its groups again. Of those that it has made an OSD takes no notice.
         var isNew = subscription.Sent is null;
         var groups = new SortedDictionary<ShardedPgId, PgCreation>(ByGroup);
         var histories = new SortedDictionary<ShardedPgId, (PgHistory History, PastIntervals PastIntervals)>(ByGroup);
-        foreach (var (group, state) in _histories.Groups)
+        foreach (var (group, state) in _byPrimary[osd])
         {
             // A group whose primary has changed is ordered anew, from that one. Older releases made pools on whose groups OSDs abort.
-            if (state.Placement.ActingPrimary == osd && (isNew || state.History.SamePrimarySince >= subscription.Next)
-                && !ErasureCodeHealth.EndsOsds(Map, group.Pool))
+            if ((isNew || state.History.SamePrimarySince >= subscription.Next) && !ErasureCodeHealth.EndsOsds(Map, group.Pool))
             {
                 var shard = new ShardedPgId(group, ShardOf(group, state.Placement));
                 groups[shard] = state.Order;
@@ -88,6 +106,7 @@ internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
             PendingCreations.Forget(id);
         }
 
+        PendingCreations.OrderQueued(Pending, Options.MaxCreatingPgs);
         foreach (var id in Map.Client.Pools.Keys.Concat(Pending.NewPools.Keys).Distinct().ToList())
         {
             if (Pending.FindPool(id) is { } pool && (pool.Flags & PoolFlags.Creating) != 0 && !PendingCreations.HasAny(id))
@@ -115,14 +134,13 @@ internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
 
     public UpdateOutcome PrepareCreated(MonitorOperation operation, MOSDPGCreated created)
     {
-        Monitor.NoReply(operation);
         if (operation.Session.Type != EntityType.Osd || !PendingCreations.Created(created.Pg))
         {
-            return UpdateOutcome.Done;
+            return Monitor.Ignore(operation);
         }
 
-        // The last one of a pool shows in the map; the others can wait for company.
-        return UpdateOutcome.AfterCommit();
+        // An OSD does not repeat this after an election, so the monitors keep the message until it is committed.
+        return UpdateOutcome.AfterCommit(() => Monitor.NoReply(operation));
     }
 
     // Two groups become one when both are at rest, which their primaries say: until then, and no longer, they take no writes.

@@ -24,7 +24,7 @@ internal static class PgLimits
     public static void Check(PendingOsdMap map, PgCreations creations, uint count, int size, long? pool = null)
     {
         var perOsd = creations.MostPerOsd();
-        var osds = Math.Max(Enumerable.Range(0, map.MaxOsd).Count(map.IsIn), LeastOsds);
+        var osds = Math.Max(map.CountOsds().In, LeastOsds);
         var copies = (long)count * size;
         foreach (var id in map.PoolNames().Keys)
         {

@@ -39,7 +39,7 @@ internal static class PgRepairCommands
             !call.Arguments.Flag("yes_i_really_mean_it"),
             Errno.PermissionDenied,
             $"This recreates PG {pg} empty and permanently discards all its objects. If no copy is left, pass --yes-i-really-mean-it");
-        if (service.PendingCreations.Groups.ContainsKey(pg))
+        if (service.PendingCreations.Contains(pg))
         {
             return CommandOutcome.AfterCommit($"pg {pg} already creating");
         }

@@ -6,7 +6,6 @@ using MgrPlatform.Monitor.Services.Osd.Crush;
 using MgrPlatform.Monitor.Services.Osd.ErasureCode;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
-using MgrPlatform.Wire.Messages.Osd;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;
@@ -113,6 +112,8 @@ internal static class PoolCreation
             map.NewProfiles[profileName] = profile.Parameters;
         }
 
+        // The manager splits the PGs of a larger pool until it reaches its target.
+        var initialCount = options.MaxInitialPgs > 0 ? Math.Min(pgCount, options.MaxInitialPgs) : pgCount;
         var id = Math.Max(map.NewPoolMax ?? 0, map.Current.Client.PoolMax) + 1;
         map.NewPoolMax = id;
         map.NewPoolNames[id] = wish.Name;
@@ -122,11 +123,11 @@ internal static class PoolCreation
             Size = size,
             MinSize = minSize,
             CrushRule = (byte)rule,
-            PgCount = pgCount,
-            PgpCount = pgpCount,
+            PgCount = initialCount,
+            PgpCount = Math.Min(pgpCount, initialCount),
             PgCountTarget = pgCount,
             PgpCountTarget = pgpCount,
-            PgCountPending = pgCount,
+            PgCountPending = initialCount,
             Flags = PoolFlags.Creating,
             StripeWidth = profile?.StripeWidth ?? 0,
             ErasureCodeProfile = profileName,
@@ -137,7 +138,7 @@ internal static class PoolCreation
                 ?? (map.Flags.HasFlag(OsdMapFlags.NoAutoscale) ? PgAutoscaleMode.Off : options.PoolDefaultAutoscaleMode),
         };
         map.NewPools[id] = PoolDefaults.Apply(map.NewPools[id], options.Config);
-        creations.Order(id, 0, pgCount, new PgCreation(map.Epoch, now));
+        creations.Enqueue(id);
         return id;
     }
 

@@ -11,8 +11,13 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// </summary>
 internal static class PoolFullness
 {
+    private const OsdState Fullness = OsdState.NearFull | OsdState.BackfillFull | OsdState.Full;
+
     public static void Apply(PendingOsdMap map)
     {
+        var anyIsFull = Enumerable.Range(0, map.MaxOsd).Any(osd => (map.Current.StateOf(osd) & Fullness) != 0)
+            || map.NewState.Values.Any(static bits => ((OsdState)bits & Fullness) != 0);
+        Dictionary<int, OsdState> byRule = [];
         foreach (var id in map.PoolNames().Keys)
         {
             if (map.FindPool(id) is not { } pool)
@@ -20,7 +25,13 @@ internal static class PoolFullness
                 continue;
             }
 
-            var state = DevicesOf(map.Crush, pool).Where(map.IsIn).Aggregate(OsdState.None, (bits, osd) => bits | map.StateOf(osd));
+            var state = OsdState.None;
+            if (anyIsFull && !byRule.TryGetValue(pool.CrushRule, out state))
+            {
+                state = DevicesOf(map.Crush, pool).Where(map.IsIn).Aggregate(OsdState.None, (bits, osd) => bits | map.StateOf(osd));
+                byRule[pool.CrushRule] = state;
+            }
+
             var isFull = state.HasFlag(OsdState.Full) || (pool.Flags & PoolFlags.FullQuota) != 0;
             var flag = isFull ? PoolFlags.Full
                 : state.HasFlag(OsdState.BackfillFull) ? PoolFlags.BackfillFull

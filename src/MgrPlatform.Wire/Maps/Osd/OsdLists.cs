@@ -181,6 +181,12 @@ internal sealed class OsdLists
     private T[] Resize<T>(IReadOnlyList<T> list, T filler)
     {
         var resized = new T[Count];
+        if (list is T[] array && array.Length == Count)
+        {
+            array.CopyTo(resized, 0);
+            return resized;
+        }
+
         for (var i = 0; i < Count; i++)
         {
             resized[i] = i < list.Count ? list[i] : filler;

@@ -35,11 +35,8 @@ public static class OsdMapUpdate
     }
 
     /// <summary>Whether a map that <see cref="Apply"/> made has the checksum that the changes announced.</summary>
-    public static bool Verify(OsdMap map, OsdMapIncremental incremental)
-    {
-        var bytes = WireWriter.Encode(map, incremental.Daemons.EncodeFeatures);
-        return new WireReader(bytes.AsSpan(bytes.Length - sizeof(uint))).ReadUInt32() == incremental.FullCrc;
-    }
+    public static bool Verify(OsdMap map, OsdMapIncremental incremental) =>
+        OsdMap.CrcOf(map.EncodeSized(incremental.Daemons.EncodeFeatures)) == incremental.FullCrc;
 
     private static OsdMapClientPart ApplyClient(OsdMapClientPart map, OsdMapIncremental incremental, OsdLists osds)
     {

@@ -11,6 +11,9 @@ internal sealed class CrushClassEditor(
     private readonly SortedDictionary<int, string> _classNames = CrushEditor.Sorted(map.ClassNames);
     private SortedDictionary<int, OrderedDictionary<int, int>> _classBuckets = CrushEditor.Sorted(map.ClassBuckets);
 
+    /// <summary>Devices have changed their class since the shadows were built. One command can change thousands.</summary>
+    public bool AreShadowsStale { get; private set; }
+
     public CrushMap Into(CrushMap built) =>
         built with { ItemClasses = _itemClasses, ClassNames = _classNames, ClassBuckets = _classBuckets };
 
@@ -36,7 +39,7 @@ internal sealed class CrushClassEditor(
 
         itemNames.TryAdd(device, name);
         _itemClasses[device] = GetOrAddClass(className);
-        RebuildShadows();
+        AreShadowsStale = true;
         return true;
     }
 
@@ -48,7 +51,7 @@ internal sealed class CrushClassEditor(
             return false;
         }
 
-        RebuildShadows();
+        AreShadowsStale = true;
         return true;
     }
 
@@ -82,6 +85,7 @@ internal sealed class CrushClassEditor(
     // Shadows keep their ids, for rules name them.
     public void RebuildShadows()
     {
+        AreShadowsStale = false;
         var old = _classBuckets;
         ForgetDeadClasses(old);
         foreach (var id in _itemClasses.Keys.Where(static id => id < 0).ToList())

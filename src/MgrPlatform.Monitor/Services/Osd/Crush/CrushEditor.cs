@@ -36,6 +36,11 @@ internal sealed class CrushEditor
     /// <param name="updatesWeightSets">Ceph's osd_crush_update_weight_set.</param>
     public CrushMap Build(bool updatesWeightSets = true)
     {
+        if (Classes.AreShadowsStale)
+        {
+            Classes.RebuildShadows();
+        }
+
         var tree = _map with { Buckets = [.. _buckets.Select(static bucket => bucket?.Build())], ItemNames = _itemNames };
         return WeightSets.Follow(_map, Rules.Into(Classes.Into(tree)).CountDevices(), _weighed, updatesWeightSets);
     }
@@ -213,13 +218,22 @@ internal sealed class CrushEditor
     /// <summary>Gives all devices below a bucket this weight.</summary>
     public void ReweightSubtree(int bucketId, uint weight)
     {
-        foreach (var device in DevicesBelow(bucketId))
+        var devices = DevicesBelow(bucketId).ToHashSet();
+        _weighed.UnionWith(devices);
+        foreach (var bucket in _buckets.OfType<EditedBucket>().Where(bucket => !Classes.IsShadow(bucket.Id)))
         {
-            _weighed.Add(device);
-            foreach (var bucket in Holders(device).ToList())
+            if (!bucket.Items.Any(devices.Contains))
             {
-                SetWeight(bucket, device, weight);
+                continue;
             }
+
+            Check(bucket);
+            for (var at = 0; at < bucket.Items.Count; at++)
+            {
+                bucket.Weights[at] = devices.Contains(bucket.Items[at]) ? weight : bucket.Weights[at];
+            }
+
+            Propagate(bucket);
         }
 
         Classes.RebuildShadows();
@@ -408,5 +422,6 @@ internal sealed class CrushEditor
         }
     }
 
-    public static SortedDictionary<int, T> Sorted<T>(IReadOnlyDictionary<int, T> map) => new(map.ToDictionary());
+    public static SortedDictionary<int, T> Sorted<T>(IReadOnlyDictionary<int, T> map) =>
+        new(map as IDictionary<int, T> ?? map.ToDictionary());
 }

@@ -5,30 +5,14 @@ namespace MgrPlatform.Monitor.Services.Osd.Crush;
 /// <summary>Where items lie in the trees of a CRUSH map; the shadows of device classes are left out.</summary>
 internal static class CrushPlaces
 {
-    public static bool IsShadow(this CrushMap map, int bucketId) =>
-        map.ItemNames.TryGetValue(bucketId, out var name) && name.Contains('~', StringComparison.Ordinal);
-
     /// <summary>The bucket that holds an item; null for a root, and for what is nowhere.</summary>
-    public static CrushBucket? ParentOf(this CrushMap map, int item) =>
-        map.Buckets.FirstOrDefault(bucket => bucket is not null && bucket.Items.Contains(item) && !map.IsShadow(bucket.Id));
+    public static CrushBucket? ParentOf(this CrushMap map, int item) => CrushIndex.Of(map).ParentOf(item);
 
     /// <summary>The buckets above an item, the nearest first.</summary>
-    public static IEnumerable<CrushBucket> AncestorsOf(this CrushMap map, int item)
-    {
-        for (var parent = map.ParentOf(item); parent is not null; parent = map.ParentOf(parent.Id))
-        {
-            yield return parent;
-        }
-    }
+    public static IEnumerable<CrushBucket> AncestorsOf(this CrushMap map, int item) => CrushIndex.Of(map).AncestorsOf(item);
 
     /// <summary>Buckets that no other holds, in the order of their ids.</summary>
-    public static IReadOnlyList<CrushBucket> Roots(this CrushMap map, bool withShadows = false) =>
-    [
-        .. map.Buckets.OfType<CrushBucket>()
-            .Where(bucket => !map.Buckets.Any(holder => holder is not null && holder.Items.Contains(bucket.Id))
-                && (withShadows || !map.IsShadow(bucket.Id)))
-            .OrderBy(static bucket => bucket.Id),
-    ];
+    public static IReadOnlyList<CrushBucket> Roots(this CrushMap map, bool withShadows = false) => CrushIndex.Of(map).Roots(withShadows);
 
     /// <summary>Type names and names of the buckets above an item, in the order of the types' names.</summary>
     public static SortedDictionary<string, string> LocationOf(this CrushMap map, int item)
@@ -42,9 +26,24 @@ internal static class CrushPlaces
         return location;
     }
 
-    /// <summary>The devices below an item, each once, in the order of the tree.</summary>
-    public static IReadOnlyList<int> DevicesBelow(this CrushMap map, int item) =>
-        item >= 0 ? [item] : [.. (map.BucketOf(item)?.Items ?? []).SelectMany(map.DevicesBelow).Distinct()];
+    /// <summary>Whether the nearest bucket that a location (type to name) names holds the item.</summary>
+    public static bool IsAt(this CrushMap map, int item, IReadOnlyDictionary<string, string> location)
+    {
+        foreach (var (type, typeName) in map.TypeNames)
+        {
+            if (type != 0 && location.TryGetValue(typeName, out var place))
+            {
+                // Searching by name is slow, and only an item that is linked to several buckets needs it.
+                return (map.ParentOf(item) is { } parent && map.ItemNames.GetValueOrDefault(parent.Id) == place)
+                    || (map.FindItem(place) is { } id && map.BucketOf(id)?.Items.Contains(item) == true);
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>The devices below an item, each once.</summary>
+    public static IReadOnlyList<int> DevicesBelow(this CrushMap map, int item) => [.. CrushIndex.Of(map).DevicesBelow(item)];
 
     public static int? FindItem(this CrushMap map, string name) => Find(map.ItemNames, name);
 

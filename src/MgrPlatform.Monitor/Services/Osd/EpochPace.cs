@@ -1,0 +1,67 @@
+using MgrPlatform.Monitor.Configuration;
+
+namespace MgrPlatform.Monitor.Services.Osd;
+
+/// <summary>
+/// Decides when the pending OSD map becomes an epoch. Every OSD fetches, applies and stores every epoch, so epochs are
+/// <c>paxos_propose_interval</c> apart while changes keep arriving. Where waiting would gather nothing worth the delay, they are only
+/// <c>paxos_min_wait</c> apart. Pure.
+/// </summary>
+internal sealed class EpochPace
+{
+    /// <summary>In a cluster of at most this many OSDs an epoch is cheap.</summary>
+    public const int SmallCluster = 32;
+
+    /// <summary>More requests for one epoch are a burst, even in a small cluster.</summary>
+    public const int FewRequests = 16;
+
+    // A mistyped option must not stop the cluster from reacting to failures.
+    private static readonly TimeSpan LongestInterval = TimeSpan.FromSeconds(10);
+
+    private TimeSpan? _lastEpoch;
+    private int _lastRequests;
+    private int _requests;
+    private TimeSpan? _firstOsdRequest;
+    private TimeSpan? _firstOtherChange;
+
+    /// <summary>A client's command changed the pending map.</summary>
+    public void OnClientRequest(TimeSpan now)
+    {
+        _requests++;
+        _firstOtherChange ??= now;
+    }
+
+    /// <summary>An OSD's message changed it.</summary>
+    public void OnOsdRequest(TimeSpan now)
+    {
+        _requests++;
+        _firstOsdRequest ??= now;
+    }
+
+    /// <summary>The monitor changed it by itself.</summary>
+    public void OnOwnChange(TimeSpan now) => _firstOtherChange ??= now;
+
+    public void OnProposed(TimeSpan now) => (_lastEpoch, _lastRequests) = (now, _requests);
+
+    public void BeginEpoch() => (_requests, _firstOsdRequest, _firstOtherChange) = (0, null, null);
+
+    /// <param name="firstChange">Includes changes that were not reported here, because nobody waits for them.</param>
+    /// <param name="osds">The size of the cluster.</param>
+    public TimeSpan Due(TimeSpan firstChange, int osds, MonitorOptions options)
+    {
+        var interval = options.OsdProposeInterval < LongestInterval ? options.OsdProposeInterval : LongestInterval;
+        var minWait = options.OsdProposeDelay < interval ? options.OsdProposeDelay : interval;
+
+        // The OSDs of a host start, stop and fail together, so the first one's message waits a moment for the others.
+        var wanted = _firstOtherChange ?? _firstOsdRequest + minWait ?? firstChange + interval;
+        var earliest = _lastEpoch + (IsLight(osds) ? minWait : interval);
+        return earliest > wanted ? earliest.Value : wanted;
+    }
+
+    // A client that sends one command after the other gets an epoch for each of them, however long the monitor waits.
+    private bool IsLight(int osds)
+    {
+        var requests = Math.Max(_requests, _lastRequests);
+        return osds <= SmallCluster ? requests <= FewRequests : requests <= 1 && _firstOsdRequest is null;
+    }
+}

@@ -1,0 +1,106 @@
+using System.Globalization;
+using MgrPlatform.Monitor.Store;
+using MgrPlatform.Wire.Encoding;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Monitor.Services.Osd;
+
+/// <summary>What each OSD reported about itself when it booted. It is committed with the OSD map.</summary>
+internal sealed class OsdMetadataStore(IMonitorStore store)
+{
+    public const string Prefix = "osd_metadata";
+
+    // Null removes an OSD's entry.
+    private readonly SortedDictionary<int, IReadOnlyDictionary<string, string>?> _pending = [];
+
+    // A health check wants the release of every OSD in every epoch.
+    private readonly Dictionary<int, Release?> _releases = [];
+
+    /// <summary>The committed metadata of all OSDs, in the order of their IDs.</summary>
+    public IEnumerable<KeyValuePair<string, IReadOnlyDictionary<string, string>>> All() => store.Read(Prefix)
+        .Select(static entry => (Osd: ParseId(entry.Key), entry.Key, entry.Value))
+        .Where(static entry => entry.Osd is not null)
+        .OrderBy(static entry => entry.Osd)
+        .Select(static entry => KeyValuePair.Create(entry.Key, Decode(entry.Key, entry.Value)));
+
+    /// <summary>The committed metadata; null if the OSD never booted.</summary>
+    public IReadOnlyDictionary<string, string>? Find(int osd) => store.Get(Prefix, Key(osd)) is { } bytes ? Decode(Key(osd), bytes) : null;
+
+    /// <summary>As of the next epoch.</summary>
+    public Release? ReleaseOf(int osd)
+    {
+        if (_pending.GetValueOrDefault(osd) is { } pending)
+        {
+            return OsdReleases.Of(pending);
+        }
+
+        if (!_releases.TryGetValue(osd, out var release))
+        {
+            _releases[osd] = release = OsdReleases.Of(Find(osd));
+        }
+
+        return release;
+    }
+
+    public void Set(int osd, IReadOnlyDictionary<string, string> metadata) => _pending[osd] = metadata;
+
+    public void Remove(int osd) => _pending[osd] = null;
+
+    public void CreatePending() => _pending.Clear();
+
+    /// <param name="keys">Those that a commit changed; null if any may have changed.</param>
+    public void OnCommitted(IEnumerable<string>? keys)
+    {
+        if (keys is null)
+        {
+            _releases.Clear();
+            return;
+        }
+
+        foreach (var osd in keys.Select(ParseId).OfType<int>())
+        {
+            _releases.Remove(osd);
+        }
+    }
+
+    public void Encode(MonitorTransaction transaction)
+    {
+        var writer = new WireWriter();
+        foreach (var (osd, metadata) in _pending)
+        {
+            if (metadata is null)
+            {
+                transaction.Erase(Prefix, Key(osd));
+                continue;
+            }
+
+            writer.Clear();
+            writer.WriteMap(Sorted(metadata), Codecs.String, Codecs.String);
+            transaction.Put(Prefix, Key(osd), writer.ToArray());
+        }
+    }
+
+    // OSDs send it sorted.
+    private static IReadOnlyDictionary<string, string> Sorted(IReadOnlyDictionary<string, string> metadata)
+    {
+        string? previous = null;
+        foreach (var (key, _) in metadata)
+        {
+            if (string.CompareOrdinal(previous, key) > 0)
+            {
+                return new SortedDictionary<string, string>(metadata.ToDictionary(), StringComparer.Ordinal);
+            }
+
+            previous = key;
+        }
+
+        return metadata;
+    }
+
+    private static string Key(int osd) => MonitorTransaction.Version((ulong)osd);
+
+    private static int? ParseId(string key) => int.TryParse(key, NumberStyles.None, CultureInfo.InvariantCulture, out var osd) ? osd : null;
+
+    private static IReadOnlyDictionary<string, string> Decode(string key, byte[] bytes) =>
+        StoreReading.Decode(Prefix, key, bytes, static (ref reader) => reader.ReadMap(Codecs.String, Codecs.String));
+}

@@ -1,0 +1,45 @@
+using MgrPlatform.Monitor.Sessions;
+
+namespace MgrPlatform.Monitor.Services;
+
+/// <summary>
+/// Subscriptions whose update was put off, because the state was not readable or the step's budget was spent. Each is queued only once.
+/// </summary>
+internal sealed class OwedSubscriptions
+{
+    private readonly Dictionary<long, MonitorSession> _sessions = [];
+    private readonly Queue<long> _order = [];
+
+    public bool IsEmpty => _sessions.Count == 0;
+
+    public void Add(MonitorSession session, SessionSubscription subscription)
+    {
+        subscription.IsOwed = true;
+        if (_sessions.TryAdd(session.Connection, session))
+        {
+            _order.Enqueue(session.Connection);
+        }
+    }
+
+    public void Remove(long connection)
+    {
+        if (_sessions.Remove(connection) && _sessions.Count == 0)
+        {
+            _order.Clear();
+        }
+    }
+
+    /// <summary>Returns the session that has waited longest, or null.</summary>
+    public MonitorSession? Take()
+    {
+        while (_order.TryDequeue(out var connection))
+        {
+            if (_sessions.Remove(connection, out var session))
+            {
+                return session;
+            }
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,199 @@
+using MgrPlatform.Monitor.Connections;
+using MgrPlatform.Monitor.Dispatch;
+using MgrPlatform.Monitor.Events;
+using MgrPlatform.Monitor.Services;
+using MgrPlatform.Monitor.Services.Log;
+using MgrPlatform.Monitor.Services.Osd;
+using MgrPlatform.Monitor.Tests.Harness;
+using MgrPlatform.Wire.Encoding;
+using MgrPlatform.Wire.Messages;
+using MgrPlatform.Wire.Messages.Osd;
+using MgrPlatform.Wire.Messages.Quorum;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Monitor.Tests.Scale;
+
+/// <summary>The work of the monitors when hundreds of OSDs start or fail together.</summary>
+public sealed class OsdStormTests
+{
+    private const long MessagesPerStep = StepBudget.BytesPerStep / StepBudget.BytesPerMessage;
+
+    [Fact]
+    public void Failed_hosts_take_one_epoch_and_their_reporters_are_answered_in_bounded_steps()
+    {
+        var osds = new ManyOsds(200).BootAll();
+        var (epoch, election) = (osds.Map.Epoch, osds.Cluster.Leader.Context.ElectionEpoch);
+        var mostSent = 0;
+        osds.Cluster.OnStep = (_, effects) => mostSent = Math.Max(mostSent, effects.OfType<MonitorEffect.Send>().Count());
+
+        for (var target = 140; target < 200; target++)
+        {
+            for (var reporter = 0; reporter < 100; reporter++)
+            {
+                osds.ReportFailure(reporter, target);
+            }
+        }
+
+        osds.Rest();
+        Assert.Equal(Enumerable.Range(0, 140), Enumerable.Range(0, 200).Where(osds.Map.IsUp));
+        Assert.Equal((epoch + 1, election), (osds.Map.Epoch, osds.Cluster.Leader.Context.ElectionEpoch));
+        Assert.All(osds.Osds.Take(100), static reporter => Assert.InRange(reporter.All<MOSDMap>().Count, 60, 61));
+        Assert.InRange(mostSent, 1, MessagesPerStep + 100);
+        var log = osds.Cluster.Leader.Service<LogService>().Recent;
+        Assert.Single(log, static entry => entry.Message.StartsWith("osd.150 failed", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Reports_mark_no_more_OSDs_down_than_mon_osd_min_up_ratio_allows()
+    {
+        var osds = new ManyOsds(100).BootAll();
+
+        for (var target = 0; target < 99; target++)
+        {
+            osds.ReportFailure(99, target);
+            osds.ReportFailure(0, target);
+        }
+
+        osds.Rest();
+        Assert.Equal(29, Enumerable.Range(0, 100).Count(osds.Map.IsUp));
+    }
+
+    [Fact]
+    public void OSDs_that_start_where_they_were_reach_the_leader_only_with_their_boot()
+    {
+        var osds = new ManyOsds(120);
+        var epoch = osds.Map.Epoch;
+        List<Message> betweenMonitors = [];
+        osds.Cluster.OnStep = (_, effects) =>
+            betweenMonitors.AddRange(effects.OfType<MonitorEffect.SendToMonitor>().Select(static send => send.Message));
+
+        for (var id = 0; id < 120; id++)
+        {
+            Assert.Equal(0, osds.Osds[id].Run(new { prefix = "osd crush set-device-class", @class = "hdd", ids = new[] { $"{id}" } }).Code);
+            string[] args = [$"host={ManyOsds.HostOf(id)}", "root=default"];
+            Assert.Equal(0, osds.Osds[id].Run(new { prefix = "osd crush create-or-move", id, weight = 1.0, args }).Code);
+            osds.SendBoot(id);
+        }
+
+        osds.Rest();
+        Assert.Equal(epoch + 1, osds.Map.Epoch);
+        Assert.All(osds.Osds, osd => Assert.Contains(osds.Map.Epoch, osd.All<MOSDMap>()[0].Incrementals.Keys));
+        Assert.Equal(80, betweenMonitors.OfType<MForward>().Count(static forward => forward.Request.Type == MessageType.OsdBoot));
+        Assert.DoesNotContain(betweenMonitors, static message => message is MForward { Request.Type: MessageType.MonCommand });
+        Assert.DoesNotContain(betweenMonitors, static message => message is MRoute { Reply: not null });
+    }
+
+    [Fact]
+    public void A_peon_gives_an_OSD_the_same_replies_as_the_leader_gives_an_administrator()
+    {
+        var osds = new ManyOsds(40);
+        object[] commands =
+        [
+            new { prefix = "osd crush set-device-class", @class = "hdd", ids = new[] { "1" } },
+            new { prefix = "osd crush set-device-class", @class = "ssd", ids = new[] { "1" } },
+            new { prefix = "osd crush create-or-move", id = 1, weight = 2.0, args = new[] { "host=h0", "root=default" } },
+            new { prefix = "osd crush create-or-move", id = 99, weight = 2.0, args = new[] { "host=h0" } },
+        ];
+
+        Assert.All(commands, command => Assert.Equal(osds.Admin.Run(command), osds.Osds[1].Run(command)));
+
+        var move = new { prefix = "osd crush create-or-move", id = 1, weight = 2.0, args = new[] { "host=h1" } };
+        Assert.Equal(0, osds.Osds[1].Run(move).Code);
+        Assert.Contains("osd.1\n", osds.Admin.Run("osd crush ls", "node", "h1").Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_peon_of_an_older_release_gets_the_maps_inside_the_reply()
+    {
+        var osds = new ManyOsds(4).BootAll();
+        List<MRoute> routes = [];
+        osds.Cluster.OnStep = (_, effects) =>
+            routes.AddRange(effects.OfType<MonitorEffect.SendToMonitor>().Select(static send => send.Message).OfType<MRoute>());
+        var alive = EnclosedMessage.Of(new MOSDAlive(osds.Map.Epoch, osds.Map.Epoch), 0, new(EntityType.Osd, 1), Features.Default);
+        var address = ManyOsds.AddressOf(1);
+        var name = new EntityName(EntityType.Osd, "1");
+        var forward = new MForward(7, EntityType.Osd, address, address.Legacy, "allow *", alive, Features.Default, name);
+
+        osds.Cluster.Give("a", new MonitorInput.MonitorMessage(osds.Cluster.Monitors["b"].Address, forward));
+        osds.Rest();
+
+        var maps = Assert.IsType<MOSDMap>(Assert.Single(routes).Reply?.Open());
+        Assert.Equal([osds.Map.Epoch], maps.Incrementals.Keys);
+    }
+
+    [Fact]
+    public void An_epoch_keeps_the_CRUSH_map_that_every_monitor_has_and_equals_the_stored_map()
+    {
+        var osds = new ManyOsds(40);
+        var services = osds.Cluster.Monitors.Values.Select(static monitor => monitor.Service<OsdMapService>()).ToList();
+        var before = services.Select(static service => service.Map.Client.Crush).ToList();
+
+        osds.BootAll();
+
+        Assert.All(services, (service, rank) =>
+        {
+            Assert.Same(before[rank], service.Map.Client.Crush);
+            var features = OsdReleases.Encoding(service.Map.Daemons.RequireOsdRelease);
+            Assert.Equal(service.GetFull(osds.Map.Epoch), WireWriter.Encode(service.Map, features));
+        });
+    }
+
+    [Fact]
+    public void Under_pressure_each_step_serves_one_waiting_request_and_the_order_of_a_client_is_kept()
+    {
+        var cluster = new TestCluster(3).Start();
+        var client = cluster.Connect("b");
+        var subscribers = Enumerable.Range(0, 5).Select(_ => cluster.Connect("a")).ToList();
+        subscribers.ForEach(static subscriber => subscriber.Subscribe("kv:k"));
+        cluster.Leader.Core.Pressure = new Overloaded();
+        var mostReplies = 0;
+        var allReplies = 0;
+        cluster.OnStep = (monitor, effects) =>
+        {
+            var replies = effects.Count(static effect => effect is MonitorEffect.SendToMonitor { Message: MRoute });
+            (mostReplies, allReplies) = (Math.Max(mostReplies, replies), allReplies + replies);
+        };
+
+        var asked = Enumerable.Range(0, 30).Select(i => client.Ask(new { prefix = "config-key set", key = "k", val = $"{i}" })).ToList();
+        cluster.Until(() => asked.TrueForAll(id => client.Answer(id) is { Result: 0 }));
+        cluster.Pass(TimeSpan.FromSeconds(1));
+
+        Assert.Equal((1, 30), (mostReplies, allReplies));
+        Assert.Equal("29", client.Run("config-key get", "key", "k").Output);
+        Assert.All(subscribers, static subscriber =>
+            Assert.Equal("29"u8.ToArray(), subscriber.All<Wire.Messages.Mon.MKVData>()[^1].Values["k"]));
+    }
+
+    [Fact]
+    public void Replies_fill_only_their_share_of_a_connection_and_none_is_lost()
+    {
+        var lane = new RequestLane();
+        List<Message> sent = [];
+        var replies = Enumerable.Range(0, LeaderForwarder.MostUnderWay).Select(static id => new MRoute((ulong)id, null, 0)).ToList();
+        replies.ForEach(lane.Add);
+
+        lane.Drain(held: 0, static _ => false);
+        lane.Drain(held: 24, Send);
+        Assert.Equal(RequestLane.Share - 24, sent.Count);
+
+        while (!lane.IsEmpty)
+        {
+            lane.Drain(held: 0, Send);
+        }
+
+        Assert.Equal(replies, sent);
+
+        bool Send(Message message)
+        {
+            sent.Add(message);
+            return true;
+        }
+    }
+
+    private sealed class Overloaded : ILoopPressure
+    {
+        public bool IsStepOverdue => true;
+
+        public bool HasMonitorInputs => true;
+    }
+}
