@@ -7,7 +7,6 @@ using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Options;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Runtimes.Child;
 using MgrPlatform.Modules.Runtimes.DotNet;
@@ -265,29 +264,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
                 agent.Post(new ModuleInput.Reload()); // The old value may have been the reason.
             }
 
-            var prefix = $"mgr/{module.Key}/".Length;
-            agent.Runs.Push(method, writer =>
-            {
-                writer.WriteStartObject("set");
-                foreach (var key in module.Where(pairs.ContainsKey))
-                {
-                    writer.WriteString(key[prefix..], pairs[key]);
-                }
-
-                writer.WriteEndObject();
-                writer.WriteStartArray("removed");
-                foreach (var key in module.Where(key => !pairs.ContainsKey(key)))
-                {
-                    writer.WriteStringValue(key[prefix..]);
-                }
-
-                writer.WriteEndArray();
-                if (method == "options")
-                {
-                    NormalizedOptions.Write(
-                        writer, module.Where(pairs.ContainsKey).Select(key => KeyValuePair.Create(key[prefix..], pairs[key])));
-                }
-            });
+            agent.Runs.Push(method, writer => PairChanges.Write(writer, method, module, pairs));
         }
     }
 

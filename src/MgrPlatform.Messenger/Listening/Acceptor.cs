@@ -67,7 +67,11 @@ internal sealed partial class Acceptor(
         }
 
         var seen = new EntityAddress(EntityAddressType.Msgr2, 0, new IPEndPoint(address, remote.Port));
-        var ours = us().Addresses.Addresses.FirstOrDefault(known => EndPoint.Equals(known.EndPoint));
+
+        // With public_bind_addr, the advertised address has another IP address than the listener, but the same v1 port.
+        var advertised = us().Addresses.Addresses;
+        var ours = advertised.FirstOrDefault(known => EndPoint.Equals(known.EndPoint))
+            ?? advertised.FirstOrDefault(known => known.EndPoint?.Port == (EndPoint as IPEndPoint)?.Port);
         IServerMachine machine = ours is { Type: EntityAddressType.Legacy }
             ? new LegacyServerMachine(us(), ours, seen, authenticator)
             : new ServerMachine(us(), seen, authenticator, options.PolicyFor, context.Sequence);

@@ -20,6 +20,7 @@ public sealed class OptionTableTests
     [InlineData("size", "4K", "4096", "4096")]
     [InlineData("size", "4KB", "4096", "4096")]
     [InlineData("size", "1Ki", "1024", "1024")]
+    [InlineData("size", "1KiB", "1024", "1024")] // Since 20.2.
     [InlineData("size", "1G", "1073741824", "1073741824")]
     [InlineData("size", "1B", "1", "1")]
     [InlineData("secs", "", "0", "0")]
@@ -59,7 +60,7 @@ public sealed class OptionTableTests
     [InlineData("size", "4k")]
     [InlineData("size", "4.5")]
     [InlineData("size", "4 K")]
-    [InlineData("size", "1KiB")]
+    [InlineData("size", "1KiBi")]
     [InlineData("size", "-1")]
     [InlineData("secs", "5ms")]
     [InlineData("secs", "5.5")]

@@ -29,6 +29,9 @@ public sealed class RecordedValueTests
         "int 9223372036854775808", "size 4k", "size 16E", "size 1.5G", "size 8 G", "size 4Bi", "secs 5S", "uuid 3f6b1b7e",
     ];
 
+    /// <summary>Ceph rejects these too, and the released .NET SDK accepts them.</summary>
+    private static readonly string[] DotNetOnly = ["secs -1", "secs 0.5", "size -1"];
+
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     /// <summary>Each module, with the other rejected texts that its SDK accepts for compatibility.</summary>
@@ -36,7 +39,7 @@ public sealed class RecordedValueTests
     [
         new("values_py", PythonOnly),
         new("values_js", JavaScriptOnly),
-        new TheoryDataRow<string, string[]>("values_net", []).WithTrait("matrix", "full"), // Its start is a build.
+        new TheoryDataRow<string, string[]>("values_net", DotNetOnly).WithTrait("matrix", "full"), // Its start is a build.
     ];
 
     [Theory]

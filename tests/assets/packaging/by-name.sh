@@ -68,7 +68,7 @@ stop mon.a
 step "the monitor moves"
 ./ceph-mon -i a --extract-monmap moved
 monmaptool --rm a moved
-monmaptool --addv a "[v2:$ip:3301]" moved
+monmaptool --addv a "[v2:$ip:3301,v1:$ip:6790]" moved
 ./ceph-mon -i a --inject-monmap moved
 ./ceph-mon -i a
 says mgr.x ceph -m "v2:$ip:3301" auth ls
@@ -77,6 +77,7 @@ stop mon.a
 step "the monitor listens on public_bind_addr and keeps its address in the map"
 bound=127.2.${ip#127.1.}
 ./ceph-mon -i a --public-bind-addr="$bound"
-: < "/dev/tcp/$bound/3301"
+says '^ceph v2' head -c 7 < "/dev/tcp/$bound/3301"
+says '^ceph v027' head -c 9 < "/dev/tcp/$bound/6790"
 says refused fails bash -c ": < /dev/tcp/$ip/3301"
 says "leader.*$ip:3301" ./ceph mon_status --admin-daemon "$PWD/ceph-mon.a.asok"
