@@ -154,7 +154,7 @@ public static class MonitorKeys
     private static string? FindReason(string name) => name switch
     {
         "auth_allow_insecure_global_id_reclaim" => $"has no effect: {Program} always rejects insecure global_id reclaim",
-        "auth_cluster_required" or "auth_service_required" or "auth_client_required" or "auth_supported" =>
+        "auth_cluster_required" or "auth_service_required" or "auth_supported" =>
             $"has no effect: {Program} always requires cephx",
         _ => null,
     };

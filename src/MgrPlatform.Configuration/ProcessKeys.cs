@@ -14,6 +14,6 @@ public static class ProcessKeys
     public static readonly OptionKey<string> StderrPrefix = Log.Text("log_stderr_prefix");
 
     /// <summary>Whether both of Ceph's daemons read an option.</summary>
-    internal static bool IsCommon(string name) => ObeyedOptions.HasPrefix(
+    internal static bool IsCommon(string name) => name != "auth_client_required" && ObeyedOptions.HasPrefix(
         name, "ms_", "auth_", "cephx_", "public_", "log_", "err_", "clog_", "admin_socket", "debug_ms");
 }
