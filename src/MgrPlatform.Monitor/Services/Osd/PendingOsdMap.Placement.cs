@@ -9,40 +9,8 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// </summary>
 internal sealed partial class PendingOsdMap
 {
-    /// <summary>
-    /// Removes the upmaps that this epoch would make wrong: those that break their pool's rule, name an OSD that is out or gone, or change
-    /// nothing any more. True when there were any.
-    /// </summary>
-    /// <param name="all">Those, too, that nothing in this epoch concerns: an older release left them.</param>
-    public bool DropWrongUpmaps(bool all = false)
-    {
-        var groups = UpmappedGroups().Where(pg => all || Concerns(pg)).ToList();
-        if (groups.Count == 0)
-        {
-            return false;
-        }
-
-        var check = new UpmapCheck(Preview());
-        var any = false;
-        foreach (var pg in groups)
-        {
-            if (check.FindFault(pg) is not null)
-            {
-                Drop(NewPgUpmap, OldPgUpmap, Current.Client.PgUpmap, pg);
-                Drop(NewPgUpmapItems, OldPgUpmapItems, Current.Client.PgUpmapItems, pg);
-                any = true;
-            }
-            else if (check.FindUseful(pg) is { } items)
-            {
-                NewPgUpmapItems[pg] = items;
-                any = true;
-            }
-        }
-
-        return any;
-    }
-
-    public void DropPrimary(PgId pg) => Drop(NewPgUpmapPrimaries, OldPgUpmapPrimaries, Current.Client.PgUpmapPrimaries, pg);
+    /// <summary>Where PGs are mapped in the next epoch, without building that epoch.</summary>
+    public PendingPlacement Placement => field ??= new PendingPlacement(this);
 
     /// <summary>Called for every epoch before it is written.</summary>
     private void KeepRules()
@@ -89,8 +57,8 @@ internal sealed partial class PendingOsdMap
         }
 
         ShareWithTiers();
-        DropWrongUpmaps();
-        DropWrongPrimaries();
+        this.DropWrongUpmaps();
+        this.DropWrongPrimaries();
     }
 
     // A cache takes the writes, so it is the one that must know when to keep a clone.
@@ -114,44 +82,5 @@ internal sealed partial class PendingOsdMap
         }
     }
 
-    private void DropWrongPrimaries()
-    {
-        var groups = Current.Client.PgUpmapPrimaries.Keys.Except(OldPgUpmapPrimaries)
-            .Where(pg => Concerns(pg) || OldPgUpmap.Contains(pg) || OldPgUpmapItems.Contains(pg)).Union(NewPgUpmapPrimaries.Keys).ToList();
-        if (groups.Count == 0)
-        {
-            return;
-        }
-
-        var next = Preview();
-        var mapper = new PgMapper(next);
-        foreach (var pg in groups.Where(pg => !HasGroup(pg) || !mapper.MapRaw(pg).Upmapped.Contains(next.Client.PgUpmapPrimaries[pg])))
-        {
-            DropPrimary(pg);
-        }
-    }
-
     private bool HasGroup(PgId pg) => FindPool(pg.Pool) is { } pool && pg.Seed < pool.PgCount;
-
-    private IEnumerable<PgId> UpmappedGroups() => Current.Client.PgUpmap.Keys.Except(OldPgUpmap)
-        .Concat(Current.Client.PgUpmapItems.Keys.Except(OldPgUpmapItems))
-        .Concat(NewPgUpmap.Keys)
-        .Concat(NewPgUpmapItems.Keys)
-        .Distinct();
-
-    // To place every group anew in every epoch would cost large clusters seconds.
-    private bool Concerns(PgId pg) =>
-        NewCrush is not null || NewWeight.Count > 0 || NewPools.ContainsKey(pg.Pool) || OldPools.Contains(pg.Pool)
-        || NewPgUpmap.ContainsKey(pg) || NewPgUpmapItems.ContainsKey(pg)
-        || NewState.Values.Any(static bits => ((OsdState)bits).HasFlag(OsdState.Exists));
-
-    private static void Drop<T>(
-        SortedDictionary<PgId, T> added, SortedSet<PgId> removed, IReadOnlyDictionary<PgId, T> current, PgId pg)
-    {
-        added.Remove(pg);
-        if (current.ContainsKey(pg))
-        {
-            removed.Add(pg);
-        }
-    }
 }

@@ -6,70 +6,114 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>
-/// Judges the upmaps of a map: the groups that lie elsewhere than CRUSH says. Nothing else looks whether their copies are still apart when
-/// a disk moves to another host or a pool gets another rule. Pure.
+/// Checks the upmaps of a map. Nothing else verifies that a PG's copies are still apart when a disk moves to another host or a pool gets
+/// another rule. Each thread needs its own instance.
 /// </summary>
 internal sealed class UpmapCheck(OsdMap map)
 {
     private readonly PgMapper _mapper = new(map);
-    private readonly CrushMapper _crush = new(map.Client.Crush ?? new CrushMap());
-    private readonly SortedDictionary<int, CrushReach> _reaches = [];
+    private readonly Dictionary<long, OpenPool?> _pools = [];
 
-    /// <summary>Why a group's upmaps cannot stay, as the end of a sentence; null when they can.</summary>
-    public string? FindFault(PgId pg)
+    public UpmapVerdict Judge(PgId pg)
     {
-        if (!map.Client.Pools.TryGetValue(pg.Pool, out var pool) || pg.Seed >= pool.PgCount)
+        if (MoveTo(pg) is not { } pool)
         {
-            return "the PG does not exist";
+            return new UpmapVerdict("the PG does not exist");
         }
 
-        if (IsMerging(pool, pg.Seed))
+        if (FindFault(pg, pool) is { } fault)
+        {
+            return new UpmapVerdict(fault);
+        }
+
+        var useful = FindUseful(pg, pool.Pgs.Crush);
+        return useful is [] ? new UpmapVerdict("the mapping has no effect") : new UpmapVerdict(null, useful);
+    }
+
+    /// <summary>Whether CRUSH and the upmaps put the PG on this OSD, whether it is up or not.</summary>
+    public bool IsMappedTo(PgId pg, int osd) => MoveTo(pg) is { } pool && pool.Pgs.Upmapped.Contains(osd);
+
+    private OpenPool? MoveTo(PgId pg)
+    {
+        if (!_pools.TryGetValue(pg.Pool, out var pool))
+        {
+            _pools[pg.Pool] = pool = Open(pg.Pool);
+        }
+
+        if (pool is null || pg.Seed >= pool.Pgs.Count)
+        {
+            return null;
+        }
+
+        pool.Pgs.MoveTo(pg.Seed);
+        return pool;
+    }
+
+    private OpenPool? Open(long id)
+    {
+        if (!map.Client.Pools.TryGetValue(id, out var pool))
+        {
+            return null;
+        }
+
+        var crush = map.Client.Crush ?? new CrushMap();
+        var rule = new CrushMapper(crush).FindRule(pool.CrushRule, pool.Type, pool.Size);
+        return new OpenPool(pool, _mapper.OpenPool(id), rule < 0 ? null : CrushReach.Of(crush, rule));
+    }
+
+    private string? FindFault(PgId pg, OpenPool pool)
+    {
+        var size = pool.Settings.Size;
+        if (IsMerging(pool.Settings, pg.Seed))
         {
             return "the PG is about to be merged";
         }
 
-        var rule = _crush.FindRule(pool.CrushRule, pool.Type, pool.Size);
-        if (rule < 0)
+        if (pool.Reach is null)
         {
             return "the pool has no CRUSH rule";
         }
 
-        if (!_reaches.TryGetValue(rule, out var reach))
-        {
-            _reaches[rule] = reach = new CrushReach(map.Client.Crush!, map.Client.Crush!.Rules[rule]!);
-        }
-
-        var (raw, upmapped) = _mapper.MapRaw(pg);
-        var osds = upmapped.Where(static osd => osd != CrushMapper.NoDevice).ToList();
-        if (reach.FindFault(osds, pool.Size) is { } fault)
+        if (pool.Reach.FindFault(pool.Pgs.Upmapped, size) is { } fault)
         {
             return fault;
         }
 
-        if (osds.FindIndex(osd => map.WeightOf(osd) == 0) is >= 0 and var at)
+        foreach (var osd in pool.Pgs.Upmapped)
         {
-            return $"osd.{osds[at]} is out";
+            if (osd != CrushMapper.NoDevice && map.WeightOf(osd) == 0)
+            {
+                return $"osd.{osd} is out";
+            }
         }
 
-        if (map.Client.PgUpmap.TryGetValue(pg, out var whole) && (whole.Length != pool.Size || whole.SequenceEqual(raw)))
+        if (map.Client.PgUpmap.TryGetValue(pg, out var whole) && (whole.Length != size || pool.Pgs.Crush.SequenceEqual(whole)))
         {
-            return whole.Length != pool.Size ? $"the pool requires {pool.Size} OSDs" : "the PG is already mapped to them";
+            return whole.Length != size ? $"the pool requires {size} OSDs" : "the PG is already mapped to them";
         }
 
-        return FindUseful(pg) is { Length: 0 } ? "the mapping has no effect" : null;
+        return null;
     }
 
-    /// <summary>A group's pairs without those that do nothing any more; null when all of them count.</summary>
-    public (int From, int To)[]? FindUseful(PgId pg)
+    /// <summary>A PG's pairs without those that no longer have an effect; null when all of them have one.</summary>
+    private (int From, int To)[]? FindUseful(PgId pg, ReadOnlySpan<int> chosen)
     {
         if (!map.Client.PgUpmapItems.TryGetValue(pg, out var items))
         {
             return null;
         }
 
-        var (raw, _) = _mapper.MapRaw(pg);
-        var useful = items.Where(item => raw.Contains(item.From) && map.WeightOf(item.To) > 0).ToArray();
-        return useful.Length < items.Length ? useful : null;
+        List<(int From, int To)>? useful = null;
+        foreach (var item in items)
+        {
+            if (!chosen.Contains(item.From) || map.WeightOf(item.To) == 0)
+            {
+                useful ??= [.. items];
+                useful.Remove(item);
+            }
+        }
+
+        return useful?.ToArray();
     }
 
     // The group that goes, and the one that it becomes part of: both must lie on the same OSDs.
@@ -90,4 +134,7 @@ internal sealed class UpmapCheck(OsdMap map)
 
         return false;
     }
+
+    /// <param name="Reach">Null when the pool has no rule.</param>
+    private sealed record OpenPool(PgPool Settings, PgCursor Pgs, CrushReach? Reach);
 }

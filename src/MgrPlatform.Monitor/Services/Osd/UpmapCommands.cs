@@ -54,7 +54,7 @@ internal sealed class UpmapCommands(OsdMapService service)
         }
 
         Pending.NewPgUpmap[pg] = osds;
-        if (new UpmapCheck(Pending.Preview()).FindFault(pg) is { } fault)
+        if (FindFault(pg) is { } fault)
         {
             Pending.NewPgUpmap.Remove(pg);
             throw Refused(pg, osds, twice, fault);
@@ -116,7 +116,7 @@ internal sealed class UpmapCommands(OsdMapService service)
         }
 
         Pending.NewPgUpmapItems[pg] = [.. pairs];
-        if (new UpmapCheck(Pending.Preview()).FindFault(pg) is { } fault)
+        if (FindFault(pg) is { } fault)
         {
             Pending.NewPgUpmapItems.Remove(pg);
             throw Refused(pg, pairs.Select(static pair => pair.To), said, fault);
@@ -140,7 +140,7 @@ internal sealed class UpmapCommands(OsdMapService service)
         Refuse.If(Pending.OsdRelease < Release.Reef, Errno.PermissionDenied, "this needs 'ceph osd require-osd-release reef' first");
         Refuse.If(pool.Type != PoolType.Replicated, Errno.Invalid, "pg-upmap-primary is only supported for replicated pools");
         RequireOsds([osd]);
-        var place = new PgMapper(Pending.Preview()).Map(pg);
+        var place = new PgMapper(Pending.Placement.View()).Map(pg);
         Refuse.If(place.ActingPrimary == osd, Errno.Invalid, $"osd.{osd} is already primary for pg {pg}");
         Refuse.If(!place.Acting.Contains(osd), Errno.Invalid, $"osd.{osd} is not in acting set for pg {pg}");
         Pending.OldPgUpmapPrimaries.Remove(pg);
@@ -161,6 +161,8 @@ internal sealed class UpmapCommands(OsdMapService service)
         Pending.OldPgUpmapPrimaries.UnionWith(Pending.Current.Client.PgUpmapPrimaries.Keys);
         return CommandOutcome.AfterCommit("cleared all pg_upmap_primary mappings");
     }
+
+    private string? FindFault(PgId pg) => new UpmapCheck(Pending.Placement.View()).Judge(pg).Fault;
 
     private static CommandException Refused(PgId pg, IEnumerable<int> osds, string said, string fault) => new(
         Errno.Invalid,

@@ -1,4 +1,5 @@
 using MgrPlatform.Commands;
+using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
 
@@ -103,7 +104,7 @@ public sealed class UpmapTests
             0,
             0));
 
-        var pending = new MgrPlatform.Monitor.Services.Osd.PendingOsdMap(faulty);
+        var pending = new PendingOsdMap(faulty);
         Assert.False(pending.DropWrongUpmaps());
         Assert.True(pending.DropWrongUpmaps(all: true));
         Assert.Empty(pending.Build(UTime.Zero, Features.Default).Next.Client.PgUpmapItems);

@@ -1,59 +1,58 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using MgrPlatform.Wire.Maps.Crush;
 
 namespace MgrPlatform.Monitor.Services.Osd.Crush;
 
-/// <summary>The devices to which a rule may give data, and by which buckets it keeps copies apart. Pure.</summary>
+/// <summary>The devices to which a rule may give data, and the buckets by which it keeps copies apart. Immutable.</summary>
 internal sealed class CrushReach
 {
+    private static readonly ConditionalWeakTable<CrushMap, ConcurrentDictionary<int, CrushReach>> Cache = [];
+
     private readonly CrushMap _map;
-    private readonly CrushRule _rule;
+    private readonly CrushStep[] _steps;
+    private readonly HashSet<int> _weighted = [];
 
-    // By root, then by device the buckets on the way to it, and what it weighs there.
-    private readonly SortedDictionary<int, SortedDictionary<int, (CrushBucket[] Path, uint Weight)>> _roots = [];
+    // By device, the buckets on the way to it from each of the rule's roots.
+    private readonly Dictionary<int, CrushBucket[]> _paths = [];
 
-    public CrushReach(CrushMap map, CrushRule rule)
+    private CrushReach(CrushMap map, CrushRule rule)
     {
         _map = map;
-        _rule = rule;
-        foreach (var root in rule.Steps.Where(static step => step.Operation == CrushOperation.Take).Select(static step => step.First))
+        _steps = [.. rule.Steps.Where(static step => step.Second > 0)];
+        var roots = rule.Steps.Where(static step => step.Operation == CrushOperation.Take).Select(static step => step.First);
+        foreach (var root in roots.Distinct().Order())
         {
-            if (!_roots.ContainsKey(root))
-            {
-                _roots[root] = [];
-                Descend(_roots[root], root, [], 0x10000);
-            }
+            Descend(root, [], hasWeight: true);
         }
     }
 
-    /// <summary>Whether the rule can give data to any device at all.</summary>
-    public bool IsEmpty => _roots.Values.All(static devices => devices.Values.All(static device => device.Weight == 0));
+    /// <summary>Built once for each rule of a <see cref="CrushMap"/> instance. The rule must exist and lead to no loop.</summary>
+    public static CrushReach Of(CrushMap map, int rule) =>
+        Cache.GetValue(map, static _ => new()).GetOrAdd(rule, static (rule, map) => new CrushReach(map, map.Rules[rule]!), map);
 
-    /// <summary>Why a pool's rule would not place a group on these devices, as the end of a sentence; null when it could.</summary>
-    public string? FindFault(IReadOnlyList<int> devices, int size)
+    /// <summary>Why a pool's rule would not place a PG on these devices, as the end of a sentence; null when it could.</summary>
+    /// <param name="devices">May contain <see cref="CrushMapper.NoDevice"/>.</param>
+    public string? FindFault(ReadOnlySpan<int> devices, int size)
     {
         foreach (var device in devices)
         {
-            if (!_roots.Values.Any(root => root.TryGetValue(device, out var known) && known.Weight > 0))
+            if (device != CrushMapper.NoDevice && !_weighted.Contains(device))
             {
                 return $"osd.{device} is outside the root of the pool's CRUSH rule, or has weight 0 there";
             }
         }
 
-        foreach (var step in _rule.Steps.Where(static step => step.Second > 0))
+        foreach (var step in _steps)
         {
-            var buckets = devices.Select(device => (Device: device, Bucket: BucketOf(device, step.Second)))
-                .Where(static pair => pair.Bucket is not null)
-                .GroupBy(static pair => pair.Bucket!.Value, static pair => pair.Device)
-                .ToList();
+            var (buckets, shared) = CountBuckets(devices, step.Second);
             switch (step.Operation)
             {
-                case CrushOperation.ChooseLeafFirst or CrushOperation.ChooseLeafIndependent
-                    when buckets.Find(static bucket => bucket.Count() > 1) is { } shared:
-                    return $"{string.Join(" and ", shared.Select(static osd => $"osd.{osd}"))} are both in "
-                        + $"{_map.TypeNames.GetValueOrDefault(step.Second)} {_map.ItemNames.GetValueOrDefault(shared.Key)}";
+                case CrushOperation.ChooseLeafFirst or CrushOperation.ChooseLeafIndependent when shared is not null:
+                    return DescribeShared(devices.ToArray(), shared);
                 case CrushOperation.ChooseFirst or CrushOperation.ChooseIndependent
-                    when buckets.Count > (step.First > 0 ? step.First : step.First + size):
-                    return $"they are in {buckets.Count} buckets of type {_map.TypeNames.GetValueOrDefault(step.Second)}, more than the "
+                    when buckets > (step.First > 0 ? step.First : step.First + size):
+                    return $"they are in {buckets} buckets of type {_map.TypeNames.GetValueOrDefault(step.Second)}, more than the "
                         + "pool's CRUSH rule chooses";
             }
         }
@@ -61,21 +60,80 @@ internal sealed class CrushReach
         return null;
     }
 
-    private int? BucketOf(int device, int type) => _roots.Values
-        .Select(root => root.TryGetValue(device, out var known) ? Array.Find(known.Path, bucket => bucket.Type == type) : null)
-        .FirstOrDefault(static bucket => bucket is not null)?.Id;
+    /// <summary>In how many buckets of a type the devices are, and the first one that holds several of them.</summary>
+    private (int Count, CrushBucket? Shared) CountBuckets(ReadOnlySpan<int> devices, int type)
+    {
+        var count = 0;
+        CrushBucket? shared = null;
+        for (var at = 0; at < devices.Length; at++)
+        {
+            if (BucketOf(devices[at], type) is not { } bucket)
+            {
+                continue;
+            }
 
-    private void Descend(SortedDictionary<int, (CrushBucket[] Path, uint Weight)> devices, int item, CrushBucket[] path, uint weight)
+            if (HoldsAny(bucket, devices[(at + 1)..]))
+            {
+                shared ??= bucket;
+            }
+            else
+            {
+                count++;
+            }
+        }
+
+        return (count, shared);
+    }
+
+    private bool HoldsAny(CrushBucket bucket, ReadOnlySpan<int> devices)
+    {
+        foreach (var device in devices)
+        {
+            if (BucketOf(device, bucket.Type)?.Id == bucket.Id)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private string DescribeShared(int[] devices, CrushBucket bucket)
+    {
+        var osds = devices.Where(device => HoldsAny(bucket, [device])).Select(static osd => $"osd.{osd}");
+        return $"{string.Join(" and ", osds)} are both in "
+            + $"{_map.TypeNames.GetValueOrDefault(bucket.Type)} {_map.ItemNames.GetValueOrDefault(bucket.Id)}";
+    }
+
+    private CrushBucket? BucketOf(int device, int type)
+    {
+        foreach (var bucket in _paths.GetValueOrDefault(device, []))
+        {
+            if (bucket.Type == type)
+            {
+                return bucket;
+            }
+        }
+
+        return null;
+    }
+
+    private void Descend(int item, CrushBucket[] path, bool hasWeight)
     {
         if (item >= 0)
         {
-            devices[item] = (path, Math.Max(weight, devices.GetValueOrDefault(item).Weight));
+            _paths[item] = _paths.TryGetValue(item, out var known) ? [.. known, .. path] : path;
+            if (hasWeight)
+            {
+                _weighted.Add(item);
+            }
         }
         else if (_map.BucketOf(item) is { } bucket)
         {
+            CrushBucket[] below = [.. path, bucket];
             for (var i = 0; i < bucket.Items.Count; i++)
             {
-                Descend(devices, bucket.Items[i], [.. path, bucket], bucket.ItemWeight(i));
+                Descend(bucket.Items[i], below, bucket.ItemWeight(i) > 0);
             }
         }
     }

@@ -2,7 +2,6 @@ using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Wire.Maps.Osd;
-using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd.Texts;
 
@@ -23,7 +22,7 @@ internal static class OsdUtilization
     /// <summary>Null when no OSD is up and in.</summary>
     internal static Figures? Of(OsdMap map, PgMapper mapper)
     {
-        var counts = new SortedDictionary<int, int>();
+        var counts = new OrderedDictionary<int, int>();
         for (var osd = 0; osd < map.Client.MaxOsd; osd++)
         {
             if (map.IsUp(osd) && map.IsIn(osd))
@@ -36,9 +35,12 @@ internal static class OsdUtilization
         foreach (var (id, pool) in map.Client.Pools)
         {
             copies += pool.Size * (long)pool.PgCount;
-            for (var seed = 0u; seed < pool.PgCount; seed++)
+            mapper.Compute(id);
+            var pgs = mapper.OpenPool(id);
+            for (var seed = 0u; seed < pgs.Count; seed++)
             {
-                foreach (var osd in mapper.Map(new PgId(id, seed)).Up)
+                pgs.MoveTo(seed);
+                foreach (var osd in pgs.Up)
                 {
                     if (counts.TryGetValue(osd, out var count))
                     {

@@ -1,0 +1,124 @@
+using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Monitor.Services.Osd;
+
+/// <summary>Removes the upmaps that the next epoch makes invalid. It checks only the PGs that the epoch's changes can affect.</summary>
+internal static class UpmapCleanup
+{
+    // A few milliseconds of work. More PGs are checked on all cores, so that the monitor's loop does not stall.
+    private const int BatchSize = 2048;
+
+    /// <summary>Removes upmaps that break their pool's rule, name an OSD that is out or gone, or have no effect.</summary>
+    /// <param name="all">Also checks those that this epoch does not affect, which an older release may have left.</param>
+    /// <returns>Whether anything changed.</returns>
+    public static bool DropWrongUpmaps(this PendingOsdMap pending, bool all = false)
+    {
+        var current = pending.Current.Client;
+        var pgs = Affected(pending, current.PgUpmap.Keys.Concat(current.PgUpmapItems.Keys), all);
+        pgs.UnionWith(pending.NewPgUpmap.Keys);
+        pgs.UnionWith(pending.NewPgUpmapItems.Keys);
+        var changed = false;
+        foreach (var (pg, verdict) in Judge(pending, [.. pgs]))
+        {
+            if (verdict.Fault is not null)
+            {
+                Drop(pending.NewPgUpmap, pending.OldPgUpmap, current.PgUpmap, pg);
+                Drop(pending.NewPgUpmapItems, pending.OldPgUpmapItems, current.PgUpmapItems, pg);
+                changed = true;
+            }
+            else if (verdict.UsefulItems is { } items)
+            {
+                pending.NewPgUpmapItems[pg] = items;
+                changed = true;
+            }
+        }
+
+        return changed;
+    }
+
+    /// <summary>Removes each <c>pg_upmap_primary</c> whose OSD no longer holds the PG.</summary>
+    public static void DropWrongPrimaries(this PendingOsdMap pending)
+    {
+        var current = pending.Current.Client.PgUpmapPrimaries;
+        var pgs = Affected(pending, current.Keys, all: false);
+        var remapped = pending.NewPgUpmap.Keys.Concat(pending.OldPgUpmap)
+            .Concat(pending.NewPgUpmapItems.Keys).Concat(pending.OldPgUpmapItems);
+        pgs.UnionWith(remapped.Where(current.ContainsKey));
+        pgs.UnionWith(pending.NewPgUpmapPrimaries.Keys);
+        if (pgs.Count == 0)
+        {
+            return;
+        }
+
+        var next = pending.Placement.View();
+        var check = new UpmapCheck(next);
+        foreach (var pg in pgs)
+        {
+            if (next.Client.PgUpmapPrimaries.TryGetValue(pg, out var primary) && !check.IsMappedTo(pg, primary))
+            {
+                pending.DropPrimary(pg);
+            }
+        }
+    }
+
+    public static void DropPrimary(this PendingOsdMap pending, PgId pg) =>
+        Drop(pending.NewPgUpmapPrimaries, pending.OldPgUpmapPrimaries, pending.Current.Client.PgUpmapPrimaries, pg);
+
+    private static IEnumerable<(PgId Pg, UpmapVerdict Verdict)> Judge(PendingOsdMap pending, PgId[] pgs)
+    {
+        if (pgs.Length == 0)
+        {
+            return [];
+        }
+
+        var next = pending.Placement.View();
+        var verdicts = new UpmapVerdict[pgs.Length];
+        var options = new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount };
+        Parallel.For(0, (pgs.Length + BatchSize - 1) / BatchSize, options, batch =>
+        {
+            var check = new UpmapCheck(next);
+            for (var at = batch * BatchSize; at < Math.Min(pgs.Length, (batch + 1) * BatchSize); at++)
+            {
+                var isUpmapped = next.Client.PgUpmapItems.ContainsKey(pgs[at]) || next.Client.PgUpmap.ContainsKey(pgs[at]);
+                verdicts[at] = isUpmapped ? check.Judge(pgs[at]) : default;
+            }
+        });
+        return pgs.Zip(verdicts);
+    }
+
+    /// <summary>Those of the PGs whose CRUSH mapping, or whose OSDs' weights, this epoch may change.</summary>
+    private static HashSet<PgId> Affected(PendingOsdMap pending, IEnumerable<PgId> pgs, bool all)
+    {
+        if (all || pending.NewCrush is not null || pending.NewWeight.Count > 0
+            || pending.NewState.Values.Any(static bits => ((OsdState)bits).HasFlag(OsdState.Exists)))
+        {
+            return [.. pgs];
+        }
+
+        HashSet<long> pools = [.. pending.OldPools];
+        foreach (var (id, pool) in pending.NewPools)
+        {
+            if (!pending.Current.Client.Pools.TryGetValue(id, out var old) || !PlaceAlike(old, pool))
+            {
+                pools.Add(id);
+            }
+        }
+
+        return pools.Count == 0 ? [] : [.. pgs.Where(pg => pools.Contains(pg.Pool))];
+    }
+
+    // Most changes to a pool are snapshots, which move nothing.
+    private static bool PlaceAlike(PgPool old, PgPool next) =>
+        (old.Type, old.Size, old.CrushRule, old.Flags) == (next.Type, next.Size, next.CrushRule, next.Flags)
+        && (old.PgCount, old.PgpCount, old.PgCountPending) == (next.PgCount, next.PgpCount, next.PgCountPending);
+
+    private static void Drop<T>(SortedDictionary<PgId, T> added, SortedSet<PgId> removed, IReadOnlyDictionary<PgId, T> current, PgId pg)
+    {
+        added.Remove(pg);
+        if (current.ContainsKey(pg))
+        {
+            removed.Add(pg);
+        }
+    }
+}
