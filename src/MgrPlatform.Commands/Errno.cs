@@ -24,6 +24,7 @@ public static class Errno
     public const int NotConnected = 107;       // ENOTCONN
     public const int TimedOut = 110;           // ETIMEDOUT
     public const int ConnectionRefused = 111;  // ECONNREFUSED
+    public const int Stale = 116;              // ESTALE
     public const int Canceled = 125;           // ECANCELED
 
     /// <summary>The C library's sentence for a value, as Ceph prints it: <c>Invalid argument</c>.</summary>

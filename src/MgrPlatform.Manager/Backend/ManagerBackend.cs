@@ -42,7 +42,7 @@ public sealed class ManagerBackend(
 
     public IPerfQueries PerfQueries => daemons.Queries;
 
-    public IPlacement Placement { get; } = new ClusterPlacement(state);
+    public IPlacement Placement { get; } = new ClusterPlacement(state.OsdMaps);
 
     public ImmutableSortedSet<string> EnabledModules => Volatile.Read(ref _enabled);
 

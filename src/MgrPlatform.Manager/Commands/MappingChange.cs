@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Json;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
-using MgrPlatform.Wire.Primitives;
 using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Manager.Commands;
@@ -24,18 +23,23 @@ internal sealed class MappingChange
     {
         _before = new int[before.Client.OsdStates.Count];
         _after = new int[before.Client.OsdStates.Count];
-        var (from, to) = (new PgMapper(before), new PgMapper(after));
-        foreach (var (pool, settings) in before.Client.Pools.Where(pool => pools is null || pools.Contains(pool.Key)))
+        long[] ids = [.. before.Client.Pools.Keys.Where(id => pools is null || pools.Contains(id))];
+        var from = new PgMapper(before);
+        Array.ForEach(ids, from.Compute);
+        var to = new PgMapper(after, from);
+        Array.ForEach(ids, to.Compute);
+        foreach (var id in ids)
         {
-            for (var seed = 0u; seed < settings.PgCount; seed++)
+            var pool = before.Client.Pools[id];
+            var (old, next) = (from.OpenPool(id), to.OpenPool(id));
+            for (var seed = 0u; seed < pool.PgCount; seed++)
             {
-                var (up, next) = (from.Map(new PgId(pool, seed)).Up, to.Map(new PgId(pool, seed)).Up);
-                _total += settings.Size;
-                Count(_before, up);
-                Count(_after, next);
-                _moved += settings.Type == PoolType.Replicated
-                    ? up.Except(next).Count()
-                    : up.Where((osd, at) => at >= next.Count || osd != next[at]).Count();
+                old.MoveTo(seed);
+                next.MoveTo(seed);
+                _total += pool.Size;
+                Count(_before, old.Up);
+                Count(_after, next.Up);
+                _moved += CountMoved(pool, old.Up, next.Up);
             }
         }
 
@@ -83,7 +87,20 @@ internal sealed class MappingChange
         json.WriteEndObject();
     }
 
-    private static void Count(int[] counts, IReadOnlyList<int> osds)
+    // A replica has not moved if it only changed its position. A shard has.
+    private static int CountMoved(PgPool pool, ReadOnlySpan<int> old, ReadOnlySpan<int> next)
+    {
+        var moved = 0;
+        for (var at = 0; at < old.Length; at++)
+        {
+            var stays = pool.Type == PoolType.Replicated ? next.Contains(old[at]) : at < next.Length && next[at] == old[at];
+            moved += stays ? 0 : 1;
+        }
+
+        return moved;
+    }
+
+    private static void Count(int[] counts, ReadOnlySpan<int> osds)
     {
         foreach (var osd in osds)
         {

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using MgrPlatform.Manager.Pg;
+using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;
 
@@ -52,10 +53,10 @@ internal sealed class OfflineGroups
             return best;
         }
 
-        var tree = new CrushView(crush);
+        var tree = CrushIndex.Of(crush);
         var chosen = new SortedSet<int>(osds);
         int? parent = chosen.Min;
-        for (var depth = 0; depth < DepthLimit && (parent = tree.ParentOf(parent.Value)) is { } found; depth++)
+        for (var depth = 0; depth < DepthLimit && (parent = tree.ParentOf(parent.Value)?.Id) is { } found; depth++)
         {
             var failed = false;
             foreach (var osd in tree.Below(found).Where(id => id >= 0 && map.OsdMap.IsUp(id) && !chosen.Contains(id)).Order().ToArray())

@@ -19,16 +19,16 @@ internal sealed class OsdUtilization
     private double _weights;
     private double _squares;
 
-    private OsdUtilization(PgMapSnapshot map, CrushView crush, HashSet<int>? allowed, string? onlyClass)
+    private OsdUtilization(PgMapSnapshot map, CrushIndex crush, HashSet<int>? allowed, string? onlyClass)
     {
         _map = map;
         Crush = crush;
         _allowed = allowed;
         _class = onlyClass;
         Average = AverageOf();
-        foreach (var root in crush.Roots())
+        foreach (var node in crush.Roots().SelectMany(crush.Walk).Where(node => IsWanted(node.Id)))
         {
-            Visit(root, null, (crush.BucketOf(root)?.Weight ?? 0) / Unit, 0);
+            Add(node, isStray: false);
         }
 
         AddStrays();
@@ -38,7 +38,7 @@ internal sealed class OsdUtilization
             : OsdSums.Of(map.Osds.Where(pair => dumped.Contains(pair.Key)).Select(static pair => pair.Value));
     }
 
-    public CrushView Crush { get; }
+    public CrushIndex Crush { get; }
 
     public OsdMap OsdMap => _map.OsdMap;
 
@@ -58,18 +58,18 @@ internal sealed class OsdUtilization
     /// <summary>Of all OSDs, or those of a CRUSH node, a device class or a pool; null when there is nothing of that name.</summary>
     public static OsdUtilization? Of(PgMapSnapshot map, string filter)
     {
-        var crush = new CrushView(map.OsdMap.Client.Crush ?? new CrushMap());
+        var crush = CrushIndex.Of(map.OsdMap.Client.Crush);
         if (filter.Length == 0)
         {
             return new OsdUtilization(map, crush, null, null);
         }
 
-        if (crush.IdOf(filter) is { } node)
+        if (crush.Find(filter) is { } node)
         {
             return new OsdUtilization(map, crush, [node, .. crush.Below(node)], null);
         }
 
-        if (crush.HasClass(filter))
+        if (crush.Map.ClassNames.Values.Contains(filter))
         {
             return new OsdUtilization(map, crush, null, filter);
         }
@@ -79,28 +79,7 @@ internal sealed class OsdUtilization
             : null;
     }
 
-    /// <summary>The weight sets of a choose args that say something of the item, by their name.</summary>
-    public IEnumerable<(string Name, IReadOnlyList<float> Weights)> PoolWeightsOf(OsdUse line)
-    {
-        if (line.Parent is not { } parent || OsdMap.Client.Crush is not { } map || map.BucketOf(parent) is not { } bucket)
-        {
-            yield break;
-        }
-
-        var position = bucket.Items.ToList().IndexOf(line.Id);
-        foreach (var (key, args) in map.ChooseArgs)
-        {
-            var arg = args.FirstOrDefault(arg => arg.BucketIndex == -1 - parent);
-            if (arg is { WeightSets.Count: > 0 })
-            {
-                yield return (
-                    key == CrushMap.CompatChooseArgs ? "(compat)" : OsdMap.Client.PoolNames.GetValueOrDefault(key) ?? $"{key}",
-                    [.. arg.WeightSets.Select(set => position >= 0 && position < set.Length ? set[position] / Unit : 0)]);
-            }
-        }
-    }
-
-    private static HashSet<int> OfPool(OsdMap map, CrushView crush, long pool)
+    private static HashSet<int> OfPool(OsdMap map, CrushIndex crush, long pool)
     {
         var rules = map.Client.Crush?.Rules ?? [];
         var number = map.Client.Pools[pool].CrushRule;
@@ -127,34 +106,6 @@ internal sealed class OsdUtilization
         return sum.Kb > 0 ? 100.0 * sum.Used / sum.Kb : 0;
     }
 
-    private void Visit(int id, int? parent, float weight, int depth)
-    {
-        if (depth > DepthLimit)
-        {
-            return;
-        }
-
-        var bucket = Crush.BucketOf(id);
-        var children = bucket is null
-            ? []
-            : Enumerable.Range(0, bucket.Items.Count)
-                .Select(at => (Id: bucket.Items[at], Weight: bucket.ItemWeight(at) / Unit))
-                .OrderBy(child => SortKey(child.Id), StringComparer.Ordinal)
-                .ToArray();
-        if (IsWanted(id))
-        {
-            Add(id, parent, weight, depth, isStray: false, [.. children.Select(static child => child.Id).Reverse()]);
-        }
-
-        foreach (var child in children)
-        {
-            Visit(child.Id, id, child.Weight, depth + 1);
-        }
-    }
-
-    // By class and number, buckets before OSDs.
-    private string SortKey(int id) => id >= 0 ? $"{Crush.ClassOf(id)}_osd.{id:D8}" : $"_{Crush.NameOf(id)}";
-
     private void AddStrays()
     {
         var known = _lines.Select(static line => line.Id).ToHashSet();
@@ -162,18 +113,19 @@ internal sealed class OsdUtilization
         {
             if (OsdMap.Exists(osd) && !known.Contains(osd) && Crush.ParentOf(osd) is null && IsWanted(osd))
             {
-                Add(osd, null, 0, 0, isStray: true, []);
+                Add(new CrushTreeNode(osd, 0, 0, null, []), isStray: true);
             }
         }
     }
 
-    private void Add(int id, int? parent, float weight, int depth, bool isStray, IReadOnlyList<int> children)
+    private void Add(CrushTreeNode node, bool isStray)
     {
+        var id = node.Id;
         var reweight = id < 0 ? -1 : OsdMap.WeightOf(id) / Unit;
         var space = SpaceOf(id, 0) ?? default;
         var deviation = Average != 0 ? space.Utilization / Average : 1;
         var pgs = id >= 0 && _map.PgsByOsd.TryGetValue(id, out var count) ? count.Acting : 0;
-        _lines.Add(new OsdUse(id, depth, parent, weight, reweight, space, space.Utilization, deviation, pgs, isStray, children));
+        _lines.Add(new OsdUse(node, reweight, space, space.Utilization, deviation, pgs, isStray));
         if (id >= 0 && reweight > 0)
         {
             LeastDeviation = LeastDeviation < 0 ? deviation : Math.Min(LeastDeviation, deviation);

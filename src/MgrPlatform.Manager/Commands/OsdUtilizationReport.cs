@@ -28,9 +28,9 @@ internal static class OsdUtilizationReport
                 Bytes(line.Space.Kb),
                 Bytes(line.Space.Used), Bytes(line.Space.Data), Bytes(line.Space.Omap), Bytes(line.Space.Meta), Bytes(line.Space.Available),
                 Numbers.TwoDecimals(line.Utilization), Numbers.TwoDecimals(line.Deviation), line.IsBucket ? "-" : $"{line.Pgs}",
-                line.IsBucket ? "" : StatusOf(use.OsdMap, line.Id),
+                line.IsBucket ? "" : OsdTree.StatusOf(use.OsdMap, line.Id),
             ];
-            table.Add(asTree ? [.. cells, new string(' ', 4 * line.Depth) + NameOf(use, line)] : cells);
+            table.Add(asTree ? [.. cells, new string(' ', 4 * line.Node.Depth) + NameOf(use, line)] : cells);
         }
 
         var statfs = use.Sum.Statfs;
@@ -88,7 +88,7 @@ internal static class OsdUtilizationReport
     private static void WriteLine(Utf8JsonWriter json, OsdUtilization use, OsdUse line)
     {
         json.WriteStartObject();
-        WritePlace(json, use, line);
+        OsdTree.WritePlace(json, use.OsdMap, line.Node);
         json.WriteReal("reweight", line.Reweight);
         json.WriteNumber("kb", line.Space.Kb);
         json.WriteNumber("kb_used", line.Space.Used);
@@ -101,61 +101,18 @@ internal static class OsdUtilizationReport
         json.WriteNumber("pgs", line.Pgs);
         if (line.IsBucket)
         {
-            json.WriteNumbers("children", line.Children);
+            json.WriteNumbers("children", line.Node.Children);
         }
         else
         {
-            json.WriteString("status", StatusOf(use.OsdMap, line.Id));
-        }
-
-        json.WriteEndObject();
-    }
-
-    private static void WritePlace(Utf8JsonWriter json, OsdUtilization use, OsdUse line)
-    {
-        var type = use.Crush.BucketOf(line.Id)?.Type ?? 0;
-        json.WriteNumber("id", line.Id);
-        if (use.Crush.ClassOf(line.Id) is { } deviceClass)
-        {
-            json.WriteString("device_class", deviceClass);
-        }
-
-        json.WriteString("name", line.IsBucket ? use.Crush.NameOf(line.Id) : $"osd.{line.Id}");
-        json.WriteString("type", use.Crush.TypeNameOf(type));
-        json.WriteNumber("type_id", type);
-        if (!line.IsBucket)
-        {
-            json.WriteReal("crush_weight", line.Weight);
-            json.WriteNumber("depth", line.Depth);
-        }
-
-        if (line.Parent is null)
-        {
-            return;
-        }
-
-        json.WriteStartObject("pool_weights");
-        foreach (var (name, weights) in use.PoolWeightsOf(line))
-        {
-            json.WriteStartArray(name);
-            foreach (var weight in weights)
-            {
-                json.WriteNumberValue((double)weight);
-            }
-
-            json.WriteEndArray();
+            json.WriteString("status", OsdTree.StatusOf(use.OsdMap, line.Id));
         }
 
         json.WriteEndObject();
     }
 
     private static string NameOf(OsdUtilization use, OsdUse line) =>
-        line.IsBucket
-            ? $"{use.Crush.TypeNameOf(use.Crush.BucketOf(line.Id)?.Type ?? 0)} {use.Crush.NameOf(line.Id)}"
-            : $"osd.{line.Id}";
-
-    private static string StatusOf(OsdMap map, int osd) =>
-        map.IsUp(osd) ? "up" : map.StateOf(osd).HasFlag(OsdState.Destroyed) ? "destroyed" : "down";
+        line.IsBucket ? $"{use.Crush.TypeOf(line.Id)} {use.Crush.NameOf(line.Id)}" : $"osd.{line.Id}";
 
     private static string Bytes(long kb) => Sizes.Bytes(kb * KiB);
 }

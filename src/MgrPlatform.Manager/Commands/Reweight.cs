@@ -134,7 +134,7 @@ internal sealed class Reweight(PgMapSnapshot map, ReweightOptions bounds)
 
     private SortedDictionary<int, float>? UseByGroups(out string refusal)
     {
-        var tree = new CrushView(map.OsdMap.Client.Crush ?? new CrushMap());
+        var tree = CrushIndex.Of(map.OsdMap.Client.Crush);
         var groups = new Dictionary<int, int>();
         var weights = new Dictionary<int, double>();
         var copies = 0;
@@ -149,7 +149,7 @@ internal sealed class Reweight(PgMapSnapshot map, ReweightOptions bounds)
             {
                 if (!weights.TryGetValue(osd, out var weight))
                 {
-                    weights[osd] = weight = tree.WeightOf(osd);
+                    weights[osd] = weight = tree.WeightOf(osd) / (float)0x10000;
                 }
 
                 if (weight > 0)

@@ -47,15 +47,15 @@ internal static partial class UpgradeCheck
     /// <summary>Those with the fewest groups first: they are the least in each other's way.</summary>
     private static List<int> OsdsOf(string bucket, PgMapSnapshot map)
     {
-        var tree = new CrushView(map.OsdMap.Client.Crush ?? new CrushMap());
-        var id = tree.IdOf(bucket) ?? throw new CommandException(Errno.NotFound, $"\"{bucket}\" does not exist");
-        if (id < 0 && tree.TypeNameOf(tree.BucketOf(id)?.Type ?? 0) is not ("rack" or "chassis" or "host") and var type)
+        var tree = CrushIndex.Of(map.OsdMap.Client.Crush);
+        var id = tree.Find(bucket) ?? throw new CommandException(Errno.NotFound, $"\"{bucket}\" does not exist");
+        if (id < 0 && tree.TypeOf(id) is not ("rack" or "chassis" or "host") and var type)
         {
             throw new CommandException(Errno.Invalid, $"\"{bucket}\" is a {type}; specify a rack, chassis, host or OSD");
         }
 
         int GroupsOf(int osd) => map.PgsByOsd.TryGetValue(osd, out var count) ? count.Acting + count.UpNotActing : 0;
-        List<int> osds = [.. tree.Below(id).Append(id).Where(static item => item >= 0).OrderBy(osd => (GroupsOf(osd), osd))];
+        List<int> osds = [.. tree.DevicesBelow(id).OrderBy(osd => (GroupsOf(osd), osd))];
         return osds.Count > 0 ? osds : throw new CommandException(Errno.NotFound, $"no osds found in crush bucket: \"{bucket}\"");
     }
 

@@ -1,41 +1,118 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.PluginSdk;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Placement;
 
-/// <summary>Reckons with the OSD maps of a cluster.</summary>
-internal sealed class ClusterPlacement(ClusterState state) : IPlacement
+/// <summary>Maps PGs for modules. All modules share one mapping per epoch, and each is derived from the one used before it.</summary>
+internal sealed class ClusterPlacement(OsdMapHistory maps) : IPlacement
 {
+    // Enough for a module that compares two epochs while another one works on a third.
+    private const int KeptMappers = 4;
+
+    // A page stays below a message's 16 MiB even if every PG needs its own entry, with an up and an acting set of ten-digit numbers.
+    private const int PageBytes = 12 << 20;
+    private const int BytesPerPg = 100;
+    private const int BytesPerShard = 33;
+
+    private readonly Lock _lock = new();
+    private readonly List<PgMapper> _recentFirst = [];
+
     public IReadOnlyList<GroupPlacement>? FindGroups(long pool, uint? seed, OsdMapDraft draft)
     {
-        if (state.OsdMapOf(draft.Epoch) is not { } map || !map.Client.Pools.TryGetValue(pool, out var settings))
+        if (MapperOf(draft.Epoch) is not { } mapper || !mapper.OsdMap.Client.Pools.TryGetValue(pool, out var settings))
         {
             return null;
         }
 
-        var mapper = new PgMapper(DraftedMap.Of(map, draft));
-        var first = seed ?? 0;
-        var groups = new GroupPlacement[seed is null ? settings.PgCount : 1];
-        for (var i = 0; i < groups.Length; i++)
+        return seed is { } one
+            ? [Convert(WithDraft(mapper, draft, []).Map(new PgId(pool, one)))]
+            : Read(WithDraft(mapper, draft, [pool]), pool, 0, settings.PgCount);
+    }
+
+    public PlacementPage? FindPage(long pool, uint first, OsdMapDraft draft)
+    {
+        if (MapperOf(draft.Epoch) is not { } mapper || !mapper.OsdMap.Client.Pools.TryGetValue(pool, out var settings))
         {
-            var found = mapper.Map(new PgId(pool, first + (uint)i));
-            groups[i] = new GroupPlacement(found.Up, found.UpPrimary, found.Acting, found.ActingPrimary);
+            return null;
         }
 
-        return groups;
+        var limit = PageBytes / (BytesPerPg + (BytesPerShard * settings.Size));
+        var count = (uint)Math.Clamp((long)settings.PgCount - first, 0, limit);
+        return new PlacementPage(settings.PgCount, Read(WithDraft(mapper, draft, [pool]), pool, first, count));
     }
 
     public UpmapPlan Balance(
         IReadOnlyCollection<string> pools, int maxDeviation, int maxMoves, OsdMapDraft draft, CancellationToken cancellationToken)
     {
-        if (state.OsdMap is not { Client.Crush: not null } map)
+        if (MapperOf(0) is not { OsdMap.Client.Crush: not null } mapper)
         {
             return new UpmapPlan(0, new Dictionary<string, IReadOnlyList<(int From, int To)>>());
         }
 
-        long[] ids = [.. map.Client.PoolNames.Where(pool => pools.Contains(pool.Value)).Select(static pool => pool.Key)];
-        return new UpmapPlanner(DraftedMap.Of(map, draft), ids).Plan(maxDeviation, maxMoves, cancellationToken);
+        long[] ids = [.. mapper.OsdMap.Client.PoolNames.Where(pool => pools.Contains(pool.Value)).Select(static pool => pool.Key)];
+        return new UpmapPlanner(WithDraft(mapper, draft, ids), ids).Plan(maxDeviation, maxMoves, cancellationToken);
     }
+
+    /// <summary>Null before the first map.</summary>
+    /// <param name="epoch">0 for the newest.</param>
+    internal PgMapper? MapperOf(long epoch)
+    {
+        if (maps.Newest is not { } newest)
+        {
+            return null;
+        }
+
+        lock (_lock)
+        {
+            var wanted = epoch == 0 ? newest.Epoch : epoch;
+            var mapper = _recentFirst.Find(known => known.OsdMap.Epoch == wanted)
+                ?? new PgMapper(maps.Find(wanted) ?? throw NotKept(wanted), _recentFirst.FirstOrDefault());
+            _recentFirst.Remove(mapper);
+            _recentFirst.Insert(0, mapper);
+            if (_recentFirst.Count > KeptMappers)
+            {
+                _recentFirst.RemoveAt(KeptMappers);
+            }
+
+            return mapper;
+        }
+    }
+
+    /// <param name="pools">Those that will be read whole.</param>
+    private static PgMapper WithDraft(PgMapper mapper, OsdMapDraft draft, long[] pools)
+    {
+        // The draft's mapping is derived from the epoch's, which is kept. A weight set changes every draw, so nothing could be reused.
+        if (draft.CompatWeights.Count == 0)
+        {
+            Array.ForEach(pools, mapper.Compute);
+        }
+
+        var drafted = DraftedMap.Of(mapper.OsdMap, draft);
+        return ReferenceEquals(drafted, mapper.OsdMap) ? mapper : new PgMapper(drafted, mapper);
+    }
+
+    private static GroupPlacement[] Read(PgMapper mapper, long pool, uint first, uint count)
+    {
+        mapper.Compute(pool);
+        var pgs = mapper.OpenPool(pool);
+        var groups = new GroupPlacement[count];
+        for (var i = 0u; i < count; i++)
+        {
+            pgs.MoveTo(first + i);
+            groups[i] = Convert(pgs.ToPlacement());
+        }
+
+        return groups;
+    }
+
+    private static GroupPlacement Convert(PgPlacement found) => new(found.Up, found.UpPrimary, found.Acting, found.ActingPrimary);
+
+    private ModuleCallException NotKept(long epoch) => new(
+        -Errno.Stale,
+        $"the manager does not have OSD map epoch {epoch}; it keeps epochs {maps.Oldest?.Epoch} to {maps.Newest?.Epoch}. "
+        + "Get the current OSD map and try again");
 }

@@ -12,6 +12,11 @@ internal static class DraftedMap
 
     public static OsdMap Of(OsdMap map, OsdMapDraft draft)
     {
+        if (draft.Weights.Count == 0 && draft.UpmapItems.Count == 0 && draft.CompatWeights.Count == 0)
+        {
+            return map;
+        }
+
         var client = map.Client;
         if (draft.Weights.Count > 0)
         {

@@ -14,27 +14,37 @@ namespace MgrPlatform.Manager.Placement;
 internal sealed class UpmapPlanner
 {
     private readonly OsdMap _map;
-    private readonly SortedDictionary<int, Load> _loads = [];
+    private readonly Dictionary<int, Load> _loads = [];
     private readonly HashSet<Group> _excepted = [];
     private readonly HashSet<Group> _changed = [];
 
     /// <exception cref="Wire.Encoding.WireFormatException">The map's CRUSH buckets do not form trees.</exception>
     public UpmapPlanner(OsdMap map, IReadOnlyCollection<long> pools)
+        : this(new PgMapper(map), pools)
     {
-        _map = map;
+    }
+
+    public UpmapPlanner(PgMapper mapper, IReadOnlyCollection<long> pools)
+    {
+        var map = _map = mapper.OsdMap;
         if (map.Client.Crush is not { } crush)
         {
             return;
         }
 
-        var mapper = new PgMapper(map);
+        var standIns = new Dictionary<int, StandIns>();
         foreach (var id in pools)
         {
             var pool = map.Client.Pools[id];
             if (pool.CrushRule >= 0 && pool.CrushRule < crush.Rules.Count && crush.Rules[pool.CrushRule] is { } rule)
             {
                 Share(crush, pool);
-                Place(mapper, id, pool, new StandIns(crush, rule));
+                if (!standIns.TryGetValue(pool.CrushRule, out var ofRule))
+                {
+                    standIns[pool.CrushRule] = ofRule = new StandIns(crush, rule);
+                }
+
+                Place(mapper, id, ofRule);
             }
         }
     }
@@ -76,16 +86,21 @@ internal sealed class UpmapPlanner
         }
     }
 
-    private void Place(PgMapper mapper, long id, PgPool pool, StandIns standIns)
+    private void Place(PgMapper mapper, long id, StandIns standIns)
     {
-        for (var seed = 0u; seed < pool.PgCount; seed++)
+        mapper.Compute(id);
+        var pgs = mapper.OpenPool(id);
+        for (var seed = 0u; seed < pgs.Count; seed++)
         {
             var pg = new PgId(id, seed);
-            var (crush, now) = mapper.MapRaw(pg);
-            var group = new Group(pg, [.. crush], [.. now], _map.Client.PgUpmap.ContainsKey(pg) ? null : standIns);
-            foreach (var osd in group.Now.Where(static osd => osd != CrushMapper.NoDevice))
+            pgs.MoveTo(seed);
+            var group = new Group(pg, [.. pgs.Crush], [.. pgs.Upmapped], _map.Client.PgUpmap.ContainsKey(pg) ? null : standIns);
+            foreach (var osd in pgs.Upmapped)
             {
-                LoadOf(osd).Groups.Add(group);
+                if (osd != CrushMapper.NoDevice)
+                {
+                    LoadOf(osd).Groups.Add(group);
+                }
             }
 
             if (group.HasExceptions)
@@ -131,10 +146,11 @@ internal sealed class UpmapPlanner
 
     private bool MoveOne(int maxDeviation, CancellationToken cancellationToken)
     {
-        Load[] loads = [.. _loads.Values.OrderByDescending(static load => load.Deviation)];
+        Load[] loads = [.. _loads.Values.OrderByDescending(static load => load.Deviation).ThenBy(static load => load.Osd)];
+        Load[] emptiestFirst = [.. loads.Reverse().Where(MayTake)];
         foreach (var from in loads)
         {
-            foreach (var to in loads.Reverse().Where(MayTake).TakeWhile(to => IsBetter(from, to, maxDeviation)))
+            foreach (var to in emptiestFirst.TakeWhile(to => IsBetter(from, to, maxDeviation)))
             {
                 if (cancellationToken.IsCancellationRequested)
                 {
@@ -187,8 +203,7 @@ internal sealed class UpmapPlanner
     private sealed class Group(PgId id, int[] crush, int[] now, StandIns? standIns)
     {
         // Exceptions replace OSDs one after the other: they cannot say that one comes to where another was chosen by CRUSH.
-        private readonly bool _isPlain =
-            crush.Length == now.Length && crush.Zip(now).All(pair => pair.First == pair.Second || !crush.Contains(pair.Second));
+        private readonly bool _isPlain = crush.AsSpan().SequenceEqual(now) || IsPlain(crush, now);
 
         public PgId Id => id;
 
@@ -210,5 +225,8 @@ internal sealed class UpmapPlanner
             crush.Zip(now).Count(pair => pair.First != (pair.Second == from ? to : pair.Second));
 
         public void Move(int from, int to) => now[Array.IndexOf(now, from)] = to;
+
+        private static bool IsPlain(int[] crush, int[] now) =>
+            crush.Length == now.Length && crush.Zip(now).All(pair => pair.First == pair.Second || !crush.Contains(pair.Second));
     }
 }

@@ -23,7 +23,6 @@ namespace MgrPlatform.Manager.State;
 public sealed class ClusterState
 {
     private const string KeyPrefix = "mgr/";
-    private const int EarlierOsdMaps = 15;
 
     private static readonly JsonNode NoId = JsonValue.Create("");
     private static readonly ImmutableSortedDictionary<string, string> NoTexts =
@@ -33,7 +32,6 @@ public sealed class ClusterState
     private readonly RunningOptions _options;
     private TaskCompletionSource _nextOsdMap = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private uint _osdEpoch;
-    private volatile OsdMap[] _recentOsdMaps = [];
     private ConfigSnapshot? _published; // What the document "config" shows.
     private volatile IReadOnlyCollection<DaemonState> _daemons = [];
     private volatile Lazy<OrderedDictionary<string, DeviceUse>> _devices = new();
@@ -55,6 +53,9 @@ public sealed class ClusterState
     public MonMap? MonMap { get; private set; }
 
     public OsdMap? OsdMap { get; private set; }
+
+    /// <summary>The recent OSD maps, for modules that ask where PGs were mapped in an earlier epoch.</summary>
+    internal OsdMapHistory OsdMaps { get; } = new();
 
     public FsMap? FsMap { get; private set; }
 
@@ -89,9 +90,6 @@ public sealed class ClusterState
     /// <summary>Adds documents that somebody else computes: what this state lacks is looked for there.</summary>
     public void AddSource(Func<string, Document?> find) =>
         ImmutableInterlocked.Update(ref _sources, static (sources, find) => sources.Add(find), find);
-
-    /// <summary>The module <c>progress</c> compares two maps to see which groups move. The newest, when that epoch is not kept.</summary>
-    public OsdMap? OsdMapOf(long epoch) => _recentOsdMaps.FirstOrDefault(map => map.Epoch == epoch) ?? OsdMap;
 
     /// <summary>Completes when modules see this epoch, or a later one.</summary>
     public async Task WhenOsdMapAsync(ulong epoch)
@@ -294,10 +292,10 @@ public sealed class ClusterState
     {
         var before = OsdMap;
         OsdMap = map;
-        _recentOsdMaps = [map, .. _recentOsdMaps.Take(EarlierOsdMaps)];
+        OsdMaps.Add(map);
         var release = Release;
         var document = Documents.Replace("osd_map", () => RealNumbers.Restore(JsonBytes.Write(json => map.Dump(json, release))));
-        Documents.Replace("osd_map_tree", () => RealNumbers.Restore(JsonBytes.Write(json => OsdTree.Write(map, json))));
+        Documents.Replace("osd_map_tree", () => RealNumbers.Restore(JsonBytes.Write(json => new OsdTree(map, []).Write(json))));
         if (before is null || !ReferenceEquals(before.Client.Crush, map.Client.Crush))
         {
             Documents.Replace("osd_map_crush", () => JsonBytes.Write(json => (map.Client.Crush ?? new CrushMap()).Dump(json, release)));

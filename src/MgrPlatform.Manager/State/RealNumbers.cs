@@ -52,6 +52,7 @@ internal static class RealNumbers
         List<int> places = [];
         var reader = new Utf8JsonReader(json);
         var isReal = false;
+        var inPoolWeights = false; // Its members are named after pools, and hold only weights.
         var names = Names.GetAlternateLookup<ReadOnlySpan<char>>();
         Span<char> name = stackalloc char[LongestName];
         while (reader.Read())
@@ -59,8 +60,13 @@ internal static class RealNumbers
             if (reader.TokenType == JsonTokenType.PropertyName)
             {
                 isReal = Ascii.ToUtf16(reader.ValueSpan, name, out var length) == OperationStatus.Done && names.Contains(name[..length]);
+                inPoolWeights |= reader.ValueSpan.SequenceEqual("pool_weights"u8);
             }
-            else if (isReal && reader.TokenType == JsonTokenType.Number && reader.ValueSpan.IndexOfAny(".eE"u8) < 0)
+            else if (reader.TokenType == JsonTokenType.EndObject)
+            {
+                inPoolWeights = false;
+            }
+            else if ((isReal || inPoolWeights) && reader.TokenType == JsonTokenType.Number && reader.ValueSpan.IndexOfAny(".eE"u8) < 0)
             {
                 places.Add((int)reader.TokenStartIndex + reader.ValueSpan.Length);
             }

@@ -7,7 +7,7 @@ public sealed record OsdMapDraft
 {
     public static readonly OsdMapDraft Empty = new();
 
-    /// <summary>Of the map that the module holds; the newest counts when that is not kept any more, and for 0.</summary>
+    /// <summary>Of the map that the module holds; 0 for the newest.</summary>
     public long Epoch { get; init; }
 
     /// <summary>By OSD its reweight, 0 to 1.</summary>

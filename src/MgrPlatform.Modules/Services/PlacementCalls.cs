@@ -25,21 +25,21 @@ internal sealed class PlacementCalls(HostContext context, CapabilityGuard guard)
     {
         var placement = RequirePlacement();
         var pool = Number(parameters, "pool");
-        uint? seed = parameters.TryGetProperty("seed", out var given) && given.TryGetUInt32(out var one) ? one : null;
-        var draft = Draft(parameters);
-        var groups = await ReckonAsync(() => placement.FindGroups(pool, seed, draft), cancellationToken)
-            ?? throw new ModuleCallException(-Errno.NotFound, $"there is no pool {pool}");
+        var seed = PgNumber(parameters, "seed");
+        var draft = Draft(parameters) with { Epoch = Number(parameters, "epoch") };
+        if (PgNumber(parameters, "first") is { } first)
+        {
+            var page = await ReckonAsync(() => placement.FindPage(pool, first, draft), cancellationToken) ?? throw NoPool(pool);
+            return writer => WritePage(writer, first, page);
+        }
+
+        var groups = await ReckonAsync(() => placement.FindGroups(pool, seed, draft), cancellationToken) ?? throw NoPool(pool);
         return writer =>
         {
             writer.WriteStartArray("groups");
             foreach (var group in groups)
             {
-                writer.WriteStartObject();
-                WriteOsds(writer, "up", group.Up);
-                writer.WriteNumber("up_primary", group.UpPrimary);
-                WriteOsds(writer, "acting", group.Acting);
-                writer.WriteNumber("acting_primary", group.ActingPrimary);
-                writer.WriteEndObject();
+                WriteGroup(writer, group);
             }
 
             writer.WriteEndArray();
@@ -109,9 +109,59 @@ internal sealed class PlacementCalls(HostContext context, CapabilityGuard guard)
         }
     }
 
-    private static void WriteOsds(Utf8JsonWriter writer, string name, IReadOnlyList<int> osds)
+    private static ModuleCallException NoPool(long pool) => new(-Errno.NotFound, $"there is no pool {pool}");
+
+    private static uint? PgNumber(JsonElement parameters, string name)
     {
-        writer.WriteStartArray(name);
+        if (!parameters.TryGetProperty(name, out var given) || given.ValueKind == JsonValueKind.Null)
+        {
+            return null;
+        }
+
+        return given.ValueKind == JsonValueKind.Number && given.TryGetUInt32(out var number)
+            ? number
+            : throw new ModuleCallException(-Errno.Invalid, $"'{name}' must be a PG number from 0 to {uint.MaxValue}");
+    }
+
+    // Much shorter than "groups", because parsing the reply is what a module spends its time on.
+    private static void WritePage(Utf8JsonWriter writer, uint first, PlacementPage page)
+    {
+        writer.WriteNumber("pg_num", page.PgCount);
+        writer.WriteStartArray("up");
+        foreach (var group in page.Groups)
+        {
+            WriteOsds(writer, group.Up);
+        }
+
+        writer.WriteEndArray();
+        writer.WriteStartObject("others");
+        foreach (var (index, group) in page.Groups.Index().Where(static entry => !FollowsFromUp(entry.Item)))
+        {
+            writer.WritePropertyName((first + index).ToString(CultureInfo.InvariantCulture));
+            WriteGroup(writer, group);
+        }
+
+        writer.WriteEndObject();
+    }
+
+    private static bool FollowsFromUp(GroupPlacement group) =>
+        group.Up is [var leader, ..] && group.UpPrimary == leader && group.ActingPrimary == leader && group.Up.SequenceEqual(group.Acting);
+
+    private static void WriteGroup(Utf8JsonWriter writer, GroupPlacement group)
+    {
+        writer.WriteStartObject();
+        writer.WritePropertyName("up");
+        WriteOsds(writer, group.Up);
+        writer.WriteNumber("up_primary", group.UpPrimary);
+        writer.WritePropertyName("acting");
+        WriteOsds(writer, group.Acting);
+        writer.WriteNumber("acting_primary", group.ActingPrimary);
+        writer.WriteEndObject();
+    }
+
+    private static void WriteOsds(Utf8JsonWriter writer, IReadOnlyList<int> osds)
+    {
+        writer.WriteStartArray();
         foreach (var osd in osds)
         {
             writer.WriteNumberValue(osd);
@@ -125,7 +175,6 @@ internal sealed class PlacementCalls(HostContext context, CapabilityGuard guard)
             ? OsdMapDraft.Empty
             : new OsdMapDraft
             {
-                Epoch = CallParameters.Number(parameters, "epoch"),
                 Weights = Weights(draft, "weights"),
                 CompatWeights = Weights(draft, "compat_weights"),
                 UpmapItems = Members(draft, "upmap_items").ToDictionary(static group => group.Name, static group => Pairs(group.Value)),

@@ -33,6 +33,20 @@ public sealed class PlacementCallsTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_page_has_a_full_entry_only_for_PGs_that_the_up_set_does_not_describe()
+    {
+        var page = await _host.CallAsync(Add(_placement), "get_placement", """{"pool": 1, "first": 10, "epoch": 7}""");
+
+        Assert.Equal(
+            """{"pg_num":20,"up":[[3,2],[0,1],[]],"others":{"11":{"up":[0,1],"up_primary":0,"acting":[1],"acting_primary":1},"""
+            + """
+              "12":{"up":[],"up_primary":-1,"acting":[],"acting_primary":-1}}}
+              """,
+            page.ToJsonString());
+        Assert.Equal(7, _placement.Draft.Epoch);
+    }
+
+    [Fact]
     public async Task Upmaps_are_found_within_the_limits_that_the_module_gives()
     {
         var agent = Add(_placement);
@@ -44,6 +58,8 @@ public sealed class PlacementCallsTests : IAsyncDisposable
     }
 
     [Theory]
+    [InlineData("get_placement", """{"pool": 1, "seed": "a"}""", "'seed' must be a PG number from 0 to 4294967295")]
+    [InlineData("get_placement", """{"pool": 1, "first": -1}""", "'first' must be a PG number from 0 to 4294967295")]
     [InlineData("get_upmaps", """{"pools": "a"}""", "'pools' must be a list of names")]
     [InlineData("get_upmaps", """{"pools": [1]}""", "'pools' must be a list of names")]
     [InlineData("get_placement", """{"pool": 1, "draft": {"weights": {"x": 1}}}""", "'weights' must map OSD ids to weights")]
@@ -88,6 +104,9 @@ public sealed class PlacementCallsTests : IAsyncDisposable
             Draft = draft;
             return pool == 1 ? [new GroupPlacement([0, 1], 0, [1], 1), new GroupPlacement([], -1, [], -1)] : null;
         }
+
+        public PlacementPage? FindPage(long pool, uint first, OsdMapDraft draft) =>
+            new(20, [new GroupPlacement([3, 2], 3, [3, 2], 3), .. FindGroups(pool, null, draft)!]);
 
         public UpmapPlan Balance(
             IReadOnlyCollection<string> pools, int maxDeviation, int maxMoves, OsdMapDraft draft, CancellationToken cancellationToken)

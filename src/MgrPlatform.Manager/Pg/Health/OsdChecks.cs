@@ -1,4 +1,5 @@
 using System.Globalization;
+using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Health;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;
@@ -29,7 +30,6 @@ internal sealed class OsdChecks(PgMapSnapshot map, UTime now, PgHealthOptions op
         ["EXTBLKDEV"] = " reporting problems with ExtBlkDev plugin",
     };
 
-    private readonly CrushView? _crush = map.OsdMap.Client.Crush is { } crush ? new CrushView(crush) : null;
 
     public void AddTo(SortedDictionary<string, HealthCheck> checks)
     {
@@ -133,9 +133,10 @@ internal sealed class OsdChecks(PgMapSnapshot map, UTime now, PgHealthOptions op
 
     private string Who(int osd)
     {
-        var places = (_crush?.Above(osd) ?? [])
-            .Where(bucket => _crush!.TypeNameOf(bucket.Type) is var type && type != "root" && type != options.ReporterSubtreeLevel)
-            .Select(bucket => _crush!.NameOf(bucket.Id))
+        var crush = CrushIndex.Of(map.OsdMap.Client.Crush);
+        var places = crush.AncestorsOf(osd)
+            .Where(bucket => crush.TypeOf(bucket.Id) is var type && type != "root" && type != options.ReporterSubtreeLevel)
+            .Select(bucket => crush.NameOf(bucket.Id))
             .Order(StringComparer.Ordinal);
         return $"osd.{osd} [{string.Join(',', places)}]{(map.OsdMap.IsUp(osd) ? "" : " (down)")}";
     }

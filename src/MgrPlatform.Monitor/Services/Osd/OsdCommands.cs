@@ -118,7 +118,10 @@ internal sealed class OsdCommands(OsdMapService service)
         }
 
         Refuse.If(from is not null && map.Client.Crush?.FindItem(from) >= 0, Errno.Invalid, $"\"{from}\" is not a bucket");
-        var tree = new OsdTree(map, call.Arguments.Strings("states"), from);
+        var states = call.Arguments.Strings("states");
+        Refuse.If(states.Contains("in") && states.Contains("out"), Errno.Invalid, "cannot specify both 'in' and 'out'");
+        Refuse.If(states.Except(["in", "out"]).Count() > 1, Errno.Invalid, "can specify only one of 'up', 'down' and 'destroyed'");
+        var tree = new OsdTree(map, states, from);
         return call.IsPlain ? CommandResult.Success(tree.ToText()) : call.Json(json => tree.Write(json));
     }
 

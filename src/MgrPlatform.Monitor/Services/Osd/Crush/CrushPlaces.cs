@@ -11,9 +11,6 @@ internal static class CrushPlaces
     /// <summary>The buckets above an item, the nearest first.</summary>
     public static IEnumerable<CrushBucket> AncestorsOf(this CrushMap map, int item) => CrushIndex.Of(map).AncestorsOf(item);
 
-    /// <summary>Buckets that no other holds, in the order of their ids.</summary>
-    public static IReadOnlyList<CrushBucket> Roots(this CrushMap map, bool withShadows = false) => CrushIndex.Of(map).Roots(withShadows);
-
     /// <summary>Type names and names of the buckets above an item, in the order of the types' names.</summary>
     public static SortedDictionary<string, string> LocationOf(this CrushMap map, int item)
     {

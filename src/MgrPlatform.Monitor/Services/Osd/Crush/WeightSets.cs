@@ -13,10 +13,6 @@ internal static class WeightSets
 
     public static int Positions(CrushMap map, long set) => map.ChooseArgs[set].Select(static arg => arg.WeightSets.Count).Append(1).Max();
 
-    /// <summary>An item's weight at each position; null where the tree's holds.</summary>
-    public static uint[]? Find(CrushMap map, long set, CrushBucket bucket, int item) =>
-        Read(map.ChooseArgs[set].FirstOrDefault(arg => arg.BucketIndex == -1 - bucket.Id), bucket, item);
-
     public static CrushMap Create(CrushMap map, long set, int positions) => With(map, set, Sum(map, positions, static (_, _) => null));
 
     public static CrushMap Reweight(CrushMap map, long set, int device, uint[] weights) =>
