@@ -79,6 +79,9 @@ public sealed record QuorumOptions
     /// <summary>Ours: so many proposals wait, the next one is told "again".</summary>
     public int MaxWaitingProposals { get; init; } = 4096;
 
+    /// <summary>Ours: a peon asks the leader not to repeat a value of at least this many bytes in the commit message.</summary>
+    public int LargeValueSize { get; init; } = 16 * 1024;
+
     /// <summary>Prefixes of the store that a sync copies: the services'. Never <c>paxos</c>, <c>monitor</c> or <c>mon_sync</c>.</summary>
     public required IReadOnlyList<string> SyncPrefixes { get; init; }
 

@@ -351,7 +351,7 @@ public sealed partial class PeerConnection
         (ushort)message.Kind.Type,
         message.Kind.Version,
         message.Kind.OldestReader,
-        MessageCodec.EncodeFront(message, features),
+        MessageCodec.EncodeFrontToSend(message, features),
         message is UnknownMessage unknown ? unknown.Middle : default,
         message.EncodeData(features),
         transactionId,

@@ -22,6 +22,10 @@ public sealed record PaxosMessage : QuorumMessage
 
     public ulong Pn { get; init; }
 
+    /// <summary>
+    /// In a <c>Last</c>, the proposal number of the uncommitted value. In an <c>Accept</c>, that of the accepted value if the commit may
+    /// omit it; older releases send 0 there and ignore it.
+    /// </summary>
     public ulong UncommittedPn { get; init; }
 
     public TimeSpan Lease { get; init; }

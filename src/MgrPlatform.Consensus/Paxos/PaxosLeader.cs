@@ -15,6 +15,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
     private readonly HashSet<int> _behind = [];  // Who has not accepted the value that was committed last.
     private readonly HashSet<int> _readers = []; // Who was granted a lease and has accepted nothing since.
     private readonly Dictionary<int, ulong> _peerLast = [];
+    private readonly Dictionary<int, ulong> _heldPn = []; // By peon, the number under which it holds the value and needs no second copy.
     private readonly List<PendingValue> _uncommitted = [];
     private uint _epoch;
     private IReadOnlyList<int> _quorum = [];
@@ -290,6 +291,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
     private void Begin(byte[] bytes, StoreTransaction transaction)
     {
         _answered.Clear();
+        _heldPn.Clear();
         _begun = context.Now;
         var version = log.Last + 1;
         log.Accept(bytes, transaction, () =>
@@ -328,6 +330,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
             && accept.LastCommitted == log.Last)
         {
             _answered.Add(from);
+            _heldPn[from] = accept.UncommittedPn;
             _behind.Remove(from);
             _readers.Remove(from); // The begin that it answers has cancelled its lease.
         }
@@ -434,7 +437,8 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
         _unsaid = null;
         foreach (var peon in _peons)
         {
-            context.Send(peon, grants ? Grant(peon, commit) : commit);
+            var message = _heldPn.GetValueOrDefault(peon) == commit.Pn ? commit with { Values = new Dictionary<ulong, byte[]>() } : commit;
+            context.Send(peon, grants ? Grant(peon, message) : message);
         }
 
         context.Pass(Failpoint.Paxos8CommitSent);

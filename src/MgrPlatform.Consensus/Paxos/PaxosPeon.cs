@@ -118,14 +118,25 @@ internal sealed class PaxosPeon(MachineContext context, PaxosLog log, LeaseKeepe
         {
             context.Pass(Failpoint.Paxos5BeginAccepted);
             // Which value this accepts is said as of then: a repeated begin must not come out as the acceptance of the value after it.
-            context.Send(
-                _leader, log.Message(_epoch, PaxosOperation.Accept) with { LastCommitted = begin.LastCommitted, Lease = begin.Sent });
+            context.Send(_leader, log.Message(_epoch, PaxosOperation.Accept) with
+            {
+                LastCommitted = begin.LastCommitted,
+                Lease = begin.Sent,
+                UncommittedPn = bytes.Length >= context.Options.LargeValueSize ? begin.Pn : 0,
+            });
         });
     }
 
     private void OnCommit(PaxosMessage commit)
     {
-        var committed = log.StoreState(commit.Values, commit.LastCommitted);
+        var values = commit.Values;
+        if (values.Count == 0 && log.Pending is { } pending && pending.Pn == commit.Pn && pending.Version == commit.LastCommitted)
+        {
+            // A leader proposes only one value for a version under one number, so this is the value that it left out.
+            values = new Dictionary<ulong, byte[]> { [pending.Version] = pending.Bytes };
+        }
+
+        var committed = log.StoreState(values, commit.LastCommitted);
         if (committed is null)
         {
             context.Drop(DropReason.Malformed);

@@ -1,5 +1,4 @@
 using MgrPlatform.Commands.Caps;
-using MgrPlatform.Wire.Primitives;
 using static MgrPlatform.Commands.Caps.CapPermissions;
 
 namespace MgrPlatform.Monitor.Caps;
@@ -16,26 +15,26 @@ internal static class CapProfiles
     private static readonly ArgumentConstraint RbdOsdCaps =
         ArgumentConstraint.Fits(@"([ ,]*profile(=|[ ]+)['""]?rbd[^ ,'""]*['""]?([ ]+pool(=|[ ]+)['""]?[^,'""]+['""]?)?)+");
 
-    /// <summary>Empty for a name that is no profile.</summary>
-    public static IEnumerable<CapGrant> Grants(string profile, EntityName name) => profile switch
+    /// <summary>The grants that can matter for a request. Empty for a name that is no profile.</summary>
+    public static IEnumerable<CapGrant> Grants(string profile, CapRequest request) => profile switch
     {
-        "mon" => [Of("mon", All), Of("log", All), .. Private(name)],
+        "mon" => [Of("mon", All), Of("log", All), .. Private(request)],
         "osd" =>
         [
             Of("osd", All), Of("mon", Read), Of("pg", Read | Write), Of("log", Write),
             CapGrant.ForCommand("config set", ("who", ArgumentConstraint.BeginsWith("osd.")), ("name", Capacity)),
-            .. Private(name),
+            .. Private(request),
         ],
         "mds" =>
         [
             Of("mds", All), Of("mon", Read), Of("osd", Read), CapGrant.ForCommand("osd pool rmsnap"),
-            CapGrant.ForCommand("osd blacklist"), CapGrant.ForCommand("osd blocklist"), Of("log", Write), .. Private(name),
+            CapGrant.ForCommand("osd blacklist"), CapGrant.ForCommand("osd blocklist"), Of("log", Write), .. Private(request),
         ],
         "mgr" =>
         [
             Of("mgr", All), Of("log", Read | Write), Of("mon", Read | Write), Of("mds", Read | Write), Of("fs", Read | Write),
             Of("osd", Read | Write), Of("auth", All), Of("config-key", Read | Write), Of("config", Read | Write),
-            CapGrant.ForCommand("osd blocklist"), CapGrant.ForCommand("pg force-recovery"), .. Private(name),
+            CapGrant.ForCommand("osd blocklist"), CapGrant.ForCommand("pg force-recovery"), .. Private(request),
         ],
         "bootstrap-osd" =>
         [
@@ -75,9 +74,14 @@ internal static class CapProfiles
     private static CapGrant Of(string service, CapPermissions permissions) => CapGrant.ForService(service, permissions);
 
     /// <summary>Each daemon has a corner of the key-value store to itself.</summary>
-    private static IEnumerable<CapGrant> Private(EntityName name)
+    private static IEnumerable<CapGrant> Private(CapRequest request)
     {
-        var mine = ("key", ArgumentConstraint.BeginsWith($"daemon-private/{name}/"));
+        if (!request.Command.StartsWith("config-key ", StringComparison.Ordinal))
+        {
+            return []; // They would be built for every message of every daemon.
+        }
+
+        var mine = ("key", ArgumentConstraint.BeginsWith($"daemon-private/{request.Name}/"));
         return ((string[])["get", "put", "set", "exists", "delete", "rm"]).Select(verb => CapGrant.ForCommand("config-key " + verb, mine));
     }
 

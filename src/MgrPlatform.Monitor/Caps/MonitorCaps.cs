@@ -86,7 +86,7 @@ public sealed class MonitorCaps
     {
         if (grant.Profile.Length > 0)
         {
-            return CapProfiles.Grants(grant.Profile, request.Name)
+            return CapProfiles.Grants(grant.Profile, request)
                 .Aggregate(CapPermissions.None, (allowed, part) => allowed | Granted(part, request));
         }
 

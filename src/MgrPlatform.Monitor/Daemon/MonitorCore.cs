@@ -53,6 +53,7 @@ public sealed class MonitorCore
         _requests = new RequestDispatcher(_monitor, forward, _managers, _proposals, _commands, _answers);
         _monitor.TakeAgain = _requests.TakeLater;
         _monitor.Defer = _requests.Defer;
+        _monitor.HasBacklog = () => _requests.HasBacklog;
         _subscriptions = new SubscriptionDispatcher(_monitor);
         var machine = new QuorumMachine(identity.ToQuorum(), quorum, new QuorumStore(store), new QuorumCodec());
         _quorum = new QuorumDriver(_monitor, machine, _proposals, _requests, _subscriptions, _answers);

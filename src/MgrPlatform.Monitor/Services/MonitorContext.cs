@@ -252,6 +252,9 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
     /// <summary>Takes a request again in one of the next steps; the dispatcher sets it.</summary>
     internal Action<MonitorOperation>? Defer { get; set; }
 
+    /// <summary>Whether requests have arrived that no step has had time for; the dispatcher sets it.</summary>
+    internal Func<bool> HasBacklog { get; set; } = static () => false;
+
     internal void Configure(ConfigSnapshot config)
     {
         if (config == _announced)

@@ -30,8 +30,8 @@ public sealed record MonitorSession(
     public EntityType PeerType { get; init; } = Name.Type;
 
     /// <summary>Its number, when it is an OSD.</summary>
-    public int? Osd =>
-        Type == EntityType.Osd && int.TryParse(Name.Id, NumberStyles.None, CultureInfo.InvariantCulture, out var osd) ? osd : null;
+    public int? Osd { get; } =
+        Name.Type == EntityType.Osd && int.TryParse(Name.Id, NumberStyles.None, CultureInfo.InvariantCulture, out var osd) ? osd : null;
 
     /// <summary>By name.</summary>
     public IReadOnlyDictionary<string, SessionSubscription> Subscriptions => _subscriptions;

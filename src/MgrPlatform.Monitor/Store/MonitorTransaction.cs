@@ -10,6 +10,9 @@ namespace MgrPlatform.Monitor.Store;
 /// </summary>
 public sealed class MonitorTransaction
 {
+    // More than the lengths and versions around one operation take.
+    private const int FramingBytes = 32;
+
     private readonly List<StoreOperation> _operations = [];
 
     public IReadOnlyList<StoreOperation> Operations => _operations;
@@ -29,7 +32,9 @@ public sealed class MonitorTransaction
     {
         var bytes = _operations.Sum(static operation =>
             (long)Encoding.UTF8.GetByteCount(operation.Prefix) + Encoding.UTF8.GetByteCount(operation.Key) + operation.Value.Length);
-        return WireWriter.Encode(new StoreTransaction(_operations, (ulong)bytes, (ulong)_operations.Count));
+        var writer = new WireWriter(capacity: checked((int)bytes + (FramingBytes * (_operations.Count + 1))));
+        writer.Write(new StoreTransaction(_operations, (ulong)bytes, (ulong)_operations.Count));
+        return writer.ToArray();
     }
 
     public MonitorTransaction Put(string prefix, string key, byte[] value)

@@ -8,6 +8,7 @@ namespace MgrPlatform.Wire.Encoding;
 public sealed class WireWriter : IBufferWriter<byte>
 {
     private const int FirstCapacity = 256;
+    private const int LargeBuffer = 16 * 1024;
 
     private byte[] _buffer;
 
@@ -36,6 +37,9 @@ public sealed class WireWriter : IBufferWriter<byte>
     }
 
     public byte[] ToArray() => Written.ToArray();
+
+    /// <summary>What was written, for a writer that is not used again. A large buffer that is nearly full is not copied.</summary>
+    public ReadOnlyMemory<byte> Finish() => Length >= LargeBuffer && Length >= _buffer.Length / 4 * 3 ? WrittenMemory : ToArray();
 
     public void Clear() => Length = 0;
 
@@ -164,7 +168,16 @@ public sealed class WireWriter : IBufferWriter<byte>
     {
         if (count > _buffer.Length - Length)
         {
-            Array.Resize(ref _buffer, Math.Max(_buffer.Length * 2, checked(Length + count)));
+            Enlarge(checked(Length + count));
         }
+    }
+
+    private void Enlarge(int needed)
+    {
+        // A large blob is usually followed by a few small fields, which must not double the buffer once more.
+        var capacity = Math.Max(_buffer.Length * 2L, needed + (needed / 16L));
+        var larger = GC.AllocateUninitializedArray<byte>((int)Math.Max(needed, Math.Min(capacity, Array.MaxLength)));
+        Written.CopyTo(larger);
+        _buffer = larger;
     }
 }

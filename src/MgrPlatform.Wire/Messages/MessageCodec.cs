@@ -78,6 +78,14 @@ public static class MessageCodec
         return writer.ToArray();
     }
 
+    /// <summary>As <see cref="EncodeFront"/>, but a large message is not copied once more.</summary>
+    public static ReadOnlyMemory<byte> EncodeFrontToSend(Message message, Features features)
+    {
+        var writer = new WireWriter(features);
+        message.EncodeFront(writer);
+        return writer.Finish();
+    }
+
     private static KeyValuePair<MessageType, Entry> Of<T>()
         where T : Message, IMessage<T> =>
         new(T.KindOf.Type, new Entry(T.KindOf, static (ref front, version) => T.Decode(ref front, version)));

@@ -1,6 +1,7 @@
 using System.Text;
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services.Auth;
+using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages.Osd;
 using MgrPlatform.Wire.Primitives;
@@ -83,6 +84,18 @@ public sealed class EpochBatchingTests
         osds.Rest();
         Assert.All(osds.Map.Daemons.Infos, info => Assert.True(info.UpThru >= before));
         Assert.Equal(epochs, osds.Map.Epoch - before);
+    }
+
+    [Fact]
+    public void An_epoch_waits_for_a_backlog_of_requests_but_for_at_most_one_more_interval()
+    {
+        var (pace, options) = (new EpochPace(), new MonitorOptions());
+        pace.OnCommitted(TimeSpan.FromSeconds(10));
+        pace.BeginEpoch();
+        pace.OnOsdRequest(TimeSpan.FromSeconds(10.2));
+
+        Assert.Equal(11, pace.Due(TimeSpan.FromSeconds(10.2), osds: 1000, hasBacklog: false, options).TotalSeconds);
+        Assert.Equal(12, pace.Due(TimeSpan.FromSeconds(10.2), osds: 1000, hasBacklog: true, options).TotalSeconds);
     }
 
     [Fact]

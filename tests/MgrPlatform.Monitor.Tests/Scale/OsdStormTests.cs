@@ -139,6 +139,45 @@ public sealed class OsdStormTests
     }
 
     [Fact]
+    public void A_large_epoch_is_sent_to_each_peon_only_once()
+    {
+        var osds = new ManyOsds(200).BootAll();
+        long sent = 0;
+        osds.Cluster.OnStep = (_, effects) => sent += effects.OfType<MonitorEffect.SendToMonitor>()
+            .Select(static send => send.Message).OfType<MMonPaxos>()
+            .SelectMany(static paxos => paxos.Values.Values).Sum(static bytes => bytes.Length);
+
+        osds.RunAll([new { prefix = "osd set", key = "noout" }]);
+
+        var size = osds.Service.GetFull(osds.Map.Epoch)!.Length;
+        Assert.InRange(sent, 2 * size, 3 * size);
+        Assert.All(osds.Cluster.Monitors.Values, monitor => Assert.Equal(osds.Map.Crc, monitor.Service<OsdMapService>().Map.Crc));
+    }
+
+    [Fact]
+    public void A_failure_report_allocates_no_more_in_a_large_cluster_than_in_a_small_one()
+    {
+        static long BytesPerReport(int size)
+        {
+            var osds = new ManyOsds(size).BootAll();
+            osds.RunAll([new { prefix = "osd set", key = "nodown" }]);
+            osds.ReportFailure(0, size - 1);
+            osds.Rest();
+            for (var reporter = 0; reporter < 60; reporter += 3)
+            {
+                osds.ReportFailure(reporter, size - 2);
+            }
+
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            osds.Cluster.Settle();
+            return (GC.GetAllocatedBytesForCurrentThread() - before) / 20;
+        }
+
+        var small = BytesPerReport(80);
+        Assert.InRange(BytesPerReport(400), 1, small * 6 / 5);
+    }
+
+    [Fact]
     public void Under_pressure_each_step_serves_one_waiting_request_and_the_order_of_a_client_is_kept()
     {
         var cluster = new TestCluster(3).Start();

@@ -41,13 +41,15 @@ internal sealed class EpochPace
     /// <summary>The monitor changed it by itself.</summary>
     public void OnOwnChange(TimeSpan now) => _firstOtherChange ??= now;
 
-    public void OnProposed(TimeSpan now) => (_lastEpoch, _lastRequests) = (now, _requests);
+    /// <summary>The pause counts from the commit. An overloaded monitor would otherwise do nothing but commit epochs.</summary>
+    public void OnCommitted(TimeSpan now) => (_lastEpoch, _lastRequests) = (now, _requests);
 
     public void BeginEpoch() => (_requests, _firstOsdRequest, _firstOtherChange) = (0, null, null);
 
     /// <param name="firstChange">Includes changes that were not reported here, because nobody waits for them.</param>
     /// <param name="osds">The size of the cluster.</param>
-    public TimeSpan Due(TimeSpan firstChange, int osds, MonitorOptions options)
+    /// <param name="hasBacklog">More requests have arrived and may join the epoch. They are given up to one more interval.</param>
+    public TimeSpan Due(TimeSpan firstChange, int osds, bool hasBacklog, MonitorOptions options)
     {
         var interval = options.OsdProposeInterval < LongestInterval ? options.OsdProposeInterval : LongestInterval;
         var minWait = options.OsdProposeDelay < interval ? options.OsdProposeDelay : interval;
@@ -55,7 +57,8 @@ internal sealed class EpochPace
         // The OSDs of a host start, stop and fail together, so the first one's message waits a moment for the others.
         var wanted = _firstOtherChange ?? _firstOsdRequest + minWait ?? firstChange + interval;
         var earliest = _lastEpoch + (IsLight(osds) ? minWait : interval);
-        return earliest > wanted ? earliest.Value : wanted;
+        var due = earliest > wanted ? earliest.Value : wanted;
+        return hasBacklog ? due + interval : due;
     }
 
     // A client that sends one command after the other gets an epoch for each of them, however long the monitor waits.

@@ -82,7 +82,7 @@ internal static class OsdHealth
             (OsdState.NearFull, "OSD_NEARFULL", "nearfull", HealthSeverity.Warning),
         ])
         {
-            var osds = Enumerable.Range(0, map.Client.MaxOsd).Where(osd => map.IsIn(osd) && map.StateOf(osd).HasFlag(bit)).ToList();
+            var osds = Enumerable.Range(0, map.Client.MaxOsd).Where(osd => map.StateOf(osd).HasFlag(bit) && map.IsIn(osd)).ToList();
             if (osds.Count > 0)
             {
                 var nearly = words == "full" ? words : bit == OsdState.BackfillFull ? "backfillfull" : "nearfull";

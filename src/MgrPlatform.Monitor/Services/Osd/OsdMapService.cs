@@ -252,7 +252,8 @@ public sealed class OsdMapService : PaxosService
 
     internal void RemoveMetadata(int osd) => _metadata.Remove(osd);
 
-    protected override TimeSpan DueAfter(TimeSpan firstChange) => _pace.Due(firstChange, Map.Client.MaxOsd, Monitor.Options);
+    protected override TimeSpan DueAfter(TimeSpan firstChange) =>
+        _pace.Due(firstChange, Map.Client.MaxOsd, Monitor.HasBacklog(), Monitor.Options);
 
     protected override void OnChange(MonitorOperation? cause)
     {
@@ -280,7 +281,12 @@ public sealed class OsdMapService : PaxosService
         }
 
         Map = ApplyLastIncremental() ?? LoadFull<OsdMap>(LastCommitted);
-        _proposed = null;
+        if (_proposed is not null)
+        {
+            _pace.OnCommitted(Monitor.Elapsed);
+            _proposed = null;
+        }
+
         _metadata.OnCommitted(ChangedKeys(OsdMetadataStore.Prefix));
         Monitor.Release = (Release)Math.Max((int)Release.Pacific, (int)Map.Daemons.RequireOsdRelease);
         _groups.Load();
@@ -291,7 +297,7 @@ public sealed class OsdMapService : PaxosService
     protected override void PostRefresh()
     {
         _groups.RememberCreationTargets();
-        Monitor.UpdateSubscribers(this);
+        Monitor.UpdateSubscribers(this, what => what == MapSubscription || _groups.IsCreating);
         _strays.TellTheDown();
         _liveness.AnswerReporters();
         _maps.ShareWithSome();
@@ -318,7 +324,6 @@ public sealed class OsdMapService : PaxosService
         BlocklistExtensions.Encode(transaction, Pending);
         var features = OsdReleases.Encoding(Pending.OsdRelease);
         (var incremental, _proposed, var full) = Pending.Build(Monitor.Now, features);
-        _pace.OnProposed(Monitor.Elapsed);
         PutVersion(transaction, WireWriter.Encode(incremental, features));
         PutFull(transaction, full);
         _purgedSnaps.Add(transaction, Pending);
