@@ -212,8 +212,9 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
         await Task.WhenAny(_connection!.Ended, _process?.Exited ?? _connection.Ended);
         await Task.WhenAny(_process?.Exited ?? Task.CompletedTask, Task.Delay(LeaveTime));
         var exit = _process?.Exited is { IsCompleted: true } exited ? await exited : "it closed its connection";
-        _connection.End("");
         _process?.Kill();
+        await Task.WhenAny(_connection.Ended, Task.Delay(LeaveTime)); // What it sent just before it exited may still be unread.
+        _connection.End("");
         await WaitForOutputAsync();
         var said = await _connection.Ended;
         _ended.TrySetResult(_killReason ?? (said.Length > 0 && !IsBlameless ? said : exit) + LastWords);

@@ -226,6 +226,7 @@ public sealed class RpcConnection : IAsyncDisposable
         }
         catch (Exception error) when (error is IOException or OperationCanceledException or ObjectDisposedException)
         {
+            await Task.WhenAny(Ended, Task.Delay(LastWordPatience)); // The reader first takes what the other side sent before it closed.
             End("");
         }
     }
