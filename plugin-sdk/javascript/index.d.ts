@@ -314,6 +314,9 @@ export interface GroupPlacement {
 
 // ---- Modules.
 
+/** Why a module is shut down. Only after `'disable'` does no other instance follow. */
+export type ShutdownReason = 'reload' | 'disable' | 'failover' | 'exit';
+
 export interface ModuleFunctions<M> {
   /** Before anything else, and before the module is in charge: prepare, start nothing. During a reload the old code still runs. */
   load?(mgr: M): void | Promise<void>;
@@ -325,8 +328,12 @@ export interface ModuleFunctions<M> {
   serveStandby?(mgr: M, signal: AbortSignal): void | Promise<void>;
   /** Options have changed; `mgr.options` has the new values. */
   configNotify?(changed: string[], mgr: M): void | Promise<void>;
-  /** The last call. What `serve` still does is waited for after it. */
-  shutdown?(mgr: M): void | Promise<void>;
+  /** Releases what the module holds. What `serve` still does is waited for after it. */
+  shutdown?(mgr: M, reason: ShutdownReason): void | Promise<void>;
+  /** Returns up to 8 MiB of JSON for the instance that replaces this one in a reload. Called after `shutdown`. */
+  exportState?(mgr: M): unknown;
+  /** Takes the state of the replaced instance, before any command or notification and before `serve`. */
+  importState?(state: any, mgr: M): void | Promise<void>;
 }
 
 export interface ModuleDefinition<O extends OptionTable, S extends string> extends ModuleFunctions<Mgr<O>> {

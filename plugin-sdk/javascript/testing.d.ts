@@ -1,6 +1,6 @@
 // A host in memory, for the tests of a module: `node --import …/plugin-sdk/javascript/register.mjs --test`.
 
-import type { ClusterLogEntry, DaemonCounters, Mgr, Module, MgrModule } from 'mgrp';
+import type { ClusterLogEntry, DaemonCounters, Mgr, Module, MgrModule, ShutdownReason } from 'mgrp';
 
 export interface TestHostState {
   /** Documents by name, as `mgr.get` gives them. */
@@ -32,10 +32,12 @@ export interface TestHost extends Required<TestHostState> {
   sentCommands: { prefix: string; [name: string]: unknown }[];
   serveEnded: undefined | null | { message: string; traceback: string };
 
-  /** Runs `serve`, when there is one. */
-  start(): Promise<void>;
+  /** Runs `serve`, when there is one. `state` is first passed to `importState`, as after a reload. */
+  start(more?: { state?: unknown }): Promise<void>;
   /** Aborts `serve`, and runs `shutdown`. */
   stop(): Promise<void>;
+  /** The same with a reason. For `'reload'` it returns what `exportState` returned. */
+  stop(reason: ShutdownReason): Promise<unknown>;
   command(cmd: string | { prefix: string; [name: string]: unknown }, more?: { inbuf?: string; session?: number }):
     Promise<{ retval: number; stdout: string; stdout_base64?: string; stderr: string }>;
   /** Tells the module, and waits until it has handled it; `document` becomes the document of that name first. */

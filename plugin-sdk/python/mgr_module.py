@@ -187,7 +187,16 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
         """The module's main loop, in a thread of its own. Return when `shutdown` is called."""
 
     def shutdown(self) -> None:
-        """Tell `serve` to end. Runs in another thread than `serve`."""
+        """Tell `serve` to end. Runs in another thread than `serve`.
+
+        Declare it as `shutdown(self, reason: str = "exit")` to get "reload", "disable", "failover" or "exit".
+        """
+
+    def export_state(self) -> Any:
+        """Return up to 8 MiB of JSON for the instance that replaces this one in a reload, or None. Called after `shutdown`."""
+
+    def import_state(self, state: Any) -> None:
+        """Take the state of the replaced instance. Called before any command or notification, and before `serve`."""
 
     def notify(self, notify_type: NotifyType, notify_id: Any) -> None:
         """Something in NOTIFY_TYPES has changed. For "command" `notify_id` is the tag, for "clog" the log entry."""

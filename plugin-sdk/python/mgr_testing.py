@@ -15,7 +15,7 @@ import threading
 import time
 from typing import Any, Callable, Dict, List, Mapping, Optional, Sequence, Tuple, Union
 
-from mgrp_runtime import host as _host
+from mgrp_runtime import handover, host as _host
 from mgrp_runtime.commands import HandleCommandResult
 from mgrp_runtime.declarations import Declarations
 from mgrp_runtime.errors import HostError
@@ -116,7 +116,7 @@ class FakeCluster:
         handler = getattr(self, "_do_" + method, None)
         if handler is None:
             raise HostError("unknown method " + method, errno.ENOSYS, -32601)
-        return handler(**params)
+        return handler(**{name: value for name, value in params.items() if name != "trigger"})  # only for the action log
 
     def _do_get(self, name: str, have: int = 0, changes: bool = False) -> Any:
         self.documents_read.append(name)
@@ -270,8 +270,8 @@ class LoadedModule:
         self._host.options.changed({} if text is None else {name: text}, [name] if text is None else [])
         self.module._config_notify()
 
-    def start(self) -> None:
-        """Run `serve` in a thread, until `stop`."""
+    def start(self, state: Any = None) -> None:
+        """Run `serve` in a thread, until `stop`. A `state` is first passed to `import_state`, as after a reload."""
         def serve() -> None:
             try:
                 self.module.serve()
@@ -279,6 +279,8 @@ class LoadedModule:
                 self._failure = e
 
         _host.use(self._host)
+        if state is not None:
+            self.module.import_state(_through_json(state))
         self._serving = threading.Thread(target=serve, daemon=True)
         self._serving.start()
 
@@ -292,10 +294,11 @@ class LoadedModule:
                 raise TimeoutError("the condition was not met within %g seconds" % timeout)
             time.sleep(0.005)
 
-    def stop(self) -> None:
-        """Call `shutdown`, and wait for the end of `serve`."""
-        self.module.shutdown()
+    def stop(self, reason: str = "exit") -> Any:
+        """Call `shutdown`, and wait for the end of `serve`. For "reload", return what `export_state` returned."""
+        handover.shut_down(self.module, reason)
         self.until(lambda: self._serving is None or not self._serving.is_alive())
+        return _through_json(self.module.export_state()) if reason == "reload" else None
 
 
 class _Direct:

@@ -449,7 +449,8 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
     private async Task EndAsync(Task beginning)
     {
         await beginning;
-        await _term!.DisposeAsync();
+        _term!.Host.IsFailingOver = true;
+        await _term.DisposeAsync();
         _term = null;
         Log.Stopped(_logger, _identity.ManagerId);
         _standby.Dispose();

@@ -7,6 +7,9 @@ namespace MgrPlatform.Modules;
 /// <summary>Standing by and being active: which modules run, which are kept warm.</summary>
 public sealed partial class ModuleHost
 {
+    /// <summary>Set it before disposing the host of a manager that was replaced: modules get it as their shutdown reason.</summary>
+    public bool IsFailingOver { get; set; }
+
     /// <summary>
     /// For a manager that stands by: looks for plugins and loads the enabled ones whose manifest says <c>"standby": "warm"</c>. They may
     /// look at the cluster and change nothing, until <see cref="StartAsync"/> puts them in charge.

@@ -139,13 +139,27 @@ public sealed class TestHost<TModule> : IAsyncDisposable
     }
 
     /// <summary>Stops the module as the manager does; fails when its ShutdownAsync fails or takes too long.</summary>
-    public async Task StopAsync()
+    public Task StopAsync() => StopAsync(ShutdownReason.Exit);
+
+    /// <summary>Stops the module for a reason.</summary>
+    /// <param name="reason">What its ShutdownAsync gets.</param>
+    /// <returns>For a reload, the state that the module exports; see <see cref="TestHostSetup.State"/>.</returns>
+    public async Task<JsonNode?> StopAsync(ShutdownReason reason)
     {
-        if (!_stopped)
+        if (_stopped)
         {
-            _stopped = true;
-            await AskAsync("shutdown", new JsonObject { ["deadline_ms"] = 5000 }, CancellationToken.None).ConfigureAwait(false);
+            return null;
         }
+
+        _stopped = true;
+        var parameters = new JsonObject
+        {
+            ["deadline_ms"] = 5000,
+            ["reason"] = JsonNamingPolicy.SnakeCaseLower.ConvertName(reason.ToString()),
+            ["export_state"] = reason == ShutdownReason.Reload,
+        };
+        var result = await AskAsync("shutdown", parameters, CancellationToken.None).ConfigureAwait(false);
+        return result["state"]?.DeepClone();
     }
 
     /// <summary>Stops the module and releases it.</summary>
@@ -181,6 +195,11 @@ public sealed class TestHost<TModule> : IAsyncDisposable
         {
             var parameters = JsonElement.Parse(Parameters(setup, data.FullName).ToJsonString());
             declarations = await instance.HandleAsync("initialize", parameters, default).ConfigureAwait(false);
+            if (setup.State is { } state)
+            {
+                var import = JsonElement.Parse(new JsonObject { ["state"] = state.DeepClone() }.ToJsonString());
+                await instance.HandleAsync("import_state", import, default).ConfigureAwait(false);
+            }
         }
         catch (ModuleCallException)
         {

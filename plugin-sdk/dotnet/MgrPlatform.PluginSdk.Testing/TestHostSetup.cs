@@ -37,6 +37,9 @@ public sealed class TestHostSetup
     /// </summary>
     public ISet<string> Denied { get; } = new HashSet<string>(StringComparer.Ordinal);
 
+    /// <summary>State that the module imports before it starts, as after a reload.</summary>
+    public JsonNode? State { get; set; }
+
     /// <summary>The module's name.</summary>
     public string ModuleName { get; set; } = "module_under_test";
 

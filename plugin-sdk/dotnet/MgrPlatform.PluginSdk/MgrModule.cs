@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.PluginSdk;
@@ -35,7 +36,11 @@ public abstract class MgrModule
 
     internal Task RunConfigChangedAsync(CancellationToken cancellationToken) => ConfigChangedAsync(cancellationToken);
 
-    internal Task RunShutdownAsync(CancellationToken cancellationToken) => ShutdownAsync(cancellationToken);
+    internal Task RunShutdownAsync(ShutdownReason reason, CancellationToken cancellationToken) => ShutdownAsync(reason, cancellationToken);
+
+    internal Task<JsonNode?> RunExportStateAsync(CancellationToken cancellationToken) => ExportStateAsync(cancellationToken);
+
+    internal Task RunImportStateAsync(JsonNode state, CancellationToken cancellationToken) => ImportStateAsync(state, cancellationToken);
 
     internal IEnumerable<DeclaredCommand> ListCommands() => DeclareCommands();
 
@@ -74,6 +79,23 @@ public abstract class MgrModule
     /// <param name="cancellationToken">Cancelled when the time for it is over.</param>
     /// <returns>A task that completes when nothing of the module runs any more.</returns>
     protected virtual Task ShutdownAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Override this instead of <see cref="ShutdownAsync(CancellationToken)"/>, which it calls, to learn the reason.</summary>
+    /// <param name="reason">Why the module is shut down.</param>
+    /// <param name="cancellationToken">Cancelled when the shutdown timeout expires.</param>
+    /// <returns>A task that completes when nothing of the module runs any more.</returns>
+    protected virtual Task ShutdownAsync(ShutdownReason reason, CancellationToken cancellationToken) => ShutdownAsync(cancellationToken);
+
+    /// <summary>Returns state for the instance that replaces this one in a reload. Called after the shutdown.</summary>
+    /// <param name="cancellationToken">Cancelled when the shutdown timeout expires.</param>
+    /// <returns>Up to 8 MiB of JSON for <see cref="ImportStateAsync"/>, or null for no state.</returns>
+    protected virtual Task<JsonNode?> ExportStateAsync(CancellationToken cancellationToken) => Task.FromResult<JsonNode?>(null);
+
+    /// <summary>Takes the state of the replaced instance, before any command or notification and before <see cref="ServeAsync"/>.</summary>
+    /// <param name="state">What its <see cref="ExportStateAsync"/> returned. It may come from another version of the module.</param>
+    /// <param name="cancellationToken">Cancelled when the manager stops waiting.</param>
+    /// <returns>A task; when it fails, the module is restarted without the state.</returns>
+    protected virtual Task ImportStateAsync(JsonNode state, CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>
     /// Commands in Ceph's own declarations, for a module that builds its list at run time; they go to <see cref="HandleCommandAsync"/>.

@@ -17,6 +17,8 @@ public sealed class ConformanceModule : MgrModule
 
     private readonly List<string> _seen = [];
     private readonly TaskCompletionSource _told = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private JsonNode? _imported;
+    private string? _reason;
 
     [ModuleOption(Description = "A whole number", Min = 1, Max = 60)]
     public int Interval { get; private set; } = 5;
@@ -170,9 +172,19 @@ public sealed class ConformanceModule : MgrModule
 
     protected override Task ServeAsync(CancellationToken cancellationToken) => _told.Task.WaitAsync(cancellationToken);
 
-    protected override Task ShutdownAsync(CancellationToken cancellationToken)
+    protected override Task ShutdownAsync(ShutdownReason reason, CancellationToken cancellationToken)
     {
         Log.LogInformation("shutting down");
+        _reason = JsonNamingPolicy.SnakeCaseLower.ConvertName(reason.ToString());
+        return Task.CompletedTask;
+    }
+
+    protected override Task<JsonNode?> ExportStateAsync(CancellationToken cancellationToken) =>
+        Task.FromResult<JsonNode?>(new JsonObject { ["imported"] = _imported, ["reason"] = _reason });
+
+    protected override Task ImportStateAsync(JsonNode state, CancellationToken cancellationToken)
+    {
+        _imported = state is JsonObject ? state : throw new InvalidOperationException("state broke");
         return Task.CompletedTask;
     }
 }

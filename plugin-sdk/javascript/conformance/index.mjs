@@ -11,6 +11,8 @@ function withResolvers() {
   return result;
 }
 
+const handedOver = { imported: null, reason: null };
+
 export default defineModule({
   options: {
     interval: { type: 'int', default: 5, desc: 'A whole number', min: 1, max: 60 },
@@ -135,7 +137,17 @@ export default defineModule({
     mgr.log.info('config');
   },
 
-  shutdown(mgr) {
+  shutdown(mgr, reason) {
     mgr.log.info('shutting down');
+    handedOver.reason = reason;
+  },
+
+  exportState: () => handedOver,
+
+  importState(state) {
+    if (typeof state !== 'object') {
+      throw new Error('state broke');
+    }
+    handedOver.imported = state;
   },
 });

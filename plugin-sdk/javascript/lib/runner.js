@@ -53,6 +53,7 @@ class Runner {
   async request(method, params, id) {
     switch (method) {
       case 'initialize': return this.#initialize(params);
+      case 'import_state': return this.#importState(params);
       case 'start': return this.#start();
       case 'command': return this.#cancellable(id, (signal) => this.#command(params, signal));
       case 'notify': return this.#notify(params);
@@ -114,6 +115,8 @@ class Runner {
         can_run: reason === true,
         can_run_reason: reason === true ? '' : String(reason || 'the module reports that it cannot run here, without a reason'),
         serve: typeof this.#target[this.#work] === 'function',
+        exports_state: typeof this.#target.exportState === 'function',
+        imports_state: typeof this.#target.importState === 'function',
         warnings,
       };
     } catch (error) {
@@ -143,6 +146,11 @@ class Runner {
       throw new TypeError(typeof value === 'string' ? `${what}: there is no method ${value}` : `${what} has no handler`);
     }
     return handler.bind(this.#target);
+  }
+
+  async #importState({ state }) {
+    await this.#inModule(() => this.#target.importState(state, this.#mgr));
+    return {};
   }
 
   #start() {
@@ -246,15 +254,24 @@ class Runner {
     }
   }
 
-  async #shutdown({ deadline_ms: deadlineMs = 5000 }) {
+  async #shutdown({ deadline_ms: deadlineMs = 5000, reason = 'exit', export_state: exportsState = false }) {
     this.#stop.abort();
     try {
-      await this.#inModule(() => this.#target?.shutdown?.(this.#mgr));
+      await this.#inModule(() => this.#target?.shutdown?.(this.#mgr, reason));
     } finally {
       await this.#serveEnded(Math.min(SERVE_GRACE_MS, deadlineMs / 2));
       this.#log.flush();
     }
-    return {};
+    return exportsState ? { state: await this.#exportState() } : {};
+  }
+
+  async #exportState() {
+    try {
+      // Serialized here, so that a value that is not JSON is reported as the module's error.
+      return await this.#inModule(async () => JSON.parse(JSON.stringify(await this.#target?.exportState?.(this.#mgr)) ?? 'null'));
+    } finally {
+      this.#log.flush();
+    }
   }
 
   async #serveEnded(graceMs) {

@@ -68,12 +68,16 @@ class TestHost {
     }));
   }
 
-  async start() {
+  async start({ state = null } = {}) {
+    if (state !== null) {
+      await this.#runner.request('import_state', { state: copy(state) });
+    }
     await this.#runner.request('start', {});
   }
 
-  async stop() {
-    await this.#runner.request('shutdown', { deadline_ms: 5000 });
+  async stop(reason = 'exit') {
+    const result = await this.#runner.request('shutdown', { deadline_ms: 5000, reason, export_state: reason === 'reload' });
+    return result.state;
   }
 
   /** @param cmd `'hello'`, or with arguments `{prefix: 'hello', person: 'you'}`. */

@@ -50,6 +50,18 @@ test('Each test has a module of its own when it is a class', async () => {
   assert.equal(one.serveEnded, undefined);
 });
 
+test('A test can simulate a reload', async () => {
+  class Keeping extends MgrModule {
+    importState(state) { this.count = state.count; }
+    shutdown(mgr, reason) { this.reason = reason; }
+    exportState() { return { count: this.count + 1, reason: this.reason }; }
+  }
+  const host = await createTestHost(Keeping);
+  await host.start({ state: { count: 3 } });
+  assert.deepEqual(await host.stop('reload'), { count: 4, reason: 'reload' });
+  assert.equal(await (await createTestHost(Keeping)).stop('disable'), undefined);
+});
+
 test('A folder is loaded as the runner loads it', async (t) => {
   require('../lib/resolve.js');
   const folder = pluginFolder(t, { 'index.mjs': "import { defineModule } from 'mgrp'; export default defineModule({ commands: { hi: { handler: () => 'hi' } } });" });

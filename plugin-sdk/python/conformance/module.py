@@ -163,6 +163,15 @@ class Module(MgrModule):
         if self._fault:
             raise RuntimeError("serve broke")
 
-    def shutdown(self) -> None:
+    def shutdown(self, reason: str = "") -> None:
         self.log.info("shutting down")
+        self._reason = reason
         self._told.set()
+
+    def export_state(self) -> Any:
+        return {"imported": getattr(self, "_imported", None), "reason": self._reason}
+
+    def import_state(self, state: Any) -> None:
+        if not isinstance(state, dict):
+            raise RuntimeError("state broke")
+        self._imported = state

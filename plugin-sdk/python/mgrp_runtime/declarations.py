@@ -44,6 +44,8 @@ class Declarations:
             "can_run": can_run,
             "can_run_reason": reason,
             "serve": self.serves,
+            "exports_state": self._overrides("export_state"),
+            "imports_state": self._overrides("import_state"),
             "warnings": self.warnings,
         }
 

@@ -10,7 +10,7 @@ import threading
 import time
 
 from . import host as host_module
-from . import PROTOCOL, VERSION, databases, logs, scope, transfer
+from . import PROTOCOL, VERSION, databases, handover, logs, scope, transfer
 from .declarations import Declarations
 from .errors import BAD_PARAMS, METHOD_NOT_FOUND, HostError, NoClusterAccess, ProtocolFailure
 from .loader import Plugin, trimmed_traceback
@@ -55,6 +55,7 @@ class Runner:
             "notify": self._on_notify,
             "remote": self._on_remote,
             "initialize": self._on_initialize,
+            "import_state": self._on_import_state,
             "start": self._on_start,
             "shutdown": self._on_shutdown,
         }
@@ -237,6 +238,9 @@ class Runner:
         wire = declared.wire(can_run, reason)
         return dict(wire, runs_anyway=True) if forced and self._module is not None else wire
 
+    def _on_import_state(self, number: int, params: "Any") -> None:
+        self._work(self._commands, number, lambda: handover.import_state(self._module, params["state"]))
+
     def _on_start(self, number: int, params: "Any") -> None:
         if self._module is None:
             self.connection.fail(number, "there is no module to start: initialize it first")
@@ -316,23 +320,22 @@ class Runner:
             self.connection.fail(number, "this runner is already shutting down")
             return
         self._stopping = True
-        threading.Thread(target=self._shutdown, args=(number, params.get("deadline_ms") or 5000), name="mgr.shutdown",
-                         daemon=True).start()
+        threading.Thread(target=self._shutdown, args=(number, params), name="mgr.shutdown", daemon=True).start()
 
-    def _shutdown(self, number: int, deadline_ms: float) -> None:
-        end = time.monotonic() + deadline_ms / 1000.0
+    def _shutdown(self, number: int, params: "Any") -> None:
+        end = time.monotonic() + (params.get("deadline_ms") or 5000) / 1000.0
         try:
-            shutdown = getattr(self._module, "shutdown", None)
-            if shutdown is not None:
-                shutdown()
+            handover.shut_down(self._module, params.get("reason") or "exit")
         except BaseException:
             log.exception("shutdown failed")
         try:
             self._log.flush()
-            self.connection.answer(number, b"{}")
-            serving = self._serve_thread
-            if serving is not None:
-                serving.join(max(0.0, min(_SERVE_GRACE, end - time.monotonic())))
+            if not params.get("export_state"):
+                self.connection.answer(number, b"{}")
+            if self._serve_thread is not None:
+                self._serve_thread.join(max(0.0, min(_SERVE_GRACE, (end - time.monotonic()) / 2)))
+            if params.get("export_state"):  # only now has serve stopped changing the state
+                handover.respond_with_state(self.connection, number, self._module, self._reply_bytes)
             if self._host is not None:
                 self._host.librados.close()
             self._log.flush()

@@ -53,6 +53,8 @@ internal static class DeclarationReader
             Flag(json, "serve", "", false), warnings.ToImmutable())
         {
             RunsAnyway = Flag(json, "runs_anyway", "", false),
+            ExportsState = Flag(json, "exports_state", "", false),
+            ImportsState = Flag(json, "imports_state", "", false),
         };
     }
 

@@ -28,6 +28,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     private Plugin? _plugin;
     private Route _route = new(null, "it has not been started yet");
     private ModuleRun? _held;
+    private StateHandOver? _handOver; // From a switch until the retirement that follows it in the same step.
     private volatile bool _isStandby; // As the machine says after its last input.
     private volatile Standing _standing = new(ModuleState.Discovered, "");
     private int _restarts;
@@ -145,6 +146,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         {
             using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             deadline.CancelAfter(run.Limits.CommandDeadline);
+            await run.StateImported.WaitAsync(deadline.Token);
             return await run.Runner.Begin("remote", writeParameters).WaitAsync(deadline.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
@@ -291,7 +293,13 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
 
             List<ModuleEffect> effects = [];
             _machine.Step(input, _context.Clock(), effects);
-            _isStandby = _machine.IsHeld;
+            if (!_isStandby)
+            {
+                Runs.Failures.NoteStep(input, Current, effects);
+            }
+
+            // A standby's run stays read-only while it shuts down: the active manager's run owns the store and the cluster.
+            _isStandby = _machine.IsHeld || (_isStandby && _machine.State == ModuleState.Draining);
             effects.ForEach(Execute);
             PublishState(); // Last: whoever sees "running" finds the commands there.
         }
@@ -355,6 +363,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
                 Remember(run.Plugin, run.Declarations);
                 Volatile.Write(ref _held, null);
                 _context.Commands.SwitchCommands(this, run.Declarations);
+                _handOver = StateHandOver.Begin(Current, run);
                 Volatile.Write(ref _route, new Route(run, ""));
                 break;
             case ModuleEffect.Withdraw withdraw:
@@ -370,8 +379,8 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
                 run.ServeStarted = true;
                 Runs.StartServe(run);
                 break;
-            case ModuleEffect.Retire retire when Runs.TryFind(retire.Run, out var run):
-                Runs.Retire(run);
+            case ModuleEffect.Retire retire:
+                Runs.Retire(retire, Interlocked.Exchange(ref _handOver, null));
                 break;
             case ModuleEffect.Kill kill:
                 Runs.Kill(kill);

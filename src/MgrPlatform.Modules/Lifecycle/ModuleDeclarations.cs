@@ -24,6 +24,12 @@ public sealed record ModuleDeclarations(
     /// <summary>It lacks something and was enabled by force: ceph-mgr runs its modules all the same.</summary>
     public bool RunsAnyway { get; init; }
 
+    /// <summary>It can return its state when it is shut down for a reload.</summary>
+    public bool ExportsState { get; init; }
+
+    /// <summary>It accepts the state of the run that it replaces.</summary>
+    public bool ImportsState { get; init; }
+
     /// <exception cref="FormatException">With a sentence that names the member.</exception>
     public static ModuleDeclarations Read(JsonElement json) => DeclarationReader.Read(json);
 

@@ -1,3 +1,5 @@
+using MgrPlatform.PluginSdk;
+
 namespace MgrPlatform.Modules.Lifecycle;
 
 /// <summary>What the driver must do, in this order, before the next input.</summary>
@@ -23,7 +25,7 @@ public abstract record ModuleEffect
     public sealed record StartServe(int Run) : ModuleEffect;
 
     /// <summary>Let the run finish what it answers, ask it to shut down, end it; then report <see cref="ModuleInput.RunEnded"/>.</summary>
-    public sealed record Retire(int Run) : ModuleEffect;
+    public sealed record Retire(int Run, ShutdownReason Reason) : ModuleEffect;
 
     /// <summary>End the run at once; then report <see cref="ModuleInput.RunEnded"/> if it was in charge or draining.</summary>
     public sealed record Kill(int Run, string Reason) : ModuleEffect;

@@ -17,8 +17,8 @@ public abstract record ModuleInput
 
     public sealed record Disabled : ModuleInput;
 
-    /// <summary>The host ends.</summary>
-    public sealed record Stop : ModuleInput;
+    /// <summary>The host ends: its manager exits, or is no longer the active one.</summary>
+    public sealed record Stop(bool IsFailover = false) : ModuleInput;
 
     /// <summary>The code on disk changed, or an operator asks for a reload.</summary>
     public sealed record Reload : ModuleInput;

@@ -1,3 +1,5 @@
+using MgrPlatform.PluginSdk;
+
 namespace MgrPlatform.Modules.Lifecycle;
 
 /// <summary>
@@ -66,7 +68,7 @@ public sealed class ModuleMachine(RestartBudget budget)
         switch (input)
         {
             case ModuleInput.Enabled when ServesStandby:
-                End(ModuleState.Starting, effects);
+                End(ModuleState.Starting, ShutdownReason.Failover, effects);
                 Begin(effects);
                 break;
             case ModuleInput.Enabled when _isHeld:
@@ -83,12 +85,12 @@ public sealed class ModuleMachine(RestartBudget budget)
                 break;
             case ModuleInput.Disabled when _wanted || State == ModuleState.Discovered:
                 _wanted = false;
-                End(ModuleState.Disabled, effects);
+                End(ModuleState.Disabled, ShutdownReason.Disable, effects);
                 break;
-            case ModuleInput.Stop when !_stopping:
+            case ModuleInput.Stop stop when !_stopping:
                 _stopping = true;
                 _wanted = false;
-                End(ModuleState.Stopped, effects);
+                End(ModuleState.Stopped, stop.IsFailover ? ShutdownReason.Failover : ShutdownReason.Exit, effects);
                 break;
             case ModuleInput.Refused refused:
                 CancelAttach(effects);
@@ -276,7 +278,7 @@ public sealed class ModuleMachine(RestartBudget budget)
 
         if (former is { } retired)
         {
-            effects.Add(new ModuleEffect.Retire(retired));
+            effects.Add(new ModuleEffect.Retire(retired, ShutdownReason.Reload));
         }
 
         effects.Add(new ModuleEffect.LoadDone(run));
@@ -435,7 +437,7 @@ public sealed class ModuleMachine(RestartBudget budget)
         }
     }
 
-    private void End(ModuleState state, ICollection<ModuleEffect> effects)
+    private void End(ModuleState state, ShutdownReason cause, ICollection<ModuleEffect> effects)
     {
         var reason = _stopping ? "the manager is stopping" : _wanted ? "the manager is becoming active" : "the module is disabled";
         _isHeld = ServesStandby = _attachNext = false;
@@ -456,8 +458,8 @@ public sealed class ModuleMachine(RestartBudget budget)
         effects.Add(new ModuleEffect.Withdraw(reason));
         if (_current is { } current)
         {
-            // Two would be draining: the older goes its way, this one need not be asked.
-            effects.Add(_leaving.Count == 0 ? new ModuleEffect.Retire(current) : new ModuleEffect.Kill(current, "it is no longer needed"));
+            // Also while its predecessor drains: that one expects a successor, so only this run can undo the module's changes.
+            effects.Add(new ModuleEffect.Retire(current, cause));
             _leaving.Add(current);
             _current = null;
         }

@@ -94,6 +94,9 @@ internal sealed class ModuleRun
 
     public bool ServeStarted { get; set; }
 
+    /// <summary>Calls into the module wait for this. It is set before the run is current, by <see cref="StateHandOver"/>.</summary>
+    public Task StateImported { get; set; } = Task.CompletedTask;
+
     /// <summary>Commands that wait for their turn.</summary>
     public int Waiting => Volatile.Read(ref _waiting);
 
@@ -144,7 +147,7 @@ internal sealed class ModuleRun
     public async Task<CommandResult> ExecuteAsync(CommandRequest request, long session, CancellationToken cancellationToken)
     {
         var limit = Limits.CommandDeadline;
-        if (_permits.Wait(0, CancellationToken.None))
+        if (StateImported.IsCompleted && _permits.Wait(0, CancellationToken.None))
         {
             return await SendAsync(request, session, limit, cancellationToken);
         }
@@ -169,6 +172,7 @@ internal sealed class ModuleRun
                         + $"for {_time.GetElapsedTime(overdue.Started).TotalSeconds:0} s, past its deadline; try again later");
             }
 
+            await StateImported.WaitAsync(either.Token);
             await _permits.WaitAsync(either.Token);
         }
         catch (OperationCanceledException)

@@ -29,7 +29,7 @@ internal sealed class NotificationPump(IRunner runner, IEnumerable<string> types
 
         lock (state)
         {
-            if (state.SentAt is null)
+            if (state is { SentAt: null, IsPaused: false })
             {
                 Send(state, notified);
                 return;
@@ -46,6 +46,22 @@ internal sealed class NotificationPump(IRunner runner, IEnumerable<string> types
             }
 
             state.Waiting.Enqueue(notified);
+        }
+    }
+
+    /// <summary>While it is paused, notifications wait as they do for a busy module.</summary>
+    public void SetPaused(bool isPaused)
+    {
+        foreach (var state in _types.Values)
+        {
+            lock (state)
+            {
+                state.IsPaused = isPaused;
+                if (state is { SentAt: null, IsPaused: false } && state.Waiting.TryDequeue(out var next))
+                {
+                    Send(state, next);
+                }
+            }
         }
     }
 
@@ -110,5 +126,7 @@ internal sealed class NotificationPump(IRunner runner, IEnumerable<string> types
         public Queue<BackendEvent.Notified> Waiting { get; } = new();
 
         public long? SentAt { get; set; }
+
+        public bool IsPaused { get; set; }
     }
 }

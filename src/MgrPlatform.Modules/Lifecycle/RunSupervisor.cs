@@ -26,6 +26,10 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
     /// <summary>From which code runs, that which is being retired too.</summary>
     public IEnumerable<string> Folders => _runs.Values.Select(static run => run.Plugin.Folder);
 
+    public RunRetirement Retirement { get; } = new(agent.Log, context);
+
+    public FailureTracker Failures { get; } = new();
+
     public bool TryFind(int number, [NotNullWhen(true)] out ModuleRun? run) => _runs.TryGetValue(number, out run);
 
     public void Start(ModuleEffect.StartRun order)
@@ -37,7 +41,8 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
 
     public void StartServe(ModuleRun run) => _work.Add(StartServeAsync(run));
 
-    public void Retire(ModuleRun run) => _work.Add(RetireAsync(run));
+    public void Retire(ModuleEffect.Retire retire, StateHandOver? handOver) =>
+        _work.Add(Retirement.RetireAsync(_runs.GetValueOrDefault(retire.Run), retire.Reason, handOver));
 
     public void Arm(ModuleEffect.ArmBackoff backoff) => _work.Add(PostLaterAsync(backoff));
 
@@ -188,6 +193,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
                     return;
                 }
 
+                Failures.NoteStart(number, plugin.Folder);
                 if (plugin.Problem is { } problem)
                 {
                     agent.Post(new ModuleInput.RunNotStarted(number, problem, IsPermanent: true));
@@ -343,6 +349,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
     {
         try
         {
+            await run.StateImported;
             await run.Runner.Begin("start", static _ => { }).Answer;
         }
         catch (ModuleCallException error)
@@ -353,35 +360,6 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
         {
             // The run's end is reported by the one who watches it.
         }
-    }
-
-    private async Task RetireAsync(ModuleRun run)
-    {
-        await run.DrainAsync(context.Options.DrainPatience);
-        var patience = run.Plugin.Limits.ShutdownTimeout;
-        using var deadline = new CancellationTokenSource(patience, context.Time);
-        var reason = "it was shut down";
-        try
-        {
-            await run.Runner.Begin("shutdown", writer => writer.WriteNumber("deadline_ms", (long)patience.TotalMilliseconds))
-                .Answer.WaitAsync(deadline.Token);
-            await Task.WhenAny(run.Runner.Ended, Task.Delay(TimeSpan.FromMilliseconds(500), context.Time, CancellationToken.None));
-        }
-        catch (OperationCanceledException)
-        {
-            reason = $"it did not shut down within {patience.TotalSeconds:0.#} s";
-            agent.Log.Write(LogLevel.Warning, "host", $"killing run {run.Number}: {reason}");
-        }
-        catch (ModuleCallException error)
-        {
-            agent.Log.Write(LogLevel.Warning, "host", $"shutdown failed: {error.Traceback ?? error.Message}");
-        }
-        catch (RpcException)
-        {
-            // It is gone already.
-        }
-
-        run.Runner.Kill(reason);
     }
 
     /// <summary>Sees a run's end, removes all that is left of it, and only then says that it has ended.</summary>

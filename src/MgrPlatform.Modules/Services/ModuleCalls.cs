@@ -188,6 +188,7 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
             throw new ModuleCallException(-Errno.TooLong, $"the value of '{key}' is too long");
         }
 
+        agent.Runs.Retirement.NoteStoreWrite(run, key);
         await Backend.SetStoreAsync($"mgr/{agent.Name}/{key}", value, cancellationToken);
         return null;
     }

@@ -68,6 +68,15 @@ internal static class Answers
         return samples;
     }
 
+    /// <summary>An older manager sends no reason, and a newer one may send another. Exit is the one that must undo nothing.</summary>
+    public static ShutdownReason Reason(JsonElement shutdown) => Text(shutdown, "reason") switch
+    {
+        "reload" => ShutdownReason.Reload,
+        "disable" => ShutdownReason.Disable,
+        "failover" => ShutdownReason.Failover,
+        _ => ShutdownReason.Exit,
+    };
+
     public static string ClusterLevel(ClusterLogLevel level) => level switch
     {
         ClusterLogLevel.Debug => "debug",

@@ -25,9 +25,7 @@ internal sealed class LoadedModule
         Module.Attach(host, log);
         _commands = new CommandTable(type);
         _options = new OptionTable(Module);
-        HasServe = type
-            .GetMethod("ServeAsync", BindingFlags.NonPublic | BindingFlags.Public | BindingFlags.Instance, [typeof(CancellationToken)])
-            ?.DeclaringType != typeof(MgrModule);
+        HasServe = Overrides("ServeAsync", typeof(CancellationToken));
         ApplyOptions();
     }
 
@@ -54,6 +52,8 @@ internal sealed class LoadedModule
             ["can_run"] = reason is null,
             ["can_run_reason"] = reason ?? "",
             ["serve"] = HasServe,
+            ["exports_state"] = Overrides("ExportStateAsync", typeof(CancellationToken)),
+            ["imports_state"] = Overrides("ImportStateAsync", typeof(JsonNode), typeof(CancellationToken)),
             ["warnings"] = new JsonArray(),
         };
     }
@@ -126,6 +126,10 @@ internal sealed class LoadedModule
         Answers.Text(parameters, "inbuf_base64") is { } encoded ? Convert.FromBase64String(encoded)
         : Answers.Text(parameters, "inbuf") is { Length: > 0 } text ? Encoding.UTF8.GetBytes(text)
         : ReadOnlyMemory<byte>.Empty;
+
+    private bool Overrides(string method, params Type[] parameters) =>
+        Module.GetType().GetMethod(method, BindingFlags.NonPublic | BindingFlags.Public | BindingFlags.Instance, parameters)
+            ?.DeclaringType != typeof(MgrModule);
 
     private IEnumerable<string> NotifyTypes() =>
         Module.GetType().GetCustomAttributes<NotifyTypesAttribute>(inherit: true)

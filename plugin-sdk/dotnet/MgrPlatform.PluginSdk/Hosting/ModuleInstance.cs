@@ -73,7 +73,7 @@ public sealed class ModuleInstance : IAsyncDisposable
 
     /// <summary>Carries out a request of the host (section 3 of the protocol). Requests may overlap.</summary>
     /// <param name="method">
-    /// <c>initialize</c>, <c>start</c>, <c>command</c>, <c>notify</c>, <c>remote</c>, <c>ping</c> or <c>shutdown</c>.
+    /// <c>initialize</c>, <c>import_state</c>, <c>start</c>, <c>command</c>, <c>notify</c>, <c>remote</c>, <c>ping</c> or <c>shutdown</c>.
     /// </param>
     /// <param name="parameters">Its params.</param>
     /// <param name="cancellationToken">The host's <c>cancel</c>.</param>
@@ -87,6 +87,7 @@ public sealed class ModuleInstance : IAsyncDisposable
             return method switch
             {
                 "initialize" => Initialize(parameters),
+                "import_state" => await ImportStateAsync(parameters, cancellationToken).ConfigureAwait(false),
                 "start" => Start(),
                 "command" => _replyLimit.Apply(await CommandAsync(parameters, cancellationToken).ConfigureAwait(false)),
                 "notify" => await NotifyAsync(parameters, cancellationToken).ConfigureAwait(false),
@@ -201,6 +202,18 @@ public sealed class ModuleInstance : IAsyncDisposable
         return declarations;
     }
 
+    private async ValueTask<JsonObject> ImportStateAsync(JsonElement parameters, CancellationToken cancellationToken)
+    {
+        var loaded = Loaded();
+        if (Answers.Member(parameters, "state") is { } state)
+        {
+            await loaded.OptionsApplied.WaitAsync(cancellationToken).ConfigureAwait(false);
+            await loaded.Module.RunImportStateAsync(JsonNode.Parse(state.GetRawText())!, cancellationToken).ConfigureAwait(false);
+        }
+
+        return [];
+    }
+
     private JsonObject Start()
     {
         var loaded = Loaded();
@@ -289,8 +302,14 @@ public sealed class ModuleInstance : IAsyncDisposable
         await _stopping.CancelAsync().ConfigureAwait(false);
         if (Volatile.Read(ref _loaded) is { } loaded)
         {
-            await loaded.Module.RunShutdownAsync(deadline.Token).ConfigureAwait(false);
+            await loaded.Module.RunShutdownAsync(Answers.Reason(parameters), deadline.Token).ConfigureAwait(false);
             await Task.WhenAll(_serve, loaded.ConfigChanges).WaitAsync(deadline.Token).ConfigureAwait(false);
+            if (Answers.Member(parameters, "export_state") is { ValueKind: JsonValueKind.True })
+            {
+                // As text and back: the node may have a parent, or hold objects whose types would keep the plugin loaded.
+                var state = await loaded.Module.RunExportStateAsync(deadline.Token).ConfigureAwait(false);
+                return new JsonObject { ["state"] = state is null ? null : JsonNode.Parse(state.ToJsonString()) };
+            }
         }
 
         return [];

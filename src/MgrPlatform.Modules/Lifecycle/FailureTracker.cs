@@ -1,0 +1,54 @@
+namespace MgrPlatform.Modules.Lifecycle;
+
+/// <summary>
+/// Remembers which folder's code failed last, and its first error, so that a failure of a new version is neither missed nor confused with
+/// one of the old version. Safe from any thread.
+/// </summary>
+internal sealed class FailureTracker
+{
+    private volatile Candidate? _candidate;
+    private volatile Failure? _failure;
+
+    /// <returns>Null unless the most recent failure since <see cref="Clear"/> was one of the code in this folder.</returns>
+    public string? ReasonFor(string folder) => _failure is { } failure && failure.Folder == folder ? failure.Reason : null;
+
+    public void Clear() => _failure = null;
+
+    public void NoteStart(int run, string folder) => _candidate = new Candidate(run, folder);
+
+    /// <summary>Takes one step of the module's machine, before its effects are carried out.</summary>
+    public void NoteStep(ModuleInput input, ModuleRun? current, IEnumerable<ModuleEffect> effects)
+    {
+        switch (input)
+        {
+            case ModuleInput.RunFaulted faulted when faulted.Run == current?.Number:
+                Add(current.Plugin.Folder, faulted.Reason);
+                break;
+            case ModuleInput.RunEnded { IsBlameless: false } ended when ended.Run == current?.Number:
+                Add(current.Plugin.Folder, ended.Reason);
+                break;
+            case ModuleInput.RunBlocked:
+                break; // A full disk is not the module's fault.
+            default:
+                if (_candidate is { } candidate
+                    && effects.OfType<ModuleEffect.LoadFailed>().FirstOrDefault(failed => failed.Run == candidate.Run) is { } notLoaded)
+                {
+                    Add(candidate.Folder, notLoaded.Reason);
+                }
+
+                break;
+        }
+    }
+
+    private void Add(string folder, string reason)
+    {
+        if (_failure?.Folder != folder)
+        {
+            _failure = new Failure(folder, reason);
+        }
+    }
+
+    private sealed record Candidate(int Run, string Folder);
+
+    private sealed record Failure(string Folder, string Reason);
+}

@@ -1,0 +1,108 @@
+using System.Text.Json;
+using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Services;
+using MgrPlatform.PluginSdk;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Modules.Lifecycle;
+
+/// <summary>Stops the runs of one module in an orderly way: drain, <c>shutdown</c>, state hand-over, kill.</summary>
+internal sealed class RunRetirement(ModuleLog log, HostContext context)
+{
+    private const int NoRun = -1;
+
+    private static readonly TimeSpan ExitTimeout = TimeSpan.FromMilliseconds(500);
+
+    // The run that is shutting down for a successor that has already loaded and gets no state.
+    private int _replacedWithoutState = NoRun;
+
+    /// <param name="run">Null when it has already exited.</param>
+    public async Task RetireAsync(ModuleRun? run, ShutdownReason reason, StateHandOver? handOver)
+    {
+        JsonElement? result = null;
+        var killReason = "it was shut down";
+        try
+        {
+            if (run is not null)
+            {
+                (result, killReason) = await ShutDownAsync(run, reason, exportsState: handOver is not null);
+            }
+        }
+        finally
+        {
+            await Task.WhenAll(
+                handOver?.CompleteAsync(result, log, context.Time) ?? Task.CompletedTask,
+                run is null ? Task.CompletedTask : KillAsync(run, killReason, waitsForExit: result is not null));
+        }
+    }
+
+    /// <summary>Warns, once per reload, about the pattern that loses state: read it while loading, write it in <c>shutdown</c>.</summary>
+    public void NoteStoreWrite(int run, string key)
+    {
+        if (Interlocked.CompareExchange(ref _replacedWithoutState, NoRun, run) == run)
+        {
+            log.Write(
+                LogLevel.Warning,
+                ModuleLog.HostSource,
+                $"the old code wrote the key '{key}' during its shutdown, after the new code had loaded. If the new code read that key "
+                    + "while loading, it has an outdated value. To pass state across a reload, implement export_state and import_state");
+        }
+    }
+
+    private static string NameOf(ShutdownReason reason) => reason switch
+    {
+        ShutdownReason.Reload => "reload",
+        ShutdownReason.Disable => "disable",
+        ShutdownReason.Failover => "failover",
+        _ => "exit",
+    };
+
+    private async Task<(JsonElement? Result, string KillReason)> ShutDownAsync(ModuleRun run, ShutdownReason reason, bool exportsState)
+    {
+        await run.StateImported;
+        await run.DrainAsync(context.Options.DrainPatience);
+        if (reason == ShutdownReason.Reload && !exportsState)
+        {
+            Volatile.Write(ref _replacedWithoutState, run.Number);
+        }
+
+        var timeout = run.Plugin.Limits.ShutdownTimeout;
+        var killReason = "it was shut down";
+        try
+        {
+            var call = run.Runner.Begin("shutdown", writer =>
+            {
+                writer.WriteNumber("deadline_ms", (long)timeout.TotalMilliseconds);
+                writer.WriteString("reason", NameOf(reason));
+                writer.WriteBoolean("export_state", exportsState);
+            });
+            return (await call.Answer.WaitAsync(timeout, context.Time), killReason);
+        }
+        catch (Exception error) when (error is TimeoutException or OperationCanceledException)
+        {
+            killReason = $"it did not shut down within {timeout.TotalSeconds:0.#} s";
+            log.Write(LogLevel.Warning, ModuleLog.HostSource, $"killing run {run.Number}: {killReason}");
+        }
+        catch (ModuleCallException error)
+        {
+            log.Write(LogLevel.Warning, ModuleLog.HostSource, $"shutdown failed: {error.Traceback ?? error.Message}");
+        }
+        catch (RpcException)
+        {
+            // It has already exited.
+        }
+
+        return (null, killReason);
+    }
+
+    private async Task KillAsync(ModuleRun run, string reason, bool waitsForExit)
+    {
+        if (waitsForExit)
+        {
+            await Task.WhenAny(run.Runner.Ended, Task.Delay(ExitTimeout, context.Time, CancellationToken.None));
+        }
+
+        run.Runner.Kill(reason);
+    }
+}
