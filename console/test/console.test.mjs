@@ -62,7 +62,7 @@ test('an OSD that stops is told of, with what to do', async () => {
 
 test('a module is reloaded, rolled back, disabled and enabled', async () => {
   const runs = async () => JSON.parse(await dev.ceph('module', 'ls', '-f', 'json')).find(({ name }) => name === 'greeter').runs;
-  await dev.ceph('module', 'upgrade', 'greeter', '-i', await dev.packGreeter('2.0.0'));
+  await dev.ceph('module', 'upgrade', 'greeter', '-i', await dev.packGreeter('2.0.0'), '--watch', '0');
   await go(page, 'modules');
   await page.getByRole('link', { name: 'greeter' }).click();
   const earlier = await runs();

@@ -23,6 +23,7 @@ internal sealed class HelpWithExamples(HelpAction help) : SynchronousCommandLine
             "openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out key.pem",
             "mgrp module sign hello-0.1.0.mgrp --key key.pem",
         ],
+        ["module show"] = ["mgrp module show hello-0.2.0.mgrp", "mgrp module show hello-0.2.0.mgrp --against hello-0.1.0.mgrp"],
         ["module index"] = ["mgrp module index /srv/www/modules"],
         ["mon mkfs"] = ["mgrp mon mkfs --id a --data /var/lib/mgrp/mon.a --mon a=10.0.0.1:3300 --keyring /etc/ceph/keyring"],
         ["mon run"] = ["mgrp mon run --id a --data /var/lib/mgrp/mon.a"],

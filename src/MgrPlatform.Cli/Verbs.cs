@@ -28,6 +28,7 @@ internal static partial class Verbs
                 SdkVerb.Create(),
                 PackageVerbs.Pack(),
                 PackageVerbs.Sign(),
+                ShowVerb.Create(),
                 PackageVerbs.Index(),
             },
             MonVerb.Create(),

@@ -5,6 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Actions;
+using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Runtimes.Sharing;
@@ -16,6 +17,8 @@ namespace MgrPlatform.Modules;
 /// <summary>The host's own commands, such as <c>module ls</c>. They are listed like a module's.</summary>
 internal sealed class HostCommands(ModuleHost host, HostContext context)
 {
+    private readonly InstalledPackages _packages = new(context, new PackageCache(context.Options));
+
     public async Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken)
     {
         var module = request.Command["module"]?.GetValue<string>() ?? "";
@@ -40,7 +43,8 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
             "module ls" => WantsJson(request)
                 ? Json(new JsonArray([.. host.Modules.Select(status => (JsonNode)Describe(status))]), request.Format)
                 : CommandResult.Success(Table(host.Modules)),
-            "module info" when request.Format == "plain" => CommandResult.Success(ModuleSummary.Of(host.FindAgent(module)!, context)),
+            "module info" when request.Format == "plain" =>
+                CommandResult.Success(ModuleSummary.Of(host.FindAgent(module)!, context, _packages)),
             "module info" => Info(host.FindAgent(module)!, request.Format),
             "module logs" => Logs(host.FindAgent(module)!, request),
             "module options" => StoredSettings.List(context.Backend, host.FindAgent(module)!, request),
@@ -83,7 +87,7 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
     public static bool WantsJson(CommandRequest request) =>
         request.Format.StartsWith("json", StringComparison.Ordinal) || request.Format == "yaml";
 
-    private static CommandResult Json(JsonNode json, string format) =>
+    public static CommandResult Json(JsonNode json, string format) =>
         new(0, JsonBytes.Write(writer => json.WriteTo(writer), isPretty: format == "json-pretty"), "");
 
     private static CommandResult Logs(ModuleAgent agent, CommandRequest request)
@@ -103,6 +107,7 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
     private CommandResult Info(ModuleAgent agent, string format)
     {
         var json = Describe(agent.Status());
+        json["package"] = _packages.ToJson(agent.Name);
         if (agent.Plugin is { } plugin)
         {
             json["description"] = plugin.Manifest?.Description ?? "";

@@ -31,6 +31,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
     private readonly HostCommands _commands;
     private readonly PackageCommands _packageCommands;
     private readonly PackageMirror _mirror;
+    private readonly UpgradeWatch _upgrades;
     private readonly VersionWatch _versions;
     private readonly ModuleRegistry _registry;
     private readonly HostHealth _health;
@@ -59,7 +60,10 @@ public sealed partial class ModuleHost : IAsyncDisposable
         };
         var (store, cache) = (new PackageStore(backend, time), new PackageCache(options));
         _mirror = new PackageMirror(_context, store, cache, () => _wake.Writer.TryWrite(true), _stopping.Token);
-        _packageCommands = new PackageCommands(_context, store, _mirror, new PackageInstaller(this, _context, store, cache, _mirror));
+        var changes = new PackageChanges(this, _context, store, cache, _mirror);
+        _upgrades = new UpgradeWatch(_context, store, cache, _mirror, changes, _stopping.Token);
+        var installer = new PackageInstaller(_context, store, cache, _mirror, changes, _upgrades);
+        _packageCommands = new PackageCommands(_context, store, _mirror, installer);
         _versions = new VersionWatch(_context, _stopping.Token);
         var group = new SharedGroup(_context, _runFolder.FullName);
         _health = new HostHealth(_context, _versions, group, _mirror);
@@ -171,11 +175,11 @@ public sealed partial class ModuleHost : IAsyncDisposable
         _subscription?.Dispose();
         await _stopping.CancelAsync();
         await _loop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // Who runs the host has seen it.
-        await Task.WhenAll(_describing, _mirror.WhenIdleAsync(), _versions.Writing, _context.Crashes.Posting)
+        await Task.WhenAll(_describing, _mirror.WhenIdleAsync(), _upgrades.WhenIdleAsync(), _versions.Writing, _context.Crashes.Posting)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         foreach (var agent in _agents.Values)
         {
-            agent.Post(new ModuleInput.Stop());
+            agent.Post(new ModuleInput.Stop(IsFailingOver));
         }
 
         await WhenEndedAsync();
@@ -302,6 +306,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
             await _registry.ForgetGoneAsync();
             _context.Sandboxes.Follow(_agents.Values, now);
             _mirror.Sweep(_agents.Values.SelectMany(static agent => agent.Runs.Folders));
+            _upgrades.Follow(isActive: !_registry.IsStandby);
             _versions.Look(_agents.Values, _mirror.State);
             if (_context.Commands.IsTakingOver && AreModulesSettled())
             {

@@ -23,6 +23,9 @@ public sealed record ModuleHostOptions
     /// <summary>Managers whose modules differ for this long are named in health.</summary>
     public TimeSpan VersionPatience { get; init; } = TimeSpan.FromSeconds(15);
 
+    /// <summary>How long a new version is watched after an upgrade, unless the command says otherwise.</summary>
+    public int UpgradeWatchSeconds { get; init; } = 5;
+
     /// <summary>Where modules with <c>log_to_file</c> write; created when needed.</summary>
     public string? LogDirectory { get; init; }
 

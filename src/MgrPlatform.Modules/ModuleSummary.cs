@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Sandbox;
 using MgrPlatform.Modules.Services;
@@ -12,11 +13,11 @@ namespace MgrPlatform.Modules;
 /// <summary><c>module info</c> for a person. Programs read the JSON form.</summary>
 internal static class ModuleSummary
 {
-    public static string Of(ModuleAgent agent, HostContext context)
+    public static string Of(ModuleAgent agent, HostContext context, InstalledPackages packages)
     {
         var status = agent.Status();
         var text = new StringBuilder();
-        AppendRows(text, "", Overview(agent, status));
+        AppendRows(text, "", [.. Overview(agent, status), .. packages.Describe(agent.Name)]);
         if (agent.Plugin is { Problem: null } plugin)
         {
             AppendSection(text, "Capabilities", Capabilities(plugin.Capabilities));

@@ -104,9 +104,23 @@ public sealed record CephArguments
             : throw new CommandLineException("ceph: each piped line must be a command, without -w or '-i -'");
     }
 
+    /// <summary><c>--watch</c> follows the cluster log, as in Ceph's CLI. Only after <c>module upgrade</c> is it that command's.</summary>
+    private static List<string> RenameUpgradeWatch(IReadOnlyList<string> args)
+    {
+        List<string> renamed = [];
+        var isUpgrade = false;
+        foreach (var arg in args)
+        {
+            isUpgrade |= arg == "upgrade" && renamed is [.., "module"];
+            renamed.Add(isUpgrade && arg.Split('=')[0] == "--watch" ? arg.Insert("--watch".Length, "-seconds") : arg);
+        }
+
+        return renamed;
+    }
+
     private static CephCommandLine ParseLine(IReadOnlyList<string> args)
     {
-        var line = CephCommandLine.ParseWithCommand(args, Flags);
+        var line = CephCommandLine.ParseWithCommand(RenameUpgradeWatch(args), Flags);
         if (line.Words is [['-', < '0' or > '9', ..] unknown, ..] && !args.TakeWhile(arg => arg != unknown).Contains("--"))
         {
             throw new CommandLineException(

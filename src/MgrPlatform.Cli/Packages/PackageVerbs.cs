@@ -79,7 +79,7 @@ internal static class PackageVerbs
         return $"{package}: {what}, {(size + 1023) / 1024} KiB, sha256 {checksum}\n\n  ceph module install {source}";
     }
 
-    private static Command Verb(Command command, Func<ParseResult, CancellationToken, Task<string>> run)
+    public static Command Verb(Command command, Func<ParseResult, CancellationToken, Task<string>> run)
     {
         command.SetAction(async (parsed, cancellationToken) =>
         {

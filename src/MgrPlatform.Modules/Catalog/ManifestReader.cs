@@ -7,7 +7,7 @@ namespace MgrPlatform.Modules.Catalog;
 /// <summary>Reads <c>plugin.json</c> and says everything that is wrong with it at once, each with the field's name.</summary>
 public static partial class ManifestReader
 {
-    private const int MaximumLength = 256 * 1024;
+    internal const int MaximumLength = 256 * 1024;
     private const int LongestText = 1000;
     private const int LongestVersion = 64;
     private static readonly JsonDocumentOptions Lenient =
@@ -73,7 +73,7 @@ public static partial class ManifestReader
             RefuseUnknown(
                 root, "",
                 ["$schema", "name", "version", "description", "language", "command", "entry", "interpreter",
-                    "isolation", "engine", "standby", "capabilities", "sandbox", "limits"]);
+                    "isolation", "engine", "standby", "requires", "capabilities", "sandbox", "limits"]);
             var name = Text(root, "name", required: true) ?? "";
             if (name.Length > 0 && !NamePattern().IsMatch(name))
             {
@@ -118,11 +118,19 @@ public static partial class ManifestReader
                 IsShared = isolation == "shared",
                 ServesStandby = standby == "serve",
                 Engine = engine,
+                Requires = root.TryGetProperty("requires", out var requires)
+                    ? new RequirementsReader(_problems).Read(requires)
+                    : PluginRequirements.None,
                 Sandbox = root.TryGetProperty("sandbox", out var sandbox) ? new SandboxReader(_problems).Read(sandbox) : null,
             };
             if (manifest.Sandbox is not null && SandboxReader.FindConflict(manifest, manifest.Sandbox) is { } conflict)
             {
                 _problems.Add($"sandbox: cannot be enforced, because {conflict}; remove one of the two fields");
+            }
+
+            if (_problems.Count > 0 && manifest.Requires.MgrpMismatch is { } mismatch)
+            {
+                _problems.Insert(0, mismatch); // The other problems are probably fields of a newer version.
             }
 
             return _problems.Count == 0 ? (manifest, []) : (null, [.. _problems.Select(ModuleText.OneLine)]);

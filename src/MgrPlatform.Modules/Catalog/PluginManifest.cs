@@ -32,6 +32,8 @@ public sealed record PluginManifest(
 
     public ScriptEngine Engine { get; init; }
 
+    public PluginRequirements Requires { get; init; } = PluginRequirements.None;
+
     /// <summary>Null when the manifest has none: the module is unconfined, unless the operator imposes a sandbox.</summary>
     public PluginSandbox? Sandbox { get; init; }
 }

@@ -1,6 +1,8 @@
+using System.Collections.Immutable;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Sandbox;
 using MgrPlatform.Modules.Services;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
@@ -30,6 +32,7 @@ internal sealed class PackageCommands(HostContext context, PackageStore store, P
             {
                 "module search" => await SearchAsync(request, client.Token),
                 "module trust ls" => ListTrust(request, await store.ReadAsync(client.Token)),
+                _ when Flag(request, "dry_run") => await PreviewAsync(request, client.Token),
                 _ => await ChangeAndAuditAsync(request, client, limit.Token),
             };
         }
@@ -49,11 +52,32 @@ internal sealed class PackageCommands(HostContext context, PackageStore store, P
 
     private static string? Text(CommandRequest request, string name) => request.Command[name]?.GetValue<string>();
 
-    private static CommandResult ListTrust(CommandRequest request, PackageRecords records) => HostCommands.Rows(
-        request,
-        ["name", "fingerprint"],
-        records.TrustedKeys.Select(static trusted => new[] { trusted.Name, PackageSignature.Fingerprint(trusted.Key) }))
-        with { Status = Policy(records.RequiresSignature) };
+    private static bool Flag(CommandRequest request, string name) => request.Command[name]?.GetValue<bool>() == true;
+
+    /// <summary>A module may be allowed to roll back, but it must not be able to restore access that an administrator took away.</summary>
+    private static bool IsGranted(CommandRequest request)
+    {
+        var upgrade = new CommandPermission("", "module upgrade", ImmutableDictionary<string, string>.Empty, CommandPermission.Everything);
+        if (Flag(request, "grant") && request.Prefix == "module rollback" && !request.Caller.IsAllowed(upgrade))
+        {
+            throw new CommandException(
+                Errno.AccessDenied, $"{request.Caller.Entity} may not use --grant; run the command with the ceph CLI");
+        }
+
+        return Flag(request, "grant");
+    }
+
+    private static CommandResult ListTrust(CommandRequest request, PackageRecords records)
+    {
+        // 'mgrp module show' verifies signatures with the keys, which are too long for a table.
+        string[] columns = HostCommands.WantsJson(request) ? ["name", "fingerprint", "public_key"] : ["name", "fingerprint"];
+        var rows =
+            from trusted in records.TrustedKeys
+            let cells = new[] { trusted.Name, PackageSignature.Fingerprint(trusted.Key), Convert.ToBase64String(trusted.Key) }
+            select cells[..columns.Length];
+        var status = Policy(records.RequiresSignature) + (records.RequiresSandbox ? $"; {SandboxRule(isRequired: true)}" : "");
+        return HostCommands.Rows(request, columns, rows) with { Status = status };
+    }
 
     private static string Policy(bool isRequired) => $"packages without a signature are {(isRequired ? "refused" : "accepted")}";
 
@@ -69,18 +93,41 @@ internal sealed class PackageCommands(HostContext context, PackageStore store, P
     private async Task<CommandResult> ChangeAndAuditAsync(CommandRequest request, ClientWatch client, CancellationToken cancellationToken)
     {
         using var held = mirror.Hold();
-        var done = ControlCharacters.Replace(request.Prefix switch
+        var outcome = request.Prefix switch
         {
             "module install" or "module upgrade" =>
                 await installer.InstallAsync(await OrderAsync(request, client.Token), client, cancellationToken),
-            "module rollback" => await installer.RollBackAsync(Text(request, "module")!, client, cancellationToken),
-            "module remove" => await installer.RemoveAsync(Text(request, "module")!, client, cancellationToken),
-            "module index set" => await SetIndexAsync(PackageLocation.Parse(Text(request, "location")!), client, cancellationToken),
-            "module index rm" => await RemoveIndexAsync(cancellationToken),
-            _ => await ChangeTrustAsync(request, client, cancellationToken),
-        });
-        context.Backend.WriteClusterLog(new ClusterLogEntry("audit", "info", $"{request.Caller.Entity}, {request.Prefix}: {done}"));
-        return CommandResult.Success(done + '\n');
+            "module rollback" => await installer.RollBackAsync(Text(request, "module")!, IsGranted(request), client, cancellationToken),
+            "module remove" => new(await installer.RemoveAsync(Text(request, "module")!, client, cancellationToken)),
+            "module index set" => new(await SetIndexAsync(PackageLocation.Parse(Text(request, "location")!), client, cancellationToken)),
+            "module index rm" => new(await RemoveIndexAsync(cancellationToken)),
+            _ => new PackageOutcome(await ChangeTrustAsync(request, client, cancellationToken)),
+        };
+        var line = $"{request.Caller.Entity}, {request.Prefix}: {outcome.ToAuditLine()}";
+        context.Backend.WriteClusterLog(new ClusterLogEntry("audit", "info", line));
+        return CommandResult.Success(outcome.ToText());
+    }
+
+    private async Task<CommandResult> PreviewAsync(CommandRequest request, CancellationToken cancellationToken)
+    {
+        using var held = mirror.Hold();
+        var order = await OrderAsync(request, cancellationToken);
+        var (review, effect) = await installer.PreviewAsync(order, cancellationToken);
+        if (review.Refusal is { } refusal)
+        {
+            // Ceph's CLI does not print the output of a command that fails.
+            throw new CommandException(refusal.Errno, $"{refusal.Message}\n\n{review.Report.ToText()}");
+        }
+
+        if (HostCommands.WantsJson(request))
+        {
+            var json = review.Report.ToJson();
+            json["needs_grant"] = review.NeedsGrant;
+            return HostCommands.Json(json, request.Format);
+        }
+
+        var grant = review.NeedsGrant && !order.Grants ? "; it requests more access, so the command needs --grant" : "";
+        return CommandResult.Success($"{review.Report.ToText()}\n\nDry run: {effect}{grant}\n");
     }
 
     private async Task<string> SetIndexAsync(Uri place, ClientWatch client, CancellationToken cancellationToken)
@@ -128,12 +175,21 @@ internal sealed class PackageCommands(HostContext context, PackageStore store, P
             case "module trust require-sandbox":
                 var needsSandbox = Text(request, "state") == "on";
                 await SetAsync(PackageRecords.SandboxRequiredKey, needsSandbox ? "on" : null);
-                return SandboxRule(needsSandbox);
+                return SandboxRule(needsSandbox) + (needsSandbox ? WarnOfUnconfined(records) : "");
             default:
                 throw new CommandException(Errno.Invalid, $"unknown command '{request.Prefix}'");
         }
 
         Task SetAsync(string key, string? value) => context.Backend.SetStoreAsync(key, value, cancellationToken);
+    }
+
+    private string WarnOfUnconfined(PackageRecords records)
+    {
+        var unconfined = string.Join(", ", records.Modules.Where(IsUnconfined).Order(StringComparer.Ordinal));
+        return unconfined.Length == 0 ? "" : $"; these installed packages have none, and will not start again without one: {unconfined}";
+
+        bool IsUnconfined(string module) => context.FindModule(module)?.Plugin?.Manifest is { } manifest
+            && OperatorSandbox.Of(module, context.Backend.Options).ApplyTo(manifest.Sandbox) is null;
     }
 
     private async Task<PackageOrder> OrderAsync(CommandRequest request, CancellationToken cancellationToken)
@@ -146,9 +202,12 @@ internal sealed class PackageCommands(HostContext context, PackageStore store, P
             Text(request, "url") is { } url ? PackageLocation.Parse(url) : null,
             Text(request, "sha256"),
             isUpgrade,
-            Enables: !isUpgrade && request.Command["no_enable"]?.GetValue<bool>() != true)
+            Enables: !isUpgrade && !Flag(request, "no_enable"))
         {
             Version = named?.ElementAtOrDefault(1),
+            Grants = IsGranted(request),
+            Observes = Flag(request, "observe"),
+            WatchSeconds = (int?)request.Command["watch_seconds"]?.GetValue<long>() ?? context.Options.UpgradeWatchSeconds,
         };
         switch (order)
         {

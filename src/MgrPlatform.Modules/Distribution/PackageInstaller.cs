@@ -1,9 +1,8 @@
+using System.Security.Cryptography;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Services;
-using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Distribution;
 
@@ -11,37 +10,71 @@ namespace MgrPlatform.Modules.Distribution;
 /// Installs, upgrades, rolls back and removes. A package is verified and loaded once before the cluster hears of it; its pieces are written
 /// next, and one key last. Each step may be repeated: a client whose manager dies sends its command to the next one.
 /// </summary>
-internal sealed partial class PackageInstaller(
-    ModuleHost host, HostContext context, PackageStore store, PackageCache cache, PackageMirror mirror)
+internal sealed class PackageInstaller(
+    HostContext context, PackageStore store, PackageCache cache, PackageMirror mirror, PackageChanges changes, UpgradeWatch watch)
 {
     private static readonly TimeSpan SlotTimeout = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan WatchPollInterval = TimeSpan.FromMilliseconds(200);
 
     // Each may fill 768 MiB of the disk. They are separate so that stalled downloads do not block a package that is already here.
     private readonly Gate _downloads = new(4, SlotTimeout, "too many packages are being downloaded; try again later, or use -i FILE");
     private readonly Gate _unpacks = new(4, SlotTimeout, "too many packages are being unpacked; try again later");
 
-    public PackageLocks Locks { get; } = new();
+    private readonly PackageReviewer _reviewer = new(context, cache);
 
-    public async Task<string> InstallAsync(PackageOrder order, ClientWatch client, CancellationToken cancellationToken)
+    public PackageLocks Locks => changes.Locks;
+
+    public async Task<PackageOutcome> InstallAsync(PackageOrder order, ClientWatch client, CancellationToken cancellationToken)
     {
         var (contents, sha256) = await FetchAsync(order, client.Token);
-        string done;
-        using (await Locks.LockAsync(contents.Name, client.Token))
+        var module = contents.Name;
+        await FetchReplacedAsync(module, sha256, client.Token);
+        PackageOutcome outcome;
+        Task<CommandException?>? verdict;
+        using (await LockAfterWatchAsync(module, sha256, client.Token))
         {
-            done = await InstallLockedAsync(order, contents, sha256, client, cancellationToken);
+            if (order.IsUpgrade && watch.TakeUnreportedFailure(module, sha256) is { } unreported)
+            {
+                throw unreported;
+            }
+
+            (outcome, var installed) = await InstallLockedAsync(order, contents, sha256, client, cancellationToken);
+            verdict = installed.Watch is null ? null : watch.Join(module, installed);
         }
 
-        return done + await StateAsync(contents.Name, order.Enables, cancellationToken);
+        // Without the lock, so that the operator can roll back or remove the module during a long watch.
+        if (verdict is not null && await verdict.WaitAsync(cancellationToken) is { } failure)
+        {
+            throw failure;
+        }
+
+        return outcome with { Summary = outcome.Summary + await changes.StateAsync(module, order.Enables, cancellationToken) };
     }
 
-    public async Task<string> RollBackAsync(string module, ClientWatch client, CancellationToken cancellationToken)
+    /// <summary>Makes the checks of <see cref="InstallAsync"/>, but stores nothing and runs none of the package's code.</summary>
+    /// <returns>The review, and what the real command would do.</returns>
+    public async Task<(PackageReview Review, string Effect)> PreviewAsync(PackageOrder order, CancellationToken cancellationToken)
+    {
+        var (contents, sha256) = await FetchAsync(order, cancellationToken);
+        await FetchReplacedAsync(contents.Name, sha256, cancellationToken);
+        var records = await store.ReadAsync(cancellationToken);
+        var old = records.Find(contents.Name);
+        var review = Review(order, contents, sha256, records);
+        var effect = old is null ? "would be installed"
+            : old.Current.Sha256 == sha256 ? "is installed already"
+            : $"would replace {old.Current.Version}";
+        var mode = order.Observes || context.Modes.IsObserved(contents.Name) ? ", in observe mode" : "";
+        return (review, $"{contents.Name} {contents.Version} {effect}{mode}");
+    }
+
+    public async Task<PackageOutcome> RollBackAsync(string module, bool isGranted, ClientWatch client, CancellationToken cancellationToken)
     {
         if ((await store.ReadAsync(client.Token)).Find(module)?.Previous is { } expected)
         {
             await cache.EnsureAsync(module, expected, store, client.Token); // This may be a download, so it comes before the lock.
         }
 
-        string done;
+        PackageOutcome outcome;
         using (await Locks.LockAsync(module, client.Token))
         {
             var records = await store.ReadAsync(client.Token);
@@ -49,20 +82,23 @@ internal sealed partial class PackageInstaller(
             if (old.Previous is not { } previous)
             {
                 return old.RolledBack
-                    ? $"{module} was already rolled back to {old.Current.Version}; the cluster keeps no older version"
+                    ? new PackageOutcome($"{module} was already rolled back to {old.Current.Version}; the cluster keeps no older version")
                     : throw new CommandException(
                         Errno.NotFound, $"cannot roll back: {module} {old.Current.Version} is the first version installed in this cluster");
             }
 
             await cache.EnsureAsync(module, previous, store, client.Token);
-            Admit(records, previous.Sha256); // Its key may have lost the cluster's trust.
-            await TryAsync(module, previous.Sha256, client.Token);
+            changes.Admit(records, previous.Sha256); // Its key may have lost the cluster's trust.
+            var review = _reviewer.Review(records, module, previous.Sha256, old.Current);
+            review.Enforce(isGranted);
+            await changes.TryAsync(module, previous.Sha256, client.Token);
             client.ThrowIfGone();
-            await ChangeAsync(module, old, new Installation(PackageContents.CurrentFormat, previous, RolledBack: true), cancellationToken);
-            done = $"{module} was rolled back from {old.Current.Version} to {previous.Version}";
+            var wanted = new Installation(PackageContents.CurrentFormat, previous, RolledBack: true);
+            await changes.ChangeAsync(module, old, wanted, cancellationToken);
+            outcome = new PackageOutcome($"{module} was rolled back from {old.Current.Version} to {previous.Version}", review.Difference);
         }
 
-        return done + await StateAsync(module, false, cancellationToken);
+        return outcome with { Summary = outcome.Summary + await changes.StateAsync(module, false, cancellationToken) };
     }
 
     public async Task<string> RemoveAsync(string module, ClientWatch client, CancellationToken cancellationToken)
@@ -90,9 +126,8 @@ internal sealed partial class PackageInstaller(
             // It has the name of one that is always on.
         }
 
-        await store.CommitAsync(module, null, cancellationToken);
-        await host.FollowPackagesAsync(module, cancellationToken);
-        await SweepAsync(() => records.Find(module)!.Packages, cancellationToken);
+        await changes.RestoreAsync(module, null, cancellationToken);
+        await changes.SweepAsync(() => records.Find(module)!.Packages, cancellationToken);
         return $"{module} is removed; {(folder is null ? "its options, keys and data are kept" : $"it is now loaded from {folder}")}";
     }
 
@@ -115,27 +150,40 @@ internal sealed partial class PackageInstaller(
         }
     }
 
-    private static void CheckReplacement(PackageOrder order, PackageContents contents, string installed)
+    private static CommandException StillWatched(string module, Installation watched) => new(
+        Errno.Busy,
+        $"the upgrade of {module} to {watched.Current.Version} is still being watched; "
+            + $"try again later, or run 'ceph module rollback {module}'");
+
+    private static CommandException? RefuseReplacement(PackageOrder order, PackageContents contents, Installation? old)
     {
         var module = contents.Name;
+        if (old is null)
+        {
+            return order.IsUpgrade ? NotInstalled(module) : null;
+        }
+
+        var installed = old.Current.Version;
         if (installed == contents.Version)
         {
-            throw new CommandException(
+            return new CommandException(
                 Errno.Exists, $"a different package of {module} {installed} is already installed; raise the version in its manifest");
         }
 
         if (!order.IsUpgrade)
         {
-            throw new CommandException(Errno.Exists, $"{module} {installed} is installed; 'ceph module upgrade {module}' replaces it");
+            return new CommandException(Errno.Exists, $"{module} {installed} is installed; 'ceph module upgrade {module}' replaces it");
         }
 
         if (order.IsNewestOfIndex && PackageVersion.IsOlder(contents.Version, than: installed))
         {
-            throw new CommandException(
+            return new CommandException(
                 Errno.Exists,
                 $"the installed {module} {installed} is newer than {contents.Version}, the newest release in the index; "
                     + $"to downgrade, run 'ceph module upgrade {module}@{contents.Version}'");
         }
+
+        return old.Watch is null ? null : StillWatched(module, old);
     }
 
     private async Task<(PackageContents Contents, string Sha256)> FetchAsync(PackageOrder order, CancellationToken cancellationToken)
@@ -155,25 +203,70 @@ internal sealed partial class PackageInstaller(
             cancellationToken);
     }
 
-    private async Task<string> InstallLockedAsync(
+    /// <summary>A manager that has just become active may not have the package yet that the new one is compared with.</summary>
+    private async Task FetchReplacedAsync(string module, string sha256, CancellationToken cancellationToken)
+    {
+        var replaced = (await store.ReadAsync(cancellationToken)).Find(module)?.Current;
+        if (replaced is null || replaced.Sha256 == sha256 || Directory.Exists(cache.FolderOf(replaced.Sha256, module)))
+        {
+            return;
+        }
+
+        try
+        {
+            await cache.EnsureAsync(module, replaced, store, cancellationToken);
+        }
+        catch (CommandException)
+        {
+            // An upgrade is the remedy for a package that is lost or cannot run here.
+        }
+    }
+
+    /// <summary>Waits for the watch of an upgrade to another package, so that an unproven version never becomes the fallback.</summary>
+    private async Task<IDisposable> LockAfterWatchAsync(string module, string sha256, CancellationToken cancellationToken)
+    {
+        for (var end = context.Clock() + SlotTimeout; ; await Task.Delay(WatchPollInterval, context.Time, cancellationToken))
+        {
+            var locked = await Locks.LockAsync(module, cancellationToken);
+            var watched = mirror.FindWatched().Find(pair => pair.Module == module).Installation;
+            if (watched is null || watched.Current.Sha256 == sha256)
+            {
+                return locked;
+            }
+
+            locked.Dispose();
+            if (context.Clock() > end)
+            {
+                throw StillWatched(module, watched);
+            }
+        }
+    }
+
+    private PackageReview Review(PackageOrder order, PackageContents contents, string sha256, PackageRecords records)
+    {
+        var old = records.Find(contents.Name);
+        if (old?.Current.Sha256 == sha256)
+        {
+            // A client repeats its command after a failover. The change was allowed then, but the client has not seen the difference.
+            var replaced = old.Watch is null ? old.Current : old.Previous;
+            return _reviewer.Review(records, contents.Name, sha256, replaced, order.Observes) with { NeedsGrant = false };
+        }
+
+        var review = _reviewer.Review(records, contents.Name, sha256, old?.Current, order.Observes);
+        return review with { Refusal = RefuseReplacement(order, contents, old) ?? review.Refusal };
+    }
+
+    private async Task<(PackageOutcome Outcome, Installation Installed)> InstallLockedAsync(
         PackageOrder order, PackageContents contents, string sha256, ClientWatch client, CancellationToken cancellationToken)
     {
         // Read again: the module and the trusted keys may have changed during the download.
         var records = await store.ReadAsync(client.Token);
-        var signed = Admit(records, sha256);
+        var signed = changes.Admit(records, sha256);
         var (module, old) = (contents.Name, records.Find(contents.Name));
         var isSame = old?.Current.Sha256 == sha256;
-        if (old is null && order.IsUpgrade)
-        {
-            throw NotInstalled(module);
-        }
-
-        if (old is not null && !isSame)
-        {
-            CheckReplacement(order, contents, old.Current.Version);
-        }
-
-        await TryAsync(module, sha256, client.Token);
+        var review = Review(order, contents, sha256, records);
+        review.Enforce(order.Grants);
+        await changes.TryAsync(module, sha256, client.Token);
         client.ThrowIfGone();
 
         // The same one is stored again too: that mends lost pieces, and a URL that has moved.
@@ -181,104 +274,25 @@ internal sealed partial class PackageInstaller(
         package = new FileInfo(cache.ArchiveOf(sha256)).Length > PackageContents.MostStoredBytes
             ? package with { Url = order.Url!.OriginalString }
             : await store.UploadAsync(package, await File.ReadAllBytesAsync(cache.ArchiveOf(sha256), cancellationToken), cancellationToken);
-        await ChangeAsync(
-            module,
-            old,
-            isSame ? old! with { Current = package } : new Installation(PackageContents.CurrentFormat, package, old?.Current),
-            cancellationToken);
+        var wanted = isSame
+            ? old! with { Current = package }
+            : new Installation(PackageContents.CurrentFormat, package, old?.Current, Watch: NewWatch(order, module, old));
+        await (order.Observes
+            ? changes.ChangeObservedAsync(module, old, wanted, cancellationToken)
+            : changes.ChangeAsync(module, old, wanted, cancellationToken));
         if (order.Enables)
         {
             await store.SetEnabledAsync(module, isEnabled: true, cancellationToken);
         }
 
-        return $"{module} {contents.Version}{signed} "
-            + (isSame ? "was installed already" : old is null ? "is installed" : $"has replaced {old.Current.Version}");
+        var effect = isSame && wanted.Watch is null ? "was installed already"
+            : wanted.Previous is { } previous ? $"has replaced {previous.Version}"
+            : "is installed";
+        return (new PackageOutcome($"{module} {contents.Version}{signed} {effect}", review.Difference), wanted);
     }
 
-    private string Admit(PackageRecords records, string sha256)
-    {
-        using var package = PackageReader.Open(cache.ArchiveOf(sha256));
-        return records.Admit(package);
-    }
-
-    /// <summary>Once <c>trust rm</c> has returned, no package that relies on that key is committed.</summary>
-    private async Task CommitIfTrustedAsync(string module, Installation wanted, CancellationToken cancellationToken)
-    {
-        try
-        {
-            using var locked = await Locks.Trust.EnterAsync(cancellationToken);
-            Admit(await store.ReadAsync(cancellationToken), wanted.Current.Sha256);
-            mirror.Have(wanted.Current.Sha256);
-            await store.CommitAsync(module, wanted, cancellationToken);
-        }
-        catch (CommandException error) when (error.Errno is Errno.PermissionDenied or Errno.Busy)
-        {
-            await SweepAsync(() => [wanted.Current], cancellationToken);
-            throw;
-        }
-    }
-
-    private async Task TryAsync(string module, string sha256, CancellationToken cancellationToken)
-    {
-        var plugin = PluginCatalog.Read(cache.FolderOf(sha256, module));
-        await using var trial = new ModuleAgent(module, context);
-        trial.SetPlugin(plugin);
-        if (await trial.Runs.DescribeAsync(isUrgent: true, cancellationToken) is { } problem)
-        {
-            throw NotLoaded(module, plugin.Version, problem.Replace(plugin.Folder, module, StringComparison.Ordinal));
-        }
-    }
-
-    private CommandException NotLoaded(string module, string version, string problem) => new(
-        Errno.Invalid, $"{module} {version} does not load on mgr.{context.Backend.Identity.ManagerId}, so nothing was changed: {problem}");
-
-    private async Task ChangeAsync(string module, Installation? old, Installation wanted, CancellationToken cancellationToken)
-    {
-        await CommitIfTrustedAsync(module, wanted, cancellationToken);
-        var problem = await host.FollowPackagesAsync(module, cancellationToken);
-
-        // Old code that runs is better than new code that does not, on the next manager too.
-        var isRefused = problem is not null && host.FindAgent(module)?.Current is { } running
-            && running.Plugin.Folder != cache.FolderOf(wanted.Current.Sha256, module);
-        if (isRefused)
-        {
-            await store.CommitAsync(module, old, cancellationToken);
-            await host.FollowPackagesAsync(module, cancellationToken);
-        }
-
-        await SweepAsync(() => [.. old?.Packages ?? [], wanted.Current], cancellationToken);
-        if (isRefused)
-        {
-            throw NotLoaded(module, wanted.Current.Version, problem!);
-        }
-    }
-
-    private async Task SweepAsync(Func<IEnumerable<StoredPackage>> packages, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await store.SweepAsync(packages(), Locks.WatchOtherModules(), cancellationToken);
-        }
-        catch (CommandException error)
-        {
-            NotSwept(context.Logger, error.Message); // The change is made all the same.
-        }
-    }
-
-    private async Task<string> StateAsync(string module, bool isEnabled, CancellationToken cancellationToken)
-    {
-        if (!isEnabled && !context.Backend.EnabledModules.Contains(module))
-        {
-            return $"; 'ceph mgr module enable {module}' starts it";
-        }
-
-        var status = await new ModuleArrival(host, context).WaitAsync(module, cancellationToken);
-        return status?.State == ModuleState.Running
-            ? " and runs"
-            : $" but is not running yet{ModuleAgent.Because(status?.Reason ?? "")}; see 'ceph module logs {module}'";
-    }
-
-    [LoggerMessage(
-        EventId = 4042, Level = LogLevel.Warning, Message = "Cannot delete unused packages from the monitors: {Reason}")]
-    private static partial void NotSwept(ILogger logger, string reason);
+    private PendingWatch? NewWatch(PackageOrder order, string module, Installation? old) =>
+        old is not null && order.WatchSeconds > 0 && context.Backend.EnabledModules.Contains(module)
+            ? new PendingWatch(RandomNumberGenerator.GetHexString(16, lowercase: true), order.WatchSeconds, old.Previous, old.RolledBack)
+            : null;
 }

@@ -29,6 +29,15 @@ internal sealed partial class PackageMirror(
     /// <summary>As of the last <see cref="Follow"/>.</summary>
     public MirrorState State { get; private set; } = new([], [], [], []);
 
+    /// <summary>The modules whose upgrade has not passed its watch yet, as of the last <see cref="Follow"/>.</summary>
+    public List<(string Module, Installation Installation)> FindWatched()
+    {
+        lock (_lock)
+        {
+            return [.. _wanted.Where(static pair => pair.Value.Watch is not null).Select(static pair => (pair.Key, pair.Value))];
+        }
+    }
+
     /// <summary>Begins to fetch what is lacking, and takes what has come.</summary>
     public MirrorState Follow()
     {

@@ -9,4 +9,13 @@ internal sealed record PackageOrder(string? Module, ReadOnlyMemory<byte> Input, 
 
     /// <summary>The operator named neither a version nor a package, so it must not replace a newer version.</summary>
     public bool IsNewestOfIndex { get; init; }
+
+    /// <summary>The operator allows wider capabilities and a wider sandbox.</summary>
+    public bool Grants { get; init; }
+
+    /// <summary>The module is put into observe mode before it starts.</summary>
+    public bool Observes { get; init; }
+
+    /// <summary>How long a new version must run before the upgrade is final; 0 for no watch.</summary>
+    public int WatchSeconds { get; init; }
 }

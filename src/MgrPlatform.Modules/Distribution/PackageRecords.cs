@@ -73,7 +73,7 @@ internal sealed class PackageRecords(IReadOnlyDictionary<string, string> keys)
                 : "";
         }
 
-        return TrustedKeys.FirstOrDefault(trusted => PackageSignature.IsSignedBy(package, trusted.Key)).Name is { } signer
+        return PackageSigner.Of(package, TrustedKeys).Name is { } signer
             ? $" (signed by {signer})"
             : !RequiresSignature && !TrustedKeys.Any() ? " (signature not verified: no key is trusted)"
             : throw new CommandException(

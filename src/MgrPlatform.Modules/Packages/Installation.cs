@@ -5,8 +5,10 @@ namespace MgrPlatform.Modules.Packages;
 /// <summary>What a cluster knows of an installed module: one key, so that a change is whole or has not happened.</summary>
 /// <param name="Previous">What a rollback goes back to.</param>
 /// <param name="RolledBack">The last change was a rollback. Clients repeat a command whose manager has died: it must do no more.</param>
-internal sealed record Installation(int Format, StoredPackage Current, StoredPackage? Previous = null, bool RolledBack = false)
+/// <param name="Watch">Set until an upgrade has passed its watch. mgrp 0.2 ignores it, and keeps the new version.</param>
+internal sealed record Installation(
+    int Format, StoredPackage Current, StoredPackage? Previous = null, bool RolledBack = false, PendingWatch? Watch = null)
 {
     [JsonIgnore]
-    public IEnumerable<StoredPackage> Packages => Previous is null ? [Current] : [Current, Previous];
+    public IEnumerable<StoredPackage> Packages => new[] { Current, Previous, Watch?.Older }.OfType<StoredPackage>();
 }

@@ -1,6 +1,7 @@
 using System.Formats.Tar;
 using System.Security.Cryptography;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Catalog;
 
 namespace MgrPlatform.Modules.Packages;
 
@@ -59,6 +60,28 @@ public sealed class PackageReader : IDisposable
 
     /// <exception cref="CommandException">A file is not as the contents say.</exception>
     public void Verify() => ReadFiles(static _ => Stream.Null, CancellationToken.None);
+
+    /// <summary>Verifies all files, like <see cref="Verify"/>, and keeps only the manifest.</summary>
+    /// <exception cref="CommandException">A file is damaged, or the manifest is invalid.</exception>
+    public PluginManifest ReadManifest(CancellationToken cancellationToken)
+    {
+        if (!Contents.Files.Any(static file => file is { Path: PluginManifest.FileName, Size: <= ManifestReader.MaximumLength }))
+        {
+            throw Damaged($"its {PluginManifest.FileName} is missing or too long");
+        }
+
+        using var json = new MemoryStream();
+        ReadFiles(file => file.Path == PluginManifest.FileName ? json : Stream.Null, cancellationToken);
+        var (manifest, problems) = ManifestReader.Read(json.ToArray());
+        if (manifest is null)
+        {
+            throw new CommandException(Errno.Invalid, $"the package's {PluginManifest.FileName} is invalid: {string.Join("; ", problems)}");
+        }
+
+        return (manifest.Name, manifest.Version) == (Contents.Name, Contents.Version)
+            ? manifest
+            : throw Damaged($"its {PluginManifest.FileName} has a different name or version");
+    }
 
     /// <summary>Writes the files into a new folder, which the caller removes when this fails.</summary>
     /// <inheritdoc cref="Verify"/>

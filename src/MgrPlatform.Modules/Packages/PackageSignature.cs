@@ -29,7 +29,8 @@ public static class PackageSignature
     /// <summary>Of a public key, as <c>openssl pkey -pubout -outform DER | sha256sum</c> begins.</summary>
     public static string Fingerprint(byte[] publicKey) => Convert.ToHexStringLower(SHA256.HashData(publicKey))[..32];
 
-    internal static byte[] ReadPublicKey(ReadOnlyMemory<byte> pem)
+    /// <exception cref="CommandException">The file does not hold a usable public key.</exception>
+    public static byte[] ReadPublicKey(ReadOnlyMemory<byte> pem, string option = "-i")
     {
         var text = TextOf(pem);
         if (text.Contains(PrivateMark, StringComparison.Ordinal))
@@ -41,7 +42,7 @@ public static class PackageSignature
         var encoding = Decode(text, "PUBLIC KEY", EcKeyEncoding.ReadPublic);
         using var key = Import(encoding) ?? throw new CommandException(
             Errno.Invalid,
-            "pass a public ECDSA key in PEM format, with at least 256 bits, with -i FILE; "
+            $"pass a public ECDSA key in PEM format, with at least 256 bits, with {option} FILE; "
                 + "export one with 'openssl ec -in key.pem -pubout -param_enc named_curve -out key.pub'");
         return encoding!.ToSubjectPublicKeyInfo();
     }

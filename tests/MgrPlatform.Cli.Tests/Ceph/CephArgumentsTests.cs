@@ -51,6 +51,17 @@ public sealed class CephArgumentsTests
         Assert.Equal(["hello", "-f", "x", "--help"], CephArguments.Parse(["hello", "--", "-f", "x", "--help"]).Words);
     }
 
+    [Theory]
+    [InlineData("module upgrade a --watch 9", "module upgrade a --watch-seconds 9", false)]
+    [InlineData("-c x module upgrade a --watch=9 --grant", "module upgrade a --watch-seconds=9 --grant", false)]
+    [InlineData("module ls --watch", "module ls", true)]
+    public void Watch_follows_the_log_except_after_module_upgrade(string line, string words, bool followsLog)
+    {
+        var arguments = CephArguments.Parse(line.Split(' '));
+
+        Assert.Equal((words, followsLog), (string.Join(' ', arguments.Words), arguments.Watch is not null));
+    }
+
     [Fact]
     public void A_negative_number_is_a_word()
     {

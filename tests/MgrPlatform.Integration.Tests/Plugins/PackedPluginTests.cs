@@ -36,7 +36,12 @@ public sealed class PackedPluginTests
         Directory.CreateSymbolicLink($"{folder}/é府#%41", "shelf");
         await cluster.AskAsync($"module index set {folder}/é府#%41/index.json");
 
-        Assert.Equal("hello 0.1.0 (signed by ops) is installed and runs\n", await MgrpAsync("ceph module install hello"));
+        Assert.Matches(
+            "(?s)Signer: +ops\n.*hello is not installed in the cluster.\n$", await MgrpAsync("module show shelf/hello-0.1.0.mgrp"));
+        Assert.Matches(
+            @"^hello 0\.1\.0 \(signed by ops\) is installed and runs\nAccess:\n(  \+ .*\n)+$",
+            await MgrpAsync("ceph module install hello"));
+        Assert.EndsWith("are the same as in 0.1.0.\n", await MgrpAsync("module show shelf/hello-0.1.0.mgrp"), StringComparison.Ordinal);
         Assert.Equal("ahoy", await MgrpAsync("ceph hello"));
         Assert.DoesNotMatch(@"\.env|\.sdk|linter|mgrp", await ShellAsync("cd shelf && tar xvf hello-0.1.0.mgrp"));
         Assert.Equal(

@@ -35,6 +35,40 @@ public sealed class TravellingModuleTests : IAsyncDisposable
     [InlineData(CephRelease.Tentacle, true)]
     public Task The_same_holds_undisturbed_and_on_later_releases(CephRelease release, bool kills) => TravelAsync(release, kills);
 
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task An_upgrade_whose_serve_throws_is_rolled_back_also_when_the_manager_is_killed_during_the_watch()
+    {
+        await StartClusterAsync(CephRelease.Pacific);
+        await StartAsync("a", "b");
+        await Cluster.AskAsync($"module install -i {Package("1.0.0")}", Token);
+        var fuse = Path.Combine(Cluster.Folder, "fuse");
+        var broken = TestPackage.Make(Cluster.Folder, "2.0.0", more: $"""
+            def serve(self):
+                    import os, time
+                    while not os.path.exists('{fuse}'): time.sleep(0.05)
+                    raise ValueError('serve broke')
+            """);
+        var upgrade = $"module upgrade hello -i {Cluster.PathInside(Path.GetFileName(broken))}";
+
+        var interrupted = Cluster.CephAsync($"{upgrade} --watch-seconds 120", Token);
+        await Eventually.SeeAsync(() => Cluster.AskAsync("hello", Token), static text => text.Trim() == "2.0.0", "2.0.0 answers", Token);
+        var active = Client.Monitors.Maps.MgrMap!.ActiveName;
+        _managers.Remove(active, out var manager);
+        await manager!.DisposeAsync();
+        await File.WriteAllTextAsync(fuse, "", Token);
+        await AskMonitorAsync($$"""{"prefix":"mgr fail","who":"{{active}}"}""");
+        await AssertRolledBackAsync(await interrupted);
+
+        await AssertRolledBackAsync(await Cluster.CephAsync(upgrade, Token));
+
+        async Task AssertRolledBackAsync(CephRun run)
+        {
+            Assert.Contains("ValueError: serve broke\nhello 1.0.0 was restored and runs", run.Error, StringComparison.Ordinal);
+            Assert.Equal((Errno.Invalid, "1.0.0"), (run.ExitCode, (await Cluster.AskAsync("hello", Token)).Trim()));
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         foreach (var part in (IAsyncDisposable?[])[_client, .. _managers.Values, _cluster])
@@ -43,7 +77,7 @@ public sealed class TravellingModuleTests : IAsyncDisposable
         }
     }
 
-    private async Task TravelAsync(CephRelease release, bool kills)
+    private async Task StartClusterAsync(CephRelease release)
     {
         ClusterFixture.Need(release);
         _cluster = await RealCluster.StartAsync(
@@ -52,6 +86,11 @@ public sealed class TravellingModuleTests : IAsyncDisposable
         var options = await MonitorClientOptions.FromAsync(CephConfiguration.Load(new() { Path = Cluster.Conf }), Token);
         _client = await ClusterClient.ConnectAsync(
             options with { Subscriptions = ["mgrmap"] }, Eventually.Limit, null, TimeProvider.System, NullLoggerFactory.Instance, Token);
+    }
+
+    private async Task TravelAsync(CephRelease release, bool kills)
+    {
+        await StartClusterAsync(release);
         await StartAsync("a", "b", "c");
         await OnlyAnAdministratorMayAsync();
 
@@ -59,7 +98,7 @@ public sealed class TravellingModuleTests : IAsyncDisposable
         var asking = AskAsync(timer);
         await StepAsync($"module install -i {Package("1.0.0")}", kills);
         Assert.Equal("1.0.0", (await Cluster.AskAsync("hello", Token)).Trim());
-        await StepAsync($"module upgrade hello -i {Package("2.0.0")}", kills);
+        await StepAsync($"module upgrade hello -i {Package("2.0.0")} --watch-seconds 1", kills);
         await UntilAllHaveAsync("2.0.0");
         await StepAsync("module rollback hello", kills);
         await UntilAllHaveAsync("1.0.0");

@@ -16,7 +16,9 @@ public sealed class InstallTests
     {
         await using var host = await PackageHost.StartAsync();
 
-        Assert.Equal("hello 1.0.0 is installed and runs", await host.AskAsync("module install", host.Package("1.0.0", 100_000)));
+        Assert.Equal(
+            "hello 1.0.0 is installed and runs\nAccess:\n  + no sandbox: it can do anything that the manager's user can",
+            await host.AskAsync("module install", host.Package("1.0.0", 100_000)));
         Assert.Equal("hello 1.0.0 was installed already and runs", await host.AskAsync("module install", host.Package("1.0.0", 100_000)));
         Assert.Equal(2, host.Pieces.Count);
         await host.RefusesAsync("module rollback hello", null, "is the first version");

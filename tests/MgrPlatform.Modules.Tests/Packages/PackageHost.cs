@@ -36,13 +36,16 @@ internal sealed class PackageHost : IAsyncDisposable
 
                 prepare?.Invoke(plugins);
             },
-            static options => options with { SkipsMissing = true, IsMissed = static _ => true, VersionPatience = TimeSpan.Zero });
+            static options => options with
+            {
+                SkipsMissing = true, IsMissed = static _ => true, VersionPatience = TimeSpan.Zero, UpgradeWatchSeconds = 0,
+            });
         await host.Test.Host.WhenSettledAsync(CancellationToken.None).WaitAsync(Eventually.Limit);
         return host;
     }
 
-    public byte[] Package(string version, int ballast = 0, string more = "") =>
-        File.ReadAllBytes(TestPackage.Make(Test.Folder, version, ballast, more));
+    public byte[] Package(string version, int ballast = 0, string more = "", string fields = "") =>
+        File.ReadAllBytes(TestPackage.Make(Test.Folder, version, ballast, more, fields));
 
     public async Task<CommandResult> SayAsync(string words, byte[]? input = null, Func<bool>? hasClientGone = null)
     {

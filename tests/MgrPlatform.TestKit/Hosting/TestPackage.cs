@@ -8,11 +8,12 @@ public static class TestPackage
 {
     /// <param name="ballast">Bytes that do not compress.</param>
     /// <param name="more">Lines at the end of its class.</param>
+    /// <param name="fields">More fields of its manifest, as JSON without braces.</param>
     /// <returns>The package's path in <paramref name="folder"/>.</returns>
-    public static string Make(string folder, string version, int ballast = 0, string more = "")
+    public static string Make(string folder, string version, int ballast = 0, string more = "", string fields = "")
     {
         var source = Directory.CreateTempSubdirectory("mgrp-source-");
-        WriteFolder(source.FullName, version, more);
+        WriteFolder(source.FullName, version, more, fields);
         var plugin = PluginCatalog.Read(Path.Combine(source.FullName, "hello"));
         var noise = new byte[ballast];
         new Random(1).NextBytes(noise);
@@ -22,10 +23,11 @@ public static class TestPackage
         return path;
     }
 
-    public static void WriteFolder(string plugins, string version, string more = "")
+    public static void WriteFolder(string plugins, string version, string more = "", string fields = "")
     {
-        TestModuleHost.WriteFile(
-            plugins, "hello", "plugin.json", $$"""{"name": "hello", "version": "{{version}}", "description": "Greets", "language": "python"}""");
+        TestModuleHost.WriteFile(plugins, "hello", "plugin.json", $$"""
+            {"name": "hello", "version": "{{version}}", "description": "Greets", "language": "python"{{(fields is "" ? "" : ", ")}}{{fields}} }
+            """);
         TestModuleHost.WriteFile(plugins, "hello", "module.py", $"""
             from mgr_module import CLIReadCommand, HandleCommandResult, MgrModule
             class Module(MgrModule):

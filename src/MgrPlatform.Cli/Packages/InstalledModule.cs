@@ -1,0 +1,63 @@
+using System.Buffers.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Packages;
+
+namespace MgrPlatform.Cli.Packages;
+
+/// <summary>What a cluster has under a module's name, and the keys that it trusts. Reading it needs only <c>mgr 'allow r'</c>.</summary>
+/// <param name="Access">Null when the cluster has no such module.</param>
+internal sealed record InstalledModule(ModuleAccess? Access, IReadOnlyList<(string Name, byte[] Key)> TrustedKeys)
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+
+    /// <exception cref="CommandLineException">The cluster cannot be asked.</exception>
+    public static async Task<InstalledModule> ReadAsync(string module, string? conf, CancellationToken cancellationToken)
+    {
+        JsonObject[] commands =
+        [
+            new() { ["prefix"] = "module trust ls", ["format"] = "json" },
+            new() { ["prefix"] = "module info", ["module"] = module, ["format"] = "json" },
+        ];
+        var results = await ManagerQuery.SendAsync(conf is null ? [] : ["--conf", conf], commands, Timeout, cancellationToken);
+        var keys = ReadKeys(Parse("module trust ls", results[0]));
+        if (results[1].Code == -Errno.NotFound)
+        {
+            return new InstalledModule(Access: null, keys);
+        }
+
+        var access = ModuleAccess.FromInfo(Parse("module info", results[1]))
+            ?? throw new CommandLineException($"the manager cannot read its copy of {module}", ExitCode.Failure);
+        return new InstalledModule(access, keys);
+    }
+
+    private static JsonElement Parse(string command, CommandResult result)
+    {
+        try
+        {
+            return result.IsSuccess
+                ? JsonElement.Parse(result.Output.Span)
+                : throw new CommandLineException($"'{command}' failed: {result.Status}", ExitCode.Failure);
+        }
+        catch (JsonException)
+        {
+            throw new CommandLineException($"the output of '{command}' is not JSON", ExitCode.Failure);
+        }
+    }
+
+    private static List<(string Name, byte[] Key)> ReadKeys(JsonElement list)
+    {
+        List<(string Name, byte[] Key)> keys = [];
+        foreach (var entry in list.EnumerateArray())
+        {
+            // A manager of mgrp 0.2 lists only fingerprints.
+            if (entry.TryGetProperty("public_key", out var key) && Base64.IsValid(key.ToString()))
+            {
+                keys.Add((entry.GetProperty("name").ToString(), key.GetBytesFromBase64()));
+            }
+        }
+
+        return keys;
+    }
+}

@@ -1,0 +1,82 @@
+using System.Collections.Concurrent;
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Services;
+
+namespace MgrPlatform.Modules.Distribution;
+
+/// <summary>What <c>module info</c> shows about a module's package. Safe from any thread.</summary>
+internal sealed class InstalledPackages(HostContext context, PackageCache cache)
+{
+    // By module. The console polls 'module info', and a package's list of files can have megabytes.
+    private readonly ConcurrentDictionary<string, (string Inputs, PackageSigner Signer)> _signers = new(StringComparer.Ordinal);
+
+    /// <returns>Null for a module that is loaded from a folder.</returns>
+    public JsonObject? ToJson(string module)
+    {
+        if (Find(module) is not var (installation, signer))
+        {
+            return null;
+        }
+
+        return new JsonObject
+        {
+            ["version"] = installation.Current.Version,
+            ["sha256"] = installation.Current.Sha256,
+            ["signed"] = signer?.IsSigned,
+            ["signer"] = signer?.Name,
+            ["previous_version"] = installation.Previous?.Version,
+            ["watched"] = installation.Watch is not null,
+        };
+    }
+
+    public IEnumerable<(string Label, string Value)> Describe(string module)
+    {
+        if (Find(module) is not var (installation, signer))
+        {
+            yield break;
+        }
+
+        var watched = installation.Watch is null ? "" : "; the upgrade is still being watched";
+        yield return ("Package:", $"{installation.Current.Version}, SHA-256 {installation.Current.Sha256}{watched}");
+        yield return ("Signer:", signer?.ToString() ?? "unknown (this manager does not have the package)");
+        yield return ("Previous version:", installation.Previous?.Version ?? "");
+    }
+
+    private (Installation Installation, PackageSigner? Signer)? Find(string module)
+    {
+        var records = new PackageRecords(context.Backend.Store);
+        try
+        {
+            return records.Find(module) is { } found ? (found, FindSigner(records, module, found.Current.Sha256)) : null;
+        }
+        catch (CommandException)
+        {
+            return null; // Health reports a record that cannot be read.
+        }
+    }
+
+    /// <summary>By the keys that are trusted now, so that it also works for a package that mgrp 0.2 installed.</summary>
+    private PackageSigner? FindSigner(PackageRecords records, string module, string sha256)
+    {
+        var keys = records.TrustedKeys.ToList();
+        var inputs = string.Join(' ', keys.Select(static key => $"{key.Name}={Convert.ToBase64String(key.Key)}").Prepend(sha256));
+        if (_signers.TryGetValue(module, out var known) && known.Inputs == inputs)
+        {
+            return known.Signer;
+        }
+
+        try
+        {
+            using var package = PackageReader.Open(cache.ArchiveOf(sha256));
+            var signer = PackageSigner.Of(package, keys);
+            _signers[module] = (inputs, signer);
+            return signer;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or CommandException)
+        {
+            return null;
+        }
+    }
+}

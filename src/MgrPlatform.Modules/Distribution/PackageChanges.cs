@@ -1,0 +1,144 @@
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Services;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Modules.Distribution;
+
+/// <summary>The steps that change a module's installed package. The caller holds the module's lock.</summary>
+internal sealed partial class PackageChanges(
+    ModuleHost host, HostContext context, PackageStore store, PackageCache cache, PackageMirror mirror)
+{
+    public PackageLocks Locks { get; } = new();
+
+    /// <inheritdoc cref="PackageRecords.Admit"/>
+    public string Admit(PackageRecords records, string sha256)
+    {
+        using var package = PackageReader.Open(cache.ArchiveOf(sha256));
+        return records.Admit(package);
+    }
+
+    /// <summary>Loads the package once, without starting it.</summary>
+    public async Task TryAsync(string module, string sha256, CancellationToken cancellationToken)
+    {
+        var plugin = PluginCatalog.Read(cache.FolderOf(sha256, module));
+        await using var trial = new ModuleAgent(module, context);
+        trial.SetPlugin(plugin);
+        if (await trial.Runs.DescribeAsync(isUrgent: true, cancellationToken) is { } problem)
+        {
+            throw NotLoaded(module, plugin.Version, problem.Replace(plugin.Folder, module, StringComparison.Ordinal));
+        }
+    }
+
+    /// <summary>Commits the new record and reloads the module. If the old code keeps running, the old record is restored.</summary>
+    public async Task ChangeAsync(string module, Installation? old, Installation wanted, CancellationToken cancellationToken)
+    {
+        var agent = host.FindAgent(module);
+        if (old?.Current.Sha256 != wanted.Current.Sha256)
+        {
+            agent?.Runs.Failures.Clear(); // This package may have failed in an earlier attempt.
+            agent?.Log.Write(LogLevel.Information, ModuleLog.HostSource, $"changing to version {wanted.Current.Version}");
+        }
+
+        await CommitIfTrustedAsync(module, wanted, cancellationToken);
+        var problem = await host.FollowPackagesAsync(module, cancellationToken);
+
+        // Old code that runs is better than new code that does not, on the next manager too.
+        var isRefused = problem is not null && host.FindAgent(module)?.Current is { } running
+            && running.Plugin.Folder != cache.FolderOf(wanted.Current.Sha256, module);
+        if (isRefused)
+        {
+            await RestoreAsync(module, old, cancellationToken);
+        }
+
+        await SweepAsync(() => [.. old?.Packages ?? [], wanted.Current], cancellationToken);
+        if (isRefused)
+        {
+            throw NotLoaded(module, wanted.Current.Version, problem!);
+        }
+    }
+
+    /// <summary>Like <see cref="ChangeAsync"/>, but the mode is stored first, so that no manager ever lets the new code act.</summary>
+    public async Task ChangeObservedAsync(string module, Installation? old, Installation wanted, CancellationToken cancellationToken)
+    {
+        var wasObserved = context.Modes.IsObserved(module);
+        try
+        {
+            await context.Modes.ObserveAsync(PluginCatalog.Read(cache.FolderOf(wanted.Current.Sha256, module)), cancellationToken);
+            await ChangeAsync(module, old, wanted, cancellationToken);
+        }
+        catch (CommandException) when (!wasObserved)
+        {
+            // A plugin folder of that name may still be running, and must not stay in observe mode.
+            if ((await store.ReadAsync(cancellationToken)).Find(module)?.Current.Sha256 != wanted.Current.Sha256)
+            {
+                await context.Modes.ActAsync(module, cancellationToken);
+                await SweepAsync(() => [wanted.Current], cancellationToken);
+            }
+
+            throw;
+        }
+    }
+
+    /// <summary>Commits a record that was in force before, or none, without checks, and reloads the module.</summary>
+    public async Task RestoreAsync(string module, Installation? installation, CancellationToken cancellationToken)
+    {
+        await store.CommitAsync(module, installation, cancellationToken);
+        await host.FollowPackagesAsync(module, cancellationToken);
+    }
+
+    /// <summary>Deletes these packages from the monitors, unless a record still refers to them.</summary>
+    public async Task SweepAsync(Func<IEnumerable<StoredPackage>> packages, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await store.SweepAsync(packages(), Locks.WatchOtherModules(), cancellationToken);
+        }
+        catch (CommandException error)
+        {
+            NotSwept(context.Logger, error.Message); // The change is made all the same.
+        }
+    }
+
+    /// <summary>Waits for an enabled module to start, and returns the end of a message about it.</summary>
+    public async Task<string> StateAsync(string module, bool isEnabled, CancellationToken cancellationToken)
+    {
+        var mode = context.Modes.IsObserved(module) ? " in observe mode" : "";
+        if (!isEnabled && !context.Backend.EnabledModules.Contains(module))
+        {
+            return $"; 'ceph mgr module enable {module}' starts it{mode}";
+        }
+
+        var status = await new ModuleArrival(host, context).WaitAsync(module, cancellationToken);
+        return status?.State == ModuleState.Running
+            ? $" and runs{mode}"
+            : $"{mode} but is not running yet{ModuleAgent.Because(status?.Reason ?? "")}; see 'ceph module logs {module}'";
+    }
+
+    /// <summary>Once <c>trust rm</c> has returned, no package that relies on that key is committed.</summary>
+    private async Task CommitIfTrustedAsync(string module, Installation wanted, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var locked = await Locks.Trust.EnterAsync(cancellationToken);
+            Admit(await store.ReadAsync(cancellationToken), wanted.Current.Sha256);
+            mirror.Have(wanted.Current.Sha256);
+            await store.CommitAsync(module, wanted, cancellationToken);
+        }
+        catch (CommandException error) when (error.Errno is Errno.PermissionDenied or Errno.Busy)
+        {
+            await SweepAsync(() => [wanted.Current], cancellationToken);
+            throw;
+        }
+    }
+
+    private CommandException NotLoaded(string module, string version, string problem) => new(
+        Errno.Invalid, $"{module} {version} does not load on mgr.{context.Backend.Identity.ManagerId}, so nothing was changed: {problem}");
+
+    [LoggerMessage(
+        EventId = 4042, Level = LogLevel.Warning, Message = "Cannot delete unused packages from the monitors: {Reason}")]
+    private static partial void NotSwept(ILogger logger, string reason);
+}

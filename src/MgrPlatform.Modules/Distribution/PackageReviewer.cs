@@ -1,0 +1,144 @@
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Actions;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Sandbox;
+using MgrPlatform.Modules.Services;
+
+namespace MgrPlatform.Modules.Distribution;
+
+/// <summary>Checks a package's manifest against the cluster's policy, its requirements, and the version that it would replace.</summary>
+internal sealed class PackageReviewer(HostContext context, PackageCache cache)
+{
+    /// <param name="sha256">A package in the cache.</param>
+    /// <param name="replaced">The installed package to compare it with; null for a first installation.</param>
+    /// <param name="observes">The command puts the module into observe mode.</param>
+    public PackageReview Review(PackageRecords records, string module, string sha256, StoredPackage? replaced, bool observes = false)
+    {
+        var plugin = PluginCatalog.Read(cache.FolderOf(sha256, module));
+        var manifest = plugin.Manifest ?? throw new CommandException(Errno.Invalid, $"cannot read the package: {plugin.Problem}");
+        var before = FindAccess(module, replaced);
+        var after = ModuleAccess.Of(manifest);
+        if (OperatorSandbox.IsImposed(module, context.Backend.Options))
+        {
+            (before, after) = (before is null ? null : Confined(before), Confined(after));
+        }
+
+        var difference = AccessDifference.Between(before, after);
+
+        // Installing is itself the operator's consent. Without a readable manifest, the installed version counts as sandboxed.
+        var isGuarded = replaced is null
+            ? records.RequiresSandbox && before is not null
+            : records.RequiresSandbox || before is not { Sandbox: null };
+        using var package = PackageReader.Open(cache.ArchiveOf(sha256));
+        return new PackageReview(
+            new PackageReport(manifest, sha256, PackageSigner.Of(package, records.TrustedKeys), difference),
+            difference,
+            NeedsGrant: isGuarded && !difference.Added.IsEmpty,
+            RefuseUnconfined(records, manifest) ?? RefuseUnmet(manifest) ?? RefuseUnobservable(plugin, observes));
+    }
+
+    /// <summary>A manifest without a sandbox adds nothing to the one that the operator imposes.</summary>
+    private static ModuleAccess Confined(ModuleAccess access) => access with { Sandbox = access.Sandbox ?? PluginSandbox.Strictest };
+
+    /// <summary>Of the replaced package; else of what this manager has under that name, which may be a plugin folder.</summary>
+    private ModuleAccess? FindAccess(string module, StoredPackage? replaced)
+    {
+        if (replaced is not null && PluginCatalog.Read(cache.FolderOf(replaced.Sha256, module)).Manifest is { } manifest)
+        {
+            return ModuleAccess.Of(manifest);
+        }
+
+        return context.FindModule(module)?.Plugin is { Problem: null } plugin
+            ? new ModuleAccess(plugin.Version, plugin.Capabilities, plugin.Manifest?.Sandbox)
+            : null;
+    }
+
+    private CommandException? RefuseUnconfined(PackageRecords records, PluginManifest manifest)
+    {
+        if (!records.RequiresSandbox)
+        {
+            return null;
+        }
+
+        var setting = OperatorSandbox.Of(manifest.Name, context.Backend.Options);
+        var key = OperatorSandbox.KeyOf(manifest.Name);
+        var sandbox = setting.ApplyTo(manifest.Sandbox);
+        string? reason = null;
+        if (setting.Problem is { } problem)
+        {
+            reason = $"the option {key} is invalid: {problem}";
+        }
+        else if (SandboxReader.FindConflict(manifest, sandbox ?? PluginSandbox.Strictest) is { } conflict)
+        {
+            reason = $"it cannot have one, because {conflict}";
+        }
+        else if (sandbox is null)
+        {
+            reason = setting.IsOff
+                ? $"the option {key} is 'off'; remove it with 'ceph config rm mgr {key}'"
+                : $"its manifest has no \"sandbox\"; add one, or impose one with 'ceph config set mgr {key} on'";
+        }
+        else if (context.Sandboxes.Kernel.Shortcoming is { } missing)
+        {
+            reason = $"this manager's host cannot enforce one: it lacks {missing}";
+        }
+
+        return reason is null ? null : new CommandException(
+            Errno.PermissionDenied,
+            $"{manifest.Name} {manifest.Version} is refused, because this cluster requires a sandbox ('module trust require-sandbox') "
+                + $"and {reason}");
+    }
+
+    private CommandException? RefuseUnobservable(Plugin plugin, bool observes)
+    {
+        var isObserved = context.Modes.IsObserved(plugin.Name);
+        if (!(observes || isObserved) || ModuleModes.FindObstacle(plugin) is not { } obstacle)
+        {
+            return null;
+        }
+
+        var remedy = isObserved ? $"; to let this version act, first run 'ceph module mode {plugin.Name} act'" : "";
+        return new CommandException(Errno.NotSupported, obstacle + remedy);
+    }
+
+    private CommandException? RefuseUnmet(PluginManifest manifest)
+    {
+        var requires = manifest.Requires;
+        string?[] problems =
+        [
+            requires.MgrpMismatch,
+            FindCephMismatch(requires.Ceph),
+            .. requires.Modules.Select(required => FindModuleMismatch(required.Name, required.Versions)),
+        ];
+        var unmet = string.Join("; ", problems.OfType<string>());
+        return unmet.Length == 0
+            ? null
+            : new CommandException(Errno.NotSupported, $"{manifest.Name} {manifest.Version} cannot run in this cluster: {unmet}");
+    }
+
+    private string? FindCephMismatch(VersionRange? range)
+    {
+        var version = context.Backend.Identity.CephVersion;
+        var number = version.Split(' ') is ["ceph", "version", var word, ..] ? word : version;
+        return range?.Contains(number) == false ? $"it requires Ceph {range}, but the cluster runs Ceph {number}" : null;
+    }
+
+    private string? FindModuleMismatch(string name, VersionRange? range)
+    {
+        if (context.FindModule(name) is not { Plugin: not null } agent)
+        {
+            return $"it requires the module {name}, which is not installed";
+        }
+
+        if (range?.Contains(agent.Version) == false)
+        {
+            var found = agent.Version is "" ? "no version" : $"version {agent.Version}";
+            return $"it requires the module {name} {range}, but that has {found}";
+        }
+
+        return context.Backend.EnabledModules.Contains(name)
+            ? null
+            : $"it requires the module {name}, which is disabled (run 'ceph mgr module enable {name}')";
+    }
+}

@@ -1,0 +1,254 @@
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Services;
+using Microsoft.Extensions.Logging;
+using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
+
+namespace MgrPlatform.Modules.Distribution;
+
+/// <summary>
+/// Watches the new version after an upgrade, and restores the previous one if it fails. A watch belongs to the module's record and not to
+/// the command: it continues when the client disconnects, and starts over on the next active manager. Safe from any thread.
+/// </summary>
+internal sealed partial class UpgradeWatch(
+    HostContext context, PackageStore store, PackageCache cache, PackageMirror mirror, PackageChanges changes, CancellationToken stopping)
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
+
+    // Long enough for a download by a manager that has just become active. A load that hangs fails by its own timeout.
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(5);
+
+    // A client resends its command as soon as the new manager is available.
+    private static readonly TimeSpan ResendWindow = TimeSpan.FromSeconds(30);
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, Entry> _entries = []; // By the watch's ID.
+
+    /// <summary>Starts the watches that the records ask for. For the host's loop.</summary>
+    public void Follow(bool isActive)
+    {
+        var watched = isActive ? mirror.FindWatched() : [];
+        lock (_lock)
+        {
+            foreach (var (id, entry) in _entries)
+            {
+                if (entry.Verdict.IsCompleted && !IsAwaitingResend(entry) && !watched.Exists(pair => pair.Installation.Watch!.Id == id))
+                {
+                    _entries.Remove(id);
+                }
+            }
+
+            watched.ForEach(pair => Start(pair.Module, pair.Installation));
+        }
+    }
+
+    /// <summary>For a command that holds the module's lock, and has read or written this record.</summary>
+    /// <returns>Null when the new version has passed; otherwise the command's error.</returns>
+    public Task<CommandException?> Join(string module, Installation watched)
+    {
+        lock (_lock)
+        {
+            var entry = Start(module, watched);
+            entry.HasClient = true;
+            return entry.Verdict;
+        }
+    }
+
+    /// <summary>The error for a client that resends its command after this manager has already undone the upgrade.</summary>
+    public CommandException? TakeUnreportedFailure(string module, string sha256)
+    {
+        lock (_lock)
+        {
+            var entry = _entries.Values.FirstOrDefault(each => each.Module == module && each.Sha256 == sha256 && IsAwaitingResend(each));
+            entry?.HasClient = true;
+            return entry?.Failure;
+        }
+    }
+
+    /// <summary>After <c>stopping</c> was cancelled.</summary>
+    public Task WhenIdleAsync()
+    {
+        lock (_lock)
+        {
+            return Task.WhenAll(_entries.Values.Select(static entry => entry.Verdict));
+        }
+    }
+
+    private bool IsAwaitingResend(Entry entry) =>
+        entry is { HasClient: false, Failure: not null } && context.Clock() - entry.FailedAt < ResendWindow;
+
+    private Entry Start(string module, Installation watched)
+    {
+        var watch = watched.Watch!;
+        if (!_entries.TryGetValue(watch.Id, out var entry))
+        {
+            _entries[watch.Id] = entry = new Entry(module, watched.Current.Version, watched.Current.Sha256, watch);
+            entry.Verdict = Task.Run(() => RunAsync(entry), CancellationToken.None);
+        }
+
+        return entry;
+    }
+
+    private async Task<CommandException?> RunAsync(Entry entry)
+    {
+        try
+        {
+            Observation? seen = null;
+            while (true)
+            {
+                seen ??= await ObserveAsync(entry);
+                if (await TryConcludeAsync(entry, seen) is { } conclusion)
+                {
+                    return conclusion.Error;
+                }
+
+                await Task.Delay(RetryInterval, context.Time, stopping);
+            }
+        }
+        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
+        {
+            return new CommandException(
+                Errno.TryAgain,
+                $"the manager stopped while it was watching {entry.Module} {entry.Version}, and the next active manager continues; "
+                    + "repeat the command to get the result");
+        }
+    }
+
+    /// <returns>Null when the record seems to have changed first.</returns>
+    private async Task<Observation?> ObserveAsync(Entry entry)
+    {
+        var folder = cache.FolderOf(entry.Sha256, entry.Module);
+        var duration = TimeSpan.FromSeconds(entry.Watch.Seconds);
+        var end = context.Clock() + StartTimeout + duration;
+        TimeSpan? since = null;
+        while (mirror.FindWatched().Exists(pair => pair.Installation.Watch!.Id == entry.Watch.Id))
+        {
+            var agent = context.FindModule(entry.Module);
+            if (agent?.Runs.Failures.ReasonFor(folder) is { } reason)
+            {
+                return new Observation(reason);
+            }
+
+            // The time counts from the start of the new 'serve', which waits for the old run to exit. A disabled module cannot fail.
+            var isServing = agent?.Current is { ServeStarted: true, StateImported.IsCompleted: true } run && run.Plugin.Folder == folder;
+            var now = context.Clock();
+            since = isServing || !context.Backend.EnabledModules.Contains(entry.Module) ? since ?? now : null;
+            if (now - since >= duration)
+            {
+                return new Observation(Failure: null);
+            }
+
+            if (now > end && since is null)
+            {
+                var cause = mirror.State.Problems.GetValueOrDefault(entry.Module) ?? agent?.Status().Reason ?? "";
+                return new Observation($"it did not start within {StartTimeout.TotalMinutes} minutes{ModuleAgent.Because(cause)}");
+            }
+
+            await Task.Delay(PollInterval, context.Time, stopping);
+        }
+
+        return null;
+    }
+
+    /// <returns>Null when the watch must continue, or the monitors did not take the result.</returns>
+    private async Task<Conclusion?> TryConcludeAsync(Entry entry, Observation? seen)
+    {
+        try
+        {
+            using var held = mirror.Hold();
+            using var locked = await changes.Locks.LockAsync(entry.Module, stopping);
+            var record = (await store.ReadAsync(stopping)).Find(entry.Module);
+            if (record?.Watch?.Id != entry.Watch.Id)
+            {
+                return new Conclusion(record?.Current.Sha256 == entry.Sha256 ? null : Undone(entry, seen?.Failure));
+            }
+
+            if (seen is null)
+            {
+                return null; // This manager's copy of the records is behind.
+            }
+
+            if (seen.Failure is { } reason && record.Previous is { } previous)
+            {
+                return new Conclusion(await RollBackAsync(entry, record, previous, reason));
+            }
+
+            await store.CommitAsync(entry.Module, record with { Watch = null }, stopping);
+            await changes.SweepAsync(() => record.Packages, stopping);
+            return new Conclusion(Error: null);
+        }
+        catch (Exception error) when (error is CommandException or ModuleCallException or IOException or UnauthorizedAccessException)
+        {
+            stopping.ThrowIfCancellationRequested();
+            if (!entry.HasWarned)
+            {
+                entry.HasWarned = true;
+                NotConcluded(context.Logger, entry.Module, error.Message);
+            }
+
+            return null;
+        }
+    }
+
+    /// <summary>No signature or policy is checked: this restores exactly what was in force a moment ago.</summary>
+    private async Task<CommandException> RollBackAsync(Entry entry, Installation record, StoredPackage previous, string reason)
+    {
+        var module = entry.Module;
+        try
+        {
+            await cache.EnsureAsync(module, previous, store, stopping);
+            mirror.Have(previous.Sha256);
+        }
+        catch (CommandException)
+        {
+            // The mirror keeps trying to fetch it, and health reports why it cannot.
+        }
+
+        var restored = new Installation(PackageContents.CurrentFormat, previous, entry.Watch.Older, entry.Watch.WasRolledBack);
+        await changes.RestoreAsync(module, restored, stopping);
+        var news = $"{module} {entry.Version} failed after the upgrade, so it was rolled back to {previous.Version}: {reason}";
+        context.FindModule(module)?.Log.Write(LogLevel.Warning, ModuleLog.HostSource, news);
+        context.Backend.WriteClusterLog(new ClusterLogEntry("audit", "info", $"module upgrade: {news}"));
+        context.Backend.WriteClusterLog(new ClusterLogEntry("cluster", "warning", $"Module {news}"));
+        await changes.SweepAsync(() => record.Packages, stopping);
+        var state = await changes.StateAsync(module, isEnabled: false, stopping);
+        var failure = new CommandException(
+            Errno.Invalid, $"{module} {entry.Version} failed after the upgrade: {reason}\n{module} {previous.Version} was restored{state}");
+        lock (_lock)
+        {
+            (entry.Failure, entry.FailedAt) = (failure, context.Clock());
+        }
+
+        return failure;
+    }
+
+    private static CommandException Undone(Entry entry, string? failure) => new(
+        Errno.Canceled,
+        $"{entry.Module} {entry.Version} was rolled back or removed while it was being watched{ModuleAgent.Because(failure ?? "")}");
+
+    [LoggerMessage(
+        EventId = 4043, Level = LogLevel.Warning, Message = "Cannot store the result of the upgrade of {Module}: {Reason}; retrying")]
+    private static partial void NotConcluded(ILogger logger, string module, string reason);
+
+    /// <param name="Failure">Null when the new version ran long enough.</param>
+    private sealed record Observation(string? Failure);
+
+    private sealed record Conclusion(CommandException? Error);
+
+    private sealed record Entry(string Module, string Version, string Sha256, PendingWatch Watch)
+    {
+        public Task<CommandException?> Verdict { get; set; } = Task.FromResult<CommandException?>(null);
+
+        public bool HasClient { get; set; }
+
+        public bool HasWarned { get; set; }
+
+        public CommandException? Failure { get; set; }
+
+        public TimeSpan FailedAt { get; set; }
+    }
+}

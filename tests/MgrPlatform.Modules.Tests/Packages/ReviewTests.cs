@@ -1,0 +1,162 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Packages;
+using MgrPlatform.TestKit;
+using MgrPlatform.TestKit.Hosting;
+
+namespace MgrPlatform.Modules.Tests.Packages;
+
+/// <summary>What the manager checks before it runs a package: <c>--dry-run</c>, <c>--grant</c>, require-sandbox, <c>requires</c>.</summary>
+[Trait("tier", "slow")]
+public sealed class ReviewTests
+{
+    private const string Narrow = """ "capabilities": {"documents": ["df"]}, "sandbox": {} """;
+    private const string Wide = """ "capabilities": {"commands": ["osd set"]}, "sandbox": {"network": {"connect": [443]}} """;
+    private const string Widening = "Changes from 1.0.0:\n  + commands: osd set\n  + sandbox: connect to port 443\n  - documents: df";
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_sandboxed_module_gets_more_access_only_with_grant_also_in_a_rollback()
+    {
+        await using var host = await PackageHost.StartAsync();
+        await host.AskAsync("module install", host.Package("1.0.0", fields: Narrow));
+        var wide = host.Package("2.0.0", fields: Wide);
+
+        Assert.EndsWith(
+            $"{Widening}\n\nDry run: hello 2.0.0 would replace 1.0.0; it requests more access, so the command needs --grant",
+            await host.AskAsync("module upgrade hello --dry-run", wide),
+            StringComparison.Ordinal);
+        await host.RefusesAsync("module upgrade hello", wide, $"repeat the command with --grant\n{Widening}");
+        await host.RefusesAsync("module upgrade hello", host.Package("3.0.0"), "+ no sandbox");
+        Assert.Equal(("1.0.0", 1), (await host.AskAsync("hello"), host.Pieces.Count));
+
+        Assert.Equal($"hello 2.0.0 has replaced 1.0.0 and runs\n{Widening}", await host.AskAsync("module upgrade hello --grant", wide));
+        await host.RefusesAsync("module rollback hello", null, "--grant\nChanges from 2.0.0:\n  + documents: df");
+        var module = new CommandCaller("mgr.x.rest", static asked => asked.Prefix == "module rollback");
+        var rollback = new JsonObject { ["prefix"] = "module rollback", ["module"] = "hello", ["grant"] = true };
+        var refused = await host.Test.Host.ExecuteAsync(new CommandRequest(rollback, default, module), Token);
+        Assert.StartsWith("mgr.x.rest may not use --grant", refused.Status, StringComparison.Ordinal);
+        await host.AskAsync("module rollback hello --grant");
+        Assert.Equal("1.0.0", await host.AskAsync("hello"));
+    }
+
+    [Fact]
+    public async Task Require_sandbox_refuses_unconfined_packages_and_guards_every_module()
+    {
+        const string Reason = "this cluster requires a sandbox";
+        await using var host = await PackageHost.StartAsync();
+        await host.AskAsync("module trust require-sandbox on");
+        await host.RefusesAsync("module install", host.Package("1.0.0"), Reason);
+        await host.AskAsync("module trust require-sandbox off");
+        await host.AskAsync("module install", host.Package("1.0.0"));
+        Assert.Contains(
+            "+ health",
+            await host.AskAsync("module upgrade hello", host.Package("2.0.0", fields: """ "capabilities": {"health": true} """)),
+            StringComparison.Ordinal);
+
+        Assert.EndsWith("without one: hello", await host.AskAsync("module trust require-sandbox on"), StringComparison.Ordinal);
+
+        await host.RefusesAsync("module upgrade hello --grant", host.Package("3.0.0"), Reason);
+        await host.RefusesAsync("module rollback hello --grant", null, Reason);
+        await host.RefusesAsync("module upgrade hello", host.Package("3.0.0", fields: Narrow), "--grant");
+        await host.Test.Backend.SetOptionAsync("mgr/hello/sandbox", "off", Token);
+        await host.RefusesAsync("module upgrade hello --dry-run", host.Package("3.0.0", fields: Narrow), "mgr/hello/sandbox is 'off'");
+        await host.Test.Backend.SetOptionAsync("mgr/hello/sandbox", "on", Token);
+        await host.AskAsync("module upgrade hello --dry-run", host.Package("3.0.0"));
+        await host.RefusesAsync(
+            "module upgrade hello --dry-run", host.Package("3.0.0", fields: """ "capabilities": {"rados": true} """), "it cannot have one");
+    }
+
+    [Fact]
+    public async Task A_dry_run_and_a_refusal_store_nothing_and_run_no_code()
+    {
+        await using var host = await PackageHost.StartAsync();
+        var trace = Path.Combine(host.Test.Folder, "loaded");
+        var code = $"open('{trace}', 'w').close()";
+        var path = TestPackage.Make(host.Test.Folder, "1.0.0", more: code, fields: """ "requires": {"mgrp": ">=0.3", "ceph": "16"} """);
+        var package = await File.ReadAllBytesAsync(path, Token);
+
+        Assert.Equal(
+            $"""
+            Name:          hello
+            Version:       1.0.0
+            Description:   Greets
+            Language:      python
+            SHA-256:       {Checksum.OfFile(path)}
+            Signer:        none (not signed)
+            Requires:      mgrp >=0.3
+                           ceph 16
+            Capabilities:  none
+            Sandbox:       none: it can do anything that the manager's user can
+
+            Dry run: hello 1.0.0 would be installed
+            """,
+            await host.AskAsync("module install --dry-run", package));
+        Assert.False((bool)JsonNode.Parse(await host.AskAsync("module install --dry-run --format json", package))!["needs_grant"]!);
+        await host.RefusesAsync("module install", host.Package("2.0.0", more: code, fields: """ "requires": {"ceph": ">=18"} """), ">=18");
+
+        Assert.Equal((false, 0, 0), (File.Exists(trace), host.Pieces.Count, host.Test.Backend.Store.Count));
+    }
+
+    [Fact]
+    public async Task A_module_that_is_installed_with_observe_never_acts_and_cannot_get_librados()
+    {
+        const string Acts = "def serve(self): self.mon_command({'prefix': 'mgr module disable', 'module': 'hello'})";
+        await using var host = await PackageHost.StartAsync();
+        var rados = host.Package("2.0.0", fields: """ "capabilities": {"rados": true} """);
+        await host.RefusesAsync("module install --observe", rados, "cannot be observed");
+        var package = host.Package("1.0.0", more: Acts, fields: """ "capabilities": {"commands": ["mgr"]} """);
+
+        Assert.StartsWith(
+            "hello 1.0.0 is installed and runs in observe mode\n",
+            await host.AskAsync("module install --observe", package),
+            StringComparison.Ordinal);
+
+        await Eventually.SeeAsync(
+            () => host.AskAsync("module actions hello"), static log => log.Contains("mgr module disable"), "it is recorded", Token);
+        Assert.Contains("hello", host.Test.Backend.EnabledModules);
+        await host.RefusesAsync("module upgrade hello --grant", rados, "first run 'ceph module mode hello act'");
+    }
+
+    [Fact]
+    public async Task Every_unmet_requirement_is_named()
+    {
+        await using var host = await PackageHost.StartAsync(prepare: static plugins =>
+        {
+            TestModuleHost.WriteFile(plugins, "base", "plugin.json", """{"name": "base", "version": "1.4.0", "language": "python"}""");
+            TestModuleHost.WriteFile(plugins, "base", "module.py", "from mgr_module import MgrModule\nclass Module(MgrModule): pass");
+        });
+        var unmet = """ "requires": {"mgrp": ">=99", "ceph": ">=18", "modules": ["absent", "base >=2", "base"]} """;
+
+        await host.RefusesAsync(
+            "module install",
+            host.Package("1.0.0", fields: unmet),
+            $"hello 1.0.0 cannot run in this cluster: it requires mgrp >=99, but this is mgrp {PluginRequirements.ProductVersion}; "
+                + "it requires Ceph >=18, but the cluster runs Ceph 16.2.15; it requires the module absent, which is not installed; "
+                + "it requires the module base >=2, but that has version 1.4.0; it requires the module base, which is disabled");
+
+        host.Test.Backend.Enable("base");
+        await host.AskAsync("module install --dry-run", host.Package("1.0.0", fields: """ "requires": {"modules": ["base>=1.2"]} """));
+    }
+
+    [Fact]
+    public async Task Module_info_names_the_signer_as_long_as_its_key_is_trusted()
+    {
+        await using var host = await PackageHost.StartAsync();
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var path = TestPackage.Make(host.Test.Folder, "1.0.0");
+        PackageWriter.Sign(path, key);
+        await host.AskAsync("module trust add ops", Encoding.UTF8.GetBytes(key.ExportSubjectPublicKeyInfoPem()));
+        await host.AskAsync("module install --no-enable", await File.ReadAllBytesAsync(path, Token));
+
+        Assert.Equal(
+            $$"""{"version":"1.0.0","sha256":"{{Checksum.OfFile(path)}}","signed":true,"signer":"ops","previous_version":null,"watched":false}""",
+            JsonNode.Parse(await host.AskAsync("module info hello"))!["package"]!.ToJsonString());
+        await host.AskAsync("module trust rm ops");
+        Assert.Matches("Signer: +unknown", await host.AskAsync("module info hello --format plain"));
+    }
+}

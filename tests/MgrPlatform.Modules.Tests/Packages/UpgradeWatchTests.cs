@@ -1,0 +1,137 @@
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Distribution;
+using MgrPlatform.TestKit;
+
+namespace MgrPlatform.Modules.Tests.Packages;
+
+[Trait("tier", "slow")]
+public sealed class UpgradeWatchTests : IDisposable
+{
+    private const string LongWatch = "module upgrade hello --watch-seconds 600";
+
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("mgrp-test-");
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    private string Fuse => Path.Combine(_folder.FullName, "fuse");
+
+    private string FailsOnFuse => $"""
+        def serve(self):
+                import os, time
+                while not os.path.exists('{Fuse}'): time.sleep(0.01)
+                raise ValueError('serve broke')
+        """;
+
+    public static IEnumerable<TheoryDataRow<string, string>> Failures =>
+    [
+        new("def serve(self): raise ValueError('serve broke')", "serve failed: ValueError: serve broke"),
+        new TheoryDataRow<string, string>("def serve(self): __import__('os')._exit(3)", "code 3").WithTrait("matrix", "full"),
+    ];
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [Theory]
+    [MemberData(nameof(Failures))]
+    public async Task A_version_that_fails_is_undone_and_the_record_is_as_before(string code, string reason)
+    {
+        await using var host = await PackageHost.StartAsync();
+        await host.AskAsync("module install", host.Package("0.9.0"));
+        await host.AskAsync("module upgrade hello", host.Package("1.0.0"));
+        var record = RecordOf(host);
+
+        var result = await host.SayAsync(LongWatch, host.Package("2.0.0", more: code));
+
+        Assert.Equal(-Errno.Invalid, result.Code);
+        Assert.Matches($"^hello 2.0.0 failed after the upgrade: .*{reason}.*\nhello 1.0.0 was restored and runs$", result.Status);
+        Assert.Equal(("1.0.0", record, 2), (await host.AskAsync("hello"), RecordOf(host), host.Pieces.Count));
+        Assert.Contains("so it was rolled back to 1.0.0", host.Test.Logs("hello"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_next_manager_finishes_the_watch_and_reports_to_the_client_that_resends()
+    {
+        var first = await PackageHost.StartAsync();
+        await first.AskAsync("module install", first.Package("1.0.0"));
+        var broken = first.Package("2.0.0", more: FailsOnFuse);
+        var interrupted = first.SayAsync(LongWatch, broken);
+        await UntilAnswersAsync(first, "2.0.0");
+        await first.DisposeAsync();
+        Assert.Equal(-Errno.TryAgain, (await interrupted).Code);
+
+        await File.WriteAllTextAsync(Fuse, "", Token);
+        await using var next = await PackageHost.StartAsync(first);
+
+        await UntilAnswersAsync(next, "1.0.0");
+        var runs = next.Test.Module("hello").Runs;
+        await next.RefusesAsync(LongWatch, broken, "serve broke\nhello 1.0.0 was restored and runs");
+        Assert.Equal((runs, 1), (next.Test.Module("hello").Runs, next.Pieces.Count));
+    }
+
+    [Fact]
+    public async Task A_version_that_passes_stays_and_the_failures_of_the_old_one_do_not_count()
+    {
+        await using var host = await PackageHost.StartAsync();
+        await host.AskAsync("module install", host.Package("0.9.0"));
+        await host.AskAsync("module upgrade hello", host.Package("1.0.0", more: "def serve(self): raise ValueError('old')"));
+
+        var passed = host.AskAsync("module upgrade hello --watch-seconds 1", host.Package("2.0.0"));
+
+        Assert.Equal("hello 2.0.0 has replaced 1.0.0 and runs", await passed);
+        var package = JsonNode.Parse(await host.AskAsync("module info hello"))!["package"]!;
+        Assert.Equal(("1.0.0", false, 2), ((string?)package["previous_version"], (bool?)package["watched"], host.Pieces.Count));
+    }
+
+    [Fact]
+    public async Task The_operator_can_roll_back_during_a_long_watch()
+    {
+        await using var host = await PackageHost.StartAsync();
+        await host.AskAsync("module install", host.Package("1.0.0"));
+        var upgrade = host.RefusesAsync(LongWatch, host.Package("2.0.0"), "was rolled back or removed while it was being watched");
+        await UntilAnswersAsync(host, "2.0.0");
+        await host.RefusesAsync("module upgrade hello --dry-run", host.Package("3.0.0"), "to 2.0.0 is still being watched");
+
+        await host.AskAsync("module rollback hello");
+
+        await upgrade;
+        Assert.Equal(("1.0.0", 1), (await host.AskAsync("hello"), host.Pieces.Count));
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task A_second_upgrade_waits_for_the_watch_so_that_its_fallback_is_a_version_that_worked()
+    {
+        await using var host = await PackageHost.StartAsync();
+        await host.AskAsync("module install", host.Package("1.0.0"));
+        var first = host.RefusesAsync(LongWatch, host.Package("2.0.0", more: FailsOnFuse), "serve broke");
+        await UntilAnswersAsync(host, "2.0.0");
+        var second = host.AskAsync("module upgrade hello", host.Package("3.0.0"));
+
+        await File.WriteAllTextAsync(Fuse, "", Token);
+
+        await first;
+        Assert.Equal("hello 3.0.0 has replaced 1.0.0 and runs", await second);
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task A_package_that_failed_once_is_judged_afresh_and_a_disabled_module_is_not_watched()
+    {
+        await using var host = await PackageHost.StartAsync();
+        await host.AskAsync("module install", host.Package("1.0.0"));
+        var flaky = host.Package("2.0.0", more: FailsOnFuse);
+        await File.WriteAllTextAsync(Fuse, "", Token);
+        await host.RefusesAsync(LongWatch, flaky, "serve broke");
+        File.Delete(Fuse);
+
+        Assert.Equal("hello 2.0.0 has replaced 1.0.0 and runs", await host.AskAsync("module upgrade hello --watch-seconds 1", flaky));
+
+        host.Test.Backend.Disable("hello");
+        Assert.EndsWith("starts it", await host.AskAsync(LongWatch, host.Package("3.0.0")), StringComparison.Ordinal);
+    }
+
+    private static string RecordOf(PackageHost host) => host.Test.Backend.Store[PackageRecords.ModulePrefix + "hello"];
+
+    private static async Task UntilAnswersAsync(PackageHost host, string version) => await Eventually.SeeAsync(
+        () => host.SayAsync("hello"), result => result.OutputText == version, $"{version} answers", Token);
+}
