@@ -42,7 +42,7 @@ def _or_log(call: Callable[..., None], *args: Any) -> None:
 def _without_limits(mgr_map: Any) -> Any:
     """The host announces its limits as options of every module; Ceph's dashboard would pass them on as the module's own."""
     for module in (mgr_map or {}).get("available_modules", ()):
-        for name in ("command_deadline_s", "memory_mib"):
+        for name in ("command_deadline_s", "memory_mib", "processes", "data_mib"):
             module.get("module_options", {}).pop(name, None)
     return mgr_map
 

@@ -7,4 +7,7 @@ public sealed record CommandCaller(string Entity, Func<CommandPermission, bool> 
 {
     /// <summary>Somebody who may open a socket that only the manager's own user can open.</summary>
     public static CommandCaller Local { get; } = new("client.admin", static _ => true);
+
+    /// <summary>Where the command came from, for the audit log. Null if the entity identifies the caller.</summary>
+    public string? Origin { get; init; }
 }

@@ -14,6 +14,7 @@ using MgrPlatform.Manager.Tell;
 using MgrPlatform.Manager.Term;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Protocol;
+using MgrPlatform.Modules.Accounts;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
@@ -79,7 +80,14 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
         if (options.AdminSocket is { } path)
         {
             _socket = new AdminSocketServer(
-                new AdminSocketOptions { Path = path, CephVersion = facts.Version },
+                new AdminSocketOptions
+                {
+                    Path = path,
+                    CephVersion = facts.Version,
+                    FindRefusal = ModuleProcesses.FindRefusal,
+                    OnRefused = (peer, reason) => _term?.Backend.WriteClusterLog(
+                        new ClusterLogEntry("audit", "warning", $"from='{peer}': access denied: {reason}")),
+                },
                 // Clients look here first: a standby is to say that it is one.
                 () => TellWords.With(Commands),
                 ExecuteAsync,

@@ -5,6 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Actions;
+using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Packages;
@@ -130,6 +131,8 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
             json["limits"] = new JsonObject
             {
                 ["memory_mib"] = limits.MemoryMib,
+                ["processes"] = limits.Processes == PluginLimits.Unlimited ? null : limits.Processes,
+                ["data_mib"] = limits.DataMib == PluginLimits.Unlimited ? null : limits.DataMib,
                 ["command_deadline_s"] = limits.HasDeadline ? limits.CommandDeadline.TotalSeconds : null,
                 ["queue_length"] = plugin.Limits.QueueLength,
                 ["concurrency"] = plugin.Limits.Concurrency,
@@ -169,6 +172,7 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
         ["cpu_seconds"] = Math.Round(status.CpuTime.TotalSeconds, 2),
         ["rss_bytes"] = status.ResidentBytes,
         ["pss_bytes"] = status.ProportionalBytes,
+        ["data_bytes"] = status.DataBytes,
         ["calls"] = status.Calls,
         ["failures"] = status.Failures,
         ["timeouts"] = status.Timeouts,

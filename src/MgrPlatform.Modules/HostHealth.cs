@@ -193,6 +193,14 @@ internal sealed class HostHealth(HostContext context, VersionWatch versions, Sha
                     + $"for more than {context.Options.BusyPatience.TotalSeconds:0} s (possibly an infinite loop)");
         }
 
+        if (agent.Account.DataBytes is { } data && agent.Loaded?.Limits.DataMib is { } mib && data > (long)mib << 20)
+        {
+            yield return (
+                agent.Name,
+                $"Module '{agent.Name}' has more than its limit of {mib} MiB in {context.DataFolderOf(agent.Name)}; "
+                    + $"delete files there or raise mgr/{agent.Name}/data_mib");
+        }
+
         if (IsLosing(agent))
         {
             yield return (

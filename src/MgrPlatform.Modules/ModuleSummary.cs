@@ -78,7 +78,9 @@ internal static class ModuleSummary
 
     private static (string Label, string Value)[] Limits(PluginLimits limits) =>
     [
-        ("memory_mib:", limits.MemoryMib == int.MaxValue ? "none" : Invariant($"{limits.MemoryMib}")),
+        ("memory_mib:", Amount(limits.MemoryMib)),
+        ("processes:", Amount(limits.Processes)),
+        ("data_mib:", Amount(limits.DataMib)),
         ("command_deadline_s:", limits.HasDeadline ? Invariant($"{limits.CommandDeadline.TotalSeconds}") : "none"),
         ("concurrency:", Invariant($"{limits.Concurrency}")),
     ];
@@ -103,6 +105,8 @@ internal static class ModuleSummary
 
     private static string PrefixOf(CommandDeclaration command) => string.Join(
         ' ', command.Signature.Split(' ', StringSplitOptions.RemoveEmptyEntries).TakeWhile(static word => !word.Contains('=')));
+
+    private static string Amount(int limit) => limit == PluginLimits.Unlimited ? "none" : Invariant($"{limit}");
 
     private static string Described(string description) => description.Trim() is { Length: > 0 } text ? text : "-";
 

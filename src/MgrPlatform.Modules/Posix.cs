@@ -25,8 +25,10 @@ internal static partial class Posix
             return null;
         }
 
-        // struct statx is the same on every architecture: uid at 20, gid at 24, mode at 28.
+        // struct statx is the same on every architecture: uid at 20, gid at 24, mode at 28, inode at 32, blocks of 512 bytes at 48.
         return new FileStat(
+            BinaryPrimitives.ReadUInt64LittleEndian(buffer[32..]),
+            BinaryPrimitives.ReadInt64LittleEndian(buffer[48..]) * 512,
             BinaryPrimitives.ReadUInt32LittleEndian(buffer[20..]),
             BinaryPrimitives.ReadUInt32LittleEndian(buffer[24..]),
             BinaryPrimitives.ReadUInt16LittleEndian(buffer[28..]));
@@ -73,10 +75,12 @@ internal static partial class Posix
 
     public readonly record struct FileVersion(ulong Inode, ulong Size, long ChangedSeconds, uint ChangedNanoseconds);
 
-    public readonly record struct FileStat(uint Owner, uint Group, ushort Mode)
+    public readonly record struct FileStat(ulong Inode, long AllocatedBytes, uint Owner, uint Group, ushort Mode)
     {
         /// <summary>A file of bytes: no folder, and no pipe, socket or device, which a reader may wait for.</summary>
         public bool IsFile => (Mode & 0xF000) == 0x8000;
+
+        public bool IsDirectory => (Mode & 0xF000) == 0x4000;
 
         public bool IsLink => (Mode & 0xF000) == 0xA000;
 

@@ -1,5 +1,6 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Commands.AdminSocket;
+using MgrPlatform.Modules.Accounts;
 using MgrPlatform.Monitor.Daemon;
 using Microsoft.Extensions.Logging;
 
@@ -19,7 +20,7 @@ internal static class MonitorSocket
     {
         var logger = loggers.CreateLogger<AdminSocketServer>();
         var socket = new AdminSocketServer(
-            new AdminSocketOptions { Path = path },
+            new AdminSocketOptions { Path = path, FindRefusal = ModuleProcesses.FindRefusal },
             static () => CommandCatalog.MonitorTell.Table,
             (request, stopping) => AskAsync(monitor, request, stopping),
             logger);

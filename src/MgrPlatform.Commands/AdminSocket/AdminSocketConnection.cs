@@ -9,6 +9,7 @@ internal sealed partial class AdminSocketConnection(
     Socket socket,
     AdminSocketOptions options,
     AdminSocketWords words,
+    AdminSocketGuard guard,
     Func<CommandRequest, CancellationToken, Task<CommandResult>> handler,
     TimeProvider time,
     ILogger logger)
@@ -22,10 +23,14 @@ internal sealed partial class AdminSocketConnection(
     {
         try
         {
+            var peer = AdminSocketPeer.Of(socket);
+            var refusal = guard.FindRefusal(peer);
+
+            // Also read from a client that is refused: closing with unread data would reset the connection before it has the reason.
             var request = await ReadRequestAsync(closing);
             if (request is not null)
             {
-                var result = request.Refusal ?? await AnswerAsync(request, stopping);
+                var result = refusal is null ? request.Refusal ?? await AnswerAsync(request, peer, stopping) : guard.Refuse(peer, refusal);
                 await WriteAsync(AdminSocketAnswer.Encode(result, request.WantsResult));
             }
         }
@@ -126,9 +131,10 @@ internal sealed partial class AdminSocketConnection(
         return end >= 0 && from + end <= options.MaximumRequestBytes ? AdminSocketRequest.Parse(received[..(from + end)]) : null;
     }
 
-    private async Task<CommandResult> AnswerAsync(AdminSocketRequest request, CancellationToken stopping)
+    private async Task<CommandResult> AnswerAsync(AdminSocketRequest request, AdminSocketPeer peer, CancellationToken stopping)
     {
-        var command = new CommandRequest(request.Command, request.Input, CommandCaller.Local) { HasClientGone = HasClientGone };
+        var caller = CommandCaller.Local with { Origin = peer.ToString() };
+        var command = new CommandRequest(request.Command, request.Input, caller) { HasClientGone = HasClientGone };
         if (words.TryAnswer(command) is { } answer)
         {
             return answer;

@@ -10,6 +10,12 @@ public sealed record AdminSocketOptions
     /// </summary>
     public string CephVersion { get; init; } = "ceph version 16.2.15 (618f440892089921c3e944a991122ddc44e60516) pacific (stable)";
 
+    /// <summary>Why a client is refused, or null if it is served.</summary>
+    public Func<AdminSocketPeer, string?>? FindRefusal { get; init; }
+
+    /// <summary>Called with a refused client and the reason, at most once a second.</summary>
+    public Action<AdminSocketPeer, string>? OnRefused { get; init; }
+
     /// <summary>A connection beyond this many is answered EAGAIN and closed.</summary>
     public int MaximumConnections { get; init; } = 128;
 

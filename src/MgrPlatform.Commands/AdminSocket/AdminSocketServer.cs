@@ -5,7 +5,7 @@ namespace MgrPlatform.Commands.AdminSocket;
 
 /// <summary>Answers commands over a Unix socket in Ceph's admin-socket protocol, so that <c>ceph daemon PATH …</c> works.</summary>
 /// <remarks>
-/// One request per connection, all connections at once. The socket belongs to its owner alone: every caller may do everything.
+/// One request per connection, all connections at once. Only the owner can open the socket. A client that is not refused may do everything.
 /// </remarks>
 public sealed partial class AdminSocketServer : IAsyncDisposable
 {
@@ -14,6 +14,7 @@ public sealed partial class AdminSocketServer : IAsyncDisposable
     private readonly AdminSocketOptions _options;
     private readonly Func<CommandRequest, CancellationToken, Task<CommandResult>> _handler;
     private readonly AdminSocketWords _words;
+    private readonly AdminSocketGuard _guard;
     private readonly TimeProvider _time;
     private readonly ILogger<AdminSocketServer> _logger;
     private readonly RunningTasks _connections;
@@ -38,6 +39,7 @@ public sealed partial class AdminSocketServer : IAsyncDisposable
         _logger = logger;
         _connections = new RunningTasks(error => Log.ConnectionFailed(logger, options.Path, error));
         _time = time ?? TimeProvider.System;
+        _guard = new AdminSocketGuard(options, _time, logger);
     }
 
     /// <summary>Clients that are connected now.</summary>
@@ -102,7 +104,7 @@ public sealed partial class AdminSocketServer : IAsyncDisposable
             try
             {
                 var socket = await listener.AcceptAsync(_closing.Token);
-                var connection = new AdminSocketConnection(socket, _options, _words, _handler, _time, _logger);
+                var connection = new AdminSocketConnection(socket, _options, _words, _guard, _handler, _time, _logger);
                 var isFull = _connections.Count >= _options.MaximumConnections;
                 if (isFull)
                 {

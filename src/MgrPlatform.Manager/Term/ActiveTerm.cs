@@ -213,7 +213,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         Backend.Announce(new BackendEvent.Notified(NotifyTypes.PerfSchemaUpdate, JsonValue.Create(daemon.ToString()), 0));
 
     public Task<CommandResult> ExecuteAsync(CommandRequest request, bool isTell, CancellationToken cancellationToken) =>
-        isTell && (_ownWords.TryAnswer(request) ?? _words.TryAnswer(request)) is { } answer
+        isTell && (_ownWords.TryAnswer(_audit.Watch(request)) ?? _words.TryAnswer(request)) is { } answer
             ? Task.FromResult(answer)
             : _dispatcher.ExecuteAsync(_audit.Watch(request), cancellationToken);
 

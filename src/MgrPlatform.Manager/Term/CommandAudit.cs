@@ -19,7 +19,8 @@ internal sealed class CommandAudit(Action<string> write)
             var isAllowed = request.Caller.IsAllowed(asked);
             if (Interlocked.Increment(ref checks) == 1 && (!isAllowed || asked.Permission != "r"))
             {
-                write($"entity='{request.Caller.Entity}' cmd=[{Shown(request)}]: {(isAllowed ? "dispatch" : "access denied")}");
+                var from = request.Caller.Origin is { } origin ? $"from='{origin}' " : "";
+                write($"{from}entity='{request.Caller.Entity}' cmd=[{Shown(request)}]: {(isAllowed ? "dispatch" : "access denied")}");
             }
 
             return isAllowed;

@@ -17,6 +17,7 @@ public sealed class ModuleAccount
     private TimeSpan _endedCpu;
     private ProcessUsage? _usage;
     private long _proportional;
+    private long _data = -1;
     private double _cpuPercent;
     private TimeSpan? _busySince;
     private int _quietLooks;
@@ -56,6 +57,13 @@ public sealed class ModuleAccount
     {
         get => Volatile.Read(ref _proportional);
         set => Volatile.Write(ref _proportional, value);
+    }
+
+    /// <summary>Disk space of the data directory. It is measured only while the module is loaded and has a limit for it.</summary>
+    public long? DataBytes
+    {
+        get => Volatile.Read(ref _data) is >= 0 and var bytes ? bytes : null;
+        set => Volatile.Write(ref _data, value ?? -1);
     }
 
     public TimeSpan CpuTime => _endedCpu + (_usage?.CpuTime ?? TimeSpan.Zero);

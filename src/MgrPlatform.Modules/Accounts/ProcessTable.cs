@@ -1,74 +1,151 @@
+using System.Buffers;
+using System.Buffers.Text;
 using System.Globalization;
-using MgrPlatform.Modules.Runtimes.Child;
+using System.IO.Enumeration;
+using System.Runtime.InteropServices;
+using System.Text;
 
 namespace MgrPlatform.Modules.Accounts;
 
-/// <summary>Reads processor time and memory of processes from /proc.</summary>
-internal static class ProcessTable
+/// <summary>
+/// Reads what the kernel reports about processes. It calls the C library because this runs several times a second: .NET's file API makes
+/// twice as many system calls, and throws for every process that has exited or belongs to another user.
+/// </summary>
+internal static partial class ProcessTable
 {
-    private const double TicksPerSecond = 100; // USER_HZ is 100 on every Linux that .NET runs on.
+    private const int ReadOnlyCloseOnExec = 0x80000;
+    private const int StatLength = 1024;
+    private const int LongestEnvironment = 256 * 1024;
 
-    /// <summary>What a child with its descendants uses; null when it is gone.</summary>
-    public static ProcessUsage? UsageOfFamily(int processId)
-    {
-        var cpu = TimeSpan.Zero;
-        long resident = 0;
-        var processes = 0;
-        var runnable = false;
-        foreach (var member in ChildFamily.Descendants(processId))
-        {
-            if (TryRead(member) is { } usage)
-            {
-                cpu += usage.CpuTime;
-                resident += usage.ResidentBytes;
-                processes++;
-                runnable |= usage.HasRunnable;
-            }
-        }
+    private static readonly EnumerationOptions Everything = new() { AttributesToSkip = 0, IgnoreInaccessible = false };
 
-        return processes == 0 ? null : new ProcessUsage(cpu, resident, processes, runnable);
-    }
+    /// <summary>Null when the process is gone or hidden.</summary>
+    public static ProcessStat? Stat(int processId) => ReadStat($"/proc/{processId}/stat");
 
-    /// <summary>Proportional set size: memory shared with other processes counts by its share. Slower than the resident size.</summary>
-    public static long? ProportionalBytes(int processId)
+    public static IEnumerable<ProcessStat> Threads(int processId) =>
+        Numbers($"/proc/{processId}/task").Select(thread => ReadStat($"/proc/{processId}/task/{thread}/stat")).OfType<ProcessStat>();
+
+    /// <summary>The entries of a directory in /proc whose names are numbers; none if it cannot be read.</summary>
+    public static List<int> Numbers(string directory)
     {
         try
         {
-            var line = File.ReadLines($"/proc/{processId}/smaps_rollup")
-                .FirstOrDefault(line => line.StartsWith("Pss:", StringComparison.Ordinal));
-            return line is null
-                ? null
-                : long.Parse(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture) * 1024;
+            return [.. new FileSystemEnumerable<int>(directory, NumberOf, Everything).Where(static number => number >= 0)];
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            return null;
+            return [];
         }
+
+        static int NumberOf(ref FileSystemEntry entry) =>
+            int.TryParse(entry.FileName, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : -1;
     }
 
-    private static bool HasRunnableThread(int processId) =>
-        Directory.EnumerateDirectories($"/proc/{processId}/task").Any(thread =>
-        {
-            var stat = File.ReadAllText(Path.Combine(thread, "stat"));
-            return stat.AsSpan(stat.LastIndexOf(')') + 2).StartsWith("R");
-        });
-
-    private static ProcessUsage? TryRead(int processId)
+    /// <summary>The exact CPU time of all threads, with one system call. Null when the process is gone.</summary>
+    public static long? CpuNanoseconds(int processId)
     {
-        try
-        {
-            var stat = File.ReadAllText($"/proc/{processId}/stat");
-            // The name in parentheses may hold anything; fields are counted from behind it:
-            // utime is the 12th, stime to cstime follow, rss the 22nd.
-            var fields = stat[(stat.LastIndexOf(')') + 2)..].Split(' ');
-            var ticks = fields[11..15].Sum(field => double.Parse(field, CultureInfo.InvariantCulture));
-            var pages = long.Parse(fields[21], CultureInfo.InvariantCulture);
-            return new ProcessUsage(
-                TimeSpan.FromSeconds(ticks / TicksPerSecond), pages * Environment.SystemPageSize, 1, HasRunnableThread(processId));
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or IndexOutOfRangeException)
-        {
-            return null; // It ended meanwhile.
-        }
+        // The clock id that clock_getcpuclockid(3) computes.
+        return GetClockTime((~processId << 3) | 2, out var time) == 0 ? (time.Seconds * 1_000_000_000L) + time.Nanoseconds : null;
     }
+
+    /// <summary>Negative when the process is gone.</summary>
+    public static int SessionOf(int processId) => GetSessionId(processId);
+
+    /// <summary>The id that was last given to a process or thread; 0 if unknown.</summary>
+    public static long LastProcessId()
+    {
+        Span<byte> buffer = stackalloc byte[128];
+        var text = buffer[..Read("/proc/loadavg", buffer)];
+        return ParseNumber(text[(text.LastIndexOf((byte)' ') + 1)..]);
+    }
+
+    /// <summary>The part of the resident memory that is mapped from files in memory.</summary>
+    public static long SharedBytes(int processId)
+    {
+        Span<byte> buffer = stackalloc byte[4096];
+        var status = buffer[..Read($"/proc/{processId}/status", buffer)];
+        var label = "\nRssShmem:"u8;
+        return status.IndexOf(label) is >= 0 and var start ? ParseNumber(status[(start + label.Length)..].TrimStart("\t "u8)) * 1024 : 0;
+    }
+
+    /// <summary>A variable of the environment with which the process was started.</summary>
+    public static string? Variable(int processId, string name)
+    {
+        var buffer = ArrayPool<byte>.Shared.Rent(LongestEnvironment);
+        ReadOnlySpan<byte> environment = buffer.AsSpan(0, Read($"/proc/{processId}/environ", buffer));
+        var wanted = Encoding.UTF8.GetBytes($"{name}=");
+        string? value = null;
+        foreach (var range in environment.Split((byte)0))
+        {
+            if (value is null && environment[range].StartsWith(wanted))
+            {
+                value = Encoding.UTF8.GetString(environment[range][wanted.Length..]);
+            }
+        }
+
+        buffer.AsSpan(0, environment.Length).Clear(); // It may hold another process's secrets.
+        ArrayPool<byte>.Shared.Return(buffer);
+        return value;
+    }
+
+    /// <summary>Open files that have no name: memfds, and files that were deleted.</summary>
+    public static List<UnnamedFile> UnnamedFiles(int processId, List<int> descriptors)
+    {
+        List<UnnamedFile> files = [];
+        Span<byte> buffer = stackalloc byte[4096];
+        foreach (var descriptor in descriptors)
+        {
+            var link = $"/proc/{processId}/fd/{descriptor}";
+            var target = buffer[..(int)Math.Max(0, ReadLink(link, ref MemoryMarshal.GetReference(buffer), buffer.Length))];
+            if (target.EndsWith(" (deleted)"u8) && Posix.TryStat(link, followLink: true) is { IsFile: true } stat)
+            {
+                files.Add(new UnnamedFile(Encoding.UTF8.GetString(target), stat.Inode, stat.AllocatedBytes));
+            }
+        }
+
+        return files;
+    }
+
+    private static ProcessStat? ReadStat(string path)
+    {
+        Span<byte> buffer = stackalloc byte[StatLength];
+        return ProcessStat.Parse(buffer[..Read(path, buffer)]);
+    }
+
+    private static long ParseNumber(ReadOnlySpan<byte> text) => Utf8Parser.TryParse(text, out long number, out _) ? number : 0;
+
+    /// <returns>The number of bytes; 0 if the file cannot be read. /proc fills the buffer in one call.</returns>
+    private static int Read(string path, Span<byte> buffer)
+    {
+        var file = Open(path, ReadOnlyCloseOnExec);
+        if (file < 0)
+        {
+            return 0;
+        }
+
+        var length = ReadFile(file, ref MemoryMarshal.GetReference(buffer), buffer.Length);
+        _ = Close(file);
+        return (int)Math.Max(0, length);
+    }
+
+    [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Open(string path, int flags);
+
+    [LibraryImport("libc", EntryPoint = "read")]
+    private static partial nint ReadFile(int file, ref byte buffer, nint length);
+
+    [LibraryImport("libc", EntryPoint = "close")]
+    private static partial int Close(int file);
+
+    [LibraryImport("libc", EntryPoint = "readlink", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial nint ReadLink(string path, ref byte buffer, nint length);
+
+    [LibraryImport("libc", EntryPoint = "getsid")]
+    private static partial int GetSessionId(int processId);
+
+    [LibraryImport("libc", EntryPoint = "clock_gettime")]
+    private static partial int GetClockTime(int clock, out TimeSpec time);
+
+    [StructLayout(LayoutKind.Sequential)]
+    private readonly record struct TimeSpec(nint Seconds, nint Nanoseconds);
 }

@@ -1,7 +1,11 @@
 namespace MgrPlatform.Modules.Accounts;
 
-/// <summary>What a runner with all that it started uses.</summary>
-/// <param name="CpuTime">Processor time so far, of the processes that are alive and of children that they waited for.</param>
-/// <param name="ResidentBytes">Resident memory.</param>
-/// <param name="HasRunnable">A thread of it computes, or would if it were given a processor.</param>
-public readonly record struct ProcessUsage(TimeSpan CpuTime, long ResidentBytes, int Processes, bool HasRunnable);
+/// <summary>What a runner uses, with all the processes that it started.</summary>
+/// <param name="CpuTime">CPU time so far.</param>
+/// <param name="ResidentBytes">Resident memory, and what its memfds hold.</param>
+/// <param name="HasRunnable">One of its threads is computing, or would if it were given a CPU.</param>
+public readonly record struct ProcessUsage(TimeSpan CpuTime, long ResidentBytes, int Processes, bool HasRunnable)
+{
+    /// <summary>Files that were deleted and still take space because they are open. Null where that is not measured.</summary>
+    public IReadOnlyList<UnnamedFile>? DeletedFiles { get; init; }
+}

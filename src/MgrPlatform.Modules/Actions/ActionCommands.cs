@@ -13,6 +13,8 @@ namespace MgrPlatform.Modules.Actions;
 internal static class ActionCommands
 {
     private const int DefaultCount = 50;
+    private const string UnconfinedNote =
+        "the module has no sandbox, so it can still make changes without the manager, for example by running programs";
 
     public static async Task<CommandResult> SetModeAsync(
         HostContext context, ModuleAgent agent, CommandRequest request, CancellationToken cancellationToken)
@@ -84,12 +86,18 @@ internal static class ActionCommands
         var isConfined = OperatorSandbox.Of(agent.Name, context.Backend.Options).ApplyTo(plugin.Manifest?.Sandbox) is not null;
         return CommandResult.Success(
             $"module '{agent.Name}' is in observe mode: its changes are recorded and not sent; see 'ceph module actions {agent.Name}'",
-            isConfined ? "" : "the module has no sandbox, so it can still make changes without the manager, for example by running programs");
+            isConfined ? "" : UnconfinedNote);
     }
 
     private static async Task<CommandResult> ActAsync(HostContext context, ModuleAgent agent, CancellationToken cancellationToken)
     {
+        var wasObserved = context.Modes.IsObserved(agent.Name);
         await context.Modes.ActAsync(agent.Name, cancellationToken);
+        if (wasObserved && agent.State is ModuleState.Failed or ModuleState.Unsupported)
+        {
+            agent.Post(new ModuleInput.Reload()); // The mode may have been the reason.
+        }
+
         return CommandResult.Success($"module '{agent.Name}' is in act mode: its changes are sent from now on");
     }
 

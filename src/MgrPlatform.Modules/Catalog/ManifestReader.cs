@@ -207,6 +207,12 @@ public static partial class ManifestReader
         {
             // Modules of Ceph rely on one command at a time, and so may a simple program.
             var defaults = new PluginLimits { Concurrency = language is PluginLanguage.Python or PluginLanguage.Executable ? 1 : 64 };
+            if (root.TryGetProperty("sandbox", out _))
+            {
+                // Manifests that predate the sandbox also predate these limits, and must keep working.
+                defaults = defaults with { Processes = 64, DataMib = 1024 };
+            }
+
             if (Section(root, "limits") is not { } section)
             {
                 return defaults;
@@ -214,10 +220,15 @@ public static partial class ManifestReader
 
             RefuseUnknown(
                 section, "limits.",
-                ["memory_mib", "command_deadline_s", "queue_length", "concurrency", "start_timeout_s", "shutdown_timeout_s"]);
+                [
+                    "memory_mib", "processes", "data_mib", "command_deadline_s", "queue_length", "concurrency", "start_timeout_s",
+                    "shutdown_timeout_s",
+                ]);
             return defaults with
             {
                 MemoryMib = Integer(section, "memory_mib", 16, 1 << 20, defaults.MemoryMib),
+                Processes = Integer(section, "processes", 1, 4096, defaults.Processes),
+                DataMib = Integer(section, "data_mib", 1, 1 << 24, defaults.DataMib),
                 CommandDeadline = Seconds(section, "command_deadline_s", 86400, defaults.CommandDeadline),
                 QueueLength = Integer(section, "queue_length", 1, 10000, defaults.QueueLength),
                 Concurrency = Integer(section, "concurrency", 1, 1024, defaults.Concurrency),

@@ -12,8 +12,10 @@ internal static class OperatorLimits
 {
     private const string Deadline = "command_deadline_s";
     private const string Memory = "memory_mib";
+    private const string Processes = "processes";
+    private const string Data = "data_mib";
     private const int LongestDeadline = 30 * 24 * 3600; // What a timer can wait.
-    private const int MostMemory = 1 << 24;
+    private const int LargestAmount = 1 << 24;
 
     /// <summary>What the cluster is told of every module, beside the module's own options.</summary>
     public static ImmutableArray<OptionDeclaration> Declarations { get; } =
@@ -25,9 +27,18 @@ internal static class OperatorLimits
             "Seconds after which a command of this module fails with ETIMEDOUT; 0 means never",
             "The default comes from the module's manifest. Modules without a manifest, such as Ceph's, have no deadline."),
         Option(
-            Memory, "uint", MostMemory, "Memory in MiB above which this module is killed and restarted; 0 means no limit",
+            Memory, "uint", LargestAmount, "Memory in MiB above which this module is killed and restarted; 0 means no limit",
+            "The default comes from the module's manifest."),
+        Option(
+            Processes, "uint", LargestAmount, "Number of processes above which this module is killed and restarted; 0 means no limit",
+            "The default comes from the module's manifest."),
+        Option(
+            Data, "uint", LargestAmount, "MiB to which this module's data directory may grow before it is killed; 0 means no limit",
             "The default comes from the module's manifest."),
     ];
+
+    /// <summary>A module with a sandbox cannot escape the operator's limit by declaring an option of that name.</summary>
+    public static bool AreReserved(Plugin plugin) => plugin.Manifest?.Sandbox is not null;
 
     /// <summary>The module's own options and these; one that the module declares itself is the module's.</summary>
     public static ImmutableArray<OptionDeclaration> Join(ImmutableArray<OptionDeclaration> own) =>
@@ -43,19 +54,23 @@ internal static class OperatorLimits
                 && double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) && number >= 0
                 ? Math.Min(number, largest)
                 : null;
-        return (Read(Deadline, LongestDeadline), Read(Memory, MostMemory)) switch
+        int Amount(string name, int declared) => Read(name, LargestAmount) switch
         {
-            (null, null) => limits,
-            var (deadline, memory) => limits with
+            null => declared,
+            0 => PluginLimits.Unlimited,
+            { } amount => (int)Math.Ceiling(amount),
+        };
+        return limits with
+        {
+            CommandDeadline = Read(Deadline, LongestDeadline) switch
             {
-                CommandDeadline = deadline switch
-                {
-                    null => limits.CommandDeadline,
-                    0 => Timeout.InfiniteTimeSpan,
-                    { } seconds => TimeSpan.FromSeconds(seconds),
-                },
-                MemoryMib = memory switch { null => limits.MemoryMib, 0 => int.MaxValue, { } mib => (int)Math.Ceiling(mib) },
+                null => limits.CommandDeadline,
+                0 => Timeout.InfiniteTimeSpan,
+                { } seconds => TimeSpan.FromSeconds(seconds),
             },
+            MemoryMib = Amount(Memory, limits.MemoryMib),
+            Processes = Amount(Processes, limits.Processes),
+            DataMib = Amount(Data, limits.DataMib),
         };
     }
 

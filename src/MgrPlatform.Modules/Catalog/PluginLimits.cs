@@ -3,8 +3,16 @@ namespace MgrPlatform.Modules.Catalog;
 /// <summary>What a module may cost. Over a limit only that module pays.</summary>
 public sealed record PluginLimits
 {
-    /// <summary>Resident memory of the runner with all that it started, in MiB.</summary>
+    public const int Unlimited = int.MaxValue;
+
+    /// <summary>Resident memory and memfds of the runner with all that it started, in MiB.</summary>
     public int MemoryMib { get; init; } = 1024;
+
+    /// <summary>The runner and the processes that it started. Threads do not count.</summary>
+    public int Processes { get; init; } = Unlimited;
+
+    /// <summary>Disk space of the module's data directory, in MiB.</summary>
+    public int DataMib { get; init; } = Unlimited;
 
     /// <summary>A command that has no answer by then is answered ETIMEDOUT; infinite: it may take as long as it takes.</summary>
     public TimeSpan CommandDeadline { get; init; } = TimeSpan.FromSeconds(30);

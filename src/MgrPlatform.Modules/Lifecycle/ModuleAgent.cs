@@ -89,7 +89,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
 
     /// <summary>The folder's limits, but for those that an operator has set.</summary>
     public PluginLimits LimitsOf(Plugin plugin, ModuleDeclarations declarations) =>
-        OperatorLimits.Apply(plugin.Limits, Name, declarations.Options, _context.Backend.Options);
+        OperatorLimits.Apply(plugin.Limits, Name, OperatorLimits.AreReserved(plugin) ? [] : declarations.Options, _context.Backend.Options);
 
     public void SetPlugin(Plugin? plugin) => Volatile.Write(ref _plugin, plugin);
 
@@ -216,6 +216,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             run?.Declarations.NotifyTypes ?? [])
         {
             Engine = run?.Runner.Engine ?? "", IsShared = run?.Runner.IsShared ?? false, IsObserved = _context.Modes.IsObserved(Name),
+            DataBytes = Account.DataBytes,
         };
     }
 

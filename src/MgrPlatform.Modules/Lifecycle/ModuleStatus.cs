@@ -56,4 +56,7 @@ public sealed record ModuleStatus(
 
     /// <summary>Its changes are recorded and not sent.</summary>
     public bool IsObserved { get; init; }
+
+    /// <inheritdoc cref="Accounts.ModuleAccount.DataBytes"/>
+    public long? DataBytes { get; init; }
 }

@@ -1,17 +1,18 @@
-using System.Collections.Concurrent;
-using System.Collections.Immutable;
-using System.Threading.Channels;
 using MgrPlatform.Modules.Accounts;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Services;
-using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Lifecycle;
 
-/// <summary>Holds the processes of modules to their limits.</summary>
+/// <summary>Enforces the resource limits of modules. Called by the host's loop.</summary>
 internal sealed class ModuleWatchdog(HostContext context)
 {
-    /// <summary>Reads what every child uses, and ends those that are over a limit or silent.</summary>
+    private const long Mebibyte = 1 << 20;
+
+    private readonly Dictionary<string, DataWatch> _data = new(StringComparer.Ordinal);
+
+    /// <summary>Measures every module, and kills those that are over a limit or do not respond.</summary>
     public void Watch(IEnumerable<ModuleAgent> agents, TimeSpan now, TimeSpan elapsed)
     {
         foreach (var agent in agents)
@@ -19,40 +20,107 @@ internal sealed class ModuleWatchdog(HostContext context)
             var run = agent.Loaded;
             var usage = run?.Runner.Usage;
             agent.Account.Update(usage, elapsed, now);
-            EndGreedyCandidates(agent);
-            if (run is null)
+            var candidates = context.Candidates(agent.Name).ToList();
+            if (run is null && candidates.Count == 0)
+            {
+                _data.Remove(agent.Name);
+                agent.Account.DataBytes = null;
+                continue;
+            }
+
+            if ((run?.Plugin ?? agent.Plugin) is not { } plugin)
             {
                 continue;
             }
 
-            var mib = run.Limits.MemoryMib;
-            var limit = (long)mib << 20;
-            if (usage is { } used && used.ResidentBytes > limit && !run.Runner.IsShared)
-            {
-                agent.Fault(
-                    run.Number,
-                    $"it used {used.ResidentBytes >> 20} MiB of memory; "
-                        + $"its limit is {mib} MiB (limits.memory_mib; 'ceph config set mgr mgr/{agent.Name}/memory_mib N' raises it)");
-            }
-            else if (run.FindFault(context.Options) is { } fault)
+            var limits = run?.Limits ?? agent.LimitsOf(plugin, agent.Declarations);
+            var dataExcess = FindDataExcess(agent, run?.Number, limits, run is null ? candidates[0].Usage : usage, now);
+            KillGreedyCandidates(agent, candidates, dataExcess);
+            if (run is not null
+                && (FindExcess(agent.Name, run.Runner, usage, limits, "") ?? dataExcess ?? run.FindFault(context.Options)) is { } fault)
             {
                 agent.Fault(run.Number, fault);
             }
         }
     }
 
-    /// <summary>A run that is still coming up has no place in the machine yet: its end is the failure of its start.</summary>
-    private void EndGreedyCandidates(ModuleAgent agent)
+    /// <summary>mgrp-shared has one limit for all its modules.</summary>
+    private static string? FindExcess(string module, IRunner runner, ProcessUsage? usage, PluginLimits limits, string when)
     {
-        var limit = (long)(agent.Plugin is { } plugin ? agent.LimitsOf(plugin, agent.Declarations).MemoryMib : int.MaxValue) << 20;
-        foreach (var runner in context.Candidates(agent.Name))
+        if (runner.IsShared || usage is not { } used)
         {
-            if (runner is { IsShared: false, Usage: { } usage } && usage.ResidentBytes > limit)
+            return null;
+        }
+
+        if (used.ResidentBytes > limits.MemoryMib * Mebibyte)
+        {
+            return $"it used {used.ResidentBytes / Mebibyte} MiB of memory{when}; its limit is {limits.MemoryMib} MiB "
+                + Advice(module, "memory_mib");
+        }
+
+        return used.Processes > limits.Processes
+            ? $"it had {used.Processes} processes{when}; its limit is {limits.Processes} {Advice(module, "processes")}"
+            : null;
+    }
+
+    private static string Advice(string module, string limit) =>
+        $"(limits.{limit}; 'ceph config set mgr mgr/{module}/{limit} N' raises it)";
+
+    /// <summary>A run that is still loading has no place in the machine yet, so its end is the failure of its start.</summary>
+    private static void KillGreedyCandidates(ModuleAgent agent, List<IRunner> candidates, string? dataExcess)
+    {
+        if (candidates.Count == 0 || agent.Plugin is not { } plugin)
+        {
+            return;
+        }
+
+        var limits = agent.LimitsOf(plugin, agent.Declarations);
+        foreach (var runner in candidates)
+        {
+            if ((FindExcess(agent.Name, runner, runner.Usage, limits, " while it was loading") ?? dataExcess) is { } reason)
             {
-                runner.Kill(
-                    $"it used {usage.ResidentBytes >> 20} MiB of memory while it was loading; "
-                        + $"its limit is {limit >> 20} MiB (limits.memory_mib)");
+                runner.Kill(reason);
             }
         }
+    }
+
+    /// <summary>
+    /// A restart frees no disk space. So only growth above the limit is a fault, and a module that is over its limit can run to clean up.
+    /// </summary>
+    private string? FindDataExcess(ModuleAgent agent, int? run, PluginLimits limits, ProcessUsage? usage, TimeSpan now)
+    {
+        if (limits.DataMib == PluginLimits.Unlimited)
+        {
+            _data.Remove(agent.Name);
+            agent.Account.DataBytes = null;
+            return null;
+        }
+
+        // A run is not blamed for what its predecessor wrote last.
+        if (!_data.TryGetValue(agent.Name, out var watch) || watch.Run != run)
+        {
+            _data[agent.Name] = watch = new DataWatch(run, new DataFolderMeter(Path.GetFullPath(context.DataFolderOf(agent.Name))));
+        }
+
+        if (watch.Meter.Poll(usage, now) is not { } bytes)
+        {
+            return null;
+        }
+
+        agent.Account.DataBytes = bytes;
+        var isOver = bytes > limits.DataMib * Mebibyte;
+
+        // The slack is for a cleanup that writes a journal first, and for the runner's own temporary files.
+        var hasGrown = bytes > watch.Baseline + Mebibyte;
+        watch.Baseline = isOver && !hasGrown ? Math.Min(bytes, watch.Baseline ?? bytes) : bytes;
+        return isOver && hasGrown
+            ? $"its data directory grew to {bytes / Mebibyte} MiB; its limit is {limits.DataMib} MiB {Advice(agent.Name, "data_mib")}"
+            : null;
+    }
+
+    private sealed record DataWatch(int? Run, DataFolderMeter Meter)
+    {
+        /// <summary>The size from which growth is counted; null before the first measurement.</summary>
+        public long? Baseline { get; set; }
     }
 }

@@ -88,6 +88,8 @@ internal sealed class HostContext(
             || asked.Module == module
             || (asked.Prefix is "module rollback" or "module mode" && capabilities.Commands.Contains(asked.Prefix)));
 
+    public string DataFolderOf(string module) => Path.Combine(Options.StateDirectory, "data", module);
+
     public IEnumerable<IRunner> Candidates(string module) => _candidates.GetValueOrDefault(module, []);
 
     public void AddCandidate(string module, IRunner runner) =>
@@ -162,7 +164,7 @@ internal sealed class HostContext(
         writer.WriteNumber("reply_bytes", Options.Connection.MessageBytes - (64 * 1024));
         writer.WriteNumber("concurrency", plugin.Limits.Concurrency);
         writer.WriteEndObject();
-        writer.WriteString("data_dir", PrivateFolder.Ensure(Path.Combine(Options.StateDirectory, "data", plugin.Name)));
+        writer.WriteString("data_dir", PrivateFolder.Ensure(DataFolderOf(plugin.Name)));
     }
 
     /// <summary>Sends a module's line where its options want it besides the manager's log.</summary>

@@ -76,7 +76,8 @@ public sealed class AdminSocketServerTests : IDisposable
 
         Assert.Equal("""{"prefix":"x","a":1}""", seen!.Command.ToJsonString());
         Assert.Equal("hi", Encoding.UTF8.GetString(seen.Input.Span));
-        Assert.Same(CommandCaller.Local, seen.Caller);
+        Assert.Equal(CommandCaller.Local, seen.Caller with { Origin = null });
+        Assert.StartsWith($"admin socket pid={Environment.ProcessId} uid=", seen.Caller.Origin, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -67,7 +67,7 @@ public sealed class HostileReachTests
         Assert.Equal(reach == "group" && attack == "fork", family.Count > 1);
         test.Backend.Disable(Neighbour);
         await Eventually.SeeAsync(
-            () => family.Count(static id => ProcessTable.UsageOfFamily(id)?.ResidentBytes > 0), static left => left == 0, "all end", Token);
+            () => family.Count(static id => ProcessTable.Stat(id)?.ResidentBytes > 0), static left => left == 0, "all end", Token);
     }
 
     [Fact]

@@ -21,6 +21,7 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
     private readonly TaskCompletionSource<string> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<JsonElement> _hello = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private IRunProcess? _process; // Null when it was started by hand: not ours to kill, it leaves when the connection ends.
+    private ProcessFamily? _attached;
     private RpcConnection? _connection;
     private Task _watch = Task.CompletedTask;
     private string? _killReason;
@@ -39,7 +40,7 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
 
     public bool IsBlameless => _process is SharedTenant { IsBlameless: true };
 
-    public ProcessUsage? Usage => _process is null && ProcessId is { } id ? ProcessTable.UsageOfFamily(id) : _process?.Usage;
+    public ProcessUsage? Usage => _process is null ? _attached?.Measure() : _process.Usage;
 
     public Confinement? Confinement => launch.Start.Confinement;
 
@@ -77,6 +78,7 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
         if (_process is null && parameters.TryGetProperty("pid", out var pid) && pid.TryGetInt32(out var id) && id > 1)
         {
             ProcessId = id;
+            _attached = new ProcessFamily(id, mark: null);
         }
 
         _watch = Task.Run(WatchAsync, CancellationToken.None);

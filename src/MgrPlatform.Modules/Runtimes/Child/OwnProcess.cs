@@ -14,10 +14,13 @@ internal sealed class OwnProcess : IRunProcess
     private readonly RunLaunch _launch;
     private readonly int _id;
     private readonly Stream[] _pipes;
+    private readonly ProcessFamily _family;
 
     public OwnProcess(RunLaunch launch, int id, Task<string> exited, Stream output, Stream errors)
     {
         (_launch, _id, _pipes, Exited) = (launch, id, [output, errors], exited);
+        _family = new ProcessFamily(id, launch.Environment[ChildFamily.Mark]);
+        ModuleProcesses.Add(_family, launch.Start.Plugin.Name);
         OrphanReaper.Add(id);
         Drained = Task.WhenAll(launch.Output.PumpAsync(output), launch.Errors.PumpAsync(errors));
     }
@@ -40,7 +43,7 @@ internal sealed class OwnProcess : IRunProcess
 
     public Task<Socket>? Connection { get; init; }
 
-    public ProcessUsage? Usage => ProcessTable.UsageOfFamily(_id);
+    public ProcessUsage? Usage => _family.Measure();
 
     public static OwnProcess Start(RunLaunch launch)
     {
@@ -98,7 +101,9 @@ internal sealed class OwnProcess : IRunProcess
     {
         Kill();
         await Task.WhenAny(Exited, Task.Delay(LeaveTime));
+        _family.Kill();
         await ChildFamily.EndMarkedAsync(_launch.Environment[ChildFamily.Mark], _id);
+        ModuleProcesses.Remove(_family);
         OrphanReaper.Remove(_id);
         await Task.WhenAny(Drained, Task.Delay(LeaveTime));
         Array.ForEach(_pipes, static pipe => pipe.Dispose());

@@ -1,0 +1,136 @@
+using MgrPlatform.Modules.Accounts;
+using MgrPlatform.TestKit;
+using MgrPlatform.TestKit.Hosting;
+
+namespace MgrPlatform.Modules.Tests.Host;
+
+/// <summary>What a module uses outside its own process counts against its limits.</summary>
+public sealed class ResourceLimitTests
+{
+    private const string Code = """
+        import mmap, os, subprocess, sys, tempfile
+        from mgr_module import CLIWriteCommand, MgrModule
+
+        MIB = b'x' * (1 << 20)
+        HOG = 'import time; held = b"x" * (100 << 20); time.sleep(600)'
+        kept = []
+
+        def fill(file, mib):
+            kept.append(file)
+            for _ in range(mib):
+                file.write(MIB)
+            file.flush()
+
+        class Module(MgrModule):
+            @CLIWriteCommand('greedy use')
+            def use(self, what: str):
+                'Use a resource'
+                hog = f"{sys.executable} -S -c '{HOG}' >/dev/null 2>&1 &"
+                if what == 'background':
+                    os.system(hog)
+                elif what == 'no environment':
+                    os.system('env -i ' + hog)
+                elif what == 'own session':
+                    os.system('setsid ' + hog)
+                elif what == 'memfd':
+                    fill(open(os.memfd_create('cache'), 'wb'), 100)
+                elif what == 'mapped memfd':
+                    file = os.memfd_create('cache')
+                    os.ftruncate(file, 1 << 30)
+                    fill(mmap.mmap(file, 1 << 30), 50)
+                elif what == 'processes':
+                    os.system('for i in 1 2 3 4 5 6; do sleep 600 >/dev/null 2>&1 & done')
+                elif what == 'file':
+                    os.makedirs(self.data_dir + '/a/b')
+                    fill(open(self.data_dir + '/a/b/big', 'wb'), 8)
+                elif what == 'deleted file':
+                    fill(tempfile.TemporaryFile(dir=self.data_dir), 8)
+                elif what == 'cleanup':
+                    os.remove(self.data_dir + '/a/b/big')
+                elif what == 'stray':
+                    kept.append(subprocess.Popen(['/bin/sleep', '600'], env={}, start_new_session=True))
+                    return 0, str(kept[-1].pid), ''
+                return 0, '', ''
+        """;
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData("background", "MiB of memory; its limit is 96 MiB")]
+    [InlineData("no environment", "MiB of memory; its limit is 96 MiB")]
+    [InlineData("own session", "MiB of memory; its limit is 96 MiB")]
+    [InlineData("memfd", "MiB of memory; its limit is 96 MiB")]
+    [InlineData("file", "; its limit is 4 MiB (limits.data_mib;")]
+    [InlineData("processes", "processes; its limit is 4 (limits.processes; 'ceph config set mgr mgr/greedy/processes N' raises it)")]
+    public async Task A_module_over_a_limit_is_restarted_with_the_reason(string what, string reason)
+    {
+        await using var test = await StartAsync();
+
+        await test.CallAsync("greedy use", ("what", what));
+
+        var status = await test.UntilAsync("greedy", static status => status.Restarts > 0, "restarted");
+        Assert.Contains(reason, status.RestartReason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public Task A_deleted_file_that_is_still_open_counts_as_data() =>
+        A_module_over_a_limit_is_restarted_with_the_reason("deleted file", "; its limit is 4 MiB (limits.data_mib;");
+
+    [Fact]
+    public async Task A_mapped_memfd_counts_once_and_only_with_what_it_holds()
+    {
+        await using var test = await StartAsync();
+        var before = test.Module("greedy").ResidentBytes;
+
+        await test.CallAsync("greedy use", ("what", "mapped memfd"));
+
+        var usage = new ProcessFamily(test.Module("greedy").ProcessId!.Value, null).Measure()!.Value;
+        Assert.InRange((usage.ResidentBytes - before) >> 20, 45, 60);
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task A_module_whose_data_is_over_the_limit_runs_again_with_a_warning_and_can_clean_up()
+    {
+        await using var test = await StartAsync();
+
+        await test.CallAsync("greedy use", ("what", "file"));
+        var status = await test.UntilAsync("greedy", static status => status is { Restarts: 1, CurrentRun: 2 }, "restarted");
+        Assert.StartsWith("its data directory grew to", status.RestartReason, StringComparison.Ordinal);
+        await test.Backend.UntilAsync(static backend => backend.Checks.ContainsKey("MGR_MODULE_LIMIT"), "a warning", Eventually.Limit);
+
+        Assert.True((await test.CallAsync("greedy use", ("what", "cleanup"))).IsSuccess);
+
+        await test.Backend.UntilAsync(static backend => !backend.Checks.ContainsKey("MGR_MODULE_LIMIT"), "no warning", Eventually.Limit);
+        Assert.Equal(1, test.Module("greedy").Restarts);
+    }
+
+    [Fact]
+    public async Task An_operator_lowers_the_limit_and_a_child_without_session_or_mark_dies_with_its_module()
+    {
+        await using var test = await StartAsync();
+        var stray = int.Parse((await test.CallAsync("greedy use", ("what", "stray"))).OutputText, null);
+
+        await test.Backend.SetOptionAsync("mgr/greedy/processes", "1", Token);
+
+        var status = await test.UntilAsync("greedy", static status => status.Restarts > 0, "restarted");
+        Assert.StartsWith("it had 2 processes; its limit is 1", status.RestartReason, StringComparison.Ordinal);
+        await Eventually.SeeAsync(() => ProcessTable.Stat(stray), static stat => stat is null or { HasExited: true }, "it exits", Token);
+    }
+
+    private static async Task<TestModuleHost> StartAsync()
+    {
+        var test = await TestModuleHost.StartAsync(static (plugins, backend) =>
+        {
+            TestModuleHost.WriteFile(plugins, "greedy", "module.py", Code);
+            TestModuleHost.WriteFile(
+                plugins, "greedy", "plugin.json",
+                """{"name": "greedy", "language": "python", "limits": {"memory_mib": 96, "processes": 4, "data_mib": 4}}""");
+            backend.Enable("greedy");
+        });
+        await test.UntilRunningAsync("greedy");
+        await test.UntilAsync("greedy", static status => status is { ResidentBytes: > 0, DataBytes: not null }, "measured");
+        return test;
+    }
+}
