@@ -29,8 +29,19 @@ const CHANGES: [RegExp, string][] = [
 
 const REMOVES = /\b(rm\w*|remove|del|delete|destroy|purge|zap|prune|clear|reset|erase)\b/;
 
+function consequenceOfMode({ module, mode }: Values): string {
+  if (mode !== 'observe') {
+    return `Module “${module}” will change the cluster from now on. Actions that were only recorded will not be replayed.`;
+  }
+  const lockout = module === 'rest' ? ' The console will be unable to make changes, including switching back.' : '';
+  return `Changes that module “${module}” asks for will be recorded and not sent.${lockout}`;
+}
+
 /** What a command does, in words that name what is lost. */
 export function consequenceOf(prefix: string, values: Values, help = ''): { text: string; destroys: boolean } {
+  if (prefix === 'module mode') {
+    return { text: consequenceOfMode(values), destroys: false };
+  }
   const quoted = (value: Values[string]) => `“${[value].flat().join(', ')}”`;
   const known = [...LOSSES, ...CHANGES].find(([words]) => words.test(prefix));
   if (known) {

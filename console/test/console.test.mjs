@@ -80,6 +80,27 @@ test('a module is reloaded, rolled back, disabled and enabled', async () => {
   }
 });
 
+test("a module's page shows what it may do and what it did, and switches its mode", async () => {
+  await go(page, 'modules/greeter');
+  await see(page, 'Greets.');
+  for (const fact of ['the package is not signed', 'Sends log', /enforced \(/, 'May connect to port 443']) {
+    await see(page.getByLabel('Trust'), fact);
+  }
+  await see(page, 'The module has sent no changing commands.');
+  for (const [mode, result] of [['observe', 'observed'], ['act', 'ok']]) {
+    await press(page, `Switch to ${mode}`);
+    await press(page, 'Run module mode');
+    await see(page.getByRole('status'), `is in ${mode} mode`);
+    await dev.ceph('announce', `in ${mode} mode ${MARKUP}`);
+    const row = page.getByRole('table', { name: 'Actions' }).getByRole('row').nth(1).filter({ hasText: `in ${mode} mode ${MARKUP}` });
+    await row.getByText(result, { exact: true }).waitFor();
+    await see(row, "command 'announce' by client.admin");
+  }
+  const log = await dev.ceph('log', 'last', '100');
+  assert.match(log, /in act mode/);
+  assert.doesNotMatch(log, /in observe mode/);
+});
+
 test('an option is set within its limits', async () => {
   await go(page, 'modules/greeter');
   await see(page, 'How often to greet (int, min 1, max 5)');
@@ -180,6 +201,8 @@ test('a read-only key sees all pages, on a phone and in the dark, until it is de
   }
   assert.equal(await page.evaluate(() => getComputedStyle(document.documentElement).backgroundColor), 'rgb(17, 21, 27)');
   assert.equal(await page.getByRole('button', { name: 'Reload' }).isDisabled(), true);
+  assert.equal(await page.getByRole('button', { name: 'Switch to observe' }).isDisabled(), true);
+  await see(page, 'The action log requires a full API key.');
   await dev.ceph('auth_key_delete', 'guest');
   await page.getByLabel('Key', { exact: true }).waitFor();
 });

@@ -13,7 +13,7 @@ const PATIENCE_MS = Number(process.env.PATIENCE_MS ?? 120_000);
 
 const GREETER = `
 import time
-from mgr_module import CLIReadCommand, MgrModule, Option
+from mgr_module import CLIReadCommand, CLIWriteCommand, MgrModule, Option
 
 class Module(MgrModule):
     MODULE_OPTIONS = [
@@ -26,6 +26,11 @@ class Module(MgrModule):
         'Greet somebody, in the log too'
         self.log.warning('greeting %s', whom)
         return 0, ' '.join([self.get_module_option('word')] * self.get_module_option('times') + [whom]), ''
+
+    @CLIWriteCommand('announce')
+    def announce(self, text: str):
+        'Write to the cluster log, with a command'
+        return self.mon_command({'prefix': 'log', 'logtext': [text]})
 
     @CLIReadCommand('chatter')
     def chatter(self, seconds: int):
@@ -58,11 +63,14 @@ export async function startDev(...options) {
     key,
     ceph: (...words) => mgrp('ceph', ...words),
     type: (line) => child.stdin.write(`${line}\n`),
-    /** A module with two options and two commands, as a package. */
+    /** A module with two options and three commands, as a package. */
     async packGreeter(version) {
       mkdirSync(join(cwd, 'greeter'), { recursive: true });
       writeFileSync(join(cwd, 'greeter/module.py'), GREETER);
-      const manifest = { name: 'greeter', version, description: 'Greets.', language: 'python' };
+      const manifest = {
+        name: 'greeter', version, description: 'Greets.', language: 'python',
+        capabilities: { commands: ['log'] }, sandbox: { network: { connect: [443] } },
+      };
       writeFileSync(join(cwd, 'greeter/plugin.json'), JSON.stringify(manifest));
       await mgrp('module', 'pack', 'greeter');
       return `greeter-${version}.mgrp`;

@@ -26,6 +26,9 @@ try {
     await page.waitForResponse(/pg_history/);
     if (round === 3) dev.type('stop osd.2');
   }
+  await dev.ceph('announce', 'maintenance begins');
+  await dev.ceph('module', 'mode', 'greeter', 'observe');
+  await dev.ceph('announce', 'maintenance ends');
   await see(page, 'ceph-osd@2');
   await shoot('cluster');
   for (const [name, hash, buttons, sign] of [

@@ -6,7 +6,9 @@ import { Confirm, type Change } from '../parts/Confirm';
 import { LongList } from '../parts/LongList';
 import { Problem } from '../parts/Notes';
 import { Spark } from '../parts/Plot';
+import { ModuleActions } from './ModuleActions';
 import { FIGURES, State, valueOf, type ModuleStatus } from './Modules';
+import { ModuleTrust, type ModuleInfo } from './ModuleTrust';
 import { Options } from './Options';
 
 const KEPT_LINES = 20_000;
@@ -31,6 +33,7 @@ function Log({ module }: { module: string }) {
 
 export function Module({ name }: { name: string }) {
   const [modules, problem] = useLive<ModuleStatus[]>('module', 2, ['changed']);
+  const [info] = useLive<ModuleInfo>(`module/${name}`, 5, ['changed']);
   const [history] = useLive<History>(`module/${name}/history`, 10);
   const [change, setChange] = useState<Change>();
   const [outcome, setOutcome] = useState<{ said?: string; failure?: string }>({});
@@ -61,7 +64,11 @@ export function Module({ name }: { name: string }) {
         <h1>{name}</h1><State module={module} /><span class="faint grow">{module.language} {module.version}</span>
         {Object.entries(actions).map(([title, prefix]) => <button disabled={isReadOnly} onClick={() => ask(prefix)}>{title}</button>)}
       </div>
+      {info?.description && <p>{info.description}</p>}
       <Problem text={problem || module.reload_problem || module.reason} />
+      {modules?.some((one) => one.name === 'rest' && one.mode === 'observe') && (
+        <p class="note warn">Module rest is in observe mode, so the console cannot make changes. Run: ceph module mode rest act</p>
+      )}
       <div class="tiles five">
         {FIGURES.map(([figure, title, format]) => (
           <section class="card tile">
@@ -69,6 +76,10 @@ export function Module({ name }: { name: string }) {
           </section>
         ))}
       </div>
+      {info && (
+        <ModuleTrust info={info} mode={module.mode} isReadOnly={isReadOnly} onMode={(mode) => ask('module mode', { module: name, mode })} />
+      )}
+      <ModuleActions module={name} isReadOnly={isReadOnly} />
       <section class="card"><h2>Log</h2><Log module={name} /></section>
       <Options module={name} onChange={ask} />
       <div class="toast"><Problem text={outcome.failure} />{outcome.said && <p class="note good" role="status">{outcome.said}</p>}</div>

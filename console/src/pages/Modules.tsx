@@ -9,7 +9,7 @@ import { Spark } from '../parts/Plot';
 type Figure = 'cpu_percent' | 'rss_bytes' | 'calls_per_s' | 'latency_p99_ms' | 'restarts';
 
 export interface ModuleStatus extends Partial<Record<Figure, number>> {
-  name: string; version: string; language: string; state: string; reason: string; reload_problem: string; runs: number;
+  name: string; version: string; language: string; state: string; mode: string; reason: string; reload_problem: string; runs: number;
 }
 
 export const FIGURES: [Figure, string, (value?: number) => string][] = [
@@ -21,7 +21,12 @@ export const FIGURES: [Figure, string, (value?: number) => string][] = [
 ];
 
 export function State({ module }: { module: ModuleStatus }) {
-  return <span class={`badge ${{ running: 'good', failed: 'bad', disabled: '' }[module.state] ?? 'warn'}`}>{module.state}</span>;
+  return (
+    <>
+      <span class={`badge ${{ running: 'good', failed: 'bad', disabled: '' }[module.state] ?? 'warn'}`}>{module.state}</span>
+      {module.mode === 'observe' && <> <span class="badge info">observe</span></>}
+    </>
+  );
 }
 
 /** The list has no rates; they are of the last ten seconds. */
@@ -58,7 +63,8 @@ function Row({ module }: { module: ModuleStatus }) {
 export function Modules() {
   const [modules = [], problem] = useLive<ModuleStatus[]>('module', 2);
   const [filter, setFilter] = useState('');
-  const found = modules.filter(({ name, state, language }) => `${name} ${state} ${language}`.includes(filter.trim().toLowerCase()))
+  const wanted = filter.trim().toLowerCase();
+  const found = modules.filter(({ name, state, mode, language }) => `${name} ${state} ${mode} ${language}`.includes(wanted))
     .sort((one, other) => Number(one.state === 'disabled') - Number(other.state === 'disabled'));
   return (
     <div class="stack">

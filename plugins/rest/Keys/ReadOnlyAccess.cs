@@ -18,7 +18,7 @@ internal static partial class ReadOnlyAccess
     private static readonly FrozenSet<string> Routes =
     [
         "/session", "/openapi.json", "/events", "/command", "/command/{**words}", "/request", "/request/{request_id}",
-        "/module", "/module/{name}/history", "/module/{name}/log", "/module/{name}/option",
+        "/module", "/module/{name}", "/module/{name}/history", "/module/{name}/log", "/module/{name}/option",
         "/cluster/command", "/cluster/status", "/cluster/osd_usage", "/cluster/pool_growth", "/cluster/pg_history",
         "/cluster/request", "/cluster/request/{request_id}", "/cluster/crush_rule", "/cluster/crush_rule_set",
         "/cluster/mon", "/cluster/mon/{name}", "/cluster/server", "/cluster/server/{fqdn}", "/cluster/pool", "/cluster/pool/{id:int}",

@@ -42,7 +42,11 @@ internal static class ResponseSchemas
         ["PoolGrowth"] = "id:integer name:string stored:integer room:integer growth_per_day:number? full_at:integer? history:integer[][]",
         ["History"] = "time:integer[] series:number[]{}",
         ["Module"] = "name:string version:string language:string state:string reason:string reload_problem:string since:string "
-            + "pid:integer? cpu_percent:number rss_bytes:integer calls:integer latency_p99_ms:number restarts:integer last_error:string",
+            + "pid:integer? cpu_percent:number rss_bytes:integer calls:integer latency_p99_ms:number restarts:integer last_error:string "
+            + "mode:string",
+        ["ModuleDetails"] = "name:string version:string description:string state:string mode:string capabilities:object|string "
+            + "sandbox:object package:object? limits:object commands:object[]",
+        ["ModuleAction"] = "number:integer time:string trigger:string command:string result:string code:integer message:string",
         ["ModuleLog"] = "next:integer lines:string[]",
         ["ModuleOption"] = "name:string type:string value:string default:string allowed:string description:string",
     };
@@ -81,6 +85,8 @@ internal static class ResponseSchemas
         ["/events"] = "string",
         ["/session"] = "Session",
         ["/module"] = "Module[]",
+        ["/module/{name}"] = "ModuleDetails",
+        ["/module/{name}/action"] = "ModuleAction[]",
         ["/module/{name}/history"] = "History",
         ["/module/{name}/log"] = "ModuleLog",
         ["/module/{name}/option"] = "ModuleOption[]",

@@ -9,7 +9,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace MgrPlatform.Plugins.Rest.Overview;
 
-/// <summary>The manager's modules: what they cost, what they log, what can be set.</summary>
+/// <summary>The manager's modules: what they may do and did, what they cost, what they log, and their options.</summary>
 internal static class ModuleRoutes
 {
     private const string Root = RouteScope.Root + "/module";
@@ -18,6 +18,11 @@ internal static class ModuleRoutes
     {
         yield return new RestRoute("GET", Root, "List the modules, as 'module ls' does", async context =>
             await Responses.WriteAsync(context, await cluster.ModulesAsync(context.RequestAborted)));
+        yield return new RestRoute("GET", Root + "/{name}", "A module's details, as 'module info' shows them", async context =>
+            await Responses.WriteAsync(context, await AskAsync(context, new JsonObject { ["prefix"] = "module info" })));
+        yield return new RestRoute("GET", Root + "/{name}/action", "A module's action log, as 'module actions' shows it", async context =>
+            await Responses.WriteAsync(
+                context, await AskAsync(context, new JsonObject { ["prefix"] = "module actions", ["count"] = 500 })));
         yield return new RestRoute("GET", Root + "/{name}/history", "A module's resource usage in the last hour", context =>
             Responses.WriteAsync(context, history.OfModule(RouteScope.NameOf(context, "name")).ToJson()));
         yield return new RestRoute("GET", Root + "/{name}/log", "Up to 500 of a module's latest log lines", async context =>
