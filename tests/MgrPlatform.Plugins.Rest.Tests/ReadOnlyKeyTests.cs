@@ -62,7 +62,7 @@ public sealed class ReadOnlyKeyTests
     }
 
     [Fact]
-    public async Task Of_all_GET_routes_a_read_only_key_is_refused_only_the_configuration_and_the_cluster_log()
+    public async Task Of_all_GET_routes_a_read_only_key_is_refused_only_the_configuration_the_cluster_log_and_action_logs()
     {
         await using var rest = await RestFixture.StartAsync();
         var guest = await rest.NewKeyAsync("guest", isReadOnly: true);
@@ -77,6 +77,8 @@ public sealed class ReadOnlyKeyTests
             }
         }
 
-        Assert.Equal(["/api/v2/cluster/config", "/api/v2/cluster/config/{key}", "/api/v2/events"], refused);
+        Assert.Equal(
+            ["/api/v2/cluster/config", "/api/v2/cluster/config/{key}", "/api/v2/events", "/api/v2/module/{name}/action"],
+            refused.Order(StringComparer.Ordinal));
     }
 }

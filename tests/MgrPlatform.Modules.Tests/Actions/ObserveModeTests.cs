@@ -1,0 +1,201 @@
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Actions;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Tests.Services;
+using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
+
+namespace MgrPlatform.Modules.Tests.Actions;
+
+public sealed class ObserveModeTests : IAsyncDisposable
+{
+    private static readonly PluginCapabilities All = PluginCapabilities.Unrestricted with { Rados = false };
+
+    private readonly FakeHost _host = new();
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    public ValueTask DisposeAsync() => _host.DisposeAsync();
+
+    [Theory]
+    [InlineData("mon", "", "osd dump", false)]
+    [InlineData("mon", "", "auth get", false)]
+    [InlineData("mon", "", "pg dump", false)]
+    [InlineData("mgr", "", "module ls", false)]
+    [InlineData("osd", "1", "perf dump", false)]
+    [InlineData("mon", "", "other look", false)]
+    [InlineData("mgr", "", "other look", false)]
+    [InlineData("mon", "", "osd set", true)]
+    [InlineData("mon", "", "health mute", true)]
+    [InlineData("mon", "", "osd  dump", true)]
+    [InlineData("mon", "", "a command of a later release", true)]
+    [InlineData("mon", "", "watched look", true)]
+    [InlineData("mgr", "", "pg repair", true)]
+    [InlineData("mgr", "", "module mode", true)]
+    [InlineData("mgr", "", "other change", true)]
+    [InlineData("mon", "a", "config set", true)]
+    [InlineData("osd", "1", "compact", true)]
+    [InlineData("osd", "1", "osd dump", true)]
+    [InlineData("mds", "a", "session evict", true)]
+    public async Task Only_what_is_known_to_read_is_sent(string target, string id, string prefix, bool isChange)
+    {
+        await _host.RunAsync("other", Declare(("other look", "r"), ("other change", "rw")), static _ => { });
+        var agent = await ObserveAsync(Declare(("watched look", "r")));
+        _host.Backend.Answer = static (_, _) => CommandResult.Success("from the cluster");
+
+        var reply = await SendAsync(agent, $$"""{"prefix": "{{prefix}}"}""", target, id);
+
+        Assert.Equal((0, isChange, ""), ((int)reply["retval"]!, (string?)reply["stdout"] == "", (string?)reply["stderr"]));
+        Assert.Equal(isChange || target == "mgr" ? 0 : 1, _host.Backend.Sent.Count);
+        Assert.Equal(isChange ? [ModuleAction.Observed] : [], Actions().Select(static action => action.Result));
+        Assert.Empty(_host.Backend.ClusterLog);
+    }
+
+    [Fact]
+    public async Task In_act_mode_a_change_is_sent_recorded_with_its_result_and_audited_with_the_modules_name()
+    {
+        var agent = await ObserveAsync();
+        await _host.Context.Modes.ActAsync("watched", Token);
+        _host.Backend.Answer = static (_, command) =>
+            (string?)command["key"] == "noout" ? CommandResult.Done : CommandResult.Failure(Errno.Invalid, "no such\nflag");
+
+        await SendAsync(agent, """{"prefix": "osd set", "key": "noout", "format": "json"}""");
+        await SendAsync(agent, """{"prefix": "osd set", "key": "nonsense"}""");
+
+        var now = _host.Time.GetUtcNow();
+        Assert.Equal(
+            [
+                new ModuleAction(1, now, "serve", "osd set key=noout", "ok", 0, ""),
+                new ModuleAction(2, now, "serve", "osd set key=nonsense", "failed", -22, "no such flag"),
+            ],
+            Actions());
+        Assert.Equal(
+            new("audit", "info", "entity='mgr.x' module='watched' trigger=[serve] cmd=[osd set key=noout]: dispatch"),
+            _host.Backend.ClusterLog.First());
+    }
+
+    [Theory]
+    [InlineData("""{"prefix": "osd pg-upmap-items", "pgid": "1.2", "id": [0, 1]}""", "osd pg-upmap-items pgid=1.2 id=[0,1]")]
+    [InlineData("""{"prefix": "config set", "name": "osd_max_backfills", "value": "8"}""", "config set name=osd_max_backfills value=8")]
+    [InlineData("""{"prefix": "config set", "name": "rgw_admin_token", "value": "s3"}""", "config set name=rgw_admin_token value=***")]
+    [InlineData("""{"prefix": "config set", "name": "mgr/a/pin", "value": "s3"}""", "config set name=mgr/a/pin value=***")]
+    [InlineData("""{"prefix": "config-key set", "key": "a/b", "val": "s3"}""", "config-key set key=a/b val=***")]
+    [InlineData("""{"prefix": "osd out", "ids": ["1"], "password": "s3"}""", """osd out ids=["1"] password=***""")]
+    [InlineData("""{"prefix": "hook add", "name": "a", "pw": "s3", "to": "https://h/s3"}""", "hook add name=a pw=*** to=***")]
+    [InlineData("""{"prefix": "injectargs", "injected_args": ["--x", "s3"]}""", "injectargs injected_args=***")]
+    [InlineData("""{"prefix": "osd pool create", "pool": "a\nb c"}""", "osd pool create pool=\"a\\nb c\"")]
+    public async Task Secrets_are_hidden_and_a_failure_does_not_repeat_them(string command, string shown)
+    {
+        var agent = _host.Add("watched", All);
+        _host.Backend.Answer = static (_, sent) => CommandResult.Failure(Errno.Invalid, $"bad: {sent}");
+
+        await SendAsync(agent, command);
+
+        var action = Assert.Single(Actions());
+        Assert.Equal(shown, action.Command);
+        Assert.DoesNotContain("s3", action.Message + _host.Backend.ClusterLog.Single().Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Its_own_store_and_options_work_but_remote_calls_and_other_modules_options_are_held_back()
+    {
+        const string Options = """{"options": [{"name": "active", "type": "bool"}]}""";
+        var calls = 0;
+        await _host.RunAsync("other", Options, _ => calls++);
+        var agent = await ObserveAsync(Options);
+
+        await _host.CallAsync(agent, "set_store", """{"key": "k", "value": "v"}""");
+        await _host.CallAsync(agent, "set_module_option", """{"module": "watched", "name": "active", "value": "true"}""");
+        await _host.CallAsync(agent, "set_module_option", """{"module": "other", "name": "active", "value": "true"}""");
+        var answer = await _host.CallAsync(agent, "remote", """{"module": "other", "method": "wipe", "args": ["s3"]}""");
+
+        Assert.Equal("v", _host.Backend.Store["mgr/watched/k"]);
+        Assert.Equal(["mgr/watched/active"], _host.Backend.Options.Keys);
+        Assert.Equal(("""{"value":null}""", 0), (answer.ToJsonString(), calls));
+        Assert.Equal(
+            ["config set who=mgr name=mgr/other/active value=true", "remote other.wipe"],
+            Actions().Select(static action => action.Command));
+    }
+
+    [Theory]
+    [InlineData("""{"prefix": "config-key rm", "key": "mgr/.modes/other"}""")]
+    [InlineData("""{"prefix": "config-key set", "key": "mgr/.actions/watched/0", "val": ""}""")]
+    [InlineData("""{"prefix": "config-key put", "key": "mgrp/packages/1/0", "val": ""}""")]
+    [InlineData("""{"prefix": "config-key rm", "key": ["mgr/.modes/other"]}""")]
+    public async Task No_capability_lets_a_module_write_the_managers_own_keys(string command)
+    {
+        var agent = _host.Add("watched", All);
+
+        var error = await Assert.ThrowsAsync<ModuleCallException>(() => SendAsync(agent, command));
+
+        Assert.Equal(-Errno.AccessDenied, error.Errno);
+        Assert.Empty(_host.Backend.Sent);
+        Assert.Equal(ModuleAction.Denied, Assert.Single(Actions()).Result);
+    }
+
+    [Fact]
+    public async Task A_change_that_the_manifest_does_not_allow_is_denied_in_observe_mode_too()
+    {
+        var agent = _host.Add("watched");
+        await _host.Context.Modes.ObserveAsync(agent.Plugin!, Token);
+
+        await Assert.ThrowsAsync<ModuleCallException>(() => SendAsync(agent, """{"prefix": "osd out"}"""));
+
+        Assert.Equal(ModuleAction.Denied, Assert.Single(Actions()).Result);
+    }
+
+    [Fact]
+    public async Task A_module_with_librados_is_refused_and_an_observed_one_gets_no_connection()
+    {
+        const string Client = """{"addresses": "10.0.0.1:0/1"}""";
+        var declared = _host.Add("declared", PluginCapabilities.Unrestricted);
+        var refusal = await Assert.ThrowsAsync<CommandException>(() => _host.Context.Modes.ObserveAsync(declared.Plugin!, Token));
+        Assert.Contains("its own librados connection (its manifest has \"rados\": true)", refusal.Message, StringComparison.Ordinal);
+
+        var plain = _host.Add("plain");
+        plain.SetPlugin(plain.Plugin! with { Manifest = null });
+        await _host.CallAsync(plain, "register_client", Client);
+        refusal = await Assert.ThrowsAsync<CommandException>(() => _host.Context.Modes.ObserveAsync(plain.Plugin!, Token));
+        Assert.Contains("it is connected now", refusal.Message, StringComparison.Ordinal);
+
+        await _host.CallAsync(plain, "unregister_client", Client);
+        await _host.Context.Modes.ObserveAsync(plain.Plugin!, Token);
+        await Assert.ThrowsAsync<ModuleCallException>(() => _host.CallAsync(plain, "register_client", Client));
+        Assert.Empty(_host.Backend.Clients);
+    }
+
+    [Theory]
+    [InlineData("balancer", false)]
+    [InlineData("pg_autoscaler", false)]
+    [InlineData("progress", false)]
+    [InlineData("crash", false)]
+    [InlineData("devicehealth", true)]
+    [InlineData("volumes", true)]
+    [InlineData("rbd_support", true)]
+    public void Cephs_modules_that_use_librados_are_recognized_by_their_source(string module, bool usesLibrados)
+    {
+        var folder = $"/usr/share/ceph/mgr/{module}";
+        Assert.SkipUnless(Directory.Exists(folder), "Ceph's modules are not installed");
+
+        Assert.Equal(usesLibrados, LibradosUse.Find(folder) is not null);
+    }
+
+    private static string Declare(params (string Prefix, string Permission)[] commands)
+    {
+        var declared = commands.Select(static one => $$"""{"cmd": "{{one.Prefix}}", "desc": "", "perm": "{{one.Permission}}"}""");
+        return $$"""{"commands": [{{string.Join(',', declared)}}]}""";
+    }
+
+    private ModuleAction[] Actions() => _host.Context.Actions.Of("watched");
+
+    private async Task<ModuleAgent> ObserveAsync(string declarations = "{}")
+    {
+        var agent = await _host.RunAsync("watched", declarations, static _ => { }, All);
+        await _host.Context.Modes.ObserveAsync(agent.Plugin!, Token);
+        return agent;
+    }
+
+    private Task<JsonNode> SendAsync(ModuleAgent agent, string command, string target = "mon", string id = "") =>
+        _host.CallAsync(agent, "send_command", $$"""{"target": "{{target}}", "id": "{{id}}", "cmd": {{command}} }""");
+}

@@ -1,0 +1,93 @@
+using System.Text.Json.Nodes;
+using MgrPlatform.TestKit;
+using MgrPlatform.TestKit.Hosting;
+
+namespace MgrPlatform.Modules.Tests.Actions;
+
+/// <summary>Real runners: the action log names the work that sent each command.</summary>
+public sealed class TriggerTests
+{
+    private const string Python = """
+        import threading
+        from mgr_module import CLIWriteCommand, MgrModule
+
+        class Module(MgrModule):
+            NOTIFY_TYPES = ['osd_map']
+            asked, served = threading.Event(), threading.Event()
+
+            def flag(self, key):
+                return self.mon_command({'prefix': 'osd set', 'key': key})
+
+            def serve(self):
+                self.asked.wait()
+                self.flag('from-serve')  # While the command is still running.
+                self.served.set()
+
+            def notify(self, notify_type, notify_id):
+                self.flag('from-notify')
+
+            @CLIWriteCommand('flagger go')
+            def go(self):
+                'Set flags'
+                self.asked.set()
+                self.served.wait()
+                self.remote('flagger', 'flag', 'from-remote')
+                return self.flag('from-command')
+        """;
+
+    private const string JavaScript = """
+        import { defineModule } from 'mgrp';
+
+        export default defineModule({
+          commands: {
+            'flagger go': {
+              desc: 'Set a flag', perm: 'rw',
+              handler: async (_, mgr) => (await mgr.sendCommand({ prefix: 'osd set', key: 'from-command' })).stdout,
+            },
+          },
+          notify: { osd_map: (_, mgr) => mgr.sendCommand({ prefix: 'osd set', key: 'from-notify' }) },
+        });
+        """;
+
+    private const string ByCommand = "command 'flagger go' by client.admin: osd set key=from-command";
+    private const string ByNotification = "notification osd_map: osd set key=from-notify";
+
+    [Fact]
+    public Task Python_reports_its_triggers() => RunAsync(
+        "python",
+        "module.py",
+        Python,
+        ["serve: osd set key=from-serve", "remote call by flagger: osd set key=from-remote", ByCommand, ByNotification]);
+
+    [Fact]
+    public Task Triggers_are_inferred_for_a_runner_that_reports_none() =>
+        RunAsync("javascript", "index.mjs", JavaScript, [ByCommand, ByNotification]);
+
+    private static async Task RunAsync(string language, string file, string code, string[] expected)
+    {
+        await using var test = await TestModuleHost.StartAsync((plugins, backend) =>
+        {
+            TestModuleHost.WriteFile(plugins, "flagger", file, code);
+            TestModuleHost.WriteFile(plugins, "flagger", "plugin.json", $$"""
+                {"name": "flagger", "language": "{{language}}", "entry": "{{file}}",
+                 "capabilities": {"commands": ["osd set"], "remote": ["*"], "documents": ["osd_map"]} }
+                """);
+            backend.Enable("flagger");
+        });
+        await test.UntilRunningAsync("flagger");
+        Assert.True((await test.CallAsync("module mode", ("module", "flagger"), ("mode", "observe"))).IsSuccess);
+
+        var result = await test.CallAsync("flagger go");
+        test.Backend.Publish("osd_map", "{}");
+
+        var listed = await Eventually.SeeAsync(
+            ListAsync, actions => actions.Count == expected.Length, "all are listed", TestContext.Current.CancellationToken);
+        Assert.Equal(expected, listed.Select(static action => $"{action!["trigger"]}: {action["command"]}"));
+        Assert.Equal(0, result.Code);
+        Assert.Contains($"observe mode: {expected.Length - 1} change(s) recorded and not sent", result.Status, StringComparison.Ordinal);
+        Assert.Empty(test.Backend.Sent);
+
+        async Task<JsonArray> ListAsync() =>
+            JsonNode.Parse((await test.CallAsync("module actions", ("module", "flagger"), ("format", "json"))).OutputText)!.AsArray();
+    }
+}
