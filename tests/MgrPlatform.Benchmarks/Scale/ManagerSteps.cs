@@ -57,7 +57,6 @@ internal sealed class ManagerSteps(ScaleCluster cluster, ScaleManager manager, S
     /// <summary>Only for mgrp: scrapes the bundled exporter.</summary>
     public async Task ScrapeAsync()
     {
-        await cluster.ManagerAsync(new { prefix = "module install", module = "prometheus" });
         await cluster.MonitorAsync(new { prefix = "mgr module enable", module = "prometheus" });
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { Timeout = ScaleCluster.Timeout };
         await Tool.UntilAsync(() => TryScrapeAsync(http), "/metrics has the OSDs");

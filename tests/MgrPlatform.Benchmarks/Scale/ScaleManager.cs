@@ -52,6 +52,7 @@ internal sealed class ScaleManager : IAsyncDisposable
             ])
             : new ProcessStartInfo(Tool.Mgrp, [
                 "mgr", "run", "--id", "x", "-c", conf, "-k", keyring, "--state", Path.Combine(data, "state"), "--address", "127.0.0.1",
+                "--plugin-path", Path.Combine(Path.GetDirectoryName(Tool.Mgrp)!, "plugins", "prometheus"), // Instead of Ceph's.
                 "--plugin-path", CephModules, "--python", "/usr/bin/python3", "--log-file", Path.Combine(data, "log"),
             ]);
         start.RedirectStandardError = true;
