@@ -208,9 +208,11 @@ class FakeCluster:
         self.uri = uri
         return {}
 
-    def _do_get_placement(self, pool: int, draft: Any, seed: Optional[int] = None, epoch: int = 0) -> Any:
+    def _do_get_placement(self, pool: int, draft: Any, seed: Optional[int] = None, epoch: int = 0, first: Optional[int] = None) -> Any:
         if pool not in self.placement:
             raise HostError("this is a fake cluster: set FakeCluster.placement", errno.EOPNOTSUPP)
+        if first is not None:
+            return {"pg_num": len(self.placement[pool]), "up": self.placement[pool][first:], "others": {}}
         groups = [{"up": osds, "up_primary": osds[0], "acting": osds, "acting_primary": osds[0]} for osds in self.placement[pool]]
         return {"groups": groups if seed is None else [groups[seed]]}
 

@@ -143,12 +143,9 @@ class Host:
 
     # -- arithmetic with the OSD map, as it is when the host is asked
 
-    def placement(self, pool: int, draft: "Mapping[str, Any]", seed: "Optional[int]" = None, epoch: int = 0) -> "List[Dict[str, Any]]":
-        """Where the groups of a pool lie, by their number, or the one of this number."""
-        params = {"pool": pool, "draft": draft, "epoch": epoch}
-        if seed is not None:
-            params["seed"] = seed
-        return self._channel.request("get_placement", params)["groups"]
+    def placement(self, pool: int, draft: "Mapping[str, Any]", epoch: int, selection: "Mapping[str, int]") -> "Dict[str, Any]":
+        """The mapping of one PG (`seed` in `selection`), or a page of a pool's mappings (`first`)."""
+        return self._channel.request("get_placement", {"pool": pool, "draft": draft, "epoch": epoch, **selection})
 
     def upmaps(self, pools: "Sequence[str]", max_deviation: int, max_moves: int, draft: "Mapping[str, Any]") -> "Dict[str, Any]":
         """Exceptions by which the groups of these pools lie more evenly."""

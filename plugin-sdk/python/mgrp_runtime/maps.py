@@ -6,7 +6,6 @@ applied to its own. A test's host has none: there a question for placements fail
 
 from __future__ import annotations
 
-import copy
 import errno
 import functools
 import logging
@@ -14,6 +13,7 @@ import logging
 from . import read_balance
 from .errors import HostError
 from .host import current
+from .pg_mappings import PgMappings
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -103,6 +103,8 @@ class BasePyOSDMap:
         self._crush_document = crush
         self._draft = draft or Draft()
         self._base_epoch = self._get_epoch()
+        self._mappings = PgMappings(self._base_epoch, self._draft.params())
+        self._crush_map: "Any" = None
 
     def _get_epoch(self) -> int:
         return self._document.get("epoch", 0)
@@ -118,7 +120,7 @@ class BasePyOSDMap:
             for pool in self._document["pools"]])
 
     def _read_balance(self, pool: "Any") -> "Dict[str, Any]":
-        crush = BasePyCRUSH(self._crush())
+        crush = self._get_crush()
         takes = _takes(rule for rule in self._crush().get("rules", ()) if rule["rule_id"] == pool["crush_rule"])
         weights: "Dict[int, float]" = {}
         for take in takes:
@@ -134,13 +136,9 @@ class BasePyOSDMap:
         return _face("OSDMapIncremental", BasePyOSDMapIncremental)(self._get_epoch() + 1)
 
     def _apply_incremental(self, inc: BasePyOSDMapIncremental) -> "Any":
-        document = copy.deepcopy(self._document)
-        document["epoch"] = inc._get_epoch()
-        for osd in document.get("osds", ()):
-            weight = inc._draft.weights.get(osd["osd"])
-            if weight is not None:
-                osd["weight"] = weight
-                osd["in"] = 1 if weight > 0 else 0
+        document = dict(self._document, epoch=inc._get_epoch())
+        if inc._draft.weights:
+            document["osds"] = [_reweighted(osd, inc._draft.weights.get(osd["osd"])) for osd in document.get("osds", ())]
         if inc._draft.upmap_items:
             kept = [upmap for upmap in document.get("pg_upmap_items", ()) if upmap["pgid"] not in inc._draft.upmap_items]
             document["pg_upmap_items"] = kept + inc._dump()["new_pg_upmap_items"]
@@ -149,6 +147,7 @@ class BasePyOSDMap:
             document["pg_upmap_primaries"] = _primaries({**before, **inc._draft.primaries})
         changed = type(self)(document, self._crush(), self._draft.joined(inc._draft))
         changed._base_epoch = self._base_epoch
+        changed._mappings = PgMappings(self._base_epoch, changed._draft.params())
         return changed
 
     def _crush(self) -> "Any":
@@ -157,7 +156,9 @@ class BasePyOSDMap:
         return self._crush_document
 
     def _get_crush(self) -> "Any":
-        return _face("CRUSHMap", BasePyCRUSH)(self._crush())
+        if self._crush_map is None:
+            self._crush_map = _face("CRUSHMap", BasePyCRUSH)(self._crush())
+        return self._crush_map
 
     def _get_pools_by_take(self, take: int) -> "Dict[str, List[int]]":
         rules = {rule["rule_id"] for rule in self._crush().get("rules", ()) if take in _takes((rule,))}
@@ -200,21 +201,20 @@ class BasePyOSDMap:
         return len(plan)
 
     def _map_pool_pgs_up(self, poolid: int) -> "Dict[str, List[int]]":
-        return {_group(poolid, seed): group["up"] for seed, group in enumerate(self._placement(poolid))}
+        if self._draft.primaries:
+            return {_group(poolid, seed): group["up"] for seed, group in enumerate(self._placement(poolid))}
+        return {_group(poolid, seed): up[:] for seed, up in enumerate(self._mappings.pool(poolid).up)}
 
     def _pg_to_up_acting_osds(self, pool_id: int, ps: int) -> "Dict[str, Any]":
-        return self._placement(pool_id, ps)[0]
+        group = self._mappings.group(pool_id, ps)
+        return _led_by(self._draft.primaries.get(_group(pool_id, ps)), group) if self._draft.primaries else group
 
-    def _placement(self, pool: int, seed: "Optional[int]" = None) -> "List[Dict[str, Any]]":
-        try:
-            groups = current().placement(pool, self._draft.params(), seed, self._base_epoch)
-            return [_led_by(self._draft.primaries.get(_group(pool, number)), group) for number, group in enumerate(groups, seed or 0)]
-        except HostError as e:
-            if e.errno == errno.ENOENT:
-                return [] if seed is None else [{"up": [], "up_primary": -1, "acting": [], "acting_primary": -1}]
-            if _is_missing(e):
-                raise NotImplementedError("PG mappings are not available: %s" % e) from None
-            raise
+    def _placement(self, pool: int) -> "List[Dict[str, Any]]":
+        return [self._pg_to_up_acting_osds(pool, seed) for seed in range(len(self._mappings.pool(pool).up))]
+
+
+def _reweighted(osd: "Dict[str, Any]", weight: "Optional[float]") -> "Dict[str, Any]":
+    return osd if weight is None else {**osd, "weight": weight, "in": 1 if weight > 0 else 0}
 
 
 def _group(pool: int, seed: int) -> str:
@@ -243,24 +243,31 @@ class BasePyCRUSH:
     def _dump(self) -> "Dict[str, Any]":
         return self._document
 
+    # The balancer asks for the weight of every OSD, and the autoscaler for the tree of every pool: each index is built once.
     def _buckets(self) -> "Dict[int, Any]":
+        return self._bucket_index
+
+    @functools.cached_property
+    def _bucket_index(self) -> "Dict[int, Any]":
         return {bucket["id"]: bucket for bucket in self._document.get("buckets", ())}
 
-    def _get_item_weight(self, item: int) -> "Optional[float]":
+    @functools.cached_property
+    def _weight_index(self) -> "Dict[int, float]":
+        weights: "Dict[int, float]" = {}
         for bucket in self._document.get("buckets", ()):
-            if bucket["id"] == item:
-                return bucket["weight"] / _FIXED
-            for child in bucket["items"]:
-                if child["id"] == item:
-                    return child["weight"] / _FIXED
-        return None
+            for item in (bucket, *bucket["items"]):
+                weights.setdefault(item["id"], item["weight"] / _FIXED)
+        return weights
+
+    @functools.cached_property
+    def _name_index(self) -> "Dict[int, str]":
+        return {entry["id"]: entry["name"] for kind in ("devices", "buckets") for entry in self._document.get(kind, ())}
+
+    def _get_item_weight(self, item: int) -> "Optional[float]":
+        return self._weight_index.get(item)
 
     def _get_item_name(self, item: int) -> "Optional[str]":
-        for kind in ("devices", "buckets"):
-            for entry in self._document.get(kind, ()):
-                if entry["id"] == item:
-                    return entry["name"]
-        return None
+        return self._name_index.get(item)
 
     def _find_takes(self) -> "Dict[str, List[int]]":
         return {"takes": sorted(_takes(self._document.get("rules", ())))}
