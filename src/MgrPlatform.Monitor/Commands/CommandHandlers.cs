@@ -22,6 +22,16 @@ internal sealed class CommandHandlers(CommandCatalog catalog)
         return this;
     }
 
+    /// <summary>A read whose time grows with the cluster. The work that it returns must use only immutable state.</summary>
+    public CommandHandlers SlowRead(string prefix, Func<CommandCall, Func<CommandResult>> snapshot, Func<CommandCall, bool>? isQuick = null)
+    {
+        var row = Row(prefix, writes: false);
+        var endsLine = row.Traits.HasFlag(CommandTraits.Newline);
+        Func<CommandResult> Snapshot(CommandCall call) => snapshot(call with { EndsLine = endsLine });
+        _commands.Add(new MonitorCommand(prefix, row) { ReadHandler = call => Snapshot(call)(), Snapshot = Snapshot, IsQuick = isQuick });
+        return this;
+    }
+
     public CommandHandlers Write(
         string prefix, Func<CommandCall, CommandOutcome> handler, Func<CommandCall, CommandResult?>? redundancyCheck = null)
     {

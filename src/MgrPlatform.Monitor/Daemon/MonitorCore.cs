@@ -65,7 +65,7 @@ public sealed class MonitorCore
     /// <summary>The committed keys, for handshakes; may be asked from any thread.</summary>
     public KeyServer Keys => _monitor.Service<AuthService>().Keys;
 
-    /// <summary>Lets the core cut long steps short. Its effects then also depend on what this reports.</summary>
+    /// <summary>Lets the core cut long steps short. A driver that sets it must carry out <see cref="MonitorEffect.Compute"/>.</summary>
     public ILoopPressure? Pressure
     {
         get => _monitor.Budget.Pressure;
@@ -132,6 +132,9 @@ public sealed class MonitorCore
                 break;
             case MonitorInput.Asked asked:
                 asked.Answer(_commands.Tell(Peer(), new MCommand(_monitor.Fsid, [asked.Command])));
+                break;
+            case MonitorInput.Computed computed:
+                _requests.OnComputed(computed.Result);
                 break;
             case MonitorInput.Slowed slowed:
                 _quorum.Step(new QuorumInput.Slowed(slowed.Factor));

@@ -29,5 +29,8 @@ public sealed partial class MonitorDaemon
 
         [LoggerMessage(EventId = 2006, Level = LogLevel.Warning, Message = "The monitor did not stop in time")]
         internal static partial void StoppedLate(ILogger logger);
+
+        [LoggerMessage(EventId = 2007, Level = LogLevel.Error, Message = "A command failed unexpectedly")]
+        internal static partial void CommandFailed(ILogger logger, Exception error);
     }
 }

@@ -407,11 +407,32 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
             case MonitorEffect.FlushLog:
                 _options.ClusterLog?.Flush();
                 break;
+            case MonitorEffect.Compute compute:
+                _ = Task.Factory.StartNew(
+                    () => ComputeAsync(compute.Work), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+                break;
             case MonitorEffect.Exit exit:
                 Log.Left(_logger, exit.Reason);
                 _exit = exit;
                 break;
         }
+    }
+
+    // On a thread of its own, because the loop's timers need the thread pool.
+    private async Task ComputeAsync(Func<CommandResult> work)
+    {
+        CommandResult result;
+        try
+        {
+            result = work();
+        }
+        catch (Exception error)
+        {
+            Log.CommandFailed(_logger, error);
+            result = CommandResult.Failure(Errno.InputOutput, $"the command failed: {error.Message}; see the monitor's log");
+        }
+
+        await _connections.PostAsync(new MonitorInput.Computed(result));
     }
 
     private UTime Now() => UTime.From(_time.GetUtcNow());

@@ -19,6 +19,7 @@ internal sealed class RequestDispatcher(
 {
     private readonly SortedDictionary<MessageType, MonitorService> _byType = [];
     private readonly WaitingRequests _waiting = new(monitor);
+    private readonly SlowReads _slowReads = new(monitor);
 
     public int Waiting => _waiting.Count;
 
@@ -76,6 +77,13 @@ internal sealed class RequestDispatcher(
         }
     }
 
+    public void OnComputed(CommandResult result)
+    {
+        var operation = _slowReads.Finish();
+        Reply(operation, (MMonCommand)operation.Message, result);
+        _waiting.Unblock();
+    }
+
     /// <summary>What the last leader owed is asked of the next one.</summary>
     public void TakeForwardedAgain()
     {
@@ -125,6 +133,9 @@ internal sealed class RequestDispatcher(
             case CommandVerdict.Answer answer:
                 Reply(operation, message, answer.Result);
                 break;
+            case CommandVerdict.Read read when monitor.IsReadable && _slowReads.Accepts(read):
+                ServeSlowRead(operation, read);
+                break;
             case CommandVerdict.Read read when monitor.IsReadable:
                 Reply(operation, message, CommandDispatcher.Run(read.Command, read.Call));
                 break;
@@ -150,6 +161,18 @@ internal sealed class RequestDispatcher(
             default:
                 Wait(operation);
                 break;
+        }
+    }
+
+    private void ServeSlowRead(MonitorOperation operation, CommandVerdict.Read read)
+    {
+        if (_slowReads.IsBusy)
+        {
+            Wait(operation);
+        }
+        else
+        {
+            _slowReads.Start(operation, read);
         }
     }
 

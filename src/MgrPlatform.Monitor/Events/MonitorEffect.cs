@@ -1,3 +1,4 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
 using MgrPlatform.Consensus;
 using MgrPlatform.Wire.Messages;
@@ -67,6 +68,9 @@ public abstract record MonitorEffect
     public sealed record Logged(Wire.Messages.Mon.LogEntry Entry) : MonitorEffect;
 
     public sealed record FlushLog : MonitorEffect;
+
+    /// <summary>Run this outside the loop, and report its result as <see cref="MonitorInput.Computed"/>.</summary>
+    public sealed record Compute(Func<CommandResult> Work) : MonitorEffect;
 
     /// <summary>End the process.</summary>
     /// <param name="IsFailure">Whether somebody should look at why.</param>

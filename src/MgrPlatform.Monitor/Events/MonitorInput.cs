@@ -1,3 +1,4 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Consensus;
 using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Monitor.Store;
@@ -67,6 +68,9 @@ public abstract record MonitorInput
     /// </summary>
     /// <param name="Command">As JSON.</param>
     public sealed record Asked(string Command, Action<MCommandReply> Answer) : MonitorInput;
+
+    /// <summary>The result of <see cref="MonitorEffect.Compute"/>.</summary>
+    public sealed record Computed(CommandResult Result) : MonitorInput;
 
     /// <summary>Leave in good order.</summary>
     public sealed record StopRequested : MonitorInput;

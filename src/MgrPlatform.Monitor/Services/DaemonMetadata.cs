@@ -29,10 +29,10 @@ public static class DaemonMetadata
     }
 
     /// <summary>How many daemons have each value of a property.</summary>
-    public static SortedDictionary<string, int> Counts(PaxosService service, string property)
+    public static SortedDictionary<string, int> Counts(IEnumerable<IReadOnlyDictionary<string, string>> daemons, string property)
     {
         var counts = new SortedDictionary<string, int>(StringComparer.Ordinal);
-        foreach (var (_, values) in service.DaemonMetadata)
+        foreach (var values in daemons)
         {
             var value = values.GetValueOrDefault(property, Unknown);
             counts[value] = counts.GetValueOrDefault(value) + 1;
@@ -42,8 +42,8 @@ public static class DaemonMetadata
     }
 
     /// <summary>The answer of <c>… count-metadata</c> and <c>… versions</c>.</summary>
-    public static CommandResult Count(CommandCall call, PaxosService service, string property) =>
-        call.Json(json => WriteCounts(json, Counts(service, property)), prettyByDefault: true);
+    public static CommandResult Count(CommandCall call, PaxosService service, string property) => call.Json(
+        json => WriteCounts(json, Counts(service.DaemonMetadata.Select(static daemon => daemon.Value), property)), prettyByDefault: true);
 
     public static void WriteCounts(Utf8JsonWriter json, IReadOnlyDictionary<string, int> counts)
     {

@@ -63,6 +63,9 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
     /// <summary>What those daemons said of themselves, by their names, for <c>versions</c> and <c>node ls</c>.</summary>
     public virtual IEnumerable<KeyValuePair<string, IReadOnlyDictionary<string, string>>> DaemonMetadata => [];
 
+    /// <summary><see cref="DaemonMetadata"/> as it is now, for any thread to enumerate.</summary>
+    internal virtual IEnumerable<KeyValuePair<string, IReadOnlyDictionary<string, string>>> SnapshotDaemonMetadata() => [.. DaemonMetadata];
+
     /// <summary>Takes a message into the pending state. At the leader, while there is one.</summary>
     public virtual UpdateOutcome Prepare(MonitorOperation operation) => UpdateOutcome.Done;
 

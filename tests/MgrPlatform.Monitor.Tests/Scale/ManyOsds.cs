@@ -98,7 +98,7 @@ internal sealed class ManyOsds
         HashSet<ulong> open = [];
         Cluster.Until(() =>
         {
-            Assert.All(open, id => Assert.True(client.Answer(id) is null or { Result: 0 }, client.Answer(id)?.Status));
+            Assert.Null(open.Select(client.Answer).FirstOrDefault(static answer => answer is { Result: not 0 })?.Status);
             open.RemoveWhere(id => client.Answer(id) is not null);
             while (open.Count < window && unsent.TryDequeue(out var command))
             {

@@ -30,9 +30,6 @@ internal sealed class OsdCommands(OsdMapService service)
             .Read("osd getcrushmap", words.GetCrush)
             .Read("osd getmaxosd", words.GetMaxOsd)
             .Read("osd find", words.Find)
-            .Read("osd metadata", words.Metadata)
-            .Read("osd count-metadata", call => words.CountMetadata(call, call.Arguments.String("property")))
-            .Read("osd versions", call => words.CountMetadata(call, "ceph_version"))
             .Read("osd map", words.MapObject)
             .Read("pg map", words.MapPg)
             .Read("osd lspools", words.ListPools)
@@ -47,7 +44,11 @@ internal sealed class OsdCommands(OsdMapService service)
                         "require_min_compat_client", ReleaseNames.ToName(service.Map.Daemons.RequireMinCompatClient));
                     json.WriteEndObject();
                 }))
-            .Read("osd utilization", call => OsdUtilization.Answer(call, service.Map, service.Mapper))
+            .SlowRead("osd utilization", call =>
+            {
+                var mapper = service.Mapper;
+                return () => OsdUtilization.Answer(call, mapper.OsdMap, mapper);
+            })
             .Commands;
     }
 
@@ -209,64 +210,6 @@ internal sealed class OsdCommands(OsdMapService service)
                 }
 
                 json.WriteEndObject();
-                json.WriteEndObject();
-            },
-            prettyByDefault: true);
-    }
-
-    private CommandResult Metadata(CommandCall call)
-    {
-        if (call.Arguments.Has("id"))
-        {
-            var osd = call.Arguments.Osd();
-            Require(osd);
-            return call.Json(json => WriteMetadata(json, osd), prettyByDefault: true);
-        }
-
-        return call.Json(
-            json =>
-            {
-                json.WriteStartArray();
-                foreach (var osd in Existing())
-                {
-                    WriteMetadata(json, osd);
-                }
-
-                json.WriteEndArray();
-            },
-            prettyByDefault: true);
-    }
-
-    private void WriteMetadata(Utf8JsonWriter json, int osd)
-    {
-        json.WriteStartObject();
-        json.WriteNumber("id", osd);
-        foreach (var (key, value) in service.FindMetadata(osd) ?? new SortedDictionary<string, string>())
-        {
-            json.WriteString(key, value);
-        }
-
-        json.WriteEndObject();
-    }
-
-    private CommandResult CountMetadata(CommandCall call, string property)
-    {
-        var counts = new SortedDictionary<string, int>(StringComparer.Ordinal);
-        foreach (var osd in Existing())
-        {
-            var value = service.FindMetadata(osd)?.GetValueOrDefault(property) ?? "unknown";
-            counts[value] = counts.GetValueOrDefault(value) + 1;
-        }
-
-        return call.Json(
-            json =>
-            {
-                json.WriteStartObject();
-                foreach (var (value, count) in counts)
-                {
-                    json.WriteNumber(value, count);
-                }
-
                 json.WriteEndObject();
             },
             prettyByDefault: true);

@@ -68,6 +68,7 @@ public sealed class OsdMapService : PaxosService
         .. PoolCommands.Of(this), .. PoolSetCommands.Of(this),
         .. CrushCommands.Of(this), .. CrushRuleCommands.Of(this),
         .. CrushClassCommands.Of(this), .. WeightSetCommands.Of(this), .. Tiers.TierCommands.Of(this), .. OsdReportCommands.Of(this),
+        .. OsdMetadataCommands.Of(this),
     ];
 
     public override IReadOnlyList<MessageType> Messages =>
@@ -245,6 +246,8 @@ public sealed class OsdMapService : PaxosService
 
     /// <summary>As of the next epoch.</summary>
     internal Release? ReleaseOf(int osd) => _metadata.ReleaseOf(osd);
+
+    internal override IEnumerable<KeyValuePair<string, IReadOnlyDictionary<string, string>>> SnapshotDaemonMetadata() => _metadata.All();
 
     internal CleanEpochs CleanEpochs() => _liveness.CleanEpochs();
 

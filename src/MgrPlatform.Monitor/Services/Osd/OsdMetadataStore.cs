@@ -16,8 +16,8 @@ internal sealed class OsdMetadataStore(IMonitorStore store)
     // A health check wants the release of every OSD in every epoch.
     private readonly Dictionary<int, Release?> _releases = [];
 
-    /// <summary>The committed metadata of all OSDs, in the order of their IDs.</summary>
-    public IEnumerable<KeyValuePair<string, IReadOnlyDictionary<string, string>>> All() => store.Read(Prefix)
+    /// <summary>The committed metadata of all OSDs, ordered by ID. It is read now and decoded when it is enumerated.</summary>
+    public IEnumerable<KeyValuePair<string, IReadOnlyDictionary<string, string>>> All() => store.Read(Prefix).ToList()
         .Select(static entry => (Osd: ParseId(entry.Key), entry.Key, entry.Value))
         .Where(static entry => entry.Osd is not null)
         .OrderBy(static entry => entry.Osd)

@@ -16,15 +16,19 @@ internal static class OsdReportCommands
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service) => new CommandHandlers()
         .Read("osd last-stat-seq", call => CommandResult.Success(
             $"{service.Digest()?.OsdLastSequence.ElementAtOrDefault(call.Arguments.Osd()) ?? 0}\n"))
-        .Read("osd numa-status", call => call.IsPlain ? NumaTable(service) : call.Json(Numa(service)))
+        .SlowRead("osd numa-status", call =>
+        {
+            var osds = service.SnapshotDaemonMetadata();
+            return () => call.IsPlain ? NumaTable(osds) : call.Json(Numa(osds));
+        })
         .Commands;
 
-    private static CommandResult NumaTable(OsdMapService service)
+    private static CommandResult NumaTable(IEnumerable<KeyValuePair<string, IReadOnlyDictionary<string, string>>> osds)
     {
         string[] keys = ["hostname", "network_numa_nodes", "objectstore_numa_nodes", "numa_node", "numa_node_cpus"];
         var table = new TextTable(
             ("OSD", true), ("HOST", false), ("NETWORK", true), ("STORAGE", true), ("AFFINITY", true), ("CPUS", false));
-        foreach (var (osd, said) in service.DaemonMetadata)
+        foreach (var (osd, said) in osds)
         {
             table.Add([osd, .. keys.Select(key => said.GetValueOrDefault(key, "-"))]);
         }
@@ -32,7 +36,9 @@ internal static class OsdReportCommands
         return CommandResult.Success(table.ToString());
     }
 
-    private static JsonArray Numa(OsdMapService service) => [.. service.DaemonMetadata.Select(static osd =>
+    private static JsonArray Numa(IEnumerable<KeyValuePair<string, IReadOnlyDictionary<string, string>>> osds) => [.. osds.Select(NumaRow)];
+
+    private static JsonNode NumaRow(KeyValuePair<string, IReadOnlyDictionary<string, string>> osd)
     {
         var row = new JsonObject { ["osd"] = OsdArguments.Id(osd.Key), ["host"] = osd.Value.GetValueOrDefault("hostname", "") };
         foreach (var key in Nodes.Concat(Lists).Where(osd.Value.ContainsKey))
@@ -41,8 +47,8 @@ internal static class OsdReportCommands
             row[key] = Nodes.Contains(key) ? numbers.FirstOrDefault(-1) : new JsonArray([.. numbers]);
         }
 
-        return (JsonNode)row;
-    })];
+        return row;
+    }
 
     /// <summary><c>3</c>, or <c>0-7</c>.</summary>
     private static IEnumerable<int> Range(string text) =>

@@ -21,46 +21,61 @@ namespace MgrPlatform.Monitor.Services.Status;
 /// <summary><c>ceph report</c>: all maps and sums in one document, for whoever is asked for help. It holds no keys.</summary>
 internal static class ClusterReport
 {
-    public static CommandResult Answer(MonitorContext monitor, CommandCall call)
+    /// <summary>The members that are small or read live state are written now; the returned work writes the large ones.</summary>
+    public static Func<CommandResult> Snapshot(MonitorContext monitor, CommandCall call)
     {
-        var report = call.Json(json => Write(json, monitor, string.Join(' ', call.Arguments.Strings("tags"))), prettyByDefault: true);
-        return report with { Status = $"report {Crc32C.Append(6789, report.Output.Span)}" };
+        var head = JsonBytes.Write(json => WriteHead(json, monitor, string.Join(' ', call.Arguments.Strings("tags"))));
+        var tail = JsonBytes.Write(json => WriteTail(json, monitor));
+        var osds = monitor.Service<OsdMapService>();
+        var (map, release, metadata, clean) = (osds.Map, monitor.Release, osds.SnapshotDaemonMetadata(), osds.CleanEpochs());
+        return () =>
+        {
+            var report = call.Json(Write, prettyByDefault: true);
+            return report with { Status = $"report {Crc32C.Append(6789, report.Output.Span)}" };
+        };
+
+        void Write(Utf8JsonWriter json)
+        {
+            json.WriteStartObject();
+            CopyMembers(json, head);
+            map.Dump(Member(json, "osdmap"), release);
+            WriteList(json, "osd_metadata", metadata, osd =>
+            {
+                json.WriteNumber("id", OsdArguments.Id(osd.Key));
+                osd.Value.ToList().ForEach(said => json.WriteString(said.Key, said.Value));
+            });
+            WriteCleanEpochs(json, clean);
+            map.Client.Crush?.Dump(Member(json, "crushmap"), Release.Pacific);
+            CopyMembers(json, tail);
+            json.WriteEndObject();
+        }
     }
 
-    private static void Write(Utf8JsonWriter json, MonitorContext monitor, string tag)
+    private static void WriteHead(Utf8JsonWriter json, MonitorContext monitor, string tag)
     {
-        var (osds, auth, statistics) =
-            (monitor.Service<OsdMapService>(), monitor.Service<AuthService>(), monitor.Service<MgrStatService>());
-        Utf8JsonWriter Member(string name)
-        {
-            json.WritePropertyName(name);
-            return json;
-        }
-
         json.WriteStartObject();
         json.WriteString("cluster_fingerprint", Fingerprint(monitor.MonMap));
         json.WriteString("version", MonitorMetadata.VersionNumber);
         json.WriteString("commit", MonitorMetadata.Commit);
         json.WriteString("timestamp", $"{monitor.Now}");
         json.WriteString("tag", tag);
-        HealthText.Write(Member("health"), monitor.Service<HealthService>(), withDetail: true);
+        HealthText.Write(Member(json, "health"), monitor.Service<HealthService>(), withDetail: true);
         foreach (var service in monitor.PaxosServices.Where(static service => service.Name is "monmap" or "osdmap" or "mdsmap"))
         {
             json.WriteNumber($"{service.Name}_first_committed", service.FirstCommitted);
             json.WriteNumber($"{service.Name}_last_committed", service.LastCommitted);
         }
 
-        monitor.MonMap.Dump(Member("monmap"), Release.Pacific);
-        new JsonArray([.. monitor.Quorum]).WriteTo(Member("quorum"));
-        osds.Map.Dump(Member("osdmap"), monitor.Release);
-        WriteList(json, "osd_metadata", osds.DaemonMetadata, osd =>
-        {
-            json.WriteNumber("id", OsdArguments.Id(osd.Key));
-            osd.Value.ToList().ForEach(said => json.WriteString(said.Key, said.Value));
-        });
-        WriteCleanEpochs(json, osds.CleanEpochs());
-        osds.Map.Client.Crush?.Dump(Member("crushmap"), Release.Pacific);
-        monitor.Service<FsMapService>().Map.Dump(Member("fsmap"), Release.Pacific);
+        monitor.MonMap.Dump(Member(json, "monmap"), Release.Pacific);
+        new JsonArray([.. monitor.Quorum]).WriteTo(Member(json, "quorum"));
+        json.WriteEndObject();
+    }
+
+    private static void WriteTail(Utf8JsonWriter json, MonitorContext monitor)
+    {
+        var (auth, statistics) = (monitor.Service<AuthService>(), monitor.Service<MgrStatService>());
+        json.WriteStartObject();
+        monitor.Service<FsMapService>().Map.Dump(Member(json, "fsmap"), Release.Pacific);
         json.WriteStartObject("auth");
         json.WriteNumber("first_committed", auth.FirstCommitted);
         json.WriteNumber("last_committed", auth.LastCommitted);
@@ -71,7 +86,7 @@ internal static class ClusterReport
             WriteDigest(json, digest);
         }
 
-        statistics.Services.Dump(Member("servicemap"));
+        statistics.Services.Dump(Member(json, "servicemap"));
         json.WriteStartObject("paxos");
         foreach (var key in (string[])[StoreKeys.FirstCommitted, StoreKeys.LastCommitted, StoreKeys.LastPn, StoreKeys.AcceptedPn])
         {
@@ -80,6 +95,21 @@ internal static class ClusterReport
 
         json.WriteEndObject();
         json.WriteEndObject();
+    }
+
+    private static Utf8JsonWriter Member(Utf8JsonWriter json, string name)
+    {
+        json.WritePropertyName(name);
+        return json;
+    }
+
+    private static void CopyMembers(Utf8JsonWriter json, ReadOnlyMemory<byte> source)
+    {
+        using var document = JsonDocument.Parse(source);
+        foreach (var member in document.RootElement.EnumerateObject())
+        {
+            member.WriteTo(json);
+        }
     }
 
     // Identifies the cluster without revealing its fsid. Ceph stores a random one; this needs no stored state.
