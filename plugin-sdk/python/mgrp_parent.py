@@ -19,7 +19,9 @@ import mgrp_runner
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from typing import Any, Callable
+    from typing import Any
+
+    from mgrp_runtime.sandbox import Sandbox
 
 
 def _overwrite(field: int, words: list[str]) -> None:
@@ -37,21 +39,31 @@ def _set_environment(variables: dict[str, str]) -> None:
     _overwrite(50, [f"{name}={value}" for name, value in variables.items() if name != "MGRP_TOKEN"])
 
 
-def _confinement(rules: dict[str, Any] | None) -> Callable[[], None] | None:
+def _create_sandbox(rules: dict[str, Any] | None) -> Sandbox | None:
     if rules is None:
         return None
     from mgrp_runtime import sandbox  # Only now, because ctypes costs memory and may be missing.
-    return lambda: sandbox.confine(rules)
+    return sandbox.Sandbox(rules)
 
 
-def _become_runner(environment: dict[str, str], outputs: list[int], ahead: set[str], confine: Callable[[], None] | None) -> None:
+def _grant(sandbox: Sandbox, child: int, stderr: int) -> None:
+    try:
+        sandbox.grant()
+    except OSError as error:
+        os.write(stderr, os.fsencode("%s\n" % error.strerror))
+        os.kill(child, signal.SIGKILL)
+
+
+def _become_runner(environment: dict[str, str], outputs: list[int], ahead: set[str], sandbox: Sandbox | None) -> None:
     os.setsid()
     signal.set_wakeup_fd(-1)
     signal.signal(signal.SIGCHLD, signal.SIG_DFL)
     opened = [os.open(os.devnull, os.O_RDONLY), *outputs]
     for number, file in enumerate(opened):
         os.dup2(file, number)
-    os.closerange(3, max(opened) + 1)
+    kept = -1 if sandbox is None else sandbox.ruleset
+    os.closerange(3, max(3, kept))
+    os.closerange(max(3, kept + 1), max(opened) + 1)
     folder = environment["MGRP_PATH"]
     os.chdir(folder)
     _set_environment(environment)
@@ -62,7 +74,7 @@ def _become_runner(environment: dict[str, str], outputs: list[int], ahead: set[s
     for name in ahead & {file.removesuffix(".py") for place in places for file in os.listdir(place)}:
         del sys.modules[name]
     gc.enable()
-    mgrp_runner.main(confine)
+    mgrp_runner.main(sandbox)
 
 
 def _tell(**news: int) -> None:
@@ -96,13 +108,15 @@ def main() -> None:
         *lines, rest = (rest + more).split(b"\n")
         for order in map(json.loads, lines):
             try:
-                confine = _confinement(order.get("sandbox"))
-            except ImportError:
+                sandbox = _create_sandbox(order.get("sandbox"))
+            except (ImportError, OSError):
                 _tell(id=order["id"], refused=1)
                 continue
             outputs = [os.open(order[name], os.O_WRONLY) for name in ("stdout", "stderr")]
             if (pid := os.fork()) == 0:
-                return _become_runner(order["environment"], outputs, ahead, confine)
+                return _become_runner(order["environment"], outputs, ahead, sandbox)
+            if sandbox is not None:
+                _grant(sandbox, pid, outputs[1])
             runs[pid] = order["id"]
             _tell(id=order["id"], pid=pid)
             for output in outputs:

@@ -12,12 +12,12 @@ import sys
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from typing import Callable
+    from mgrp_runtime.sandbox import Sandbox
 
 SDK = os.path.dirname(os.path.abspath(__file__))
 
 
-def main(confine: Callable[[], None] | None = None) -> None:
+def main(sandbox: Sandbox | None = None) -> None:
     if sys.version_info < (3, 9):
         sys.exit("mgrp_runner.py needs Python 3.9 or later; this is %s" % sys.version.split()[0])
     missing = [name for name in ("MGRP_SOCKET", "MGRP_TOKEN", "MGRP_MODULE", "MGRP_PATH") if not os.environ.get(name)]
@@ -40,10 +40,10 @@ def main(confine: Callable[[], None] | None = None) -> None:
         sock.connect(os.environ["MGRP_SOCKET"])
     except OSError as e:
         sys.exit("cannot connect to the host at %s: %s. Is the manager running?" % (os.environ["MGRP_SOCKET"], e.strerror))
-    if confine is not None:
-        confine()  # After connecting, and before the first thread or any code of the module.
     runner = Runner(sock, SDK)
     runner.greet(token, os.environ["MGRP_MODULE"])
+    if sandbox is not None:
+        sandbox.confine(sock)  # While the manager prepares its first request, and before any code of the module.
     try:
         runner.run()
     except KeyboardInterrupt:

@@ -36,7 +36,7 @@ IBenchmark[] all =
     new MessengerThroughput(), new ConnectionSetUp(),
     new QuorumWrites(), new LeaderLoss(), new ManagerLoss(), new MonthOfEpochs(),
     ScaleComparison.OfMonitors, ScaleComparison.OfManager, new ScaleGrowth(),
-    new DaemonLoad(), new ScrapeCost(), new ConsoleSpeed(), new HundredModules(), new LongRun(), new SandboxCost(),
+    new DaemonLoad(), new ScrapeCost(), new ConsoleSpeed(), new HundredModules(), new LongRun(), .. SandboxCost.All,
 ];
 if (arguments.IsHelp)
 {

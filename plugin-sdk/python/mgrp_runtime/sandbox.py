@@ -6,7 +6,9 @@ import ctypes
 import errno
 import os
 import resource
+import socket
 import struct
+import threading
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -28,52 +30,72 @@ _INT = struct.Struct("=i")
 
 def _check(result: int, what: str) -> int:
     if result < 0:
-        raise SystemExit("cannot set up the sandbox: %s failed: %s" % (what, os.strerror(ctypes.get_errno())))
+        raise OSError(ctypes.get_errno(), "cannot set up the sandbox: %s failed: %s" % (what, os.strerror(ctypes.get_errno())))
     return result
 
 
-def _drop_capabilities(kept: int) -> None:
-    header = struct.pack("=II", _CAPABILITY_VERSION, 0)
-    sets = _Capabilities()
-    _check(_capget(header, sets), "capget")
-    sets[:] = [sets[0] & kept, sets[1] & kept, sets[2] & kept, 0, 0, 0]
-    _check(_capset(header, sets), "capset")
+class Sandbox:
+    """Created before the fork. The fork server then fills the Landlock ruleset, which both share, while the child starts its runner."""
 
+    def __init__(self, rules: dict[str, Any]):
+        self._rules = rules
+        handled = struct.pack("=QQQ", *rules["handled"])
+        self.ruleset = _check(_syscall(_CREATE_RULESET, handled, len(handled), 0, 0), "Landlock") if rules["handled"][0] else -1
 
-def _restrict_paths_and_ports(sandbox: dict[str, Any]) -> None:
-    handled = struct.pack("=QQQ", *sandbox["handled"])
-    ruleset = _check(_syscall(_CREATE_RULESET, handled, len(handled), 0, 0), "landlock_create_ruleset")
-    for path, rights in sandbox["paths"]:
+    def grant(self) -> None:
+        """In the fork server, before it reports the child to the manager."""
+        if self.ruleset < 0:
+            return
+        try:
+            for path, rights in self._rules["paths"]:
+                self._grant_path(path, rights)
+            for port, rights in self._rules["ports"]:
+                _check(self._add_rule(_PORT_RULE, rights, port), "the Landlock rule for port %d" % port)
+        finally:
+            os.close(self.ruleset)
+
+    def confine(self, manager: socket.socket) -> None:
+        """In the child, after its hello. It binds the calling thread and those that it starts, so there must be no other yet."""
+        if threading.active_count() != 1:
+            raise RuntimeError("cannot set up the sandbox: the runner has already started a thread")
+        for kind, limit in self._rules["limits"]:
+            resource.setrlimit(kind, (limit, limit))
+        _check(_prctl(_SET_NO_NEW_PRIVS, 1, 0, 0, 0), "no_new_privs")
+        self._drop_capabilities()
+        self._install_filter()
+        if self.ruleset >= 0:
+            manager.recv(1, socket.MSG_PEEK)  # The manager responds only after the report, so the ruleset is complete then.
+            _check(_syscall(_RESTRICT_SELF, self.ruleset, 0, 0, 0), "landlock_restrict_self")
+            os.close(self.ruleset)
+
+    def _add_rule(self, kind: int, rights: int, target: int) -> int:
+        return int(_syscall(_ADD_RULE, self.ruleset, kind, _RULE.pack(rights, target), 0))
+
+    def _grant_path(self, path: str, rights: int) -> None:
         try:
             target = os.open(path, os.O_PATH)
         except OSError:
-            continue
-        result = _syscall(_ADD_RULE, ruleset, _PATH_RULE, _RULE.pack(rights, target), 0)
-        if result < 0 and ctypes.get_errno() == errno.EINVAL:  # It is not a directory.
-            result = _syscall(_ADD_RULE, ruleset, _PATH_RULE, _RULE.pack(rights & sandbox["file_rights"], target), 0)
-        _check(result, "landlock_add_rule")
-        os.close(target)
-    for port, rights in sandbox["ports"]:
-        _check(_syscall(_ADD_RULE, ruleset, _PORT_RULE, _RULE.pack(rights, port), 0), "landlock_add_rule")
-    _check(_syscall(_RESTRICT_SELF, ruleset, 0, 0, 0), "landlock_restrict_self")
-    os.close(ruleset)
+            return
+        try:
+            result = self._add_rule(_PATH_RULE, rights, target)
+            if result < 0 and ctypes.get_errno() == errno.EINVAL:  # It is not a directory.
+                result = self._add_rule(_PATH_RULE, rights & self._rules["file_rights"], target)
+            _check(result, "the Landlock rule for " + path)
+        finally:
+            os.close(target)
 
+    def _drop_capabilities(self) -> None:
+        header = struct.pack("=II", _CAPABILITY_VERSION, 0)
+        sets = _Capabilities()
+        _check(_capget(header, sets), "capget")
+        kept = self._rules["capabilities"]
+        sets[:] = [sets[0] & kept, sets[1] & kept, sets[2] & kept, 0, 0, 0]
+        _check(_capset(header, sets), "capset")
 
-def _install_filter(sandbox: dict[str, Any]) -> None:
-    code = bytes.fromhex(sandbox["filter"])
-    for placeholder, value in zip(sandbox["placeholders"], (os.getpid(), -os.getpid())):
-        code = code.replace(_INT.pack(placeholder), _INT.pack(value))
-    pointer = ctypes.c_char_p(code)
-    program = struct.pack("=Q", len(code) // 8) + bytes(pointer)
-    _check(_syscall(sandbox["seccomp_call"], _SET_FILTER, _ALLOW_SPECULATION, program, 0), "seccomp")
-
-
-def confine(sandbox: dict[str, Any]) -> None:
-    """Binds the calling thread and those that it starts, so there must be no other yet. Exits if a step fails."""
-    for kind, limit in sandbox["limits"]:
-        resource.setrlimit(kind, (limit, limit))
-    _check(_prctl(_SET_NO_NEW_PRIVS, 1, 0, 0, 0), "no_new_privs")
-    _drop_capabilities(sandbox["capabilities"])
-    if sandbox["handled"][0]:
-        _restrict_paths_and_ports(sandbox)
-    _install_filter(sandbox)
+    def _install_filter(self) -> None:
+        code = bytes.fromhex(self._rules["filter"])
+        for placeholder, value in zip(self._rules["placeholders"], (os.getpid(), -os.getpid())):
+            code = code.replace(_INT.pack(placeholder), _INT.pack(value))
+        pointer = ctypes.c_char_p(code)
+        program = struct.pack("=Q", len(code) // 8) + bytes(pointer)
+        _check(_syscall(self._rules["seccomp_call"], _SET_FILTER, _ALLOW_SPECULATION, program, 0), "seccomp")

@@ -13,7 +13,7 @@ internal static class RuntimePaths
         [.. Existing("/usr", "/bin", "/sbin", "/lib", "/lib64").Where(static path => new DirectoryInfo(path).LinkTarget is null)];
 
     /// <summary>All of /proc, because a rule cannot name /proc/self. Landlock still hides other processes' memory and files.</summary>
-    public static string[] Settings { get; } = Existing(
+    public static string[] Settings { get; } = ExistingOutsideUsr(
         "/proc", "/sys/devices/system/cpu", "/sys/fs/cgroup", "/dev/urandom", "/dev/random", "/dev/zero", "/etc/ld.so.cache",
         "/etc/localtime", "/etc/ssl/openssl.cnf", "/etc/pki/tls/openssl.cnf", "/etc/pki/tls/openssl.d", "/etc/crypto-policies",
         "/etc/mime.types", "/etc/os-release", "/etc/passwd", "/etc/group");
@@ -46,15 +46,13 @@ internal static class RuntimePaths
 
         if (Interpreter.Resolve(plan.Program) is { } program)
         {
-            paths.AddRange(InstallationOf(program));
-            if (File.ResolveLinkTarget(program, returnFinalTarget: true) is { } target)
-            {
-                paths.AddRange(InstallationOf(target.FullName));
-            }
+            paths.AddRange(((string[])[program, FinalTarget(program)]).Distinct().Where(IsOutsideSystem).SelectMany(InstallationOf));
         }
 
-        return paths.Distinct().Where(static path => !Array.Exists(System, directory => SandboxPaths.IsWithin(path, directory)));
+        return paths.Distinct().Where(IsOutsideSystem);
     }
+
+    private static bool IsOutsideSystem(string path) => !Array.Exists(System, directory => SandboxPaths.IsWithin(path, directory));
 
     /// <summary>Not the whole prefix, which may be a home directory.</summary>
     private static string[] InstallationOf(string program)
@@ -71,6 +69,22 @@ internal static class RuntimePaths
         }
 
         return [Directory.Exists($"{directory}/host/fxr") ? directory : program];
+    }
+
+    /// <summary>Every rule adds to a module's start, and a link into /usr needs none.</summary>
+    private static string[] ExistingOutsideUsr(params string[] paths) =>
+        Array.FindAll(Existing(paths), static path => !SandboxPaths.IsWithin(FinalTarget(path), "/usr"));
+
+    private static string FinalTarget(string path)
+    {
+        try
+        {
+            return File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return path;
+        }
     }
 
     private static string[] Existing(params string[] paths) => Array.FindAll(paths, Path.Exists);

@@ -12,51 +12,49 @@ namespace MgrPlatform.Benchmarks.Lifecycle;
 /// What <c>"sandbox": {}</c> adds to a module's start and to a command. Two hosts run the same module, one of them confined, and take
 /// turns, so that other load on the machine affects both.
 /// </summary>
-internal sealed class SandboxCost : IBenchmark
+/// <param name="roundsFactor">A quick start needs more samples, because the machine's noise is a larger part of it.</param>
+internal sealed class SandboxCost(string title, string module, bool forks = false, string? engine = null, int roundsFactor = 1) : IBenchmark
 {
     private const double Goal = 1.05;
     private const int WarmUpStarts = 3;
-    private const int CallsPerStart = 200;
+    private const int CallsPerStart = 40;
 
-    private static readonly (string Title, string Template, bool Forks, string? Engine)[] Runtimes =
+    public static IEnumerable<SandboxCost> All =>
     [
-        ("python, forked", "bench_py", true, null),
-        ("python, own interpreter", "bench_py", false, null),
-        ("node", "bench_js", false, "node"),
-        ("jint", "bench_js", false, "jint"),
-        ("dotnet", "bench_net", false, null),
+        new("python forked", "bench_py", forks: true, roundsFactor: 8),
+        new("python unforked", "bench_py", roundsFactor: 2),
+        new("node", "bench_js", engine: "node"),
+        new("jint", "bench_js", engine: "jint"),
+        new("dotnet", "bench_net"),
     ];
 
-    public string Name => "sandbox";
+    public string Name => $"sandbox {title}";
 
     public async Task RunAsync(Report report, Pace pace)
     {
-        foreach (var (title, template, forks, engine) in Runtimes)
+        await using var plain = await Side.StartAsync(module, forks, engine, isConfined: false);
+        await using var confined = await Side.StartAsync(module, forks, engine, isConfined: true);
+        for (var round = -WarmUpStarts; round < pace.Reloads * roundsFactor; round++)
         {
-            await using var plain = await Side.StartAsync(template, forks, engine, isConfined: false);
-            await using var confined = await Side.StartAsync(template, forks, engine, isConfined: true);
-            for (var round = -WarmUpStarts; round < pace.Reloads; round++)
+            Side[] sides = round % 2 == 0 ? [plain, confined] : [confined, plain];
+            foreach (var side in sides)
             {
-                Side[] sides = round % 2 == 0 ? [plain, confined] : [confined, plain];
-                foreach (var side in sides)
-                {
-                    await side.RestartAsync(isCounted: round >= 0);
-                }
-
-                // After every start, because two processes of the same code differ by more than the goal.
-                for (var call = 0; call < 2 * CallsPerStart; call++)
-                {
-                    await sides[call % 2].CallAsync(isCounted: round >= 0 && call >= CallsPerStart);
-                }
+                await side.RestartAsync(isCounted: round >= 0);
             }
 
-            Compare(report, $"{title}, start", plain.Starts, confined.Starts);
-            Compare(report, $"{title}, command", plain.Calls, confined.Calls);
+            // After every start, because two processes of the same code differ by more than the goal.
+            for (var call = 0; call < 2 * CallsPerStart; call++)
+            {
+                await sides[call % 2].CallAsync(isCounted: round >= 0 && call >= CallsPerStart);
+            }
         }
+
+        Compare(report, "start", plain.Starts, confined.Starts);
+        Compare(report, "command", plain.Calls, confined.Calls);
     }
 
-    private void Compare(Report report, string title, Samples plain, Samples confined) => report.AddFigure(
-        Name, $"{title}, confined : not", confined.P50 / plain.P50, "x", Goal, $"{confined.P50:0.000} ms : {plain.P50:0.000} ms");
+    private void Compare(Report report, string what, Samples plain, Samples confined) => report.AddFigure(
+        Name, $"{what}, confined : not", confined.P50 / plain.P50, "x", Goal, $"{confined.P50:0.000} ms : {plain.P50:0.000} ms");
 
     /// <summary>A host with one module.</summary>
     private sealed class Side(TestModuleHost test, string module) : IAsyncDisposable

@@ -60,7 +60,7 @@ internal sealed class PythonParents(HostContext context, string runDirectory) : 
             return new OwnProcess(launch, await forked.Task, ExitAsync(await forked.Task, exited.Task, parent), output, errors);
         }
 
-        var reason = forked.Task.IsCompleted ? "cannot set up a sandbox without ctypes" : $"exited: {await parent.Ended}";
+        var reason = forked.Task.IsCompleted ? "cannot set up a sandbox" : $"exited: {await parent.Ended}";
         launch.Start.Log.Write(LogLevel.Information, "host", $"starting a new interpreter, because the fork server {reason}");
         await output.DisposeAsync();
         await errors.DisposeAsync();
