@@ -1,0 +1,48 @@
+using System.Text.Json.Nodes;
+using MgrPlatform.Modules.Distribution;
+using MgrPlatform.Modules.Packages;
+using MgrPlatform.TestKit;
+
+namespace MgrPlatform.Modules.Tests.Packages;
+
+/// <summary>The packages and records in tests/assets/packages, which clusters have stored and later versions must read.</summary>
+public sealed class StoredSampleTests
+{
+    private static readonly string Folder = RepositoryFolder.File("tests/assets/packages");
+
+    [Fact]
+    [Trait("tier", "slow")]
+    public async Task Packages_that_mgrp_0_2_has_installed_run_unchanged()
+    {
+        var records = Read("records-0.2.0.json");
+        await using var host = await PackageHost.StartAsync();
+        host.Test.Backend.Publish("osd_map", """{"epoch": 1, "osds": [{"osd": 0, "up": 1}]}""");
+        foreach (var module in (string[])["old_py", "old_js"])
+        {
+            var stored = new PackageRecords(records).Find(module)!.Current;
+            var package = await File.ReadAllBytesAsync($"{Folder}/{module}-0.1.0.mgrp", TestContext.Current.CancellationToken);
+            host.Pieces[$"{PackageStore.PiecePrefix}{stored.Upload}/0"] = package;
+            var key = PackageRecords.ModulePrefix + module;
+            await host.Test.Backend.SetStoreAsync(key, records[key], TestContext.Current.CancellationToken);
+            host.Test.Backend.Enable(module);
+
+            await host.Test.UntilRunningAsync(module);
+
+            Assert.Contains("Ada", await host.AskAsync($"{module} Ada"), StringComparison.Ordinal);
+            Assert.Contains("was installed already and runs", await host.AskAsync("module install", package), StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public void A_record_with_a_pending_watch_keeps_three_packages()
+    {
+        var record = new PackageRecords(Read("records-0.3.0.json")).Find("hello")!;
+
+        Assert.Equal(["3.0.0", "2.0.0", "1.0.0"], record.Packages.Select(static package => package.Version));
+        Assert.Equal(new PendingWatch("5f1c0a9be2d47c36", 5, record.Watch!.Older), record.Watch);
+    }
+
+    /// <summary>The output of <c>config-key dump</c>.</summary>
+    private static Dictionary<string, string> Read(string file) => JsonNode.Parse(File.ReadAllText($"{Folder}/{file}"))!.AsObject()
+        .ToDictionary(static pair => pair.Key, static pair => (string)pair.Value!);
+}
