@@ -32,7 +32,7 @@ catch (FormatException error)
 IBenchmark[] all =
 [
     new CommandRoundTrip(), new AdminSocketRoundTrip(), new DocumentRead(), new ReloadTime(), new StartUp(), new IdleMemory(),
-    new ManagerRoundTrip(), new WholeProcess(), new RealStatus(), new OsdMapDump(), new PgReports(),
+    new ManagerRoundTrip(), new WholeProcess(), new RealStatus(), new OsdMapDump(), new CrushMapping(), new PgReports(),
     new MessengerThroughput(), new ConnectionSetUp(),
     new QuorumWrites(), new LeaderLoss(), new ManagerLoss(), new MonthOfEpochs(),
     ScaleComparison.OfMonitors, ScaleComparison.OfManager, new ScaleGrowth(),
