@@ -291,7 +291,7 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
 
     /// <summary>What services said of themselves, and when they were last heard of.</summary>
     public IReadOnlyList<(DaemonState Daemon, double StatusHeard, double Heard)> Services() =>
-        [.. _records.Values
+        [.. Records
             .Where(static record => record.Owner is { IsService: true })
             .Select(static record => (record.State, record.StatusHeard, record.LastHeard))];
 

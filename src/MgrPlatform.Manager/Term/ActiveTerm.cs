@@ -76,6 +76,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     private TimeSpan _tick;
     private long _daemonsVersion = -1;
     private bool _hasNewStats;
+    private bool _isTickPending;
     private bool _isActive; // As the loop knows it.
 
     public ActiveTerm(
@@ -177,7 +178,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
             cancellationToken));
         _state.SetAddresses([.. addresses.Addresses.Select(static address => address.EndPoint!.Address.ToString()).Distinct()]);
         Log.Serving(_logger, addresses.ToString());
-        _timer = _time.CreateTimer(_ => Post(new TermInput.Tick()), null, _tick, _tick);
+        _timer = _time.CreateTimer(_ => PostTick(), null, _tick, _tick);
         await WaitForMapsAsync(cancellationToken);
         await Host.StartAsync(cancellationToken);
         _metadata.AskAll();
@@ -256,6 +257,15 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
 
     private void Post(TermInput input) => _inputs.Post(input);
 
+    /// <summary>Ticks must not pile up behind a slow one: they would leave the loop no time for the reports.</summary>
+    private void PostTick()
+    {
+        if (!Interlocked.Exchange(ref _isTickPending, true))
+        {
+            Post(new TermInput.Tick());
+        }
+    }
+
     /// <summary>What the monitors told before this term began.</summary>
     private void Replay(ClusterMaps maps)
     {
@@ -329,6 +339,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
                     break;
                 case TermInput.Tick when !_stopping.IsCancellationRequested:
                     await TickAsync();
+                    Volatile.Write(ref _isTickPending, false);
                     break;
                 default:
                     break;

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 using System.IO.Pipelines;
 using System.Net.Sockets;
+using System.Numerics;
 
 namespace MgrPlatform.Messenger.Transport;
 
@@ -22,6 +23,7 @@ internal sealed class SocketReader(Socket socket) : PipeReader
     private int _start;
     private int _end;
     private int _size = FirstSize;
+    private int _peak; // Of _end, since the buffer was last empty.
     private bool _isExamined = true;
     private bool _isEnded;
     private bool _isCancelled;
@@ -53,6 +55,7 @@ internal sealed class SocketReader(Socket socket) : PipeReader
             _end += read;
             _isEnded = read == 0;
             _isExamined = false;
+            _peak = Math.Max(_peak, _end);
             if (_end == _buffer.Length)
             {
                 _size = Math.Min(_size * 4, LargestRead);
@@ -143,6 +146,9 @@ internal sealed class SocketReader(Socket socket) : PipeReader
     {
         if (_buffer.Length > 0)
         {
+            // An OSD sends one large message and then small ones, and thousands of OSDs may wait for their handlers at once.
+            _size = Math.Clamp((int)BitOperations.RoundUpToPowerOf2((uint)Math.Min(_peak, LargestRead) + 1), FirstSize, LargestRead);
+            _peak = 0;
             ArrayPool<byte>.Shared.Return(_buffer);
             _buffer = [];
             _start = 0;

@@ -29,6 +29,23 @@ public sealed class TickWorkTests
     }
 
     [Fact]
+    public void The_state_checks_read_only_the_unhealthy_PGs()
+    {
+        var pgMap = _scene.PlayAtRest();
+        var (id, stat) = pgMap.Current.Groups.Last();
+        pgMap.Ingest(stat.ActingPrimary, _scene.ReportOf(stat.ActingPrimary, [new(id, stat with { State = PgState.Down })]));
+        var map = pgMap.Advance(_scene.Now);
+        var lists = map.Pools.Select(static pool => new CountingList(pool.Groups)).ToArray();
+        var counted = new PgMapSnapshot(map.OsdMap, [.. map.Pools.Select((pool, i) => pool with { Groups = lists[i] })], map.Osds)
+        {
+            PgsByState = map.PgsByState,
+        };
+
+        Assert.Contains("PG_AVAILABILITY", PgHealth.Check(counted, _scene.Now, new PgHealthOptions()).Keys);
+        Assert.Equal(1, lists.Sum(static list => list.Reads));
+    }
+
+    [Fact]
     public void A_tick_without_reports_reuses_the_sums_over_the_OSDs()
     {
         var map = _scene.PlayAtRest();

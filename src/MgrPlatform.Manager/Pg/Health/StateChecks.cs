@@ -55,11 +55,15 @@ internal sealed class StateChecks(PgMapSnapshot map, UTime now, PgHealthOptions 
             return;
         }
 
-        foreach (var (id, stat) in map.Groups)
+        foreach (var pool in map.Pools)
         {
-            if (!IsHealthy(stat.State))
+            var fields = pool.CheckFields.Span;
+            for (var seed = 0; seed < fields.Length; seed++)
             {
-                Examine(id, stat);
+                if (!IsHealthy(fields[seed].State))
+                {
+                    Examine(new PgId(pool.Id, (uint)seed), pool.Groups[seed]);
+                }
             }
         }
 
