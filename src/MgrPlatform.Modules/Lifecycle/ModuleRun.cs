@@ -45,6 +45,7 @@ internal sealed class ModuleRun
     private int _waiting;
     private bool _closed;
     private long? _pingSentAt;
+    private long _hostStalledAt = long.MinValue;
     private long? _lastPing;
     private bool _stacksDumped;
 
@@ -228,6 +229,9 @@ internal sealed class ModuleRun
         return FindSilence(options.PingInterval, options.PingPatience);
     }
 
+    /// <summary>The host may not have read the response to a ping, so the wait for it starts again.</summary>
+    public void NoteHostStall() => _hostStalledAt = _time.GetTimestamp();
+
     private string? FindSilence(TimeSpan interval, TimeSpan patience)
     {
         if (_pingSentAt is not { } sent)
@@ -243,7 +247,7 @@ internal sealed class ModuleRun
             return null;
         }
 
-        var silence = _time.GetElapsedTime(sent);
+        var silence = _time.GetElapsedTime(Math.Max(sent, _hostStalledAt));
         if (silence > patience / 2 && !_stacksDumped)
         {
             DumpStacks($"no response to a ping for {silence.TotalSeconds:0} s");

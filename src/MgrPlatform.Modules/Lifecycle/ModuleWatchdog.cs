@@ -9,6 +9,8 @@ namespace MgrPlatform.Modules.Lifecycle;
 internal sealed class ModuleWatchdog(HostContext context)
 {
     private const long Mebibyte = 1 << 20;
+    private const int OverloadedWorkItems = 500;
+    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(3);
 
     private readonly Dictionary<string, DataWatch> _data = new(StringComparer.Ordinal);
 
@@ -36,6 +38,11 @@ internal sealed class ModuleWatchdog(HostContext context)
             var limits = run?.Limits ?? agent.LimitsOf(plugin, agent.Declarations);
             var dataExcess = FindDataExcess(agent, run?.Number, limits, run is null ? candidates[0].Usage : usage, now);
             KillGreedyCandidates(agent, candidates, dataExcess);
+            if (HasHostStalled(lastWatch: now - elapsed))
+            {
+                run?.NoteHostStall();
+            }
+
             if (run is not null
                 && (FindExcess(agent.Name, run.Runner, usage, limits, "") ?? dataExcess ?? run.FindFault(context.Options)) is { } fault)
             {
@@ -43,6 +50,11 @@ internal sealed class ModuleWatchdog(HostContext context)
             }
         }
     }
+
+    /// <summary>A long garbage collection, a paused machine or a backlog of OSD reports is not the fault of any module.</summary>
+    private bool HasHostStalled(TimeSpan lastWatch) =>
+        context.Clock() - lastWatch > context.Options.AccountInterval + LongestPause
+        || ThreadPool.PendingWorkItemCount > OverloadedWorkItems;
 
     /// <summary>mgrp-shared has one limit for all its modules.</summary>
     private static string? FindExcess(string module, IRunner runner, ProcessUsage? usage, PluginLimits limits, string when)

@@ -53,7 +53,7 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
 
         return method switch
         {
-            "get" => Reads.Get(parameters),
+            "get" => await Reads.GetAsync(parameters, cancellationToken),
             "get_counters" => Reads.GetCounters(parameters),
             "get_counter_table" => Reads.GetCounterTable(),
             "get_counter" => Reads.GetCounter(parameters),

@@ -19,12 +19,17 @@ internal sealed class ReadCalls(HostContext context, CapabilityGuard guard)
 
     private IModuleBackend Backend => context.Backend;
 
-    public Action<Utf8JsonWriter> Get(JsonElement parameters)
+    public async ValueTask<Action<Utf8JsonWriter>> GetAsync(JsonElement parameters, CancellationToken cancellationToken)
     {
         var name = Text(parameters, "name");
         guard.RequireDocument(name);
-        var document = Backend.FindDocument(name);
-        return document is null ? WriteNothing : WriteDocument(document, Number(parameters, "have"), Flag(parameters, "changes"));
+        var (have, changes) = (Number(parameters, "have"), Flag(parameters, "changes"));
+
+        // These take seconds in a large cluster. Meanwhile the connection must go on reading, or the module seems to ignore pings.
+        var isSlow = name is "pg_stats" or "pg_dump" or "pg_progress" or "active_clean_pgs" or "osd_stats";
+        return isSlow ? await Task.Run(Get, cancellationToken) : Get();
+
+        Action<Utf8JsonWriter> Get() => Backend.FindDocument(name) is { } document ? WriteDocument(document, have, changes) : WriteNothing;
     }
 
     public Action<Utf8JsonWriter> GetCounters(JsonElement parameters)

@@ -232,6 +232,19 @@ public sealed class ModuleRunTests : IAsyncDisposable
     }
 
     [Fact]
+    public void Silence_while_the_host_was_stalled_does_not_count()
+    {
+        Assert.Null(_run.FindFault(Options));
+        _time.Advance(TimeSpan.FromSeconds(20));
+
+        _run.NoteHostStall();
+
+        Assert.Null(_run.FindFault(Options));
+        _time.Advance(TimeSpan.FromSeconds(16));
+        Assert.StartsWith("it has not responded for 16 s", _run.FindFault(Options), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Silence_is_a_fault_and_the_stacks_are_taken_before()
     {
         Assert.Null(_run.FindFault(Options));
