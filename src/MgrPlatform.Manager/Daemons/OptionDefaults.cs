@@ -8,11 +8,11 @@ internal sealed class OptionDefaults
     private const int Kept = 64; // A cluster has far fewer combinations of daemon type and release.
 
     private readonly Lock _lock = new();
-    private readonly List<EncodedTextMap> _known = [];
+    private readonly List<EncodedTextDictionary> _known = [];
 
     public IReadOnlyDictionary<string, string> Intern(IReadOnlyDictionary<string, string> defaults)
     {
-        if (defaults is not EncodedTextMap received)
+        if (defaults is not EncodedTextDictionary received)
         {
             return defaults;
         }

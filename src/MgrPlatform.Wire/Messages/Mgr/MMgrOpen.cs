@@ -32,7 +32,7 @@ public sealed record MMgrOpen(
         var metadata = serviceDaemon ? front.ReadMap(Codecs.String, Codecs.String) : null;
         var status = serviceDaemon ? front.ReadMap(Codecs.String, Codecs.String) : null;
         var config = version >= ConfigVersion ? front.ReadOptionalBlob(static (ref r) => r.Read<DaemonConfig>()) : null;
-        var defaults = version >= ConfigVersion ? EncodedTextMap.ReadOptionalBlob(ref front) : null;
+        var defaults = version >= ConfigVersion ? EncodedTextDictionary.ReadOptionalBlob(ref front) : null;
         return new MMgrOpen(daemonName, serviceName, serviceDaemon, metadata, status, config, defaults);
     }
 

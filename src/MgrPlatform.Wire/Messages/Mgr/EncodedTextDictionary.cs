@@ -8,9 +8,9 @@ namespace MgrPlatform.Wire.Messages.Mgr;
 /// A map of strings that is validated when it is read and decoded on first use. Thousands of daemons send the same 1,800 defaults, and
 /// comparing <see cref="Bytes"/> is much cheaper than decoding each copy. Safe from any thread.
 /// </summary>
-public sealed class EncodedTextMap : IReadOnlyDictionary<string, string>
+public sealed class EncodedTextDictionary : IReadOnlyDictionary<string, string>
 {
-    private EncodedTextMap(ReadOnlyMemory<byte> bytes) => Bytes = bytes;
+    private EncodedTextDictionary(ReadOnlyMemory<byte> bytes) => Bytes = bytes;
 
     /// <summary>Part of the message's memory.</summary>
     public ReadOnlyMemory<byte> Bytes { get; }
@@ -26,7 +26,7 @@ public sealed class EncodedTextMap : IReadOnlyDictionary<string, string>
     public string this[string key] => Decoded[key];
 
     /// <summary>Reads a blob that holds a map. Returns null for an empty blob.</summary>
-    public static EncodedTextMap? ReadOptionalBlob(ref WireReader reader)
+    public static EncodedTextDictionary? ReadOptionalBlob(ref WireReader reader)
     {
         var bytes = reader.ReadBlobMemory();
         if (bytes.IsEmpty)
@@ -40,7 +40,7 @@ public sealed class EncodedTextMap : IReadOnlyDictionary<string, string>
             content.ReadBlobSpan();
         }
 
-        return new EncodedTextMap(bytes);
+        return new EncodedTextDictionary(bytes);
     }
 
     public bool ContainsKey(string key) => Decoded.ContainsKey(key);
