@@ -59,12 +59,26 @@ async function loadDefinition(folder, entry, className) {
 
 /**
  * Where a load failed: `{file, line, column}`, as far as can be known. Node hides the place of a syntax error in an ES module
- * from the program (it prints it only when it dies of it), so there a second Node reads the files, the newest first.
+ * from the program (it prints it only when it dies of it), so if rethrowing it does not help, a second Node reads the
+ * files, the newest first.
  */
 async function placeOf(error, folder) {
   const stack = typeof error?.stack === 'string' ? error.stack : '';
   return placeInHeader(stack) ?? placeInFrames(stack, folder) ?? placeOfImport(error)
-    ?? (error instanceof SyntaxError ? placeByChecking(error, folder) : {});
+    ?? (error instanceof SyntaxError ? placeByRethrowing(error) ?? placeByChecking(error, folder) : {});
+}
+
+// Needs no second process, which a sandbox denies: `vm` puts the hidden place before the stack of an error that passes through it.
+function placeByRethrowing(error) {
+  const { stack } = error;
+  try {
+    require('node:vm').runInNewContext('throw error', { error }, { filename: 'rethrow', displayErrors: true });
+  } catch {
+    // The same error, or Jint, which has no `vm`.
+  }
+  const place = placeInHeader(String(error.stack));
+  error.stack = stack;
+  return place;
 }
 
 // "/plugin/index.js:3", then the line, then carets under the place.

@@ -39,6 +39,17 @@ public sealed class DiagnosisTests
     }
 
     [Fact]
+    public async Task A_syntax_error_in_javascript_is_located_without_a_second_process()
+    {
+        await using var probe = await ProbeHost.CreateAsync(
+            "node", prepare: static (plugins, _) => TestModuleHost.WriteFile(plugins, "probe_js", "index.mjs", "\n\nconst = 1;\n"));
+
+        var status = await probe.Test.UntilAsync(probe.Name, static status => status.State == ModuleState.Failed, "failed");
+
+        Assert.Contains("index.mjs, line 3", status.Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_program_that_exits_with_a_denial_names_the_grant()
     {
         var file = RepositoryFolder.File("LICENSE");

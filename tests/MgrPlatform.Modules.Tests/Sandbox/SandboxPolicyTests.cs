@@ -4,6 +4,7 @@ using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Sandbox;
+using MgrPlatform.Modules.Tests.Packages;
 using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Modules.Tests.Sandbox;
@@ -150,6 +151,20 @@ public sealed class SandboxPolicyTests
         Assert.Equal(refusal is null ? ModuleState.Running : ModuleState.Failed, status.State);
         Assert.Contains(refusal ?? "", status.Reason, StringComparison.Ordinal);
         await probe.Test.UntilRunningAsync("greeter_py"); // A directory without a sandbox, like Ceph's modules.
+    }
+
+    [Fact]
+    public async Task With_require_sandbox_an_installed_package_starts_again_only_when_it_is_confined()
+    {
+        ProbeHost.RequireAbi(1);
+        await using var host = await PackageHost.StartAsync();
+        await host.AskAsync("module install", host.Package("1.0.0"));
+        await host.AskAsync("module trust require-sandbox on");
+
+        Assert.Contains("would run unconfined", await host.Test.Host.ReloadAsync("hello", Token), StringComparison.Ordinal);
+
+        await host.Test.Backend.SetOptionAsync("mgr/hello/sandbox", "on", Token);
+        Assert.Null(await host.Test.Host.ReloadAsync("hello", Token));
     }
 
     private static IEnumerable<string> Lines(JsonNode? list) => list!.AsArray().Select(static line => $"{line}");
