@@ -127,7 +127,7 @@ internal sealed class ProbeHost(TestModuleHost test, string name) : IAsyncDispos
     {
         Assert.SkipUnless(
             File.Exists("/usr/include/jansson.h") || Environment.GetEnvironmentVariable("CI") == "true", "needs cc and libjansson-dev");
-        var output = Directory.CreateDirectory(Path.Combine(AppContext.BaseDirectory, "built", "probe_c")).FullName;
+        var output = Directory.CreateTempSubdirectory("mgrp-build-").FullName;
         var source = RepositoryFolder.File("tests/assets/modules/probe_c/probe.c");
         var compiler = new ProcessStartInfo("cc", ["-o", $"{output}/probe", source, "-ljansson"]);
         var run = await ToolRun.RunAsync(compiler, CancellationToken.None);
