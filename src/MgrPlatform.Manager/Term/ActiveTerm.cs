@@ -147,7 +147,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         _listening = _monitors.Listen(told => Post(new TermInput.Told(told)));
         _running.Changed += Reconfigure;
         Reconfigure();
-        Replay(_monitors.Maps);
+        TermQueue.Replay(_monitors.Maps, _inputs);
         foreach (var subscription in StandbySubscriptions)
         {
             await _monitors.SubscribeAsync(subscription);
@@ -263,26 +263,6 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         if (!Interlocked.Exchange(ref _isTickPending, true))
         {
             Post(new TermInput.Tick());
-        }
-    }
-
-    /// <summary>What the monitors told before this term began.</summary>
-    private void Replay(ClusterMaps maps)
-    {
-        foreach (var told in new MonitorEvent?[]
-        {
-            maps.MonMap is { } monMap ? new MonitorEvent.MonMapChanged(monMap) : null,
-            maps.Config is { } config ? new MonitorEvent.ConfigChanged(config) : null,
-            maps.MgrMap is { } mgrMap ? new MonitorEvent.MgrMapChanged(mgrMap) : null,
-            maps.OsdMap is { } osdMap ? new MonitorEvent.OsdMapChanged(osdMap, IsWhole: true) : null,
-            maps.FsMap is { } fsMap ? new MonitorEvent.FsMapChanged(fsMap) : null,
-            maps.ServiceMap is { } serviceMap ? new MonitorEvent.ServiceMapChanged(serviceMap) : null,
-        })
-        {
-            if (told is not null)
-            {
-                Post(new TermInput.Told(told));
-            }
         }
     }
 

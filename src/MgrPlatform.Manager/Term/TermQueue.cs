@@ -14,6 +14,26 @@ internal static class TermQueue
 
     public static InputQueue<TermInput> Create() => new(MergeAbove, KindOf, Merge);
 
+    /// <summary>Posts the maps that the monitors sent before the term began.</summary>
+    public static void Replay(ClusterMaps maps, InputQueue<TermInput> inputs)
+    {
+        foreach (var told in new MonitorEvent?[]
+        {
+            maps.MonMap is { } monMap ? new MonitorEvent.MonMapChanged(monMap) : null,
+            maps.Config is { } config ? new MonitorEvent.ConfigChanged(config) : null,
+            maps.MgrMap is { } mgrMap ? new MonitorEvent.MgrMapChanged(mgrMap) : null,
+            maps.OsdMap is { } osdMap ? new MonitorEvent.OsdMapChanged(osdMap, IsWhole: true) : null,
+            maps.FsMap is { } fsMap ? new MonitorEvent.FsMapChanged(fsMap) : null,
+            maps.ServiceMap is { } serviceMap ? new MonitorEvent.ServiceMapChanged(serviceMap) : null,
+        })
+        {
+            if (told is not null)
+            {
+                inputs.Post(new TermInput.Told(told));
+            }
+        }
+    }
+
     private static object? KindOf(TermInput input) => input switch
     {
         TermInput.PgStats => null, // StatsRoom bounds them.
