@@ -21,7 +21,8 @@ internal sealed class OsdMetadataStore(IMonitorStore store)
         .Select(static entry => (Osd: ParseId(entry.Key), entry.Key, entry.Value))
         .Where(static entry => entry.Osd is not null)
         .OrderBy(static entry => entry.Osd)
-        .Select(static entry => KeyValuePair.Create(entry.Key, Decode(entry.Key, entry.Value)));
+        .Select(static entry => KeyValuePair.Create<string, IReadOnlyDictionary<string, string>>(
+            entry.Key, Decode(entry.Key, entry.Value)));
 
     /// <summary>The committed metadata; null if the OSD never booted.</summary>
     public IReadOnlyDictionary<string, string>? Find(int osd) => store.Get(Prefix, Key(osd)) is { } bytes ? Decode(Key(osd), bytes) : null;
@@ -101,6 +102,6 @@ internal sealed class OsdMetadataStore(IMonitorStore store)
 
     private static int? ParseId(string key) => int.TryParse(key, NumberStyles.None, CultureInfo.InvariantCulture, out var osd) ? osd : null;
 
-    private static IReadOnlyDictionary<string, string> Decode(string key, byte[] bytes) =>
+    private static OrderedDictionary<string, string> Decode(string key, byte[] bytes) =>
         StoreReading.Decode(Prefix, key, bytes, static (ref reader) => reader.ReadMap(Codecs.String, Codecs.String));
 }
