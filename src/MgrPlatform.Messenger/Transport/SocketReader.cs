@@ -15,7 +15,9 @@ namespace MgrPlatform.Messenger.Transport;
 internal sealed class SocketReader(Socket socket) : PipeReader
 {
     private const int FirstSize = 4 * 1024;
-    private const int LargestRead = 256 * 1024;
+
+    // A backlog should wait in the kernel, which slows the sender: a manager that falls behind holds this much for every OSD.
+    private const int LargestRead = 32 * 1024;
 
     private readonly Lock _gate = new();
     private CancellationTokenSource _pending = new();
