@@ -2,7 +2,6 @@ using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Wire.Maps.Fs;
-using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Fs;
 
@@ -86,7 +85,9 @@ internal sealed class FsCommands(FsMapService service)
 
         map = FsSubscriptions.VisibleTo(call.Session, map);
         var status = $"dumped fsmap epoch {map.Epoch}";
-        return call.IsPlain ? CommandResult.Success(FsText.Dump(map), status) : call.Json(json => map.Dump(json, Release.Pacific), status);
+        return call.IsPlain
+            ? CommandResult.Success(FsText.Dump(map), status)
+            : call.Json(json => map.Dump(json, service.Context.Release), status);
     }
 
     private CommandResult Get(CommandCall call)
@@ -94,7 +95,7 @@ internal sealed class FsCommands(FsMapService service)
         var filesystem = Find(call);
         return call.IsPlain
             ? CommandResult.Success(FsText.Filesystem(filesystem))
-            : call.Json(json => filesystem.Dump(json, Release.Pacific));
+            : call.Json(json => filesystem.Dump(json, service.Context.Release));
     }
 
     private CommandResult Stat(CommandCall call) => call.IsPlain
@@ -103,7 +104,7 @@ internal sealed class FsCommands(FsMapService service)
         {
             json.WriteStartObject();
             json.WritePropertyName("fsmap");
-            service.Map.Dump(json, Release.Pacific);
+            service.Map.Dump(json, service.Context.Release);
             json.WriteNumber("mdsmap_first_committed", service.FirstCommitted);
             json.WriteNumber("mdsmap_last_committed", service.LastCommitted);
             json.WriteEndObject();

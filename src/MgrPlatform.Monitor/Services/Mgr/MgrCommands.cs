@@ -1,6 +1,5 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
-using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Mgr;
 
@@ -37,7 +36,7 @@ internal static class MgrCommands
         var epoch = call.Arguments.FindInteger("epoch") ?? 0;
         var map = (epoch >= 0 ? mgr.Find((ulong)epoch) : null)
             ?? throw new CommandException(Errno.NotFound, $"there is no map for epoch {epoch}");
-        return call.Json(json => map.Dump(json, Release.Pacific), prettyByDefault: true);
+        return call.Json(json => map.Dump(json, mgr.Context.Release), prettyByDefault: true);
     }
 
     private static CommandOutcome Fail(MgrService mgr, CommandCall call)

@@ -8,7 +8,6 @@ using MgrPlatform.Monitor.Services.Osd.Texts;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
-using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
@@ -19,7 +18,7 @@ internal sealed class CrushCommands(OsdMapService service)
     {
         var words = new CrushCommands(service);
         return new CommandHandlers()
-            .Read("osd crush dump", call => call.Json(json => words.Map.Dump(json, Release.Pacific), prettyByDefault: true))
+            .Read("osd crush dump", call => call.Json(json => words.Map.Dump(json, service.Context.Release), prettyByDefault: true))
             .Read("osd crush tree", words.Tree)
             .Read("osd crush ls", words.List)
             .Read("osd crush class ls", words.ListClasses)

@@ -5,7 +5,6 @@ using MgrPlatform.Monitor.Services.Osd.Crush;
 using MgrPlatform.Monitor.Services.Osd.ErasureCode;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
-using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;
 
@@ -22,7 +21,7 @@ internal sealed class CrushRuleCommands(OsdMapService service)
             .Read("osd crush rule dump", words.Dump)
             .Read(
                 "osd crush show-tunables",
-                call => call.Json(json => words.Map.DumpTunablesAlone(json, Release.Pacific), prettyByDefault: true))
+                call => call.Json(json => words.Map.DumpTunablesAlone(json, service.Context.Release), prettyByDefault: true))
             .Read("osd crush get-tunable", words.GetTunable)
             .Read("osd erasure-code-profile ls", words.ListProfiles)
             .Read("osd erasure-code-profile get", words.GetProfile)
@@ -61,11 +60,11 @@ internal sealed class CrushRuleCommands(OsdMapService service)
     {
         if (call.Arguments.Find("name") is not { Length: > 0 } name)
         {
-            return call.Json(json => Map.DumpRulesAlone(json, Release.Pacific), prettyByDefault: true);
+            return call.Json(json => Map.DumpRulesAlone(json, service.Context.Release), prettyByDefault: true);
         }
 
         var id = Map.FindRule(name) ?? throw new CommandException(Errno.NotFound, $"unknown crush rule '{name}'");
-        return call.Json(json => Map.DumpRule(json, id, Release.Pacific), prettyByDefault: true);
+        return call.Json(json => Map.DumpRule(json, id, service.Context.Release), prettyByDefault: true);
     }
 
     private CommandResult GetTunable(CommandCall call)

@@ -5,7 +5,6 @@ using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Osd.Texts;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
-using MgrPlatform.Wire.Primitives;
 using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Monitor.Services.Osd;
@@ -51,7 +50,7 @@ internal sealed class PoolCommands(OsdMapService service)
                 {
                     if (detail)
                     {
-                        map.Client.Pools[id].Dump(json, id, name, Release.Pacific, "pool_id");
+                        map.Client.Pools[id].Dump(json, id, name, service.Context.Release, "pool_id");
                     }
                     else
                     {

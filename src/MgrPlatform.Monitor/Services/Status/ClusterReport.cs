@@ -45,7 +45,7 @@ internal static class ClusterReport
                 osd.Value.ToList().ForEach(said => json.WriteString(said.Key, said.Value));
             });
             WriteCleanEpochs(json, clean);
-            map.Client.Crush?.Dump(Member(json, "crushmap"), Release.Pacific);
+            map.Client.Crush?.Dump(Member(json, "crushmap"), release);
             CopyMembers(json, tail);
             json.WriteEndObject();
         }
@@ -66,7 +66,7 @@ internal static class ClusterReport
             json.WriteNumber($"{service.Name}_last_committed", service.LastCommitted);
         }
 
-        monitor.MonMap.Dump(Member(json, "monmap"), Release.Pacific);
+        monitor.MonMap.Dump(Member(json, "monmap"), monitor.MonMap.MinMonRelease);
         new JsonArray([.. monitor.Quorum]).WriteTo(Member(json, "quorum"));
         json.WriteEndObject();
     }
@@ -75,7 +75,7 @@ internal static class ClusterReport
     {
         var (auth, statistics) = (monitor.Service<AuthService>(), monitor.Service<MgrStatService>());
         json.WriteStartObject();
-        monitor.Service<FsMapService>().Map.Dump(Member(json, "fsmap"), Release.Pacific);
+        monitor.Service<FsMapService>().Map.Dump(Member(json, "fsmap"), monitor.Release);
         json.WriteStartObject("auth");
         json.WriteNumber("first_committed", auth.FirstCommitted);
         json.WriteNumber("last_committed", auth.LastCommitted);
@@ -83,7 +83,7 @@ internal static class ClusterReport
         json.WriteEndObject();
         if (statistics.Digest is { } digest)
         {
-            WriteDigest(json, digest);
+            WriteDigest(json, digest, monitor.Release);
         }
 
         statistics.Services.Dump(Member(json, "servicemap"));
@@ -134,7 +134,7 @@ internal static class ClusterReport
         json.WriteEndObject();
     }
 
-    private static void WriteDigest(Utf8JsonWriter json, PgMapDigest digest)
+    private static void WriteDigest(Utf8JsonWriter json, PgMapDigest digest, Release release)
     {
         json.WriteNumber("num_pg", digest.PgCount);
         json.WriteNumber("num_pg_active", digest.ActivePgCount);
@@ -144,13 +144,13 @@ internal static class ClusterReport
         digest.PoolSum.DumpMembers(json);
         json.WriteEndObject();
         json.WriteStartObject("osd_sum");
-        digest.OsdSum.DumpMembers(json, Release.Pacific);
+        digest.OsdSum.DumpMembers(json, release);
         json.WriteEndObject();
         json.WriteStartObject("osd_sum_by_class");
         foreach (var (deviceClass, sum) in digest.OsdSumByClass)
         {
             json.WriteStartObject(deviceClass);
-            sum.DumpMembers(json, Release.Pacific);
+            sum.DumpMembers(json, release);
             json.WriteEndObject();
         }
 
