@@ -1,3 +1,6 @@
+using MgrPlatform.Monitor.Services.Osd;
+using MgrPlatform.Wire.Maps.Mgr;
+
 namespace MgrPlatform.Monitor.Services.Mgr;
 
 /// <summary>
@@ -23,4 +26,20 @@ internal static class AlwaysOnModules
 
     /// <summary>For the release that this cluster's commands are those of.</summary>
     public static IReadOnlyList<string> Current => SinceOctopus;
+
+    /// <summary>
+    /// Whether a map from ceph-mon or an earlier mgrp should get the later releases now. Every ceph-mgr restarts when the list changes, so
+    /// that waits until no manager is active, or one of a later release has started.
+    /// </summary>
+    public static bool NeedUpdate(MgrMap map, Func<string, IReadOnlyDictionary<string, string>> metadata)
+    {
+        var newest = map.AlwaysOnModules.Keys.DefaultIfEmpty().Max();
+        if (newest >= ByRelease.Keys.Max())
+        {
+            return false;
+        }
+
+        var managers = map.Standbys.Values.Select(static standby => standby.Name).Append(map.ActiveName);
+        return map.ActiveGid == 0 || managers.Any(name => (uint?)OsdReleases.Of(metadata(name)) > newest);
+    }
 }

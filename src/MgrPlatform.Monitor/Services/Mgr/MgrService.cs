@@ -232,8 +232,7 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
             return;
         }
 
-        // A map that an earlier release created lists fewer releases.
-        if (_pending.AlwaysOnModules.Count < AlwaysOnModules.ByRelease.Count)
+        if (AlwaysOnModules.NeedUpdate(_pending, Metadata))
         {
             Change(_pending with { AlwaysOnModules = AlwaysOnModules.ByRelease });
         }
