@@ -27,6 +27,9 @@ internal sealed class HelpWithExamples(HelpAction help) : SynchronousCommandLine
         ["module index"] = ["mgrp module index /srv/www/modules"],
         ["mon mkfs"] = ["mgrp mon mkfs --id a --data /var/lib/mgrp/mon.a --mon a=10.0.0.1:3300 --keyring /etc/ceph/keyring"],
         ["mon run"] = ["mgrp mon run --id a --data /var/lib/mgrp/mon.a"],
+        ["mon backup"] = ["mgrp mon backup --data /var/lib/ceph/mon/ceph-a -o mon.tar.gz"],
+        ["mon import"] = ["mgrp mon import --check -c /etc/ceph/ceph.conf", "mgrp mon import --from ceph-a.old --data ceph-a"],
+        ["mon export"] = ["mgrp mon export --data ceph-a.old --to ceph-a"],
         ["mgr run"] = ["mgrp mgr run --id y -c /etc/ceph/ceph.conf"],
         ["completion"] = ["source <(mgrp completion bash)", "mgrp completion zsh > ~/.zfunc/_mgrp", "mgrp completion fish | source"],
     };

@@ -6,7 +6,10 @@ public sealed class MonitorFloorTests
     private const string Room = "src/MgrPlatform.Monitor";
 
     private static readonly string[] FromTheTop =
-        ["Daemon", "Connections", "Mkfs", "Dispatch", "Services", "Events", "Commands", "Sessions", "Configuration", "Store", "Caps"];
+    [
+        "Migration", "Daemon", "Connections", "Mkfs", "Dispatch", "Services", "Events", "Commands", "Sessions", "Configuration", "Store",
+        "Caps",
+    ];
 
     [Fact]
     public void No_floor_knows_one_above_it() => Assert.Empty(

@@ -17,8 +17,8 @@ public static class MonitorMkfs
 {
     public const string MetaPrefix = "monitor";
     public const string ClusterKey = "cluster_uuid";
-    private const string MagicKey = "magic";
-    private const string Magic = "ceph mon volume v012";
+    internal const string MagicKey = "magic";
+    internal const string Magic = "ceph mon volume v012";
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     public static readonly EntityName MonitorsName = new(EntityType.Monitor, "");
@@ -105,7 +105,7 @@ public static class MonitorMkfs
     }
 
     /// <summary>The monitors' key alone, as a keyring.</summary>
-    private static string MonitorsKey(string keyring)
+    internal static string MonitorsKey(string keyring)
     {
         try
         {
@@ -125,7 +125,7 @@ public static class MonitorMkfs
         }
     }
 
-    private static void WriteSecret(string path, string text)
+    internal static void WriteSecret(string path, string text)
     {
         using var file = new FileStream(
             path, new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, UnixCreateMode = OwnerOnly });

@@ -71,12 +71,15 @@ public sealed class SqliteMonitorStore : IMonitorStore
     public bool HasUnsynced => !_unsynced.IsEmpty;
 
     /// <exception cref="MonitorStoreException">There is none, or it cannot be opened (another process has it).</exception>
-    public static SqliteMonitorStore Open(string path) =>
-        File.Exists(path)
+    public static SqliteMonitorStore Open(string path)
+    {
+        RetiredStore.ThrowIfRetired(path);
+        return File.Exists(path)
             ? Guard(path, () => new SqliteMonitorStore(path))
             : Directory.Exists(path) ? throw new MonitorStoreException(
-                $"{path} is a store of Ceph's own monitor, which mgrp cannot read; start it with Ceph's ceph-mon")
+                $"{path} is a store of Ceph's own monitor; start it with Ceph's ceph-mon, or convert it with 'mgrp mon import'")
             : throw new MonitorStoreException($"there is no store at {path}; create one with 'mgrp mon mkfs'");
+    }
 
     /// <exception cref="MonitorStoreException">There is one already, or none can be made.</exception>
     public static SqliteMonitorStore Create(string path)
@@ -189,6 +192,18 @@ public sealed class SqliteMonitorStore : IMonitorStore
 
         return true;
     });
+
+    /// <summary>Reads every page, which is too slow for a running monitor.</summary>
+    /// <exception cref="MonitorStoreException">The database is damaged.</exception>
+    public void CheckIntegrity()
+    {
+        using var command = Prepare("PRAGMA integrity_check(1)");
+        command.Transaction = _open;
+        if (Guard(_path, command.ExecuteScalar) is var result and not "ok")
+        {
+            throw new MonitorStoreException($"the store is damaged: {result}");
+        }
+    }
 
     public void RaiseFormat(long number) => _raisedFormat = number;
 

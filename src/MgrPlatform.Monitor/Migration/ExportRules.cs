@@ -1,0 +1,65 @@
+using MgrPlatform.Monitor.Store;
+using MgrPlatform.Wire.Cephx;
+using MgrPlatform.Wire.Maps.Mon;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Monitor.Migration;
+
+/// <summary>What a given version of ceph-mon cannot take over from an mgrp monitor.</summary>
+internal static class ExportRules
+{
+    private const int ReleasesPerUpgrade = 2;
+
+    // The oldest versions that are known to read these.
+    private static readonly Version Aes256kSince = new(20, 2, 4);
+    private static readonly Version PendingKeysSince = new(18, 2, 0);
+
+    public static void Check(StoreContents source, Version cephMon, MigrationReport report)
+    {
+        var monMap = source.MonMap;
+        var osdMap = source.OsdMap;
+        var auth = source.Auth;
+        ImportRules.CheckRelease((Release)cephMon.Major, "ceph-mon", report);
+        var osdRelease = (int)osdMap.Daemons.RequireOsdRelease;
+        var oldest = Math.Max((int)monMap.MinMonRelease, osdRelease);
+        report.RefuseIf(cephMon.Major < oldest, $"ceph-mon is version {cephMon}, but the cluster requires Ceph {oldest} or later");
+        report.RefuseIf(
+            cephMon.Major > osdRelease + ReleasesPerUpgrade,
+            $"ceph-mon is version {cephMon}, more than two releases after require_osd_release ({osdRelease})");
+        report.RefuseIf(
+            cephMon < Aes256kSince && UsesAes256k(monMap, auth),
+            $"the cluster uses aes256k keys, which need ceph-mon {Aes256kSince} or later; this is {cephMon}");
+        if (cephMon < PendingKeysSince)
+        {
+            report.RefuseAny(
+                auth.Entities.Where(static entity => entity.Value.PendingKey is not null).Select(static entity => entity.Key.ToString()),
+                $"ceph-mon {cephMon} cannot store pending keys; run 'ceph auth commit-pending' for");
+        }
+
+        ImportRules.CheckPoolsAreSettled(osdMap, report);
+        report.RefuseIf(
+            CountEntries(source, StoreLayout.Creating, StoreLayout.CreatingKey) > 0,
+            "PGs are being created; start the monitors and wait until all PGs are active");
+        if (CountEntries(source, StoreLayout.OsdMap, "blocklist_extensions") is var extended and > 0)
+        {
+            report.Warn($"{extended} blocklist entries that were extended will expire at their first time; add them again");
+        }
+    }
+
+    private static bool UsesAes256k(MonMap map, AuthDatabase auth)
+    {
+        var entityKeys = auth.Entities.Values.SelectMany(static entity => (CephxKey?[])[entity.Key, entity.PendingKey]);
+        var serviceKeys = auth.Rotating.Values.SelectMany(static service => service.Keys.Values).Select(static rotating => rotating.Key);
+        return map.PersistentFeatures.HasFlag(MonFeatures.CephxAes256k)
+            || entityKeys.Concat(serviceKeys).Any(static key => key?.Type == KeyType.Aes256k);
+    }
+
+    // Both values are a structure that begins with the number of entries.
+    private static uint CountEntries(StoreContents source, string prefix, string key) => source.Store.Get(prefix, key) is { } bytes
+        ? StoreReading.Decode(prefix, key, bytes, static (ref reader) =>
+        {
+            reader.BeginStruct(byte.MaxValue);
+            return reader.ReadUInt32();
+        })
+        : 0;
+}

@@ -1,0 +1,27 @@
+using MgrPlatform.Interop.Tests.Clusters;
+using MgrPlatform.TestKit.Ceph;
+
+namespace MgrPlatform.Interop.Tests.Monitors;
+
+/// <summary>Real stores move from ceph-mon to mgrp and back. Each script says what it checks.</summary>
+public sealed class MigrationTests
+{
+    [Theory]
+    [InlineData(CephRelease.Pacific)]
+    [InlineData(CephRelease.Reef, Traits = ["matrix", "full"])]
+    [InlineData(CephRelease.Tentacle, Traits = ["matrix", "full"])]
+    public Task One_monitor_with_pruned_maps_is_imported_restored_and_exported(CephRelease release) => RunAsync("migrate-one", release);
+
+    [Theory]
+    [Trait("matrix", "full")]
+    [InlineData(CephRelease.Pacific)]
+    [InlineData(CephRelease.Reef)]
+    [InlineData(CephRelease.Tentacle)]
+    public Task Three_monitors_move_there_and_back_while_clients_write(CephRelease release) => RunAsync("migrate", release);
+
+    private static Task RunAsync(string script, CephRelease release)
+    {
+        ClusterFixture.Need(release);
+        return ShellScript.RunAsync($"tests/assets/monitors/{script}.sh", ShellScript.Mgrp, CephInstallation.Of(release).Root);
+    }
+}
