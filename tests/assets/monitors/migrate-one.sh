@@ -57,7 +57,7 @@ ceph auth get-or-create osd.0 mon 'profile osd' mgr 'profile osd' osd 'allow *' 
 ceph-osd -i 0 --mkfs --osd-uuid "$uuid" -k osd.0/keyring 2> osd.out
 ceph-osd -i 0 -k osd.0/keyring 2>> osd.out
 soon says '1 up' ceph osd stat
-says '"oldest_map": 1,' ceph daemon osd.0 status
+says '"oldest_map": "?1[",]|"maps": "\[1~' ceph daemon osd.0 status
 fails grep -m 3 'expected crc' osd.0.log
 stop osd.0 KILL
 
