@@ -2,7 +2,7 @@
 # migrate.sh MGRP [ROOT]: moves three monitors from ceph-mon to mgrp and back while RBD, CephFS and RADOS clients write. No client may see
 # an error or a wrong checksum, no other daemon may restart, and keys, options and maps must be equal. ROOT is another release's chroot.
 . "$(dirname "$0")/migration.sh"
-patience=240
+export patience=240
 
 # Service tickets expire during the test, so daemons and clients must renew them with the converted keys.
 MONS=3 MGR_MODULES=crash cluster $((32000 + RANDOM % 90 * 6)) 2 'auth_service_ticket_ttl = 60' 'mds_beacon_grace = 600' \
