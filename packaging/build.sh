@@ -95,7 +95,8 @@ END
 
 manual() {
   cat packaging/man/mgrp.1
-  for verb in dev 'module '{new,check,dev,sdk,pack,sign,index} 'mon '{mkfs,run,map} 'mgr run' completion; do
+  for verb in dev 'module '{new,check,dev,sdk,pack,show,sign,index} 'mon '{mkfs,run,map,backup,restore,import,export,retire} \
+    'mgr run' completion; do
     echo ".SS mgrp $verb"
     # shellcheck disable=SC2086 # A verb is one or two words.
     mgrp $verb --help | sed -E '/^(Description:)?$/d; /--help/d; s/\\/\\e/g; s/-/\\-/g

@@ -9,7 +9,7 @@ public sealed class CompletionVerbTests
     [Theory]
     [InlineData("", "ceph completion dev help mgr module mon")]
     [InlineData("mod", "module")]
-    [InlineData("module ", "check dev index new pack sdk sign")]
+    [InlineData("module ", "check dev index new pack sdk show sign")]
     [InlineData("module new x --lang ", "dotnet javascript python")]
     [InlineData("completion ", "bash fish zsh")]
     [InlineData("module new x --d", "--dir")]
