@@ -169,6 +169,8 @@ internal sealed class RecordedHost(TestHostSetup setup) : IHostChannel
                 return Send(parameters);
             case "remote":
                 return Remote(parameters);
+            case "call_route":
+                return CallRoute(parameters);
             case "set_uri":
                 Uri = parameters.ContainsKey("name") ? Uri : (string?)parameters["uri"];
                 break;
@@ -246,6 +248,26 @@ internal sealed class RecordedHost(TestHostSetup setup) : IHostChannel
             ?? CommandReply.Failure(
                 ErrorCode.Invalid, $"the test host has no reply for '{command["prefix"]}': set TestHostSetup.AnswerCommand");
         return new JsonObject { ["retval"] = reply.Code, ["stdout"] = reply.Output, ["stderr"] = reply.Status };
+    }
+
+    private JsonObject CallRoute(JsonObject parameters)
+    {
+        var call = new RouteCall(Text(parameters, "module"), Text(parameters, "method"), Text(parameters, "path"))
+        {
+            Query = parameters["query"].Deserialize<Dictionary<string, string[]>>()!,
+            Headers = parameters["headers"].Deserialize<Dictionary<string, string>>()!,
+            Body = Convert.FromBase64String(Text(parameters, "body_base64")),
+            Caller = Text(parameters, "caller"),
+            MayWrite = (bool)parameters["may_write"]!,
+        };
+        var result = setup.AnswerRoute?.Invoke(call)
+            ?? throw new ModuleCallException(-ErrorCode.NotFound, $"there is no module {call.Module}");
+        return new JsonObject
+        {
+            ["status"] = result.Status,
+            ["headers"] = JsonSerializer.SerializeToNode(result.Headers),
+            ["body_base64"] = Convert.ToBase64String(result.Body),
+        };
     }
 
     private JsonObject Remote(JsonObject parameters)

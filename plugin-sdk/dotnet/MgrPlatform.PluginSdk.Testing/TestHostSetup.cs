@@ -32,6 +32,9 @@ public sealed class TestHostSetup
     /// <summary>Answers calls to other modules: module, method, arguments. Without it there are no other modules.</summary>
     public Func<string, string, JsonArray, JsonNode?>? AnswerRemote { get; set; }
 
+    /// <summary>Handles calls to the routes of other modules. It can throw <see cref="ModuleCallException"/>; the default is -2.</summary>
+    public Func<RouteCall, RouteCallResult>? AnswerRoute { get; set; }
+
     /// <summary>
     /// Methods of the runner protocol (<c>set_store</c>, <c>send_command</c> …) that the manifest is to deny: the call then fails with -13.
     /// </summary>

@@ -195,6 +195,20 @@ public sealed class ModuleHost
         return Answers.Member(answer, "value") ?? default;
     }
 
+    /// <summary>Calls an HTTP route of a module, as <c>rest</c> does. Needs the capability <c>call_routes</c>.</summary>
+    /// <param name="call">The request.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <returns>The handler's response, whatever its status code.</returns>
+    /// <exception cref="ModuleCallException">
+    /// There is no such module or path (-2), the method is wrong (-95), the route needs write permission (-13), the module is not
+    /// running or its queue is full (-11), the handler timed out (-110) or it failed (-5).
+    /// </exception>
+    public async ValueTask<RouteCallResult> CallRouteAsync(RouteCall call, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(call);
+        return RouteJson.Result(await _channel.CallAsync("call_route", RouteJson.Of(call), cancellationToken).ConfigureAwait(false));
+    }
+
     /// <summary>Publishes (null: withdraws) where the module answers; <c>mgr services</c> shows it.</summary>
     /// <param name="uri">The address.</param>
     /// <param name="cancellationToken">Ends the wait.</param>

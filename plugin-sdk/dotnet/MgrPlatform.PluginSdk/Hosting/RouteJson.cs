@@ -1,0 +1,45 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace MgrPlatform.PluginSdk.Hosting;
+
+/// <summary>HTTP requests and responses as the runner protocol writes them.</summary>
+internal static class RouteJson
+{
+    public static JsonObject Of(RouteCall call) => new()
+    {
+        ["module"] = call.Module,
+        ["method"] = call.Method,
+        ["path"] = call.Path,
+        ["query"] = new JsonObject(call.Query.Select(static pair => KeyValuePair.Create(pair.Key, PlainJson.From(pair.Value)))),
+        ["headers"] = Headers(call.Headers),
+        ["body_base64"] = Convert.ToBase64String(call.Body.Span),
+        ["caller"] = call.Caller,
+        ["may_write"] = call.MayWrite,
+    };
+
+    public static RouteCallResult Result(JsonElement result) =>
+        new((int)Answers.Integer(result, "status"), Headers(result), Convert.FromBase64String(Answers.Text(result, "body_base64") ?? ""));
+
+    public static JsonObject Headers(IEnumerable<KeyValuePair<string, string>> headers)
+    {
+        var json = new JsonObject();
+        foreach (var (name, value) in headers)
+        {
+            json[name.ToLowerInvariant()] = value;
+        }
+
+        return json;
+    }
+
+    public static Dictionary<string, string> Headers(JsonElement message)
+    {
+        var headers = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
+        foreach (var (name, value) in Answers.Pairs(message, "headers"))
+        {
+            headers[name] = value;
+        }
+
+        return headers;
+    }
+}

@@ -1,0 +1,25 @@
+using System.Collections.ObjectModel;
+
+namespace MgrPlatform.PluginSdk;
+
+/// <summary>An HTTP request for a route of a module; see <see cref="ModuleHost.CallRouteAsync"/>.</summary>
+/// <param name="Module">The module that declares the route.</param>
+/// <param name="Method">The HTTP method: <c>GET</c>.</param>
+/// <param name="Path">The path within the module's routes: <c>/osds/3</c>.</param>
+public sealed record RouteCall(string Module, string Method, string Path)
+{
+    /// <summary>The decoded values of each query parameter.</summary>
+    public IReadOnlyDictionary<string, string[]> Query { get; init; } = ReadOnlyDictionary<string, string[]>.Empty;
+
+    /// <summary>The request's headers. Their names are sent in lowercase.</summary>
+    public IReadOnlyDictionary<string, string> Headers { get; init; } = ReadOnlyDictionary<string, string>.Empty;
+
+    /// <summary>The request's body.</summary>
+    public ReadOnlyMemory<byte> Body { get; init; }
+
+    /// <summary>The name of the API key that made the request.</summary>
+    public string Caller { get; init; } = "";
+
+    /// <summary>Whether the caller may use routes with the permission <c>rw</c>.</summary>
+    public bool MayWrite { get; init; }
+}
