@@ -106,7 +106,7 @@ internal sealed class Conversation : IAsyncDisposable
         {
             _runner.Close();
         }
-        else
+        else if (line.Content["then"] is null)
         {
             await CheckExitAsync(line, line.Content["exit"]!, cancellationToken);
         }
