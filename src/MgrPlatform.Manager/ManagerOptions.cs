@@ -5,6 +5,7 @@ using MgrPlatform.Configuration;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.Server;
 using MgrPlatform.Messenger.Transport;
+using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Manager;
 
@@ -74,6 +75,12 @@ public sealed record ManagerOptions
 
     /// <summary>What health advises when Ceph's own modules are missing; null where nobody expects them.</summary>
     public string? CephModulesAdvice { get; init; }
+
+    /// <summary>
+    /// For a replica of another cluster: the last statistics of the OSDs that are down, which cannot report them. Called whenever this
+    /// manager becomes active.
+    /// </summary>
+    public Func<PgMapImage?>? EarlierStatistics { get; init; }
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 }

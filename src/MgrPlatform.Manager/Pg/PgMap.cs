@@ -35,6 +35,7 @@ public sealed class PgMap
     private bool _wasReady; // At the end of the last step.
     private long _version;
     private int _firstAwaited; // Every OSD below it has reported or is down.
+    private PgMapImage? _earlier; // Null once it has been applied.
 
     public PgMap(PgMapOptions options, UTime started)
     {
@@ -43,6 +44,9 @@ public sealed class PgMap
         _delta = new StatDelta(options.SmoothIntervals);
         Current = PgMapSnapshot.Empty;
     }
+
+    /// <summary>The last statistics of OSDs that are down and of their PGs. They are applied with the first OSD map.</summary>
+    public PgMapImage? Earlier { get => _earlier; init => _earlier = value; }
 
     /// <summary>As of the last step.</summary>
     public PgMapSnapshot Current { get; private set; }
@@ -182,6 +186,7 @@ public sealed class PgMap
         {
             FollowOsds(map);
             FollowPools(map);
+            ApplyEarlier(map);
             MarkStale(map, now);
         }
 
@@ -298,6 +303,36 @@ public sealed class PgMap
             }
 
             pool.Resize((int)Math.Min(settings.PgCount, GroupsPerPoolLimit), modified);
+        }
+    }
+
+    private void ApplyEarlier(OsdMap map)
+    {
+        if (_earlier is not { } earlier)
+        {
+            return;
+        }
+
+        _earlier = null;
+        foreach (var (osd, stat) in earlier.Osds.Where(pair => map.Exists(pair.Key)))
+        {
+            _osds[osd] = map.IsIn(osd) ? stat : OsdStat.Zero;
+        }
+
+        foreach (var ((id, osd), statfs) in earlier.PoolStatfs)
+        {
+            if (_pools.TryGetValue(id, out var pool) && map.Exists(osd))
+            {
+                pool.SetStatfs(osd, statfs);
+            }
+        }
+
+        foreach (var (id, stat) in earlier.Groups)
+        {
+            if (_pools.TryGetValue(id.Pool, out var pool) && id.Seed < pool.Groups.Length)
+            {
+                pool.Set(id.Seed, stat);
+            }
         }
     }
 
