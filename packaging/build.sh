@@ -3,8 +3,8 @@
 #
 #   packaging/build.sh OUT [PART...]     parts: amd64 arm64 tool sdks; without any, all that this machine can make
 #
-# It needs the .NET SDK, dpkg-deb, strip, a C compiler with zlib's headers, npm, and a python3 with setuptools 61 and wheel. For another
-# architecture it needs a cross compiler (gcc-aarch64-linux-gnu).
+# It needs the .NET SDK, dpkg-deb, rpmbuild, binutils, a C compiler with zlib's headers, npm, and a python3 with setuptools 61 and wheel.
+# For another architecture it needs a cross compiler (gcc-aarch64-linux-gnu).
 set -euo pipefail
 [ $# -gt 0 ] || { sed -n '2,7s/^# \?//p' "$0"; exit 2; }
 umask 022
@@ -12,27 +12,20 @@ mkdir -p "$1"
 out=$(realpath "$1")
 shift
 cd "$(dirname "$0")/.."
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+. packaging/common.sh
 export MGRP_CONSOLE=required DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 MSBUILDDISABLENODEREUSE=1
-SOURCE_DATE_EPOCH=$(git log -1 --format=%ct)
-export SOURCE_DATE_EPOCH
-
-say() { echo "== $*"; }
-stop() { echo "build.sh: $*" >&2; exit 1; }
-quietly() { "$@" > "$work/log" 2>&1 || { tail -n 30 "$work/log" >&2; stop "failed: $*"; }; }
 
 version=$(packaging/version.sh)
-maintainer=${MGRP_MAINTAINER:-$(git log -1 --format='The MgrPlatform authors <%ce>')}
 here=$(dpkg --print-architecture)
-declare -A rid=([amd64]=linux-x64 [arm64]=linux-arm64) triplet=([amd64]=x86_64-linux-gnu [arm64]=aarch64-linux-gnu)
+declare -A triplet=([amd64]=x86_64-linux-gnu [arm64]=aarch64-linux-gnu)
 
 # A build of its own: version and place of the runtime must not get into what is in artifacts/bin. The gate runs the analyzers.
 net() {
   quietly dotnet "$@" -c Release -p:Version="$version" -p:ArtifactsPath="$PWD/artifacts/packaging" -p:RunAnalyzers=false \
     -p:PathMap="$PWD=/mgrp"
 }
-mgrp() { dotnet artifacts/packaging/bin/MgrPlatform.Cli/release/mgrp.dll "$@"; }
+portable=(dotnet "$PWD/artifacts/packaging/bin/MgrPlatform.Cli/release/mgrp.dll")
+mgrp() { "${portable[@]}" "$@"; }
 
 # The first block of that kind in a guide.
 block() { awk -v start="\`\`\`$2" '$0 == start { on = 1; next } on && /^```/ { exit } on' "docs/module-authors/$1.md"; }
@@ -93,60 +86,11 @@ END
   for name in ceph ceph-mgr ceph-mon; do ln -s ../mgrp "$2/bin/$name"; done
 }
 
-manual() {
-  cat packaging/man/mgrp.1
-  for verb in dev 'module '{new,check,dev,sdk,pack,show,sign,index} 'mon '{mkfs,run,map,backup,restore,import,export,retire} \
-    'mgr run' completion; do
-    echo ".SS mgrp $verb"
-    # shellcheck disable=SC2086 # A verb is one or two words.
-    mgrp $verb --help | sed -E '/^(Description:)?$/d; /--help/d; s/\\/\\e/g; s/-/\\-/g
-      s/^([A-Z][a-z]*:)$/.PP\n.B \1/; s/^  (([^ ]| [^ ])+)  +/.TP\n\1\n\\\&/; s/^ +/.br\n\\\&/'
-  done
-}
-
-# deb NAME ARCH FOLDER
-deb() {
-  local docs=$3/usr/share/doc/$1 number=${version/-/\~}
-  install -D -m 644 packaging/debian/copyright "$docs/copyright"
-  printf '%s (%s) unstable; urgency=medium\n\n  * Commit %s.\n\n -- %s  %s\n' \
-    "$1" "$number" "$(git rev-parse HEAD)" "$maintainer" "$(date -uR -d "@$SOURCE_DATE_EPOCH")" | gzip -9n > "$docs/changelog.gz"
-  cp -r "packaging/debian/$1" "$3/DEBIAN"
-  chmod -R u=rwX,go=rX "$3"
-  printf 'Version: %s\nArchitecture: %s\nMaintainer: %s\nInstalled-Size: %s\n' \
-    "$number" "$2" "$maintainer" "$(du -sk "$3" | cut -f 1)" >> "$3/DEBIAN/control"
-  (cd "$3" && find . -type f ! -path './DEBIAN/*' ! -path './etc/*' -printf '%P\0' | sort -z | xargs -0 md5sum > DEBIAN/md5sums)
-  quietly dpkg-deb --root-owner-group -Zxz -z2 --build "$3" "$out/$1_${number}_$2.deb"
-}
-
 machine() {
   index
-  say "the archive and the Debian packages for $1"
-  local root=$work/deb-$1
-  local share=$root/usr/share
-  tree "$1" "$root/usr/lib/mgrp"
-  tar -C "$root/usr/lib" --sort=name --owner=0 --group=0 --mtime="@$SOURCE_DATE_EPOCH" --transform "s,^mgrp,mgrp-$version,S" \
-    -czf "$out/mgrp-$version-${rid[$1]}.tar.gz" mgrp
-
-  mkdir -p "$root/usr/bin" "$share"/{man/man{1,8},doc/mgrp}
-  ln -s ../lib/mgrp/mgrp "$root/usr/bin/mgrp"
-  install -D -m 644 -t "$root/lib/systemd/system" packaging/systemd/*.service
-  install -D -m 644 packaging/systemd/sysusers.conf "$root/usr/lib/sysusers.d/mgrp.conf"
-  install -D -m 644 packaging/systemd/tmpfiles.conf "$root/usr/lib/tmpfiles.d/mgrp.conf"
-  install -D -m 644 packaging/debian/logrotate "$root/etc/logrotate.d/mgrp"
-  install -D -m 644 packaging/debian/lintian-overrides "$share/lintian/overrides/mgrp"
-  mgrp completion bash | install -D -m 644 /dev/stdin "$share/bash-completion/completions/mgrp"
-  mgrp completion zsh | install -D -m 644 /dev/stdin "$share/zsh/vendor-completions/_mgrp"
-  mgrp completion fish | install -D -m 644 /dev/stdin "$share/fish/vendor_completions.d/mgrp.fish"
-  manual | gzip -9n > "$share/man/man1/mgrp.1.gz"
-  gzip -9n < packaging/man/mgrp-mgr.8 > "$share/man/man8/mgrp-mgr.8.gz"
-  ln -s mgrp-mgr.8.gz "$share/man/man8/mgrp-mon.8.gz"
-  mv "$root"/usr/lib/mgrp/doc/* "$share/doc/mgrp"
-  rmdir "$root/usr/lib/mgrp/doc"
-  deb mgrp "$1" "$root"
-
-  mkdir -p "$root-divert/usr/bin"
-  ln -s ../lib/mgrp/mgrp "$root-divert/usr/bin/ceph-mgr"
-  deb mgrp-as-ceph-mgr all "$root-divert"
+  say "mgrp for $1"
+  tree "$1" "$work/tree-$1"
+  packaging/package.sh "$out" "$version" "$1" "$work/tree-$1" "${portable[@]}"
 }
 
 tool() {

@@ -1,0 +1,13 @@
+# shellcheck shell=bash
+# Shared by build.sh and package.sh, which run in the root of the repository.
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+SOURCE_DATE_EPOCH=$(git log -1 --format=%ct)
+export SOURCE_DATE_EPOCH
+
+# shellcheck disable=SC2034 # The scripts that include this file use it.
+declare -A rid=([amd64]=linux-x64 [arm64]=linux-arm64)
+
+say() { echo "== $*"; }
+stop() { echo "${0##*/}: $*" >&2; exit 1; }
+quietly() { "$@" > "$work/log" 2>&1 || { tail -n 30 "$work/log" >&2; stop "failed: $*"; }; }
