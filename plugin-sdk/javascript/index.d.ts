@@ -2,6 +2,16 @@
 
 /// <reference types="node" />
 
+import type { MetricTable, Metrics } from './types/metrics.js';
+import type { Route, RouteCall, RouteCallResult } from './types/routes.js';
+import type { Schedule, ScheduleTiming } from './types/schedules.js';
+import type { Table } from './types/tables.js';
+
+export * from './types/metrics.js';
+export * from './types/routes.js';
+export * from './types/schedules.js';
+export * from './types/tables.js';
+
 /** Types of options, as Ceph names them. */
 export type OptionType =
   | 'uint' | 'int' | 'str' | 'float' | 'bool' | 'addr' | 'addrvec' | 'uuid' | 'size' | 'secs' | 'millisecs';
@@ -21,6 +31,8 @@ export interface OptionDeclaration {
   readonly seeAlso?: readonly string[];
   /** False: a change takes effect when the module is started again. */
   readonly runtime?: boolean;
+  /** The value is set with `ceph module secret set`, and is kept out of the configuration database, logs and the console. */
+  readonly secret?: boolean;
 }
 
 export type OptionTable = Readonly<Record<string, OptionDeclaration>>;
@@ -44,7 +56,7 @@ type Field<W extends string, K extends string> =
           : never;
 
 type ArgumentType<T extends string> =
-  T extends 'CephInt' | 'CephFloat' ? number : T extends 'CephBool' ? boolean : string;
+  T extends 'CephInt' | 'CephFloat' ? number : T extends 'CephBool' ? boolean : T extends 'CephOsdName' ? number | '*' : string;
 
 type ArgumentValue<W extends string> =
   [Field<W, 'n'>] extends [never] ? ArgumentType<Field<W, 'type'>> : ArgumentType<Field<W, 'type'>>[];
@@ -70,10 +82,10 @@ export interface CommandResult {
 }
 
 /**
- * What a handler may return. Text and bytes are printed as they are; nothing prints nothing; everything else is
- * written as JSON: on one line for `--format json`, else indented.
+ * What a handler may return. Text and bytes are printed as they are; nothing prints nothing; the manager renders a `Table` in the
+ * requested format; everything else is written as JSON: on one line for `--format json`, else indented.
  */
-export type CommandReturn = string | Uint8Array | CommandResult | object | number | boolean | null | undefined | void;
+export type CommandReturn = string | Uint8Array | Table<any> | CommandResult | object | number | boolean | null | undefined | void;
 
 /** Facts about one call of a command. */
 export interface CommandCall {
@@ -99,6 +111,8 @@ export interface Command<S extends string = string, M = Mgr> {
   perm?: 'r' | 'w' | 'rw' | 'x' | 'rx' | 'wx' | 'rwx' | '*';
   /** The official tool repeats the command by itself when asked to with `--period`. */
   poll?: boolean;
+  /** Arguments whose values are kept out of logs, the audit log and the console. */
+  secretArgs?: readonly (keyof CommandArguments<S> & string)[];
   handler(args: CommandArguments<S>, mgr: M, call: CommandCall): CommandReturn | Promise<CommandReturn>;
 }
 
@@ -173,6 +187,10 @@ export interface HealthCheck {
   detail?: readonly string[];
   /** How many things are affected; the number of details unless told. */
   count?: number;
+  /** What the check means, as plain text. The console shows it below the check. */
+  explanation?: string;
+  /** What the operator should do, as plain text. */
+  remedy?: string;
 }
 
 export interface Progress {
@@ -213,7 +231,7 @@ export type DocumentName =
   | 'mds_metadata' | 'pg_summary' | 'pg_status' | 'pg_dump' | 'df' | 'osd_stats' | 'pool_stats' | 'health' | 'mon_status' | 'devices';
 
 /** The cluster and the manager, as one module sees them. Calls that the manifest does not allow throw a `HostError` with errno -13. */
-export interface Mgr<O extends OptionTable = any> {
+export interface Mgr<O extends OptionTable = any, X extends MetricTable = any> {
   /** The module's name. */
   readonly name: string;
   /** The plugin's folder. */
@@ -229,6 +247,11 @@ export interface Mgr<O extends OptionTable = any> {
   readonly log: Logger;
   readonly store: Store;
   readonly progress: Progress;
+  /** The declared metrics by name. An update makes no call to the manager. */
+  readonly metrics: Metrics<X>;
+
+  /** The current time. Use it in place of `new Date()`, because the test host controls it. */
+  now(): Date;
 
   /** All declared options with their types; a new frozen object after each change. */
   readonly options: OptionValues<O>;
@@ -266,6 +289,8 @@ export interface Mgr<O extends OptionTable = any> {
   ): Promise<{ retval: number; stdout: string; stderr: string }>;
   /** Calls a method of another module. */
   remote<T = any>(module: string, method: string, args?: unknown[], settings?: { kwargs?: Record<string, unknown>; timeout?: number }): Promise<T>;
+  /** Calls a route of another module. The path must be percent-encoded. Needs the capability `call_routes`. */
+  callRoute(module: string, method: string, path: string, request?: RouteCall): Promise<RouteCallResult>;
   /** Tells where the module serves, for `ceph mgr services`; null withdraws it. */
   setUri(uri: string | null): Promise<void>;
 
@@ -336,14 +361,21 @@ export interface ModuleFunctions<M> {
   importState?(state: any, mgr: M): void | Promise<void>;
 }
 
-export interface ModuleDefinition<O extends OptionTable, S extends string> extends ModuleFunctions<Mgr<O>> {
+export interface ModuleDefinition<O extends OptionTable, S extends string, X extends MetricTable = any, R extends string = string>
+  extends ModuleFunctions<Mgr<O, X>> {
   options?: O;
+  /** Exported by the `prometheus` module as `ceph_module_MODULE_NAME`, and updated through `mgr.metrics`. */
+  metrics?: X;
+  /** Work that the manager starts at intervals or at fixed times, by name. */
+  schedules?: Record<string, Schedule<Mgr<O, X>, NoInfer<keyof O & string>>>;
+  /** HTTP handlers by method and path, such as `'GET /osds/{id}'`. The `rest` module serves them. */
+  routes?: { [K in R]: Route<NoInfer<K>, Mgr<O, X>> };
   /** By Ceph's declaration: `'hello name=person,type=CephString,req=false'`. */
-  commands?: { [K in S]: Command<NoInfer<K>, Mgr<O>> };
+  commands?: { [K in S]: Command<NoInfer<K>, Mgr<O, X>> };
   /** What the module wants to be told of. Of each type the next is delivered when the last has been handled. */
-  notify?: NotifyTable<Mgr<O>>;
+  notify?: NotifyTable<Mgr<O, X>>;
   /** What other modules may call. */
-  methods?: MethodTable<Mgr<O>>;
+  methods?: MethodTable<Mgr<O, X>>;
 }
 
 declare const mark: unique symbol;
@@ -354,22 +386,27 @@ export interface Module {
 }
 
 /** Declares a module: `export default defineModule({ … })`. */
-export function defineModule<const O extends OptionTable = {}, const S extends string = string>(definition: ModuleDefinition<O, S>): Module;
+export function defineModule<
+  const O extends OptionTable = {}, const S extends string = string, const X extends MetricTable = {}, const R extends string = string,
+>(definition: ModuleDefinition<O, S, X, R>): Module;
 
 /**
  * The base of modules written as a class: the declarations are statics, the functions of `defineModule` are methods, and a
  * handler may be the name of a method. One object is made per process; its constructor gets the manager.
  */
-export abstract class MgrModule<O extends OptionTable = any> {
+export abstract class MgrModule<O extends OptionTable = any, X extends MetricTable = any> {
   static options?: OptionTable;
+  static metrics?: MetricTable;
+  static schedules?: Record<string, ScheduleTiming & { handler: string | Schedule<Mgr>['handler'] }>;
+  static routes?: Record<string, Omit<Route<string, Mgr>, 'handler'> & { handler: string | Route<string, Mgr>['handler'] }>;
   static commands?: Record<string, Omit<Command<any, any>, 'handler'> & { handler: string | Command<any, any>['handler'] }>;
   static notify?: Record<string, string | ((event: NotifyEvent<any>, mgr: Mgr) => void | Promise<void>)>;
   static methods?: Record<string, string | ((args: any[], mgr: Mgr, call: RemoteCall) => unknown)>;
-  constructor(mgr: Mgr<O>);
-  protected readonly mgr: Mgr<O>;
+  constructor(mgr: Mgr<O, X>);
+  protected readonly mgr: Mgr<O, X>;
 }
 
-export interface MgrModule<O extends OptionTable = any> extends ModuleFunctions<Mgr<O>> {}
+export interface MgrModule<O extends OptionTable = any, X extends MetricTable = any> extends ModuleFunctions<Mgr<O, X>> {}
 
 /** Thrown by a handler: the caller gets the errno and the sentence, and no traceback. */
 export class CommandError extends Error {

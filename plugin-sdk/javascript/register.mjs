@@ -1,3 +1,3 @@
-// Makes `mgrp` importable from any folder of this process. The runner loads it first; for tests of your own:
-//   node --import /path/to/plugin-sdk/javascript/register.mjs --test
+// Makes `mgrp` importable from any folder of this process, and loads TypeScript. The runner loads it first; for your own tests:
+//   node --import mgrp/register --test test/*.test.ts
 import './lib/resolve.js';

@@ -1,6 +1,59 @@
-// A host in memory, for the tests of a module: `node --import …/plugin-sdk/javascript/register.mjs --test`.
+// A host in memory, for the tests of a module. The reference is docs/module-authors/javascript-testing.md.
 
-import type { ClusterLogEntry, DaemonCounters, Mgr, Module, MgrModule, ShutdownReason } from 'mgrp';
+import type { ClusterLogEntry, DaemonCounters, Labels, Mgr, Module, MgrModule, ShutdownReason, Table, TableCell } from 'mgrp';
+
+export interface TestHostSettings {
+  /** The default is the manifest's name in a strict host, and otherwise `test`. */
+  name?: string;
+  entry?: string;
+  /** Enforces the manifest's capabilities and the commands' argument declarations, as the manager does. */
+  strict?: boolean;
+  /** The manifest, its file or its directory. It implies `strict`. The default is the nearest `plugin.json` above the test file. */
+  manifest?: string | URL | { name?: string; capabilities?: object; limits?: object; [field: string]: unknown };
+  /** A file from `mgrp snapshot`. It provides the documents, the daemons' metadata, the fsid, the Ceph version and the time. */
+  snapshot?: string | URL;
+  /** Where the clock starts. The default is the snapshot's time, or 2026-01-01T00:00:00Z. */
+  now?: Date | string;
+}
+
+export interface TestReply {
+  retval: number;
+  /** Empty if the command returned a table. */
+  stdout: string;
+  stdout_base64?: string;
+  stderr: string;
+  table?: Pick<Table, 'columns' | 'rows'>;
+  /** The rows of a table as objects, as with `--format json`. */
+  rows?: Record<string, TableCell>[];
+}
+
+export interface TestRequest {
+  headers?: Record<string, string>;
+  body?: string | Uint8Array;
+  /** A value to send as the body. */
+  json?: unknown;
+  /** The name of the client's key. */
+  caller?: string;
+  /** False simulates a read-only key. */
+  mayWrite?: boolean;
+}
+
+export interface TestResponse {
+  status: number;
+  /** Only the headers that the handler has set. */
+  headers: Record<string, string>;
+  /** Undefined unless the handler returned a JSON value. */
+  json: any;
+  text: string;
+  body: Buffer;
+}
+
+export interface HistogramValue {
+  count: number;
+  sum: number;
+  /** The observations in each bucket, not cumulative, followed by those above the last bucket. */
+  counts: number[];
+}
 
 export interface TestHostState {
   /** Documents by name, as `mgr.get` gives them. */
@@ -24,13 +77,17 @@ export interface TestHost extends Required<TestHostState> {
   /** What the module answered to `initialize`. */
   readonly declarations: { commands: { cmd: string; desc: string; perm: string; poll: boolean }[]; [name: string]: any };
   /** What the module told. */
-  health: Record<string, { severity: string; summary: string; count: number; detail: string[] }>;
+  health: Record<string, { severity: string; summary: string; count: number; detail: string[]; explanation?: string; remedy?: string }>;
   progress: Record<string, { id: string; message: string; fraction: number }>;
   uri: string | null;
   readonly logs: { level: string; message: string; name: string }[];
   clusterLog: { channel: string; level: string; message: string }[];
   sentCommands: { prefix: string; [name: string]: unknown }[];
   serveEnded: undefined | null | { message: string; traceback: string };
+  /** The error messages of the calls that a strict host has refused, also of those that the module caught. */
+  denied: string[];
+  /** What `mgr.now()` returns. Only `advance` changes it. */
+  readonly now: Date;
 
   /** Runs `serve`, when there is one. `state` is first passed to `importState`, as after a reload. */
   start(more?: { state?: unknown }): Promise<void>;
@@ -39,7 +96,15 @@ export interface TestHost extends Required<TestHostState> {
   /** The same with a reason. For `'reload'` it returns what `exportState` returned. */
   stop(reason: ShutdownReason): Promise<unknown>;
   command(cmd: string | { prefix: string; [name: string]: unknown }, more?: { inbuf?: string; session?: number }):
-    Promise<{ retval: number; stdout: string; stdout_base64?: string; stderr: string }>;
+    Promise<TestReply>;
+  /** Moves the clock by a duration such as `'1h30m'`, and runs the schedules that become due, in order. Rejects if a run fails. */
+  advance(duration: string): Promise<void>;
+  /** Runs a schedule now, like `ceph module schedule run`. Rejects if the run fails. */
+  runSchedule(name: string): Promise<void>;
+  /** Calls a route: `request('GET', '/osds/3?detail=1')`. Rejects if the handler throws anything but a `RouteError`. */
+  request(method: string, url: string, settings?: TestRequest): Promise<TestResponse>;
+  /** The value of one series, or undefined if the series does not exist. */
+  metric(name: string, labels?: Labels): number | HistogramValue | undefined;
   /** Tells the module, and waits until it has handled it; `document` becomes the document of that name first. */
   notify(type: string, more?: { id?: string | ClusterLogEntry; document?: unknown }): Promise<void>;
   setDocument(name: string, value: unknown): void;
@@ -51,5 +116,5 @@ export interface TestHost extends Required<TestHostState> {
 /** Loads a module into a host in memory: what `defineModule` gave, a class, or the path of a plugin's folder. */
 export function createTestHost(
   definition: Module | typeof MgrModule | string,
-  state?: TestHostState & { name?: string; entry?: string },
+  state?: TestHostState & TestHostSettings,
 ): Promise<TestHost>;

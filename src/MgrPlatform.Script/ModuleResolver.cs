@@ -45,6 +45,7 @@ public static class ModuleResolver
         var file = name switch
         {
             "mgrp" => Path.Combine(sdk, "index.js"),
+            ['.', ..] when IsTypeScript(from) && FindSource(Path.Combine(Path.GetDirectoryName(from)!, name)) is { } source => source,
             ['.' or '/', ..] => FindFile(Path.Combine(Path.GetDirectoryName(from)!, name)),
             ['#', ..] => ScopeOf(from) is { } scope ? Map(scope, Read(scope)?["imports"], name, condition) : null,
             _ when name.StartsWith("file://", StringComparison.Ordinal) => FindFile(Uri.UnescapeDataString(name["file://".Length..])),
@@ -55,10 +56,20 @@ public static class ModuleResolver
 
     internal static bool IsEsModule(string file) => Path.GetExtension(file) switch
     {
-        ".mjs" => true,
+        ".mjs" or ".ts" or ".mts" => true,
         ".js" => ScopeOf(file) is { } scope && Read(scope)?["type"]?.ToString() == "module",
         _ => false,
     };
+
+    /// <summary>Whether the SDK removes the types from this file before it runs.</summary>
+    public static bool IsTypeScript(string file) => Path.GetExtension(file) is ".ts" or ".mts";
+
+    /// <summary>As in the SDK's <c>sourcesOf</c>: in a TypeScript file, <c>./a.js</c> and <c>./a</c> stand for <c>./a.ts</c>.</summary>
+    private static string? FindSource(string path)
+    {
+        string[] sources = Path.GetExtension(path) is ".js" or ".mjs" ? [path[..^2] + "ts"] : [path + ".ts", path + "/index.ts"];
+        return sources.FirstOrDefault(File.Exists);
+    }
 
     private static string? FindPackage(string name, string from, string condition)
     {

@@ -54,7 +54,7 @@ internal sealed class ScriptModules(ScriptRun run) : IModuleLoader
         var file = resolved.Key;
         if (ModuleResolver.IsEsModule(file))
         {
-            return ModuleFactory.BuildSourceTextModule(engine, Parse(file, text => Engine.PrepareModule(text, file)));
+            return ModuleFactory.BuildSourceTextModule(engine, Parse(file, text => Engine.PrepareModule(WithoutTypes(text, file), file)));
         }
 
         // CommonJS runs now, for only then are its names known.
@@ -77,6 +77,12 @@ internal sealed class ScriptModules(ScriptRun run) : IModuleLoader
         return reader.ReadToEnd() is var text && text is ['#', '!', ..] ? "//" + text : text;
     }
 
+    private string WithoutTypes(string text, string file) => ModuleResolver.IsTypeScript(file)
+        ? Require(InSdk("lib/typescript.js")).Get("compile").Call(text, file).AsString()
+        : text;
+
+    private string InSdk(string path) => Path.Combine(run.Options.Sdk, path);
+
     private void Execute(string file, JsObject module)
     {
         var exports = file == ModuleResolver.BuiltIn + "native" ? NativeModule.Create(run)
@@ -88,7 +94,7 @@ internal sealed class ScriptModules(ScriptRun run) : IModuleLoader
             return;
         }
 
-        var isOurs = !file.StartsWith('/') || file.StartsWith(Path.Combine(run.Options.Sdk, "lib/"), StringComparison.Ordinal);
+        var isOurs = !file.StartsWith('/') || file.StartsWith(InSdk("lib/"), StringComparison.Ordinal) || file == InSdk("vendor/sucrase.js");
         var code = isOurs ? Parsed.GetOrAdd(file, Wrap)
             : ModuleResolver.IsEsModule(file) ? throw run.Error($"{file} is an ES module: import it", "code", "ERR_REQUIRE_ESM")
             : Wrap(file);

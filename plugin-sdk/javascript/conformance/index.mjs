@@ -1,5 +1,5 @@
 // What plugin-sdk/protocol/transcripts/README.md asks of the conformance module, in JavaScript.
-import { CommandError, defineModule } from 'mgrp';
+import { CommandError, RouteResponse, Table, defineModule } from 'mgrp';
 
 const NONE = '(none)';
 const seen = [];
@@ -19,6 +19,45 @@ export default defineModule({
     ratio: { type: 'float', default: 0.5, desc: 'A number' },
     enabled: { type: 'bool', default: true, desc: 'Yes or no' },
     place: { type: 'str', default: 'world', desc: 'A text' },
+    token: { type: 'str', default: '', desc: 'A secret', secret: true },
+  },
+
+  schedules: {
+    tick: {
+      every: '5m', desc: 'Send a command',
+      handler: (mgr, { due, previous, trigger }) =>
+        mgr.sendCommand({ prefix: 'tick', due: due / 1000, previous: (previous ?? 0) / 1000, manual: trigger === 'manual' }),
+    },
+    poll: { everyOption: 'interval', handler() {} },
+    nightly: {
+      cron: '0 2 * * SAT', timezone: 'Europe/Berlin', timeoutSeconds: 90,
+      handler() {
+        throw new Error('schedule broke');
+      },
+    },
+  },
+
+  metrics: {
+    events_total: { type: 'counter', help: 'Events by kind', labels: ['kind'] },
+    level: { type: 'gauge', help: 'A level', unit: 'ratio' },
+    wait_seconds: { type: 'histogram', help: 'Waiting times', buckets: [0.1, 1], unit: 'seconds' },
+  },
+
+  routes: {
+    'GET /things/{id}': {
+      desc: 'Describe a thing',
+      handler: ({ params, query, headers, caller }) => ({ id: params.id, q: query.get('q'), trace: headers['x-trace'], caller }),
+    },
+    'POST /things': {
+      handler: ({ body }) => new RouteResponse(body.toString('hex'), { status: 201, headers: { Location: '/things/9' } }),
+    },
+    'GET /bytes': { handler: () => Uint8Array.of(0xff, 0) },
+    'DELETE /things/{id}': {
+      async handler(request, mgr) {
+        await mgr.sendCommand('delete');
+        throw new Error('route broke');
+      },
+    },
   },
 
   commands: {
@@ -101,6 +140,43 @@ export default defineModule({
         }
       },
     },
+    'conformance measure name=metric,type=CephString name=value,type=CephFloat name=kind,type=CephString,req=false': {
+      desc: 'Update a metric', perm: 'r',
+      handler({ metric, value, kind }, { metrics }) {
+        const updates = {
+          events_total: () => metrics.events_total.inc({ kind }, value),
+          level: () => metrics.level.set(value),
+          wait_seconds: () => metrics.wait_seconds.observe(value),
+        };
+        updates[metric]();
+      },
+    },
+    'conformance forget name=kind,type=CephString': {
+      desc: 'Remove a series', perm: 'r', handler: ({ kind }, mgr) => mgr.metrics.events_total.remove({ kind }),
+    },
+    'conformance call_route': {
+      desc: 'Call a route of another module', perm: 'rw',
+      async handler(args, mgr) {
+        const request = { query: { q: '1' }, headers: { 'X-Trace': 't2' }, body: 'hi', caller: 'admin', mayWrite: true };
+        const { status, headers, body } = await mgr.callRoute('other', 'POST', '/things', request);
+        return `${status} ${headers['content-type']} ${body.toString()}`;
+      },
+    },
+    'conformance table': {
+      desc: 'Return a table', perm: 'r',
+      handler: () => new Table(
+        { name: 'text', count: 'number', used: { kind: 'bytes', title: 'SPACE' }, full: 'percent', age: 'duration', seen: 'time' },
+        [{ name: 'a', count: 3, used: 1536, full: 0.5, age: 90, seen: new Date(1732000000_000) }, { name: 'b' }]),
+    },
+    'conformance login name=token,type=CephString': {
+      desc: 'Compare a secret argument with a secret option', perm: 'r', secretArgs: ['token'],
+      handler: ({ token }, mgr) => String(token === mgr.options.token),
+    },
+    'conformance advise': {
+      desc: 'Raise a health check with advice', perm: 'rw',
+      handler: (args, mgr) =>
+        mgr.setHealthChecks({ ADVISED: { summary: 'one thing', explanation: 'Why it matters.', remedy: 'What to do.' } }),
+    },
     'conformance seen': {
       desc: 'List what the module was told', perm: 'r', handler: () => JSON.stringify(seen),
     },
@@ -123,6 +199,7 @@ export default defineModule({
 
   methods: {
     add: ([a, b]) => a + b,
+    set_level: ([value], mgr) => mgr.metrics.level.set(value),
     fail() {
       throw new Error('remote broke');
     },

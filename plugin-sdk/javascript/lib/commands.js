@@ -2,6 +2,7 @@
 
 const { Buffer, isUtf8 } = require('node:buffer');
 const { CommandError, traceback } = require('./errors.js');
+const { Table } = require('./table.js');
 
 const EINVAL = -22;
 const NOT_ARGUMENTS = new Set(['prefix', 'format', 'target']);
@@ -36,10 +37,24 @@ function declareCommands(commands, handlerOf) {
     byPrefix.set(prefix, {
       handler: handlerOf(command, `command "${prefix}"`),
       args,
-      declaration: { cmd: signature.trim().replace(/\s+/g, ' '), desc: command.desc ?? '', perm, poll: command.poll ?? false },
+      declaration: {
+        cmd: signature.trim().replace(/\s+/g, ' '), desc: command.desc ?? '', perm, poll: command.poll ?? false,
+        ...declareSecrets(prefix, command.secretArgs, args),
+      },
     });
   }
   return byPrefix;
+}
+
+// A misspelled name would leave the secret in the audit log, so it fails the load.
+function declareSecrets(prefix, secretArgs, args) {
+  if (secretArgs === undefined) {
+    return {};
+  }
+  if (!Array.isArray(secretArgs) || !secretArgs.every((name) => args.includes(name))) {
+    throw new TypeError(`command "${prefix}": secretArgs must be an array of its arguments' names (${args.join(', ') || 'it has none'})`);
+  }
+  return { secret_args: secretArgs };
 }
 
 /** The arguments of a call, by their declared names. */
@@ -60,6 +75,9 @@ function answerOf(value, format) {
   }
   if (typeof value === 'string' || value instanceof Uint8Array) {
     return { retval: 0, ...stdoutOf(value), stderr: '' };
+  }
+  if (value instanceof Table) {
+    return { retval: 0, stdout: '', stderr: '', table: { columns: value.columns, rows: value.rows } };
   }
   if (typeof value === 'object' && 'retval' in value && Object.keys(value).every((key) => key === 'retval' || key === 'stdout' || key === 'stderr')) {
     return explicitAnswer(value);
@@ -121,7 +139,8 @@ function answerOfThrown(error) {
 
 /** Refuses an answer beyond the limit: the reader is told, and the module's author too. */
 function withinLimit(answer, limit) {
-  const bytes = Buffer.byteLength(answer.stdout ?? answer.stdout_base64) + Buffer.byteLength(answer.stderr);
+  const output = answer.table === undefined ? answer.stdout ?? answer.stdout_base64 : JSON.stringify(answer.table);
+  const bytes = Buffer.byteLength(output) + Buffer.byteLength(answer.stderr);
   return bytes <= limit
     ? answer
     : fault(`the reply has ${bytes} bytes, and the limit is ${limit}: return less data`);

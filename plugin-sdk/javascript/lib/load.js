@@ -7,7 +7,7 @@ const { fileURLToPath, pathToFileURL } = require('node:url');
 const { promisify } = require('node:util');
 const { MARK } = require('./define.js');
 
-const DEFAULT_ENTRIES = ['index.js', 'index.mjs', 'index.cjs'];
+const DEFAULT_ENTRIES = ['index.js', 'index.mjs', 'index.cjs', 'index.ts', 'index.mts'];
 const MAX_FILES_CHECKED = 20;
 const CHECK_TIMEOUT_MS = 5000;
 
@@ -30,7 +30,7 @@ function manifestEntries(folder) {
   if (!fs.existsSync(file)) {
     return [];
   }
-  const { main, exports } = JSON.parse(fs.readFileSync(file, 'utf8'));
+  const { main, exports } = JSON.parse(fs.readFileSync(file, 'utf8').replace(/^\uFEFF/, ''));
   const exported = typeof exports === 'object' && exports !== null && '.' in exports ? exports['.'] : exports;
   return [pickExport(exported), main].filter((name) => typeof name === 'string');
 }

@@ -1,5 +1,6 @@
 'use strict';
 
+const { Buffer } = require('node:buffer');
 const { readFile } = require('node:fs/promises');
 const { HostError } = require('./errors.js');
 
@@ -8,11 +9,13 @@ class Mgr {
   #call;
   #documents;
   #options;
+  #clock;
 
-  constructor({ initialize, call, documents, options, store, log }) {
+  constructor({ initialize, call, documents, options, store, log, metrics, clock }) {
     this.#call = call;
     this.#documents = documents;
     this.#options = options;
+    this.#clock = clock;
     this.name = initialize.module;
     this.path = initialize.path;
     this.id = initialize.mgr_id;
@@ -22,6 +25,7 @@ class Mgr {
     this.dataDir = initialize.data_dir;
     this.log = log;
     this.store = store;
+    this.metrics = metrics;
     this.progress = Object.freeze({
       update: (id, { message, fraction, addToCephS = true }) =>
         this.#do('progress_update', { id, message, fraction, add_to_ceph_s: addToCephS }),
@@ -29,6 +33,10 @@ class Mgr {
       clear: () => this.#do('progress_clear', {}),
     });
     Object.freeze(this);
+  }
+
+  now() {
+    return new Date(this.#clock());
   }
 
   async get(name) {
@@ -99,8 +107,8 @@ class Mgr {
   }
 
   setHealthChecks(checks) {
-    const full = Object.entries(checks).map(([code, { severity = 'warning', summary, detail = [], count }]) =>
-      [code, { severity, summary, count: count ?? Math.max(1, detail.length), detail }]);
+    const full = Object.entries(checks).map(([code, { severity = 'warning', summary, detail = [], count, explanation, remedy }]) =>
+      [code, { severity, summary, count: count ?? Math.max(1, detail.length), detail, explanation, remedy }]);
     return this.#do('set_health_checks', { checks: Object.fromEntries(full) });
   }
 
@@ -118,6 +126,17 @@ class Mgr {
       throw new HostError('EOPNOTSUPP', `${module}.${method} returned a Python object that cannot be serialized as JSON`);
     }
     return answer.value;
+  }
+
+  async callRoute(module, method, path, { query = {}, headers = {}, body = '', caller = this.name, mayWrite = false, timeout } = {}) {
+    const response = await this.#call('call_route', {
+      module, method, path, caller,
+      query: Object.fromEntries(Object.entries(query).map(([name, values]) => [name, [values].flat()])),
+      headers: Object.fromEntries(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value])),
+      body_base64: Buffer.from(body).toString('base64'),
+      may_write: mayWrite,
+    }, { timeout });
+    return { status: response.status, headers: response.headers, body: Buffer.from(response.body_base64, 'base64') };
   }
 
   setUri(uri) {

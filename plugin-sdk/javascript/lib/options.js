@@ -83,6 +83,7 @@ function declareOptions(options) {
       tags: option.tags ?? [],
       see_also: option.seeAlso ?? [],
       runtime: option.runtime ?? true,
+      ...(option.secret && { secret: true }),
     };
   });
 }
@@ -152,7 +153,8 @@ class Options {
     const text = this.#stored.get(key);
     const value = parseOption(declaration.type, this.#normalized.get(key)?.[declaration.type] ?? text);
     if (value === undefined) {
-      this.#onInvalid(`option ${declaration.name} is "${text}", which is not of type ${declaration.type}: the default is used`);
+      const shown = declaration.secret ? 'has a value that' : `is "${text}", which`;
+      this.#onInvalid(`option ${declaration.name} ${shown} is not of type ${declaration.type}: the default is used`);
       return defaultOf(declaration);
     }
     return value;

@@ -7,11 +7,15 @@ const { Documents } = require('./documents.js');
 const { RpcError, moduleFault, sentence, traceback } = require('./errors.js');
 const { loadDefinition, placeOf, sourceAt } = require('./load.js');
 const { ModuleLog } = require('./log.js');
+const { MetricRegistry } = require('./metrics.js');
 const { Mgr } = require('./mgr.js');
 const { Options, declareOptions } = require('./options.js');
+const { callRoute, declareRoutes } = require('./routes.js');
+const { declareSchedules, runOf } = require('./schedules.js');
 const { Store } = require('./store.js');
 
 const SERVE_GRACE_MS = 1000;
+const LOGGED_CALLS = new Set(['send_command', 'remote', 'set_module_option']);
 
 /**
  * One module and its life: answers the host's requests, and nothing else. It knows no socket and no process, so
@@ -24,10 +28,15 @@ class Runner {
   #limits = { reply_bytes: 16 * 1024 * 1024 };
   #options;
   #store;
+  #clock;
+  #metrics;
   #mgr;
+  #mgrFor; // Makes a view of the manager whose calls name their cause, for the action log.
   #target; // The definition, or the instance of the class: what handlers have as `this`.
   #declared; // The definition, or the class: what has the declarations.
   #commands = new Map();
+  #schedules = new Map();
+  #routes = new Map();
   #running = new Map(); // Requests in progress that can be cancelled.
   #stop = new AbortController();
   #work = 'serve';
@@ -35,7 +44,8 @@ class Runner {
   #faulted = false;
 
   /** @param host `call(method, params, {timeout})`, `notify(method, params)`, `backlog`, and `messageBytes` to set. @param load finds the definition. */
-  constructor(host, load = loadDefinition) {
+  constructor(host, load = loadDefinition, clock = () => Date.now()) {
+    this.#clock = clock;
     this.#host = host;
     this.#load = load;
     this.#log = new ModuleLog(host);
@@ -43,6 +53,10 @@ class Runner {
 
   get log() {
     return this.#log;
+  }
+
+  get metrics() {
+    return this.#metrics;
   }
 
   get mgr() {
@@ -55,11 +69,14 @@ class Runner {
       case 'initialize': return this.#initialize(params);
       case 'import_state': return this.#importState(params);
       case 'start': return this.#start();
-      case 'command': return this.#cancellable(id, (signal) => this.#command(params, signal));
+      case 'command': return this.#afterMetrics(this.#cancellable(id, (signal) => this.#command(params, signal)));
+      // Also a cancelled run gets a response, so that the host knows when it has ended.
+      case 'schedule': return this.#afterMetrics(this.#cancellable(id, (signal) => this.#schedule(params, signal)).then(() => ({})));
+      case 'route': return this.#afterMetrics(this.#cancellable(id, (signal) => this.#route(params, signal)));
       case 'notify': return this.#notify(params);
       case 'remote': return this.#cancellable(id, (signal) => this.#remote(params, signal));
       case 'ping': return {};
-      case 'shutdown': return this.#shutdown(params);
+      case 'shutdown': return this.#afterMetrics(this.#shutdown(params));
       default: throw new RpcError(-32601, `this runner has no method "${method}"`);
     }
   }
@@ -102,15 +119,28 @@ class Runner {
       this.#declared = await this.#load(params.path, params.entry, params.class);
       const options = declareOptions(this.#declared.options);
       this.#options.declare(options);
-      this.#mgr = new Mgr({ initialize: params, call, documents, options: this.#options, store: this.#store, log });
+      const warn = (message) => log.warning('%s', message);
+      this.#metrics = new MetricRegistry(this.#declared.metrics, { host: this.#host, limit: this.#limits.metric_series, warn });
+      const { metrics } = this.#metrics;
+      const parts = { initialize: params, documents, options: this.#options, store: this.#store, log, metrics, clock: this.#clock };
+      this.#mgr = new Mgr({ ...parts, call });
+      this.#mgrFor = (cause) => new Mgr({
+        ...parts, call: (method, args, settings) => call(method, LOGGED_CALLS.has(method) ? { ...args, ...cause } : args, settings),
+      });
       this.#target = typeof this.#declared === 'function' ? new this.#declared(this.#mgr) : this.#declared;
-      this.#commands = declareCommands(this.#declared.commands, (command, what) => this.#handlerOf(command?.handler ?? command, what));
+      const handlerOf = (entry, what) => this.#handlerOf(entry?.handler ?? entry, what);
+      this.#commands = declareCommands(this.#declared.commands, handlerOf);
+      this.#schedules = declareSchedules(this.#declared.schedules, handlerOf);
+      this.#routes = declareRoutes(this.#declared.routes, handlerOf);
       this.#warnOfUnknown(warnings);
       await this.#target.load?.(this.#mgr);
       const reason = await this.#target.canRun?.(this.#mgr) ?? true;
       return {
         commands: [...this.#commands.values()].map((command) => command.declaration),
         options,
+        schedules: [...this.#schedules.values()].map((schedule) => schedule.declaration),
+        metrics: this.#metrics.declarations,
+        routes: [...this.#routes.values()].map((route) => route.declaration),
         notify_types: Object.keys(this.#declared.notify ?? {}),
         can_run: reason === true,
         can_run_reason: reason === true ? '' : String(reason || 'the module reports that it cannot run here, without a reason'),
@@ -154,6 +184,7 @@ class Runner {
   }
 
   #start() {
+    this.#metrics?.start();
     if (typeof this.#target?.[this.#work] === 'function' && this.#serving === null) {
       this.#serving = this.#serve();
     }
@@ -193,6 +224,31 @@ class Runner {
       return withinLimit(answerOf(await command.handler(argumentsOf(cmd, command.args), this.#mgr, call), cmd.format), this.#limits.reply_bytes);
     } catch (error) {
       return answerOfThrown(error);
+    }
+  }
+
+  async #schedule(params, signal) {
+    const schedule = this.#schedules.get(params.name);
+    if (schedule === undefined) {
+      throw new RpcError(-32000, `this module has no schedule "${params.name}"`, { errno: -2 });
+    }
+    await this.#inModule(() => schedule.handler(this.#mgrFor({ trigger: 'schedule', schedule: params.name }), runOf(params, signal)));
+  }
+
+  async #route(params, signal) {
+    const route = this.#routes.get(`${params.method} ${params.route}`);
+    if (route === undefined) {
+      throw new RpcError(-32000, `this module has no route "${params.method} ${params.route}"`, { errno: -2 });
+    }
+    return this.#inModule(() => callRoute(route.handler, params, this.#mgrFor({ trigger: 'route' }), signal));
+  }
+
+  // A caller that has its response must also see the metrics that its request has changed.
+  async #afterMetrics(response) {
+    try {
+      return await response;
+    } finally {
+      this.#metrics?.flush();
     }
   }
 

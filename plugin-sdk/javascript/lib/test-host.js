@@ -3,7 +3,17 @@
 const { HostError } = require('./errors.js');
 const { parseSignature } = require('./commands.js');
 const { MARK } = require('./define.js');
+const { labelValues } = require('./metrics.js');
 const { Runner } = require('./runner.js');
+const { rowsAsObjects } = require('./table.js');
+const { ArgumentError, bindArguments } = require('./testing/arguments.js');
+const { serveRequest } = require('./testing/http.js');
+const { findDenial, readManifest } = require('./testing/manifest.js');
+const { readSnapshot } = require('./testing/snapshot.js');
+const { Timetable, parseDuration } = require('./testing/timetable.js');
+
+const DEFAULT_NOW = '2026-01-01T00:00:00Z';
+const RELEASES = { 16: 'pacific', 17: 'quincy', 18: 'reef', 19: 'squid', 20: 'tentacle' };
 
 /**
  * A host in memory for the tests of one module: it loads the module, answers its calls from plain objects, and remembers
@@ -15,6 +25,11 @@ class TestHost {
   #versions = new Map();
   #declarations;
   #logs = [];
+  #manifest; // Only a strict host has one.
+  #name;
+  #now;
+  #timetables = [];
+  #series = new Map();
 
   documents = {};
   counters = {};
@@ -27,6 +42,8 @@ class TestHost {
   uri = null;
   clusterLog = [];
   sentCommands = [];
+  /** The error messages of the calls that the manifest did not allow, also of those that the module caught. */
+  denied = [];
   /** Answers to `sendCommand` and `remote`: functions that a test replaces. */
   onCommand = ({ cmd }) => ({ retval: -22, stdout: '', stderr: `the test has no reply for "${cmd.prefix}"` });
   onRemote = ({ module, method }) => { throw new HostError('ENOENT', `the test has no ${module}.${method}`); };
@@ -34,14 +51,16 @@ class TestHost {
   /** What `serve` ended with: undefined while it runs, null without an error, else `{message, traceback}`. */
   serveEnded = undefined;
 
-  constructor(definition) {
+  constructor(definition, manifest, now) {
+    this.#manifest = manifest;
+    this.#now = now;
     const host = {
       backlog: 0,
       messageBytes: 0,
       call: async (method, params) => copy(await this.#answer(method, copy(params))),
       notify: (method, params) => this.#told(method, copy(params)),
     };
-    this.#runner = new Runner(host, definition?.[MARK] === true ? async () => definition : undefined);
+    this.#runner = new Runner(host, definition?.[MARK] === true ? async () => definition : undefined, () => this.#now);
     this.path = typeof definition === 'string' ? definition : process.cwd();
   }
 
@@ -53,19 +72,32 @@ class TestHost {
     return this.#declarations;
   }
 
+  get now() {
+    return new Date(this.#now);
+  }
+
   /** What was logged so far. */
   get logs() {
     this.#runner.log.flush();
     return this.#logs;
   }
 
-  async initialize({ name, entry }) {
+  async initialize({ name, entry, fsid = '00000000-0000-0000-0000-000000000000', version = '16.2.15' }) {
+    const release = RELEASES[parseInt(version, 10)] ?? 'unknown';
+    const limits = { message_bytes: 16777216, reply_bytes: 16777216, concurrency: 8, metric_series: this.#manifest?.limits?.metric_series };
+    this.#name = name;
     this.#declarations = copy(await this.#runner.request('initialize', {
       protocol: 1, module: name, path: this.path, entry: entry ?? null, class: null, mgr_id: 'x',
-      fsid: '00000000-0000-0000-0000-000000000000', ceph_version: 'ceph version 16.2.15 (test) pacific (stable)', release: 'pacific',
+      fsid, ceph_version: `ceph version ${version} (test) ${release} (stable)`, release,
       options: { log_level: 'debug', ...this.options }, store: copy(this.store), documents: 'shared',
-      limits: { message_bytes: 16777216, reply_bytes: 16777216, concurrency: 8 }, data_dir: this.path,
+      limits, data_dir: this.path,
     }));
+    const findOption = (option) => {
+      const type = this.#declarations.options.find((declared) => declared.name === option)?.type;
+      return type && { type, value: this.mgr.options[option] };
+    };
+    this.#timetables = this.#declarations.schedules.map((schedule) => new Timetable(schedule, this.#now, findOption));
+    this.#runner.metrics.start();
   }
 
   async start({ state = null } = {}) {
@@ -83,11 +115,69 @@ class TestHost {
   /** @param cmd `'hello'`, or with arguments `{prefix: 'hello', person: 'you'}`. */
   async command(cmd, { inbuf = '', session = 1 } = {}) {
     const full = typeof cmd === 'string' ? { prefix: cmd } : cmd;
-    if (!this.#declarations.commands.some((command) => parseSignature(command.cmd).prefix === full.prefix)) {
+    const declared = this.#declarations.commands.find((command) => parseSignature(command.cmd).prefix === full.prefix);
+    if (declared === undefined) {
       throw new Error(`the module declares no command "${full.prefix}"; arguments go by name: command({ prefix: 'hello', person: 'Ada' })`);
     }
-    const id = this.#nextId++;
-    return copy(await this.#runner.request('command', { cmd: copy(full), inbuf, session, deadline_ms: 30000 }, id));
+    let bound;
+    try {
+      bound = this.#manifest === undefined ? copy(full) : bindArguments(declared.cmd, copy(full));
+    } catch (error) {
+      if (error instanceof ArgumentError) {
+        return { retval: -22, stdout: '', stderr: error.message };
+      }
+      throw error;
+    }
+    const reply = copy(await this.#runner.request('command', { cmd: bound, inbuf, session, deadline_ms: 30000 }, this.#nextId++));
+    return reply.table === undefined ? reply : { ...reply, rows: rowsAsObjects(reply.table) };
+  }
+
+  /** Moves the clock, and runs each schedule at the times at which it becomes due. */
+  async advance(duration) {
+    const end = this.#now + parseDuration(duration);
+    for (let next = this.#nextRun(); next?.due <= end; next = this.#nextRun()) {
+      this.#now = Math.max(this.#now, next.due);
+      await this.#call('schedule', next.timetable.begin(next.due, 'timer'));
+    }
+    this.#now = end;
+  }
+
+  async runSchedule(name) {
+    const timetable = this.#timetables.find((candidate) => candidate.name === name);
+    if (timetable === undefined) {
+      throw new Error(`the module declares no schedule "${name}"`);
+    }
+    await this.#call('schedule', timetable.begin(this.#now, 'manual'));
+  }
+
+  request(method, url, settings = {}) {
+    return serveRequest(this.#declarations.routes, { ...settings, method, url }, (params) => this.#call('route', params));
+  }
+
+  /** A series as the manager has it: a number, or the count, sum and buckets of a histogram. Undefined if it does not exist. */
+  metric(name, labels = {}) {
+    const declared = this.#declarations.metrics.find((metric) => metric.name === name);
+    if (declared === undefined) {
+      throw new Error(`the module declares no metric "${name}"`);
+    }
+    this.#runner.metrics.flush();
+    const { value, counts, sum } = this.#series.get(seriesKey({ name, labels: labelValues(declared, labels) })) ?? {};
+    return counts === undefined ? value : { count: counts.reduce((total, count) => total + count), sum, counts };
+  }
+
+  #nextRun() {
+    const runs = this.#timetables.map((timetable) => ({ timetable, due: timetable.nextDue(this.#now) }));
+    return runs.filter((run) => run.due < Infinity).sort((one, other) => one.due - other.due)[0];
+  }
+
+  // What a handler throws fails the test, with the handler's own stack.
+  async #call(method, params) {
+    try {
+      return copy(await this.#runner.request(method, params, this.#nextId++));
+    } catch (error) {
+      error.stack = error.data?.traceback ?? error.stack;
+      throw error;
+    }
   }
 
   /** Tells the module, and waits until it has handled it. Sets the document first when there is a value. */
@@ -118,10 +208,18 @@ class TestHost {
       this.#logs.push(...params.lines);
     } else if (method === 'serve_ended') {
       this.serveEnded = params.error;
+    } else if (method === 'metrics') {
+      params.removed.forEach((series) => this.#series.delete(seriesKey(series)));
+      params.series.forEach((series) => this.#series.set(seriesKey(series), series));
     }
   }
 
   #answer(method, params) {
+    const denial = this.#manifest && findDenial(this.#manifest.capabilities ?? {}, this.#name, method, params);
+    if (denial) {
+      this.denied.push(`module '${this.#name}' may not ${denial.what}; add ${denial.add} to "capabilities" in its plugin.json`);
+      throw new HostError('EACCES', this.denied.at(-1));
+    }
     switch (method) {
       case 'get': return this.#versioned(params, params.name, this.documents[params.name]);
       case 'get_counters': return this.#versioned(params, 'counters', this.counters);
@@ -162,15 +260,34 @@ class TestHost {
   }
 }
 
+function seriesKey({ name, labels }) {
+  return JSON.stringify([name, labels]);
+}
+
 function copy(value) {
   return value === undefined ? undefined : JSON.parse(JSON.stringify(value));
 }
 
 /** Loads a module (what `defineModule` gave, a class, or a folder) into a host in memory. */
-async function createTestHost(definition, { name = 'test', entry, ...state } = {}) {
-  const host = new TestHost(definition);
+async function createTestHost(definition, { name, entry, manifest: given, strict = given !== undefined, snapshot, now, ...state } = {}) {
+  const { manifest, folder } = strict ? readManifest(given, typeof definition === 'string' ? definition : undefined) : {};
+  const { header, documents, metadata } = snapshot === undefined ? {} : await readSnapshot(snapshot);
+  const start = new Date(now ?? header?.created ?? DEFAULT_NOW).getTime();
+  if (Number.isNaN(start)) {
+    throw new TypeError(`now is "${now ?? header?.created}"; it must be a Date or a time such as "${DEFAULT_NOW}"`);
+  }
+  const host = new TestHost(definition, manifest, start);
+  if (folder !== undefined && typeof definition !== 'string') {
+    host.path = folder;
+  }
   Object.assign(host, state);
-  await host.initialize({ name, entry });
+  if (header !== undefined) {
+    host.documents = Object.assign(documents, state.documents);
+    host.metadata = Object.assign(metadata, state.metadata);
+  }
+  await host.initialize({
+    name: name ?? manifest?.name ?? 'test', entry: entry ?? manifest?.entry, fsid: header?.fsid, version: header?.ceph_version,
+  });
   return host;
 }
 

@@ -80,7 +80,7 @@ for (const [title, source, sentence] of [
 
 test('An empty folder is refused with the names that were looked for', async (t) => {
   const host = await FakeHost.start(t, {});
-  await assert.rejects(host.initialize(), /has none of index\.js, index\.mjs, index\.cjs: add one/);
+  await assert.rejects(host.initialize(), /has none of index\.js, index\.mjs, index\.cjs, index\.ts, index\.mts: add one/);
 });
 
 test('A misspelt member is a warning', async (t) => {

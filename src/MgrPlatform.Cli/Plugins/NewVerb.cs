@@ -11,7 +11,7 @@ internal static class NewVerb
         var name = new Argument<string>("name") { Description = "Module and directory name: lowercase letters, digits and _" };
         var language = new Option<string>("--lang", "-l")
         {
-            Description = "dotnet, python or javascript", Required = true, HelpName = "language"
+            Description = "python, javascript, typescript, or dotnet (also csharp)", Required = true, HelpName = "language"
         };
         language.AcceptOnlyFromAmong([.. PluginScaffold.Languages]);
         var directory = new Option<string>("--dir")
@@ -34,7 +34,7 @@ internal static class NewVerb
         }
 
         var shown = directory == "." ? name : Path.Combine(directory, name);
-        var files = PluginScaffold.Write(Path.GetFullPath(shown), language, SdkDirectory.Of(language));
+        var files = PluginScaffold.Write(Path.GetFullPath(shown), language, SdkDirectory.Of(PluginScaffold.RuntimeOf(language)));
         output.WriteLine($"Created {shown} ({string.Join(", ", files)}).");
         output.WriteLine();
         output.WriteLine($"  mgrp module dev {shown}      run it, and reload it whenever you save a change");

@@ -15,7 +15,15 @@ internal static partial class PluginScaffold
     private const UnixFileMode FileMode =
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
-    public static ImmutableArray<string> Languages { get; } = ["dotnet", "python", "javascript"];
+    public static ImmutableArray<string> Languages { get; } = ["python", "javascript", "typescript", "dotnet", "csharp"];
+
+    /// <summary>The manifest's <c>language</c> for one of <see cref="Languages"/>. It also names the SDK.</summary>
+    public static string RuntimeOf(string language) => language switch
+    {
+        "typescript" => "javascript",
+        "csharp" => "dotnet",
+        _ => language,
+    };
 
     /// <summary>Creates <paramref name="folder"/>, whose last part is the plugin's name.</summary>
     /// <param name="sdk">Where this language's SDK is; the plugin gets a copy.</param>
@@ -87,7 +95,7 @@ internal static partial class PluginScaffold
         var model = new Dictionary<string, object> { ["name"] = name, ["class"] = className };
         var handlebars = Handlebars.Create(new HandlebarsConfiguration { NoEscape = true });
         var written = ImmutableArray.CreateBuilder<string>();
-        foreach (var (resource, path) in Templates(language))
+        foreach (var (resource, path) in Templates(language == "csharp" ? "dotnet" : language))
         {
             var relative = path.Replace("__name__", name, StringComparison.Ordinal)
                 .Replace("__class__", className, StringComparison.Ordinal);
@@ -98,7 +106,7 @@ internal static partial class PluginScaffold
             written.Add(relative);
         }
 
-        CopySdk(folder, language, sdk);
+        CopySdk(folder, RuntimeOf(language), sdk);
         return [.. written.Order(StringComparer.Ordinal)];
     }
 

@@ -22,8 +22,9 @@ public static partial class JintAdvice
         var uses =
             from file in FolderFiles.Enumerate(plugin.Folder).OfType<FileInfo>()
             let path = Path.GetRelativePath(plugin.Folder, file.FullName)
-            where file is { Extension: ".js" or ".mjs" or ".cjs", Length: > 0 } && !TestPath().IsMatch(path)
+            where file is { Extension: ".js" or ".mjs" or ".cjs" or ".ts" or ".mts", Length: > 0 } && !TestPath().IsMatch(path)
             from line in File.ReadLines(file.FullName).Index()
+            where !line.Item.StartsWith("import type ", StringComparison.Ordinal)
             from use in Use().Matches(line.Item)
             let name = use.Groups["name"].Value
             where name is "createServer" or "child_process" or "node:child_process" || ModuleResolver.NeedsNode(name)
@@ -34,7 +35,7 @@ public static partial class JintAdvice
             .Select(warning => $"{warning}; {when}. \"engine\": \"node\" prevents that");
     }
 
-    [GeneratedRegex(@"(^|/)tests?/|\.test\.")]
+    [GeneratedRegex(@"(^|/)tests?/|\.test\.|\.d\.m?ts$")]
     private static partial Regex TestPath();
 
     [GeneratedRegex("""\b(?:from|import|require)\s*\(?['"](?<name>[^'"]+)['"]|\b(?<name>createServer)\(""")]

@@ -1,0 +1,122 @@
+'use strict';
+
+const { Buffer } = require('node:buffer');
+
+const SIGNATURE = /^(GET|POST|PUT|PATCH|DELETE) +(\/\S*)$/;
+
+/** @typedef {{status: number, headers: Record<string, string>, json?: unknown, body?: string, body_base64?: string}} WireResponse */
+/** @typedef {{method: string, path: string, desc: string, perm: string}} RouteDeclaration */
+
+/** A route's result with a status or headers of its own. */
+class RouteResponse {
+  /** @param {unknown} body @param {{status?: number, headers?: Record<string, string>}} settings */
+  constructor(body, { status = body === undefined ? 204 : 200, headers = {} } = {}) {
+    this.body = body;
+    this.status = checkStatus(status, 200);
+    this.headers = Object.fromEntries(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), String(value)]));
+  }
+}
+
+/** Thrown by a route's handler: the client gets the status and the message. */
+class RouteError extends Error {
+  /** @param {number} status @param {string} message */
+  constructor(status, message) {
+    super(message);
+    this.name = 'RouteError';
+    this.status = checkStatus(status, 400);
+  }
+}
+
+/** @param {number} status @param {number} lowest */
+function checkStatus(status, lowest) {
+  if (!Number.isInteger(status) || status < lowest || status > 599) {
+    throw new RangeError(`the HTTP status is ${String(status)}; it must be between ${lowest} and 599`);
+  }
+  return status;
+}
+
+/**
+ * Checks a module's route table.
+ * @param {Record<string, any> | undefined} routes
+ * @param {(route: unknown, what: string) => Function} handlerOf
+ * @returns {Map<string, {handler: Function, declaration: RouteDeclaration}>} The routes by method and path.
+ */
+function declareRoutes(routes, handlerOf) {
+  const declared = new Map();
+  for (const [signature, route] of Object.entries(routes ?? {})) {
+    const [, method, path] = SIGNATURE.exec(signature.trim()) ?? [];
+    if (method === undefined) {
+      throw new TypeError(`route "${signature}": write GET, POST, PUT, PATCH or DELETE and a path, as in "GET /osds/{id}"`);
+    }
+    const key = `${method} ${path}`;
+    if (declared.has(key)) {
+      throw new TypeError(`route "${key}" is declared twice`);
+    }
+    const handler = handlerOf(route, `route "${key}"`);
+    const perm = route.perm ?? (method === 'GET' ? 'r' : 'rw');
+    if (perm !== 'r' && perm !== 'rw') {
+      throw new TypeError(`route "${key}": perm is "${perm}"; it must be "r" or "rw"`);
+    }
+    declared.set(key, { handler, declaration: { method, path, desc: route.desc ?? '', perm } });
+  }
+  return declared;
+}
+
+/** @param {Record<string, any>} sent The parameters of the host's request. @param {AbortSignal} signal */
+function requestOf(sent, signal) {
+  const body = typeof sent.body_base64 === 'string' ? Buffer.from(sent.body_base64, 'base64') : Buffer.from(sent.body ?? '', 'utf8');
+  const query = Object.entries(sent.query ?? {}).flatMap(([name, values]) => values.map((value) => [name, value]));
+  const text = () => body.toString('utf8').replace(/^\uFEFF/, '');
+  return {
+    method: sent.method,
+    path: sent.path,
+    params: sent.params ?? {},
+    query: new URLSearchParams(query),
+    headers: sent.headers ?? {},
+    caller: sent.caller,
+    deadlineMs: sent.deadline_ms,
+    signal,
+    body,
+    text,
+    json: () => parseBody(text()),
+  };
+}
+
+/** @param {string} text */
+function parseBody(text) {
+  try {
+    return JSON.parse(text);
+  } catch (error) {
+    throw new RouteError(400, `the request body is not valid JSON: ${error.message}`);
+  }
+}
+
+/** @param {unknown} result What a handler returned. @returns {WireResponse} */
+function responseOf(result) {
+  const { status, headers, body } = result instanceof RouteResponse ? result : new RouteResponse(result);
+  if (body === undefined || typeof body === 'string') {
+    return { status, headers, body: body?.toString() ?? '' };
+  }
+  if (body instanceof Uint8Array) {
+    return { status, headers, body_base64: Buffer.from(body.buffer, body.byteOffset, body.byteLength).toString('base64') };
+  }
+  // A Response of the Fetch API would be serialized as {} without any error.
+  if (typeof body === 'function' || typeof body === 'symbol' || body?.[Symbol.toStringTag] === 'Response') {
+    throw new TypeError('a route must return a JSON value, a string, a Buffer or a RouteResponse');
+  }
+  return { status, headers, json: body };
+}
+
+/** @param {Function} handler @param {Record<string, any>} sent @param {object} mgr @param {AbortSignal} signal */
+async function callRoute(handler, sent, mgr, signal) {
+  try {
+    return responseOf(await handler(requestOf(sent, signal), mgr));
+  } catch (error) {
+    if (error instanceof RouteError) {
+      return responseOf(new RouteResponse({ error: error.message }, { status: error.status }));
+    }
+    throw error;
+  }
+}
+
+module.exports = { RouteResponse, RouteError, declareRoutes, callRoute };

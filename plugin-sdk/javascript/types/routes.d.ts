@@ -1,0 +1,72 @@
+type ParameterNames<S extends string> = S extends `${string}{${infer Name}}${infer Rest}` ? Name | ParameterNames<Rest> : never;
+
+/** The path parameters of a declaration: `RouteParameters<'GET /osds/{id}'>` is `{ id: string }`. */
+export type RouteParameters<S extends string> = Readonly<Record<string extends S ? string : ParameterNames<S>, string>>;
+
+export interface RouteRequest<S extends string = string> {
+  readonly method: string;
+  /** The path below the module's routes, such as `/osds/3`. */
+  readonly path: string;
+  readonly params: RouteParameters<S>;
+  readonly query: URLSearchParams;
+  /** By lowercase name. */
+  readonly headers: Readonly<Record<string, string | undefined>>;
+  readonly body: Buffer;
+  /** The name of the client's API key. */
+  readonly caller: string;
+  /** The client waits no longer than this. */
+  readonly deadlineMs: number | undefined;
+  /** Aborted when the response is no longer needed. */
+  readonly signal: AbortSignal;
+  /** The body as UTF-8 text. */
+  text(): string;
+  /** The parsed body. Throws a `RouteError` with status 400 if the body is not JSON. */
+  json(): unknown;
+}
+
+/** A string is sent as text, bytes as they are, and nothing as status 204. Everything else is sent as JSON. */
+export type RouteBody = string | Uint8Array | object | number | boolean | null | undefined | void;
+
+export interface Route<S extends string, M> {
+  /** One sentence for the OpenAPI document. */
+  desc?: string;
+  /** What the client's key needs. The default is `r` for GET and `rw` for other methods. */
+  perm?: 'r' | 'rw';
+  handler(request: RouteRequest<S>, mgr: M): RouteResponse | RouteBody | Promise<RouteResponse | RouteBody>;
+}
+
+/** A route's result with its own status or headers. */
+export class RouteResponse {
+  constructor(body?: RouteBody, settings?: { status?: number; headers?: Record<string, string> });
+  readonly body: RouteBody;
+  readonly status: number;
+  readonly headers: Readonly<Record<string, string>>;
+}
+
+/** Thrown by a route's handler: the client gets the status and `{"error": message}`. */
+export class RouteError extends Error {
+  /** @param status from 400 to 599. */
+  constructor(status: number, message: string);
+  readonly status: number;
+}
+
+/** A request to another module's route. */
+export interface RouteCall {
+  query?: Record<string, string | readonly string[]>;
+  headers?: Record<string, string>;
+  body?: string | Uint8Array;
+  /** The default is this module's name. */
+  caller?: string;
+  /** Must be true for a route with the permission `rw`. */
+  mayWrite?: boolean;
+  /** In milliseconds. */
+  timeout?: number;
+}
+
+export interface RouteCallResult {
+  status: number;
+  headers: Record<string, string>;
+  body: Buffer;
+}
+
+export {};

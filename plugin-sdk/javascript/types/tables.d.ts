@@ -1,0 +1,28 @@
+/** How the manager formats a column. `percent` takes a fraction, `duration` seconds, and `time` a Date or seconds since 1970. */
+export type ColumnKind = 'text' | 'number' | 'bytes' | 'percent' | 'duration' | 'time';
+
+/** The default kind is `text`, and the default title is the key in upper case. */
+export type ColumnDeclaration = ColumnKind | { readonly kind?: ColumnKind; readonly title?: string };
+
+export type TableColumns = Readonly<Record<string, ColumnDeclaration>>;
+
+type KindOf<D> = D extends ColumnKind ? D : D extends { readonly kind: infer K } ? K : 'text';
+
+type CellOf<K> = K extends 'text' ? string | number | boolean : K extends 'time' ? Date | number : number;
+
+/** A row has a value for every column; null and undefined are empty cells. Other properties are ignored. */
+export type TableRow<C extends TableColumns> = { readonly [K in keyof C]: CellOf<KindOf<C[K]>> | null | undefined };
+
+export type TableCell = string | number | boolean | null;
+
+/** A command's result as rows, which the manager renders as plain text, JSON, YAML or XML. */
+export class Table<const C extends TableColumns = TableColumns> {
+  constructor(columns: C, rows?: Iterable<NoInfer<TableRow<C>>>);
+  readonly columns: readonly { readonly key: string; readonly title: string; readonly kind: ColumnKind }[];
+  readonly rows: readonly (readonly TableCell[])[];
+  add(row: TableRow<C>): this;
+  /** The rows as objects, so that a route or a method can return a table too. */
+  toJSON(): Record<keyof C, TableCell>[];
+}
+
+export {};
