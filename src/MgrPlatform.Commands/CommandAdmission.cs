@@ -22,7 +22,16 @@ public static class CommandAdmission
         }
 
         var isAdmin = entry.Declaration.Traits.HasFlag(CommandTraits.Admin);
-        if (isAdmin && request.Caller.Entity.StartsWith("mon.", StringComparison.Ordinal))
+        var isRelayed = request.Caller.Entity.StartsWith("mon.", StringComparison.Ordinal);
+        if (isRelayed && SecretArguments.AreGiven(entry.Declaration, admitted.Command))
+        {
+            return CommandResult.Failure(
+                Errno.AccessDenied,
+                $"'{entry.Prefix}' has a secret argument, so send it directly to the manager, as the ceph CLI does. "
+                    + "Ceph's monitors log the commands that they relay; if this cluster has such monitors, change the secret");
+        }
+
+        if (isAdmin && isRelayed)
         {
             // A monitor passes a command on under its own name, which may do everything.
             return CommandResult.Failure(

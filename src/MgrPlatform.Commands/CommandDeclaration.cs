@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using MgrPlatform.Wire.Maps.Mgr;
 
 namespace MgrPlatform.Commands;
@@ -15,6 +16,9 @@ public sealed record CommandDeclaration(string Signature, string Description, st
     public CommandFlags Flags { get; init; } = Poll ? CommandFlags.Poll : CommandFlags.None;
 
     public CommandTraits Traits { get; init; }
+
+    /// <summary>The arguments that its module has marked as secret. Only the manager knows them.</summary>
+    public ImmutableArray<string> SecretNames { get; init; } = [];
 
     /// <summary>Its words, also of a signature that <see cref="CommandSignature"/> would refuse.</summary>
     public string Prefix => string.Join(' ', Parts.Where(static part => !part.Contains('=', StringComparison.Ordinal)));

@@ -23,4 +23,7 @@ public enum CommandFlags
 
     /// <summary>Works, but is meant for programs and tests; help does not show it.</summary>
     Hidden = 1 << 5,
+
+    /// <summary>Not one of Ceph's, which ignores it: an mgrp monitor that relays this command does not log its arguments.</summary>
+    SecretArguments = 1 << 16,
 }

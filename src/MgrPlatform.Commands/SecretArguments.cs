@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace MgrPlatform.Commands;
 
-/// <summary>Decides which arguments of a command may be logged. Modules do not declare which of their arguments are secrets.</summary>
+/// <summary>Decides which arguments of a command may be logged. Not every module declares its secret arguments.</summary>
 public static partial class SecretArguments
 {
     /// <summary>What a log shows in place of a value.</summary>
@@ -18,6 +18,10 @@ public static partial class SecretArguments
         return !Secret().IsMatch($"{prefix} {name}")
             && values.Length <= MostValues && values.All(static one => one is JsonValue && IsPlain(one.ToString()));
     }
+
+    /// <summary>The command has a value for an argument that its declaration marks as secret.</summary>
+    public static bool AreGiven(CommandDeclaration declaration, JsonObject command) =>
+        declaration.SecretNames.Any(name => command[name] is not null);
 
     /// <summary>A short name, path or number.</summary>
     public static bool IsPlain(string text) => Plain().IsMatch(text);

@@ -125,6 +125,7 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
                     ["progress"] = plugin.Capabilities.Progress,
                     ["cluster_log"] = plugin.Capabilities.ClusterLog,
                     ["rados"] = plugin.Capabilities.Rados,
+                    ["call_routes"] = plugin.Capabilities.CallRoutes,
                 };
             json["sandbox"] = new SandboxStatus(agent, plugin, context.Sandboxes).ToJson();
             var limits = agent.LimitsOf(plugin, agent.Declarations);
@@ -138,6 +139,7 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
                 ["concurrency"] = plugin.Limits.Concurrency,
                 ["start_timeout_s"] = plugin.Limits.StartTimeout.TotalSeconds,
                 ["shutdown_timeout_s"] = plugin.Limits.ShutdownTimeout.TotalSeconds,
+                ["metric_series"] = plugin.Limits.MetricSeries,
             };
         }
 

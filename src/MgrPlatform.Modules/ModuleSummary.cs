@@ -74,6 +74,7 @@ internal static class ModuleSummary
             ("progress:", granted.Progress ? "yes" : ""),
             ("cluster_log:", granted.ClusterLog ? "yes" : ""),
             ("rados:", granted.Rados ? "yes" : ""),
+            ("call_routes:", granted.CallRoutes ? "yes" : ""),
         ];
 
     private static (string Label, string Value)[] Limits(PluginLimits limits) =>

@@ -26,7 +26,7 @@ internal static class ChangeRules
         "fs status", "osd status", "osd pool autoscale-status", "iostat", "progress", "progress json", "healthcheck history ls",
         "fs volume ls", "fs volume info", "fs subvolume ls", "fs subvolume info", "fs subvolume getpath", "fs subvolume snapshot ls",
         "fs subvolumegroup ls", "fs subvolumegroup info", "fs subvolumegroup getpath", "fs clone status",
-        "nfs cluster ls", "nfs cluster info", "orch status", "orch host ls", "rbd task list",
+        "nfs cluster ls", "nfs cluster info", "orch status", "orch host ls", "orch get-security-config", "rbd task list",
     ];
 
     private static readonly FrozenSet<string> CephMethodReads =

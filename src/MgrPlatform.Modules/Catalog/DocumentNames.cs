@@ -10,7 +10,8 @@ public static class DocumentNames
     public static ImmutableArray<string> Documents { get; } =
     [
         "active_clean_pgs", "config", "config_options", "daemon_health_metrics", "devices", "df", "fs_map", "have_local_config_map",
-        "health", "io_rate", "mds_metadata", "mgr_ips", "mgr_map", "modified_config_options", "mon_map", "mon_status", "osd_map",
+        "health", "io_rate", "mds_metadata", "mgr_ips", "mgr_map", "modified_config_options", "module_features", "module_metrics",
+        "mon_map", "mon_status", "osd_map",
         "osd_map_crush", "osd_map_tree", "osd_metadata", "osd_ping_times", "osd_pool_stats", "osd_stats", "osd_usage",
         "osdmap_crush_map_text", "pg_dump", "pg_progress", "pg_ready", "pg_stats", "pg_status", "pg_summary", "pool_stats", "service_map",
     ];

@@ -73,7 +73,7 @@ public static partial class ManifestReader
             RefuseUnknown(
                 root, "",
                 ["$schema", "name", "version", "description", "language", "command", "entry", "interpreter",
-                    "isolation", "engine", "standby", "requires", "capabilities", "sandbox", "limits"]);
+                    "isolation", "engine", "standby", "requires", "capabilities", "sandbox", "limits", "pages", "compatibility"]);
             var name = Text(root, "name", required: true) ?? "";
             if (name.Length > 0 && !NamePattern().IsMatch(name))
             {
@@ -122,7 +122,9 @@ public static partial class ManifestReader
                     ? new RequirementsReader(_problems).Read(requires)
                     : PluginRequirements.None,
                 Sandbox = root.TryGetProperty("sandbox", out var sandbox) ? new SandboxReader(_problems).Read(sandbox) : null,
+                Pages = root.TryGetProperty("pages", out var pages) ? new PagesReader(_problems).Read(pages) : [],
             };
+            manifest = CephCompatibility.Apply(root, manifest, _problems);
             if (manifest.Sandbox is not null && SandboxReader.FindConflict(manifest, manifest.Sandbox) is { } conflict)
             {
                 _problems.Add($"sandbox: cannot be enforced, because {conflict}; remove one of the two fields");
@@ -188,7 +190,7 @@ public static partial class ManifestReader
 
             RefuseUnknown(
                 section, "capabilities.",
-                ["documents", "commands", "store", "remote", "options", "health", "progress", "cluster_log", "rados"]);
+                ["documents", "commands", "store", "remote", "options", "health", "progress", "cluster_log", "rados", "call_routes"]);
             return new PluginCapabilities
             {
                 Documents = Names(section, "documents"),
@@ -200,6 +202,7 @@ public static partial class ManifestReader
                 Progress = Flag(section, "progress"),
                 ClusterLog = Flag(section, "cluster_log"),
                 Rados = Flag(section, "rados"),
+                CallRoutes = Flag(section, "call_routes"),
             };
         }
 
@@ -222,7 +225,7 @@ public static partial class ManifestReader
                 section, "limits.",
                 [
                     "memory_mib", "processes", "data_mib", "command_deadline_s", "queue_length", "concurrency", "start_timeout_s",
-                    "shutdown_timeout_s",
+                    "shutdown_timeout_s", "metric_series",
                 ]);
             return defaults with
             {
@@ -234,6 +237,7 @@ public static partial class ManifestReader
                 Concurrency = Integer(section, "concurrency", 1, 1024, defaults.Concurrency),
                 StartTimeout = Seconds(section, "start_timeout_s", 3600, defaults.StartTimeout),
                 ShutdownTimeout = Seconds(section, "shutdown_timeout_s", 3600, defaults.ShutdownTimeout),
+                MetricSeries = Integer(section, "metric_series", 1, 100000, defaults.MetricSeries),
             };
         }
 

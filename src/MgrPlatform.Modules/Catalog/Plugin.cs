@@ -11,12 +11,15 @@ public sealed record Plugin(string Name, string Folder, PluginManifest? Manifest
     // ceph-mgr has no limits at all: a command may take hours, and ending it half way would harm the cluster.
     private static readonly PluginLimits CephLimits = new()
     {
-        Concurrency = 1, CommandDeadline = Timeout.InfiniteTimeSpan, MemoryMib = 4096, StartTimeout = TimeSpan.FromSeconds(60),
+        Concurrency = 1,
+        CommandDeadline = Timeout.InfiniteTimeSpan,
+        MemoryMib = ContainerMemory.Fit(4096),
+        StartTimeout = TimeSpan.FromSeconds(60),
     };
 
     public PluginLanguage Language => Manifest?.Language ?? PluginLanguage.Python;
 
-    public PluginLimits Limits => Manifest?.Limits ?? CephLimits;
+    public PluginLimits Limits => Manifest is { Capabilities.IsUnrestricted: false } ? Manifest.Limits : CephLimits;
 
     public PluginCapabilities Capabilities => Manifest?.Capabilities ?? PluginCapabilities.Unrestricted;
 
@@ -25,8 +28,8 @@ public sealed record Plugin(string Name, string Folder, PluginManifest? Manifest
 
     public bool IsInHost => Manifest?.IsInHost ?? false;
 
-    /// <summary>A folder without a manifest: written for ceph-mgr.</summary>
-    public bool IsCephPlugin => Manifest is null && Problem is null;
+    /// <summary>Written for ceph-mgr: it has no manifest, or one with <see cref="CephCompatibility"/>.</summary>
+    public bool IsCephPlugin => Problem is null && Capabilities.IsUnrestricted;
 
     /// <summary>What <c>module ls</c> shows: <c>python</c>, <c>javascript</c>, <c>dotnet (in host)</c>, <c>executable</c> …</summary>
     public string Kind => Language switch

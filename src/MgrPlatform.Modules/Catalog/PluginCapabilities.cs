@@ -19,6 +19,7 @@ public sealed record PluginCapabilities
         Progress = true,
         ClusterLog = true,
         Rados = true,
+        CallRoutes = true,
     };
 
     public bool IsUnrestricted { get; private init; }
@@ -41,6 +42,9 @@ public sealed record PluginCapabilities
 
     /// <summary>It may be a client of the cluster itself, with the manager's key.</summary>
     public bool Rados { get; init; }
+
+    /// <summary>It may call the HTTP routes of every module, in the name of any caller.</summary>
+    public bool CallRoutes { get; init; }
 
     public bool AllowsDocument(string name) =>
         Names(Documents, name) || (name.StartsWith("device ", StringComparison.Ordinal) && Names(Documents, "device"));

@@ -6,7 +6,7 @@ public sealed record PluginLimits
     public const int Unlimited = int.MaxValue;
 
     /// <summary>Resident memory and memfds of the runner with all that it started, in MiB.</summary>
-    public int MemoryMib { get; init; } = 1024;
+    public int MemoryMib { get; init; } = ContainerMemory.Fit(1024);
 
     /// <summary>The runner and the processes that it started. Threads do not count.</summary>
     public int Processes { get; init; } = Unlimited;
@@ -30,4 +30,7 @@ public sealed record PluginLimits
 
     /// <summary>How long <c>shutdown</c> may take before the child is killed.</summary>
     public TimeSpan ShutdownTimeout { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>Series of all its metrics together. A histogram's series counts as its buckets and three more.</summary>
+    public int MetricSeries { get; init; } = 1000;
 }

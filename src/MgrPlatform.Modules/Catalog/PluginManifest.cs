@@ -36,4 +36,6 @@ public sealed record PluginManifest(
 
     /// <summary>Null when the manifest has none: the module is unconfined, unless the operator imposes a sandbox.</summary>
     public PluginSandbox? Sandbox { get; init; }
+
+    public ImmutableArray<PluginPage> Pages { get; init; } = [];
 }

@@ -23,7 +23,7 @@ internal sealed partial class SandboxReader(List<string> problems)
             return "\"isolation\": \"shared\" runs the module in one process with others, and the kernel confines only whole processes";
         }
 
-        return manifest.Capabilities.Rados && sandbox.UnlessOption is null
+        return manifest.Capabilities is { Rados: true, IsUnrestricted: false } && sandbox.UnlessOption is null
             ? "the capability \"rados\" gives the module the manager's key, with which it can do anything in the cluster"
             : null;
     }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using MgrPlatform.CephTool.Answers;
+using MgrPlatform.Commands;
 
 namespace MgrPlatform.Cli.Tests.Ceph;
 

@@ -34,7 +34,7 @@ internal static class ManifestPage
             var description = (string?)field["description"] ?? throw new InvalidOperationException($"{Schema}: {path} has no description");
             var defaultValue = field["default"] is { } value ? MarkdownPage.Code(value.ToString()) : "none";
             yield return [MarkdownPage.Code(path), Values(field), defaultValue, MarkdownPage.Text(description)];
-            foreach (var row in Rows(field, $"{path}."))
+            foreach (var row in field["items"] is JsonObject item ? Rows(item, $"{path}[].") : Rows(field, $"{path}."))
             {
                 yield return row;
             }
@@ -60,6 +60,7 @@ internal static class ManifestPage
 
         return (string?)field["type"] switch
         {
+            "array" when field["items"]?["properties"] is not null => "list of objects",
             null or "array" => "list of strings",
             var type when field["minimum"] is { } minimum => $"{type}, {minimum} to {field["maximum"]}",
             var type when field["exclusiveMinimum"] is { } minimum => $"{type}, above {minimum} up to {field["maximum"]}",

@@ -2,10 +2,10 @@ using System.Text.Json;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 
-namespace MgrPlatform.CephTool.Answers;
+namespace MgrPlatform.Commands;
 
 /// <summary>Prints a JSON answer as YAML that any YAML reader turns back into the same values.</summary>
-internal static class YamlAnswer
+public static class YamlAnswer
 {
     public static string Render(JsonElement answer)
     {
