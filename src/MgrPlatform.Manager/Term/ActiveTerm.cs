@@ -334,7 +334,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     {
         _isActive = true;
         var now = _time.GetUtcNow();
-        _pgMap = new PgMap(new PgMapOptions(), UTime.From(now));
+        _pgMap = new PgMap(new PgMapOptions(), UTime.From(now)) { Earlier = _options.EarlierStatistics?.Invoke() };
         if (_monitors.Maps.OsdMap is { } osdMap)
         {
             _pgDocuments.Map = _pgMap.Follow(osdMap, UTime.From(now));
