@@ -56,6 +56,30 @@ public sealed class PgMap
     /// </summary>
     public bool IsReady { get; private set; }
 
+    /// <summary>The reverse of <see cref="PgMapSnapshot.ToImage"/>. An image has no history, so all rates are zero.</summary>
+    /// <param name="image">Must describe only pools and PGs of <paramref name="map"/>.</param>
+    public static PgMapSnapshot Restore(OsdMap map, PgMapImage image)
+    {
+        var restored = new PgMap(new PgMapOptions(), image.Stamp) { IsReady = true, _version = (long)image.MapVersion - 1 };
+        restored.FollowPools(map);
+        foreach (var (id, stat) in image.Groups)
+        {
+            restored._pools[id.Pool].Set(id.Seed, stat);
+        }
+
+        foreach (var (key, statfs) in image.PoolStatfs)
+        {
+            restored._newStatfs[key] = statfs;
+        }
+
+        foreach (var (osd, stat) in image.Osds)
+        {
+            restored._newOsds[osd] = stat;
+        }
+
+        return restored.Follow(map, image.Stamp);
+    }
+
     /// <summary>Notes the report of an OSD whose session says that it is <paramref name="osd"/>.</summary>
     public PgReportResult Ingest(int osd, MPGStats report)
     {
