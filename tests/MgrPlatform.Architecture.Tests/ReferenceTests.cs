@@ -24,7 +24,9 @@ public sealed class ReferenceTests
         ["MgrPlatform.Script"] = [],
         ["MgrPlatform.Script.Native"] = ["MgrPlatform.Script"],
         ["MgrPlatform.SharedRunner"] = ["MgrPlatform.PluginSdk.Runner", "MgrPlatform.Script"],
-        ["MgrPlatform.DevCluster"] = ["MgrPlatform.Client", "MgrPlatform.Commands", "MgrPlatform.Messenger", "MgrPlatform.Wire"],
+        ["MgrPlatform.Snapshots"] = ["MgrPlatform.Wire"],
+        ["MgrPlatform.DevCluster"] =
+            ["MgrPlatform.Client", "MgrPlatform.Commands", "MgrPlatform.Messenger", "MgrPlatform.Snapshots", "MgrPlatform.Wire"],
         ["MgrPlatform.CephTool"] = ["MgrPlatform.Client", "MgrPlatform.Commands", "MgrPlatform.Configuration", "MgrPlatform.Wire"],
         ["MgrPlatform.Cli.Native"] = ["MgrPlatform.CephTool"],
         ["MgrPlatform.Check.Native"] = ["MgrPlatform.CephTool", "MgrPlatform.Cli"],
@@ -32,6 +34,7 @@ public sealed class ReferenceTests
         [
             "MgrPlatform.CephTool", "MgrPlatform.Client", "MgrPlatform.Commands", "MgrPlatform.DevCluster", "MgrPlatform.Manager",
             "MgrPlatform.Configuration", "MgrPlatform.Messenger", "MgrPlatform.Modules", "MgrPlatform.Monitor", "MgrPlatform.Wire",
+            "MgrPlatform.Snapshots",
         ],
         ["MgrPlatform.PluginSdk"] = [],
         ["MgrPlatform.PluginSdk.Runner"] = ["MgrPlatform.PluginSdk"],

@@ -1,0 +1,41 @@
+using System.Collections.ObjectModel;
+using MgrPlatform.Wire.Maps.Fs;
+using MgrPlatform.Wire.Maps.Mon;
+using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Maps.Pg;
+
+namespace MgrPlatform.Snapshots;
+
+/// <summary>The state of a cluster at one OSD map epoch. <see cref="SnapshotReader"/> and <see cref="SnapshotWriter"/> store it.</summary>
+public sealed record ClusterSnapshot
+{
+    public DateTimeOffset Created { get; init; }
+
+    /// <summary>The version of the source cluster's monitors, such as <c>16.2.15</c>; empty if they did not report it.</summary>
+    public string CephVersion { get; init; } = "";
+
+    public bool IsAnonymized { get; init; }
+
+    /// <summary>OSDs, pools, upmaps and CRUSH. In a snapshot that was read from a file, the CRUSH map is never null.</summary>
+    public required OsdMap OsdMap { get; init; }
+
+    /// <summary>Statistics by PG, by OSD, and by pool on each OSD. A PG or OSD that never reported may be missing.</summary>
+    public required PgMapImage PgMap { get; init; }
+
+    public FsMap FsMap { get; init; } = new();
+
+    public MonMap MonMap { get; init; } = new();
+
+    /// <summary>Metadata by daemon name, such as <c>osd.3</c>, <c>mds.a</c>, <c>mon.a</c> or <c>mgr.x</c>.</summary>
+    public IReadOnlyDictionary<string, IReadOnlyDictionary<string, string>> Metadata { get; init; } =
+        ReadOnlyDictionary<string, IReadOnlyDictionary<string, string>>.Empty;
+
+    /// <summary>The entries of the configuration database that cannot hold a secret.</summary>
+    public IReadOnlyList<SnapshotOption> Options { get; init; } = [];
+
+    /// <summary>The manager modules that are enabled or always on.</summary>
+    public IReadOnlyList<string> Modules { get; init; } = [];
+
+    /// <summary>What the source cluster has and the snapshot lacks, one sentence each, to be shown to the user.</summary>
+    public IReadOnlyList<string> Omissions { get; init; } = [];
+}

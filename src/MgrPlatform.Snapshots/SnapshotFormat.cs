@@ -1,0 +1,55 @@
+namespace MgrPlatform.Snapshots;
+
+/// <summary>The names and limits of the file format, which docs/module-authors/snapshots.md describes.</summary>
+public static class SnapshotFormat
+{
+    public const string Kind = "mgrp-snapshot";
+    public const int Version = 1;
+
+    public const string ManifestEntry = "snapshot.json";
+    public const string OsdMapEntry = "osdmap.bin";
+    public const string PgMapEntry = "pgmap.bin";
+    public const string FsMapEntry = "fsmap.bin";
+    public const string MonMapEntry = "monmap.bin";
+    public const string MetadataEntry = "metadata.json";
+    public const string OptionsEntry = "options.json";
+    public const string DocumentFolder = "documents/";
+
+    public const long Mebibyte = 1024 * 1024;
+    public const long MaxManifestBytes = Mebibyte;
+    public const long MaxDocumentBytes = 256 * Mebibyte;
+    public const long MaxEntryBytes = 512 * Mebibyte;
+    public const long MaxTotalBytes = 2048 * Mebibyte;
+    public const int MaxEntries = 1024;
+
+    /// <summary>A pool's PG count takes four bytes in the file, but a reader allocates memory for each PG.</summary>
+    public const int MaxPgs = 1024 * 1024;
+
+    /// <summary>Returns why entries of these sizes cannot be in a snapshot, or null if they can.</summary>
+    internal static string? FindOversized(IReadOnlyDictionary<string, long> entries)
+    {
+        if (entries.Count > MaxEntries)
+        {
+            return $"it has {entries.Count} entries, and the limit is {MaxEntries}";
+        }
+
+        foreach (var (name, size) in entries)
+        {
+            var limit = name.StartsWith(DocumentFolder, StringComparison.Ordinal) ? MaxDocumentBytes : MaxEntryBytes;
+            if (size < 0 || size > limit)
+            {
+                return $"{Printable(name)} has {size} bytes, and the limit is {limit / Mebibyte} MiB";
+            }
+        }
+
+        var total = entries.Values.Sum();
+        return total > MaxTotalBytes ? $"it unpacks to {total} bytes, and the limit is {MaxTotalBytes / Mebibyte} MiB" : null;
+    }
+
+    /// <summary>Text from a file is printed on a terminal, so it must be one short line without control characters.</summary>
+    internal static string Printable(string text)
+    {
+        const int longest = 400;
+        return string.Concat(text.Take(longest).Select(static character => char.IsControl(character) ? '?' : character));
+    }
+}

@@ -1,0 +1,13 @@
+using System.Text.Json.Serialization;
+
+namespace MgrPlatform.Snapshots;
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
+    WriteIndented = true,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(SnapshotManifest))]
+[JsonSerializable(typeof(IReadOnlyList<SnapshotOption>), TypeInfoPropertyName = "OptionList")]
+[JsonSerializable(typeof(IReadOnlyDictionary<string, IReadOnlyDictionary<string, string>>), TypeInfoPropertyName = "DaemonMetadata")]
+internal sealed partial class SnapshotJson : JsonSerializerContext;

@@ -1,0 +1,95 @@
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using MgrPlatform.Wire.Encoding;
+using MgrPlatform.Wire.Maps.Fs;
+using MgrPlatform.Wire.Maps.Mon;
+using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Maps.Pg;
+
+namespace MgrPlatform.Snapshots;
+
+/// <summary>Reads a snapshot file. The documents are verified by the archive's checksum, but they are not kept in memory.</summary>
+public static class SnapshotReader
+{
+    private static readonly string[] Required =
+    [
+        SnapshotFormat.OsdMapEntry, SnapshotFormat.PgMapEntry, SnapshotFormat.FsMapEntry, SnapshotFormat.MonMapEntry,
+        SnapshotFormat.MetadataEntry, SnapshotFormat.OptionsEntry,
+    ];
+
+    /// <exception cref="SnapshotException">The file is missing, foreign, truncated, damaged, too large or of a newer format.</exception>
+    public static ClusterSnapshot Read(string path)
+    {
+        if (!File.Exists(path))
+        {
+            throw new SnapshotException(Directory.Exists(path) ? $"{path} is a directory, not a snapshot" : $"snapshot '{path}' not found");
+        }
+
+        try
+        {
+            using var file = File.OpenRead(path);
+            return file.CanSeek ? Read(file, path) : throw new SnapshotException($"{path} is a pipe; save the snapshot to a file first");
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new SnapshotException($"cannot read {path}: {error.Message}", error);
+        }
+    }
+
+    /// <param name="file">Must be seekable; stays open.</param>
+    /// <param name="name">How error messages refer to the file.</param>
+    /// <inheritdoc cref="Read(string)"/>
+    public static ClusterSnapshot Read(Stream file, string name)
+    {
+        var (manifest, entries) = SnapshotArchive.Read(file, name, static entry => Required.Contains(entry));
+        if (Required.FirstOrDefault(entry => !entries.ContainsKey(entry)) is { } missing)
+        {
+            throw new SnapshotException($"{name} is incomplete: it lacks {missing}");
+        }
+
+        var snapshot = new ClusterSnapshot
+        {
+            Created = manifest.Created,
+            CephVersion = SnapshotFormat.Printable(manifest.CephVersion),
+            IsAnonymized = manifest.Anonymized,
+            OsdMap = Decode<OsdMap>(SnapshotFormat.OsdMapEntry),
+            PgMap = Decode<PgMapImage>(SnapshotFormat.PgMapEntry),
+            FsMap = Decode<FsMap>(SnapshotFormat.FsMapEntry),
+            MonMap = Decode<MonMap>(SnapshotFormat.MonMapEntry),
+            Metadata = Parse(SnapshotFormat.MetadataEntry, SnapshotJson.Default.DaemonMetadata),
+            Options = Parse(SnapshotFormat.OptionsEntry, SnapshotJson.Default.OptionList),
+            Modules = [.. manifest.Modules.OfType<string>().Select(SnapshotFormat.Printable)],
+            Omissions = [.. manifest.Omissions.OfType<string>().Select(SnapshotFormat.Printable)],
+        };
+        return SnapshotCheck.FindProblem(snapshot) is { } problem ? throw new SnapshotException($"{name} is damaged: {problem}") : snapshot;
+
+        SnapshotException Invalid(string entry, Exception error) =>
+            new($"{name} is damaged: {entry} is invalid: {SnapshotFormat.Printable(error.Message)}", error);
+
+        T Decode<T>(string entry)
+            where T : IWireType<T>
+        {
+            try
+            {
+                return new WireReader(entries[entry].AsSpan()).Read<T>();
+            }
+            catch (WireFormatException error)
+            {
+                throw Invalid(entry, error);
+            }
+        }
+
+        T Parse<T>(string entry, JsonTypeInfo<T> type)
+        {
+            try
+            {
+                return JsonSerializer.Deserialize(SnapshotArchive.WithoutByteOrderMark(entries[entry]), type)
+                    ?? throw new JsonException("it is null");
+            }
+            catch (JsonException error)
+            {
+                throw Invalid(entry, error);
+            }
+        }
+    }
+}
