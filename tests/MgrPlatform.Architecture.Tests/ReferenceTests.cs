@@ -24,7 +24,7 @@ public sealed class ReferenceTests
         ["MgrPlatform.Script"] = [],
         ["MgrPlatform.Script.Native"] = ["MgrPlatform.Script"],
         ["MgrPlatform.SharedRunner"] = ["MgrPlatform.PluginSdk.Runner", "MgrPlatform.Script"],
-        ["MgrPlatform.Snapshots"] = ["MgrPlatform.Wire"],
+        ["MgrPlatform.Snapshots"] = ["MgrPlatform.Configuration", "MgrPlatform.Wire"],
         ["MgrPlatform.DevCluster"] =
             ["MgrPlatform.Client", "MgrPlatform.Commands", "MgrPlatform.Messenger", "MgrPlatform.Snapshots", "MgrPlatform.Wire"],
         ["MgrPlatform.CephTool"] = ["MgrPlatform.Client", "MgrPlatform.Commands", "MgrPlatform.Configuration", "MgrPlatform.Wire"],

@@ -1,0 +1,79 @@
+using System.Collections.ObjectModel;
+using MgrPlatform.Wire.Maps.Mgr;
+using MgrPlatform.Wire.Maps.Osd;
+
+namespace MgrPlatform.Snapshots.Privacy;
+
+/// <summary>
+/// Removes all free text, because a user or a module may have stored a secret in it. Every rule is an allowlist, so a value that a later
+/// Ceph release adds is removed too.
+/// </summary>
+public static class SecretFilter
+{
+    private static readonly HashSet<string> ProfileKeys =
+    [
+        "plugin", "technique", "k", "m", "l", "c", "d", "w", "packetsize", "stripe_unit", "scalar_mds", "mapping", "layers",
+        "jerasure-per-chunk-alignment", "crush-root", "crush-device-class", "crush-failure-domain", "crush-locality", "crush-steps",
+        "crush-num-failure-domains", "crush-osds-per-failure-domain",
+    ];
+
+    public static CapturedCluster Apply(CapturedCluster cluster)
+    {
+        var source = cluster.Snapshot;
+        var filtered = source with
+        {
+            OsdMap = Filter(source.OsdMap),
+            Metadata = source.Metadata.Convert(static name => name, MetadataFilter.RemoveUnknown),
+            Options = [.. source.Options.Where(option => OptionFilter.IsAllowed(option, cluster.MgrMap))],
+        };
+        var result = new CapturedCluster(filtered, Filter(cluster.MgrMap), HealthFilter.RemoveFreeText(cluster.Health));
+        if (source.Options.Count - filtered.Options.Count is > 0 and var options)
+        {
+            result = result.WithOmission($"Options that could hold a secret were left out: {options} of {source.Options.Count}.");
+        }
+
+        if (CountFreeValues(source.OsdMap) - CountFreeValues(filtered.OsdMap) is > 0 and var values)
+        {
+            result = result.WithOmission($"Custom values in pools and erasure code profiles were left out: {values}.");
+        }
+
+        return result;
+    }
+
+    private static int CountFreeValues(OsdMap map) =>
+        map.Client.ErasureCodeProfiles.Values.Sum(static profile => profile.Count)
+        + map.Client.Pools.Values.Sum(static pool => pool.Properties.Count + pool.Applications.Values.Sum(static values => values.Count));
+
+    private static OsdMap Filter(OsdMap map) => map with
+    {
+        Client = map.Client with
+        {
+            Pools = map.Client.Pools.ConvertValues(Filter),
+            ErasureCodeProfiles = map.Client.ErasureCodeProfiles.ConvertValues(
+                static profile => new OrderedDictionary<string, string>(profile.Where(static pair => ProfileKeys.Contains(pair.Key)))),
+        },
+    };
+
+    private static PgPool Filter(PgPool pool)
+    {
+        var applications = new OrderedDictionary<string, OrderedDictionary<string, string>>();
+        foreach (var (name, values) in pool.Applications)
+        {
+            // These two name the file system that uses the pool.
+            applications[name] = new(values.Where(pair => name == "cephfs" && pair.Key is "data" or "metadata"));
+        }
+
+        return pool with { Applications = applications, Properties = ReadOnlyDictionary<string, string>.Empty };
+    }
+
+    /// <summary>A module writes its service URL, its error text and the defaults of its options.</summary>
+    private static MgrMap Filter(MgrMap map) => map with
+    {
+        Services = ReadOnlyDictionary<string, string>.Empty,
+        AvailableModules = Filter(map.AvailableModules),
+        Standbys = map.Standbys.ConvertValues(static standby => standby with { AvailableModules = Filter(standby.AvailableModules) }),
+    };
+
+    private static MgrModule[] Filter(IEnumerable<MgrModule> modules) =>
+        [.. modules.Select(static module => module with { ErrorText = "", Options = ReadOnlyDictionary<string, MgrModuleOption>.Empty })];
+}
