@@ -17,7 +17,7 @@ from mgrp_runtime.host import current, without_labels
 from mgrp_runtime.maps import BasePyCRUSH, BasePyOSDMap, BasePyOSDMapIncremental  # noqa: F401 (part of this module's face)
 
 _RELEASES = dict(enumerate("argonaut bobtail cuttlefish dumpling emperor firefly giant hammer infernalis jewel kraken luminous mimic "
-                           "nautilus octopus pacific quincy reef squid tentacle".split(), 1))
+                           "nautilus octopus pacific quincy reef squid tentacle umbrella".split(), 1))
 
 _ROCKSDB = {"reef": "7.9.2", "squid": "7.9.2", "tentacle": "7.9.2"}
 

@@ -5,27 +5,40 @@
     cluster = FakeCluster(documents={"osd_map": {"epoch": 3, "osds": []}})
     module = cluster.load("plugins/hello")
     assert module.command("hello", person="Ada").stdout == "Hello, Ada"
+
+With `strict=True` it enforces the plugin's manifest and the declarations of its commands and options, as the manager does.
 """
 
 from __future__ import annotations
 
+import base64
 import errno
 import os
 import threading
 import time
+from datetime import datetime, timedelta, timezone
 from typing import Any, Callable, Dict, List, Mapping, Optional, Sequence, Tuple, Union
 
 from mgrp_runtime import handover, host as _host
 from mgrp_runtime.commands import HandleCommandResult
 from mgrp_runtime.declarations import Declarations
+from mgrp_runtime.durations import parse_duration
 from mgrp_runtime.errors import HostError
 from mgrp_runtime.host import _output
 from mgrp_runtime.loader import Plugin
 from mgrp_runtime.options import to_text
-from mgrp_runtime.runner import _call_command, _construct, _reply
+from mgrp_runtime.replies import to_reply
+from mgrp_runtime.routes import Response
+from mgrp_runtime.runner import _call_command, _construct
+from mgrp_runtime.testing import arguments as _arguments, routing
+from mgrp_runtime.testing.manifest import Manifest
+from mgrp_runtime.testing.scheduler import Scheduler, Schedules
+from mgrp_runtime.testing.snapshot import Snapshot, SnapshotError  # noqa: F401
 from mgrp_runtime.wire import decode, encode
 
 _SDK = os.path.dirname(os.path.abspath(__file__))
+_START = datetime(2026, 1, 1, tzinfo=timezone.utc)
+_LONGEST_STORED = 64 << 10  # the monitors' default of mon_config_key_max_entry_size
 Answer = Tuple[int, str, str]
 
 
@@ -37,7 +50,16 @@ class FakeCluster:
                  metadata: Optional[Mapping[Tuple[str, str], Mapping[str, str]]] = None,
                  servers: Sequence[Mapping[str, Any]] = (),
                  options: Optional[Mapping[str, str]] = None, store: Optional[Mapping[str, str]] = None,
-                 ceph_options: Optional[Mapping[str, Any]] = None, release: str = "pacific"):
+                 ceph_options: Optional[Mapping[str, Any]] = None, release: str = "pacific", *,
+                 commands: Optional[Mapping[str, Any]] = None, remotes: Optional[Mapping[str, Callable[..., Any]]] = None,
+                 strict: bool = False, now: datetime = _START):
+        self._strict = strict
+        self._scheduler = Scheduler((now if now.tzinfo else now.replace(tzinfo=timezone.utc)).timestamp())
+        self._identity: Dict[str, Any] = {}
+        self.refused: List[str] = []
+        """With `strict`, the message of each call that the manifest did not allow."""
+        self.routes: Dict[str, Response] = {}
+        """What `call_route` gets: `{"other GET /status": Response(json={})}`."""
         self._documents: Dict[str, Tuple[int, Any]] = {}
         for name, value in (documents or {}).items():
             self.set_document(name, value)
@@ -53,9 +75,9 @@ class FakeCluster:
         self.option_types: Dict[str, str] = {}
         """Types of other modules' options: `{"telemetry:interval": "int"}`; their values are in `options` by the same key."""
         self.ceph_options = dict(ceph_options or {})
-        self.commands: Dict[str, Union[Answer, Callable[[Dict[str, Any]], Answer]]] = {}
+        self.commands: Dict[str, Union[Answer, Callable[[Dict[str, Any]], Answer]]] = dict(commands or {})
         """Prefix to the answer that `send_command` gets, or to a function of the command that makes it."""
-        self.remotes: Dict[str, Callable[..., Any]] = {}
+        self.remotes: Dict[str, Callable[..., Any]] = dict(remotes or {})
         """"module.method" to the function that stands for it."""
         self.placement: Dict[int, List[List[int]]] = {}
         """By pool, where each of its placement groups lies: `{1: [[0, 1], [1, 2]]}`."""
@@ -78,12 +100,48 @@ class FakeCluster:
         self.release = release
         self.module = ""
 
+    @classmethod
+    def from_snapshot(cls, path: str, **arguments: Any) -> "FakeCluster":
+        """A cluster with the documents and daemons of a file from `mgrp snapshot`. Raises SnapshotError for any other file.
+
+        It takes the constructor's arguments, which override what the snapshot has.
+        """
+        snapshot = Snapshot(os.fspath(path))
+        metadata = {name.partition(".")[::2]: values for name, values in snapshot.metadata.items()}
+        servers: Dict[str, Dict[str, Any]] = {}
+        for (service, daemon), values in metadata.items():
+            hostname, version = values.get("hostname", ""), values.get("ceph_version", "")
+            server = servers.setdefault(hostname, {"hostname": hostname, "ceph_version": version, "services": []})
+            server["services"].append({"type": service, "id": daemon, "ceph_version": version})
+        from ceph_module import _RELEASES
+        number = str(snapshot.header.get("ceph_version"))
+        release = {str(major): name for major, name in _RELEASES.items()}.get(number.partition(".")[0], "pacific")
+        documents = {name: _Unparsed(text) for name, text in snapshot.documents.items()}
+        arguments["documents"] = {**documents, **(arguments.get("documents") or {})}
+        cluster = cls(**{"metadata": metadata, "servers": list(servers.values()), "release": release, **arguments})
+        cluster._identity = {"fsid": snapshot.header.get("fsid"),
+                             "ceph_version": "ceph version %s (%s) %s (stable)" % (number, "0" * 40, release)}
+        return cluster
+
+    @property
+    def now(self) -> datetime:
+        """What `mgrp.now()` returns to the module. Only `advance` changes it."""
+        return datetime.fromtimestamp(self._scheduler.time, timezone.utc)
+
+    def advance(self, duration: Union[str, float, timedelta]) -> None:
+        """Move the clock forward, by "2h" or by seconds, and run each schedule whenever it is due. Raises what a schedule raises."""
+        span = parse_duration(duration) if isinstance(duration, str) else duration
+        self._scheduler.advance(span.total_seconds() if isinstance(span, timedelta) else span)
+
     def set_document(self, name: str, value: Any) -> None:
         """Replace a document; its version goes up by one."""
         self._documents[name] = (self._documents.get(name, (0, None))[0] + 1, value)
 
     def document(self, name: str) -> Any:
         """The document itself, to be changed before the module is loaded."""
+        version, value = self._documents[name]
+        if isinstance(value, _Unparsed):
+            self._documents[name] = version, decode(value.text.decode())
         return self._documents[name][1]
 
     def identity(self, name: str, path: str) -> Dict[str, Any]:
@@ -93,20 +151,28 @@ class FakeCluster:
                 "fsid": "1b2c5b1e-0000-4000-8000-000000000001",
                 "ceph_version": "ceph version 16.2.15 (618f440892089921c3e944a991122ddc44e60516) pacific (stable)",
                 "release": self.release, "options": self.options, "store": self.store, "documents": "shared",
-                "limits": {"message_bytes": 16 << 20, "reply_bytes": 16 << 20, "concurrency": 1}, "data_dir": "/tmp"}
+                "limits": {"message_bytes": 16 << 20, "reply_bytes": 16 << 20, "concurrency": 1}, "data_dir": "/tmp",
+                **self._identity}
 
     def load(self, folder: str, name: Optional[str] = None) -> "LoadedModule":
         """Load a plugin folder into this process, as the runner would into its own."""
         folder = os.path.abspath(folder)
         name = name or os.path.basename(folder)
-        host = _host.Host(_Direct(self), self.identity(name, folder))
+        identity = self.identity(name, folder)
+        manifest = Manifest(folder, name) if self._strict else None
+        if manifest is not None:
+            identity["limits"].update(manifest.limits)
+            identity["documents"] = "private" if manifest.is_unrestricted else "shared"
+        host = _host.Host(_Direct(self, manifest), identity)
+        host.clock = lambda: self._scheduler.time
         _host.use(host)
-        plugin = Plugin(name, folder)
+        plugin = Plugin(name, folder, None if manifest is None else manifest.entry)
         plugin.put_on_path(_SDK)
         cls = plugin.find_class(plugin.load(), None)
         declared = Declarations(cls, name)
         host.options.declare(declared.options)
-        return LoadedModule(_construct(cls, name), declared, host)
+        host.metrics.declare_members(cls)
+        return LoadedModule(_construct(cls, name), declared, host, self)
 
     # -- the host's side of the calls
 
@@ -120,7 +186,7 @@ class FakeCluster:
 
     def _do_get(self, name: str, have: int = 0, changes: bool = False) -> Any:
         self.documents_read.append(name)
-        version, value = self._documents.get(name, (0, None))
+        version, value = (self._documents[name][0], self.document(name)) if name in self._documents else (0, None)
         return {"version": version, "unchanged": True} if version and have == version else {"version": version, "value": value}
 
     def _do_get_counters(self, prio_limit: int = 0, services: Sequence[str] = (), have: int = 0) -> Any:
@@ -165,6 +231,8 @@ class FakeCluster:
         return {}
 
     def _do_set_store(self, key: str, value: Optional[str]) -> Any:
+        if self._strict and value is not None and len(value.encode()) > _LONGEST_STORED:
+            raise HostError("the value of '%s' is larger than the monitors' limit of %d bytes" % (key, _LONGEST_STORED), errno.EFBIG)
         _put(self.store, key, value)
         return {}
 
@@ -191,7 +259,7 @@ class FakeCluster:
     def _do_send_command(self, cmd: Dict[str, Any], **rest: Any) -> Any:
         self.sent.append(dict(rest, cmd=cmd))
         answer = self.commands.get(cmd.get("prefix", ""), (-errno.EINVAL, "", "no such command in this test: %s" % cmd))
-        return _reply(answer(cmd) if callable(answer) else answer)
+        return to_reply(answer(cmd) if callable(answer) else answer)
 
     def _do_remote(self, module: str, method: str, args: Sequence[Any] = (), kwargs: Optional[Mapping[str, Any]] = None,
                    pickle: Optional[str] = None) -> Any:
@@ -203,6 +271,12 @@ class FakeCluster:
         from mgrp_runtime import transfer
         args, kwargs = transfer.unpack_arguments({"pickle": pickle, "args": args, "kwargs": kwargs})
         return transfer.pack_result(function(*args, **kwargs))
+
+    def _do_call_route(self, module: str, method: str, path: str, **rest: Any) -> Any:
+        response = self.routes.get("%s %s %s" % (module, method, path))
+        if response is None:
+            raise HostError("no such route in this test: %s %s %s" % (module, method, path), errno.ENOENT)
+        return {"status": response.status, "headers": response.headers, "body_base64": base64.b64encode(response.body).decode()}
 
     def _do_set_uri(self, uri: Optional[str]) -> Any:
         self.uri = uri
@@ -242,24 +316,76 @@ class FakeCluster:
 class LoadedModule:
     """A module in this process."""
 
-    def __init__(self, module: Any, declared: Declarations, host: _host.Host):
+    def __init__(self, module: Any, declared: Declarations, host: _host.Host, cluster: FakeCluster):
         self.module = module
         self._declared = declared
         self._host = host
         self._serving: Optional[threading.Thread] = None
         self._failure: Optional[Exception] = None
+        self._cluster = cluster
+        self._wire = declared.wire(True, "", host.metrics.complete())
+        self._cancelled = threading.Event()
+        self._schedules = Schedules(self._wire, lambda name: host.options.value(name, localized=False), self._run_schedule)
+        cluster._scheduler.add(host.module, self._schedules)
 
     @property
     def declarations(self) -> Dict[str, Any]:
         """What the host would learn of the module: commands, options, notify types…"""
         can_run, reason = self._declared.can_run()
-        return self._declared.wire(can_run, reason)
+        return dict(self._wire, can_run=can_run, can_run_reason=reason)
 
     def command(self, prefix: str, inbuf: str = "", **arguments: Any) -> HandleCommandResult:
-        """Run a command of the module; a wrong result is the error that an operator would see."""
+        """Run a command of the module; a wrong result is the error that an operator would see. A Table is returned as JSON."""
+        reply = self._command(prefix, inbuf, arguments)
+        stdout = encode(_rows(reply["table"])).decode() if "table" in reply else _output(reply)
+        return HandleCommandResult(reply["retval"], stdout, reply["stderr"])
+
+    def table(self, prefix: str, inbuf: str = "", **arguments: Any) -> List[Dict[str, Any]]:
+        """Run a command that returns a Table, and return its rows as `-f json` has them."""
+        reply = self._command(prefix, inbuf, arguments)
+        if "table" not in reply:
+            raise AssertionError("'%s' returned no Table, but %r" % (prefix, reply))
+        return _rows(reply["table"])
+
+    def route(self, method: str, url: str, *, body: Union[str, bytes] = b"", json: Any = None,
+              headers: Optional[Mapping[str, str]] = None, caller: str = "test") -> Response:
+        """Send a request, such as `route("GET", "/osds/3?detail=1")`. Raises what the handler raises."""
         _host.use(self._host)
-        reply = _reply(_call_command(self.module, dict(arguments, prefix=prefix), inbuf))
-        return HandleCommandResult(reply["retval"], _output(reply), reply["stderr"])
+        try:
+            params = routing.match(self._wire["routes"], method.upper(), url)
+        except routing.NoRoute as e:
+            return Response(status=e.status, json={"error": str(e)})
+        data = encode(json) if json is not None else body.encode() if isinstance(body, str) else body
+        params["headers"] = {} if json is None else {"content-type": "application/json"}
+        params["headers"].update((name.lower(), value) for name, value in (headers or {}).items())
+        params.update(caller=caller, body_base64=base64.b64encode(data).decode())
+        key = "%s %s" % (params["method"], params["route"])
+        return Response.from_wire(_through_json(self._declared.handlers.call(self.module, "route", key, params)))
+
+    def run_schedule(self, name: str) -> None:
+        """Run a schedule now, as `ceph module schedule run` does. Raises what it raises."""
+        self._cluster._scheduler.run_now(self._host.module, self._schedules, name)
+
+    def metric(self, name: str, /, **labels: Any) -> Any:
+        """A series' value, or `{"counts": …, "sum": …}` for a histogram. None if the series does not exist."""
+        series = self._host.metrics.read(name, labels)
+        if series is None:
+            return None
+        return series["value"] if "value" in series else {"counts": series["counts"], "sum": series["sum"]}
+
+    def _run_schedule(self, params: Dict[str, Any]) -> None:
+        _host.use(self._host)
+        self._host.batches.clear()
+        self._declared.handlers.call(self.module, "schedule", params["name"], dict(params, cancelled=self._cancelled))
+
+    def _command(self, prefix: str, inbuf: str, arguments: Dict[str, Any]) -> Dict[str, Any]:
+        _host.use(self._host)
+        if self._cluster._strict:
+            try:
+                arguments = _arguments.bind(self._wire["commands"], prefix, _through_json(arguments))
+            except ValueError as e:
+                return to_reply((-errno.EINVAL, "", str(e)))
+        return to_reply(_call_command(self.module, dict(arguments, prefix=prefix), inbuf))
 
     def notify(self, notify_type: str, notify_id: Any = "") -> None:
         _host.use(self._host)
@@ -269,6 +395,9 @@ class LoadedModule:
         """Change a stored option and tell the module, as `ceph config set` does."""
         _host.use(self._host)
         text = to_text(value)
+        if self._cluster._strict:
+            _arguments.check_option(self._wire["options"], name, text)
+            _put(self._cluster.options, name, text)
         self._host.options.changed({} if text is None else {name: text}, [name] if text is None else [])
         self.module._config_notify()
 
@@ -298,6 +427,9 @@ class LoadedModule:
 
     def stop(self, reason: str = "exit") -> Any:
         """Call `shutdown`, and wait for the end of `serve`. For "reload", return what `export_state` returned."""
+        _host.use(self._host)
+        self._cluster._scheduler.remove(self._host.module, self._schedules)
+        self._cancelled.set()
         handover.shut_down(self.module, reason)
         self.until(lambda: self._serving is None or not self._serving.is_alive())
         return _through_json(self.module.export_state()) if reason == "reload" else None
@@ -306,10 +438,17 @@ class LoadedModule:
 class _Direct:
     """A channel to a cluster in the same process; values take the way through JSON all the same."""
 
-    def __init__(self, cluster: FakeCluster):
+    def __init__(self, cluster: FakeCluster, manifest: Optional[Manifest] = None):
         self._cluster = cluster
+        self._manifest = manifest
 
     def request(self, method: str, params: Any, timeout: float = 0) -> Any:
+        try:
+            if self._manifest is not None:
+                self._manifest.check(method, params)
+        except HostError as e:
+            self._cluster.refused.append(str(e))
+            raise
         return _through_json(self._cluster.answer(method, _through_json(params)))
 
     def post(self, method: str, params: Any, done: Callable[[Any, Any], None]) -> None:
@@ -322,6 +461,17 @@ class _Direct:
 
     def notify(self, method: str, params: Any) -> None:
         self._cluster.log.extend(params.get("lines", ()))
+
+
+class _Unparsed:
+    """A document of a snapshot that nobody has read yet."""
+
+    def __init__(self, text: bytes):
+        self.text = text
+
+
+def _rows(table: Mapping[str, Any]) -> List[Dict[str, Any]]:
+    return [{column["key"]: cell for column, cell in zip(table["columns"], row)} for row in table["rows"]]
 
 
 def _through_json(value: Any) -> Any:

@@ -16,6 +16,7 @@ from typing import Any, Callable, Optional, TypeVar, Union, cast
 
 from mgrp_runtime import argtypes
 from mgrp_runtime.commands import HandleCommandResult
+from mgrp_runtime.tables import Table
 
 _F = TypeVar("_F", bound=Callable[..., Any])
 
@@ -88,7 +89,8 @@ class ObjectFormatAdapter:
         try:
             import yaml
         except ImportError:
-            raise UnsupportedFormat("YAML needs the Python package 'yaml' (Debian: python3-yaml); use json") from None
+            raise UnsupportedFormat("YAML needs the Python package 'yaml' (python3-yaml on Debian, python3-pyyaml on EL); "
+                                    "use json") from None
         return cast(str, yaml.safe_dump(simplify(self.obj), sort_keys=self._sort_keys))
 
     def format_plain(self) -> str:
@@ -128,10 +130,11 @@ class Responder:
 
     def __call__(self, func: Callable[..., Any]) -> Callable[..., HandleCommandResult]:
         @functools.wraps(func)
-        def respond(*args: Any, format: Optional[str] = None, **kwargs: Any) -> HandleCommandResult:
+        def respond(*args: Any, format: Optional[str] = None, **kwargs: Any) -> Any:
             try:
                 kind = Format(format) if format else self._default
-                return HandleCommandResult(0, self._write(func(*args, **kwargs), kind), "")
+                result = func(*args, **kwargs)
+                return result if isinstance(result, Table) else HandleCommandResult(0, self._write(result, kind), "")
             except ErrorResponse as e:
                 return e.format_response()
             except (UnsupportedFormat, ValueError) as e:

@@ -5,6 +5,7 @@ import threading
 from typing import Any, List, Optional, Union
 
 from mgr_module import CLICommand, CLIReadCommand, HandleCommandResult, MgrModule, NotifyType, Option, OSDMap
+from mgrp import Column, Counter, Gauge, Histogram, Request, Response, ScheduleRun, Table, call_route, cron, every, route
 
 NONE = "(none)"
 
@@ -15,8 +16,13 @@ class Module(MgrModule):
         Option("ratio", type="float", default=0.5, desc="A number"),
         Option("enabled", type="bool", default=True, desc="Yes or no"),
         Option("place", type="str", default="world", desc="A text"),
+        Option("token", type="str", default="", desc="A secret", secret=True),
     ]
     NOTIFY_TYPES = [NotifyType.osd_map, NotifyType.clog]
+
+    events = Counter("events_total", "Events by kind", labels=["kind"])
+    level = Gauge("level", "A level", unit="ratio")
+    waits = Histogram("wait_seconds", "Waits", buckets=[0.1, 1], unit="seconds")
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -141,7 +147,82 @@ class Module(MgrModule):
         self._told.set()
         return HandleCommandResult(0, "", "")
 
+    @CLIReadCommand("conformance measure")
+    def measure(self, metric: str, value: float, kind: str = "") -> HandleCommandResult:
+        """Update a metric"""
+        {"events_total": self.events.labels(kind=kind).inc, "level": self.level.set, "wait_seconds": self.waits.observe}[metric](value)
+        return HandleCommandResult()
+
+    @CLIReadCommand("conformance forget")
+    def forget(self, kind: str) -> HandleCommandResult:
+        """Remove a series"""
+        self.events.remove(kind=kind)
+        return HandleCommandResult()
+
+    @CLICommand("conformance call_route", perm="rw")
+    def call_other(self) -> HandleCommandResult:
+        """Call a route of another module"""
+        response = call_route("other", "POST", "/things", query={"q": ["1"]}, headers={"X-Trace": "t2"}, body=b"hi",
+                              caller="admin", may_write=True)
+        return HandleCommandResult(0, "%d %s %s" % (response.status, response.headers["content-type"], response.text), "")
+
+    @CLIReadCommand("conformance table")
+    def table(self) -> Table:
+        """Return a table"""
+        columns = [Column("name"), Column("count", "number"), Column("used", "bytes", title="SPACE"), Column("full", "percent"),
+                   Column("age", "duration"), Column("seen", "time")]
+        return Table(columns, [["a", 3, 1536, 0.5, 90, 1732000000], {"name": "b"}])
+
+    @CLIReadCommand("conformance login", secret_args=["token"])
+    def login(self, token: str) -> HandleCommandResult:
+        """Compare a secret argument with a secret option"""
+        return HandleCommandResult(0, json.dumps(token == self.get_module_option("token")), "")
+
+    @CLICommand("conformance advise", perm="rw")
+    def advise(self) -> HandleCommandResult:
+        """Raise a health check with advice"""
+        self.set_health_checks({"ADVISED": {
+            "severity": "warning", "summary": "one thing", "explanation": "Why it matters.", "remedy": "What to do."}})
+        return HandleCommandResult()
+
+    @every("5m")
+    def tick(self, run: ScheduleRun) -> None:
+        """Send a command"""
+        previous = int(run.previous.timestamp()) if run.previous else 0
+        self.mon_command({"prefix": "tick", "due": int(run.due.timestamp()), "previous": previous, "manual": run.trigger == "manual"})
+
+    @every(option="interval")
+    def poll(self) -> None:
+        """Do nothing"""
+
+    @cron("0 2 * * SAT", timezone="Europe/Berlin", timeout_s=90)
+    def nightly(self) -> None:
+        """Fail"""
+        raise ValueError("schedule broke")
+
+    @route("GET", "/things/{id}")
+    def thing(self, request: Request) -> Any:
+        """Describe a thing"""
+        return {"id": request.params["id"], "q": request.query.get("q", [None])[0], "trace": request.headers.get("x-trace"),
+                "caller": request.caller}
+
+    @route("POST", "/things")
+    def create_thing(self, request: Request) -> Response:
+        return Response(request.body.hex(), status=201, headers={"Location": "/things/9"})
+
+    @route("GET", "/bytes")
+    def binary(self) -> bytes:
+        return b"\xff\x00"
+
+    @route("DELETE", "/things/{id}")
+    def delete_thing(self) -> None:
+        self.mon_command({"prefix": "delete"})
+        raise ValueError("route broke")
+
     # Other modules call these.
+
+    def set_level(self, value: float) -> None:
+        self.level.set(value)
 
     def add(self, a: int, b: int) -> int:
         return a + b

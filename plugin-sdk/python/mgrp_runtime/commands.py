@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import errno
 import functools
-from typing import Any, Callable, ClassVar, Dict, List, NamedTuple, Optional, Tuple, Type, TypeVar, Union
+from typing import Any, Callable, ClassVar, Dict, List, NamedTuple, Optional, Sequence, Tuple, Type, TypeVar
 
 from . import argtypes
 
@@ -33,8 +33,9 @@ class CLICommandBase:
     COMMANDS: ClassVar[Dict[str, "CLICommandBase"]] = {}
     KNOWN_ARGS = ("_", "self", "mgr", "inbuf", "return")
 
-    def __init__(self, prefix: str, perm: str = "rw", poll: bool = False):
+    def __init__(self, prefix: str, perm: str = "rw", poll: bool = False, *, secret_args: Sequence[str] = ()):
         self.prefix = prefix
+        self.secret_args = [secret_args] if isinstance(secret_args, str) else list(secret_args)
         self.perm = perm
         self.poll = poll
         self.func: Optional[Callable[..., Any]] = None
@@ -44,14 +45,14 @@ class CLICommandBase:
         self._optional: Dict[str, bool] = {}
 
     @classmethod
-    def Read(cls: Type[_Registry], prefix: str, poll: bool = False) -> _Registry:
+    def Read(cls: Type[_Registry], prefix: str, poll: bool = False, **options: Any) -> _Registry:
         """A command that only reads."""
-        return cls(prefix, "r", poll)
+        return cls(prefix, "r", poll, **options)
 
     @classmethod
-    def Write(cls: Type[_Registry], prefix: str, poll: bool = False) -> _Registry:
+    def Write(cls: Type[_Registry], prefix: str, poll: bool = False, **options: Any) -> _Registry:
         """A command that changes something."""
-        return cls(prefix, "w", poll)
+        return cls(prefix, "w", poll, **options)
 
     @classmethod
     def make_registry_subtype(cls, name: str) -> "Type[CLICommandBase]":
@@ -73,6 +74,10 @@ class CLICommandBase:
             self._optional[name] = optional
             if declared:
                 described.append(argtypes.to_argdesc(hint, {"name": name}, optional))
+        for name in self.secret_args:
+            if name not in self.arg_spec:
+                raise TypeError("command '%s': secret_args names '%s', which is not an argument of %s"
+                                % (self.prefix, name, func.__qualname__))
         self.desc = " ".join((func.__doc__ or "").split())
         self.args = " ".join(described)
         self.func = func
@@ -103,7 +108,7 @@ class CLICommandBase:
             if value is None:
                 continue
             target = name
-            if isinstance(value, str) and "=" in value:
+            if isinstance(value, str) and "=" in value and name not in self.secret_args:
                 key, text = value.split("=", 1)
                 key = key.replace("-", "_")
                 if by_name or key in self.arg_spec:
@@ -115,7 +120,7 @@ class CLICommandBase:
             try:
                 kwargs[target] = argtypes.cast_to(kind, value)
             except (TypeError, ValueError) as e:
-                raise ValueError("%s: %s" % (target, e)) from None
+                raise ValueError("%s: %s" % (target, "the value is invalid" if target in self.secret_args else e)) from None
         for name, optional in self._optional.items():
             if name not in kwargs and not optional:
                 if argtypes.without_none(self.arg_spec[name])[1]:
@@ -124,11 +129,12 @@ class CLICommandBase:
                     raise ValueError("'%s' needs the argument '%s'" % (self.prefix, name))
         return kwargs
 
-    def dump_cmd(self) -> Dict[str, Union[str, bool]]:
-        return {"cmd": ("%s %s" % (self.prefix, self.args)).rstrip(), "desc": self.desc, "perm": self.perm, "poll": self.poll}
+    def dump_cmd(self) -> Dict[str, Any]:
+        command = {"cmd": ("%s %s" % (self.prefix, self.args)).rstrip(), "desc": self.desc, "perm": self.perm, "poll": self.poll}
+        return dict(command, secret_args=self.secret_args) if self.secret_args else command
 
     @classmethod
-    def dump_cmd_list(cls) -> List[Dict[str, Union[str, bool]]]:
+    def dump_cmd_list(cls) -> List[Dict[str, Any]]:
         return [command.dump_cmd() for command in cls.COMMANDS.values()]
 
 
@@ -138,14 +144,14 @@ class CLICommand(CLICommandBase):
     COMMANDS: ClassVar[Dict[str, CLICommandBase]] = {}
 
 
-def CLIReadCommand(prefix: str, poll: bool = False) -> CLICommand:
+def CLIReadCommand(prefix: str, poll: bool = False, *, secret_args: Sequence[str] = ()) -> CLICommand:
     """A command that only reads: `@CLIReadCommand("hello say")`."""
-    return CLICommand(prefix, "r", poll)
+    return CLICommand(prefix, "r", poll, secret_args=secret_args)
 
 
-def CLIWriteCommand(prefix: str, poll: bool = False) -> CLICommand:
+def CLIWriteCommand(prefix: str, poll: bool = False, *, secret_args: Sequence[str] = ()) -> CLICommand:
     """A command that changes something: `@CLIWriteCommand("hello forget")`."""
-    return CLICommand(prefix, "w", poll)
+    return CLICommand(prefix, "w", poll, secret_args=secret_args)
 
 
 def CLICheckNonemptyFileInput(desc: str = "input") -> Callable[[_F], _F]:

@@ -64,8 +64,8 @@ class Databases:
             connection.enable_load_extension(True)
             connection.load_extension(_LIBRARY[:-3])  # SQLite adds the ending, and keeps it until the process ends
         except AttributeError:
-            raise MissingLibrary("%s was built without SQLite's extensions, and needs one to open a database in the cluster: use Debian's "
-                                 "python3 (mgrp mgr run --python /usr/bin/python3)" % sys.executable) from None
+            raise MissingLibrary("%s was built without SQLite's extensions, and needs one to open a database in the cluster: use the "
+                                 "system's python3 (mgrp mgr run --python /usr/bin/python3)" % sys.executable) from None
         except sqlite3.OperationalError as e:
             raise MissingLibrary("a database in the cluster cannot be opened without the package libsqlite3-mod-ceph (libcephsqlite among "
                                  "Ceph's own): %s" % e) from None

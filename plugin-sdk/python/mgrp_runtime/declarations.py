@@ -4,13 +4,15 @@ from __future__ import annotations
 
 import enum
 
+from .handlers import Handlers
+
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from typing import Any, Dict, List
+    from typing import Any, Dict, List, Sequence
 
 # Modules older than NOTIFY_TYPES are told of everything, as they were.
 _ALL_NOTIFY_TYPES = ["mon_map", "osd_map", "fs_map", "service_map", "mon_status", "health", "pg_summary", "clog", "command"]
-_OPTION_FIELDS = ("desc", "long_desc", "min", "max", "enum_allowed", "tags", "see_also", "runtime")
+_OPTION_FIELDS = ("desc", "long_desc", "min", "max", "enum_allowed", "tags", "see_also", "runtime", "secret")
 
 
 class Declarations:
@@ -24,6 +26,7 @@ class Declarations:
             if method is not None:
                 method(name)
         self.options = self._options()
+        self.handlers = Handlers(cls)
         self.serves = self._overrides("serve")
 
     def can_run(self) -> "Any":
@@ -36,11 +39,14 @@ class Declarations:
             return False, "can_run() failed: %s: %s" % (type(e).__name__, e)
         return bool(can), str(reason or "")
 
-    def wire(self, can_run: bool, reason: str) -> "Dict[str, Any]":
+    def wire(self, can_run: bool, reason: str, metrics: "Sequence[Dict[str, Any]]" = ()) -> "Dict[str, Any]":
         return {
             "commands": self._commands(),
             "options": self.options,
             "notify_types": self._notify_types(),
+            "schedules": self.handlers.declarations("schedule"),
+            "routes": self.handlers.declarations("route"),
+            "metrics": list(metrics),
             "can_run": can_run,
             "can_run_reason": reason,
             "serve": self.serves,
@@ -57,6 +63,8 @@ class Declarations:
                 continue
             commands.append({"cmd": entry["cmd"].strip(), "desc": entry.get("desc") or "", "perm": entry.get("perm") or "rw",
                              "poll": entry.get("poll") in (True, "true", "True")})
+            if entry.get("secret_args"):
+                commands[-1]["secret_args"] = list(entry["secret_args"])
         return commands
 
     def _options(self) -> "List[Dict[str, Any]]":

@@ -14,6 +14,7 @@ from .databases import Databases
 from .documents import Documents
 from .errors import HostError
 from .librados import Librados
+from .metric_store import DEFAULT_SERIES, MetricStore
 from .queries import PerfQueries
 from .settings import LocalCopy, Options, stored_text, stored_texts, typed
 from .wire import CALL_TIMEOUT
@@ -77,6 +78,9 @@ class Host:
         self.librados = Librados(self)
         self.databases = Databases(self)
         self.ceph_options = CephOptions(self)
+        self.metrics = MetricStore(lambda batch: channel.notify("metrics", batch),
+                                   (init.get("limits") or {}).get("metric_series", DEFAULT_SERIES))
+        self.clock: "Callable[[], float]" = time.time
 
     # -- the cluster's state
 
@@ -316,6 +320,9 @@ class Host:
         answer = self._channel.request("send_command", {
             "target": "mon", "id": "", "cmd": dict(arguments, prefix=prefix), "tag": None, "inbuf": inbuf})
         return answer.get("retval", 0), _output(answer), answer.get("stderr") or ""
+
+    def call_route(self, call: "Mapping[str, Any]") -> "Dict[str, Any]":
+        return self._channel.request("call_route", call)
 
     def remote(self, module: str, method: str, args: "Sequence[Any]", kwargs: "Mapping[str, Any]") -> "Any":
         """Call a method of another module.

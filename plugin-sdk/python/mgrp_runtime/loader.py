@@ -8,7 +8,8 @@ import os
 import sys
 
 from .databases import MARK
-from .errors import ProtocolFailure
+from .errors import HostError, ProtocolFailure
+from .import_paths import find_ceph_modules, keep_forking, read_pth_files
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -67,9 +68,23 @@ class Plugin:
     def put_on_path(self, sdk: str) -> None:
         """The plugin's parent folder (for packages) and the plugin come first, our own modules last."""
         front = [os.path.dirname(self.path), self.path] if self.is_package else [self.path]
-        front += filter(os.path.isdir, [os.path.join(self.path, "site-packages")])  # what `module pack` has brought
         back = [sdk, os.path.join(sdk, "standins")]
-        sys.path[:] = front + [p for p in sys.path if p not in front and p not in back] + back
+
+        def arrange() -> None:
+            sys.path[:] = front + [p for p in sys.path if p not in front and p not in back] + back
+
+        libraries = os.path.join(self.path, "site-packages")  # what `module pack` has brought
+        if os.path.isdir(libraries):
+            front.append(libraries)
+            arrange()  # a .pth file may import from there
+            front += read_pth_files(libraries)
+        arrange()
+        ceph = find_ceph_modules(self.path) if "MGRP_MODULE" in os.environ else None  # a test keeps the mgr_module that it has
+        if ceph is not None:  # they need Ceph's own mgr_module
+            back.insert(0, ceph)
+            arrange()
+            sys.modules.pop("mgr_module", None)
+        keep_forking()
         sys.path_hooks.insert(0, self._finder)
         for folder in front:
             sys.path_importer_cache.pop(folder, None)
@@ -158,9 +173,8 @@ class Plugin:
             data["errno"] = -2
             package = e.name.partition(".")[0]
             if importlib.util.find_spec(package) is None:
-                message = "the Python package '%s' is not installed for %s; %s" % (package, sys.executable, (
-                    "Debian has it as " + _DEBIAN[package] if package in _DEBIAN
-                    else "look for python3-%s, or name it in requirements.txt for 'mgrp module pack'" % package.lower()))
+                from .import_hints import explain_missing
+                message = explain_missing(package, self.path)
         elif isinstance(e, SyntaxError):
             message = "%s: %s" % (type(e).__name__, e.msg)
         return ProtocolFailure(message, **data)
@@ -178,21 +192,24 @@ class Plugin:
         return found
 
 
-# where Debian's package is not python3-<name>
-_DEBIAN = {"ceph": "python3-ceph-common", "ceph_argparse": "python3-ceph-argparse", "OpenSSL": "python3-openssl",
-           "cherrypy": "python3-cherrypy3", "jwt": "python3-jwt", "google": "python3-protobuf"}
-
 _HERE = os.path.dirname(os.path.abspath(__file__)) + os.sep
+
+
+def _is_sdk(file: str) -> bool:
+    return file.startswith(_HERE) or os.path.dirname(file) == os.path.dirname(os.path.dirname(_HERE))
 
 
 def trimmed_traceback(e: BaseException) -> str:
     """The traceback without the runner's and the import machinery's frames above the module's first one."""
     import traceback
     trace = e.__traceback__
-    while trace is not None and (trace.tb_frame.f_code.co_filename.startswith(_HERE)
+    while trace is not None and (_is_sdk(trace.tb_frame.f_code.co_filename)
                                  or trace.tb_frame.f_code.co_filename.startswith("<frozen importlib")):
         trace = trace.tb_next
-    text = "".join(traceback.format_exception(type(e), e, trace))
+    summary = traceback.TracebackException(type(e), e, trace)
+    while isinstance(e, HostError) and len(summary.stack) > 1 and _is_sdk(summary.stack[-1].filename):
+        summary.stack.pop()  # the module's call was refused, and the way to the host adds nothing
+    text = "".join(summary.format())
     if "MGRP_SANDBOX" in os.environ:
         from .denials import address_line
         text += address_line(e)

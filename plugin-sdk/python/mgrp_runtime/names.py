@@ -42,7 +42,7 @@ class OptionLevel(IntEnum):
 
 
 CephReleases = IntEnum("CephReleases", "argonaut bobtail cuttlefish dumpling emperor firefly giant hammer infernalis jewel kraken luminous "
-                                       "mimic nautilus octopus pacific quincy reef squid tentacle maximum")
+                                       "mimic nautilus octopus pacific quincy reef squid tentacle umbrella maximum")
 
 
 class MonCommandFailed(RuntimeError):

@@ -12,14 +12,17 @@ class Option(Dict[str, Any]):
     """One entry of MODULE_OPTIONS.
 
     `type` is one of uint, int, str, float, bool, addr, addrvec, uuid, size, secs, millisecs.
+    A `secret` option is set with `ceph module secret set`, and is kept out of the configuration database, logs and the console.
     """
 
     def __init__(self, name: str, default: OptionValue = None, type: str = "str", desc: Optional[str] = None,
                  long_desc: Optional[str] = None, min: OptionValue = None, max: OptionValue = None,
                  enum_allowed: Optional[List[str]] = None, tags: Optional[List[str]] = None,
-                 see_also: Optional[List[str]] = None, runtime: bool = False, level: Any = None, **others: Any):
+                 see_also: Optional[List[str]] = None, runtime: bool = False, level: Any = None, secret: bool = False,
+                 **others: Any):
         fields = dict(name=name, default=default, type=type, desc=desc, long_desc=long_desc, min=min, max=max,
-                      enum_allowed=enum_allowed, tags=tags, see_also=see_also, runtime=runtime, level=level, **others)
+                      enum_allowed=enum_allowed, tags=tags, see_also=see_also, runtime=runtime, level=level,
+                      secret=secret or None, **others)
         super().__init__((key, value) for key, value in fields.items() if value is not None)
 
 

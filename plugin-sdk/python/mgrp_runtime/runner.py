@@ -13,9 +13,12 @@ from . import host as host_module
 from . import PROTOCOL, VERSION, databases, handover, logs, scope, transfer
 from .declarations import Declarations
 from .errors import BAD_PARAMS, METHOD_NOT_FOUND, HostError, NoClusterAccess, ProtocolFailure
+from .handlers import Handlers
 from .loader import Plugin, trimmed_traceback
+from .replies import failed_reply, to_reply
+from .schedule_runs import ScheduleRuns
 from .settings import stored_texts
-from .wire import Connection, encode
+from .wire import Connection, encode, triggered_by
 from .workers import Workers
 
 TYPE_CHECKING = False
@@ -40,6 +43,8 @@ class Runner:
         self._log = logs.LogSender(self.connection.notify)
         self._host: "Optional[host_module.Host]" = None
         self._module: "Any" = None
+        self._handlers = Handlers(object)
+        self._schedules = ScheduleRuns()
         self._serves = False
         self._serve_thread: "Optional[threading.Thread]" = None
         self._stopping = False
@@ -54,6 +59,8 @@ class Runner:
             "command": self._on_command,
             "notify": self._on_notify,
             "remote": self._on_remote,
+            "schedule": self._on_schedule,
+            "route": self._on_route,
             "initialize": self._on_initialize,
             "import_state": self._on_import_state,
             "start": self._on_start,
@@ -75,8 +82,10 @@ class Runner:
         """Let its threads go, where the process does not end with it."""
         self._stopping = True
         self._open.clear()
-        for part in (self._commands, self._notifies, self._remotes, self._completions, self._log):
+        for part in (self._commands, self._notifies, self._remotes, self._completions, self._schedules, self._log):
             part.close()
+        if self._host is not None:
+            self._host.metrics.close()
 
     def run(self) -> "NoReturn":
         """Serve the host until it closes the connection; the process ends with it."""
@@ -118,7 +127,10 @@ class Runner:
             if number not in self._open:
                 return
             try:
-                result = job()
+                try:
+                    result = job()
+                finally:
+                    self._flush_metrics()
                 if not isinstance(result, bytes):
                     result = encode(result)
                 if len(result) > self.connection.message_bytes - _ENVELOPE:
@@ -140,6 +152,10 @@ class Runner:
             self._take(number)
             self.connection.fail(number, "%d calls are already queued in this runner" % workers.bound, data={"errno": -errno.EAGAIN})
 
+    def _flush_metrics(self) -> None:
+        if self._host is not None:
+            self._host.metrics.flush()
+
     def _take(self, number: int) -> bool:
         """Whether the answer is still wanted; from now on it is not."""
         try:
@@ -152,7 +168,8 @@ class Runner:
         self.connection.answer(number, b"{}")
 
     def _on_cancel(self, params: "Any") -> None:
-        self._open.discard(params.get("id"))
+        if not self._schedules.cancel(params.get("id")):
+            self._open.discard(params.get("id"))
 
     def _on_options(self, params: "Any") -> None:
         host = self._host
@@ -208,6 +225,7 @@ class Runner:
             cls = plugin.find_class(loaded, params.get("class"))
             declared = Declarations(cls, name)
             self._host.options.declare(declared.options)
+            self._host.metrics.declare_members(cls)
             can_run, reason = declared.can_run()
             _fit_to_child()
             databases.prepare(self._host)
@@ -235,7 +253,8 @@ class Runner:
             raise plugin.load_failure(e) from None
         self._serves = declared.serves or bool(params.get("standby"))
         self._follow_log_level()
-        wire = declared.wire(can_run, reason)
+        self._handlers = declared.handlers
+        wire = declared.wire(can_run, reason, self._host.metrics.complete())
         return dict(wire, runs_anyway=True) if forced and self._module is not None else wire
 
     def _on_import_state(self, number: int, params: "Any") -> None:
@@ -245,8 +264,9 @@ class Runner:
         if self._module is None:
             self.connection.fail(number, "there is no module to start: initialize it first")
             return
+        assert self._host is not None
+        self._host.metrics.start()
         if self._serves and self._serve_thread is None:
-            assert self._host is not None
             self._serve_thread = threading.Thread(target=self._serve, name="mgr." + self._host.module, daemon=True)
             self._serve_thread.start()
         self.connection.answer(number, b"{}")
@@ -273,15 +293,34 @@ class Runner:
         host.session = params.get("session")
         try:
             result = _call_command(module, params["cmd"], _input(params))
-            reply = encode(_reply(result))
+            reply = encode(to_reply(result))
         except BaseException as e:
-            reply = _failed(trimmed_traceback(e))
+            reply = failed_reply(trimmed_traceback(e))
         finally:
             host.session = None
         if len(reply) > self._reply_bytes:
-            reply = _failed("The reply to '%s' has %d bytes; the limit is %d. Make the command "
-                            "return less data." % (params["cmd"].get("prefix"), len(reply), self._reply_bytes))
+            reply = failed_reply("The reply to '%s' has %d bytes; the limit is %d. Make the command "
+                                 "return less data." % (params["cmd"].get("prefix"), len(reply), self._reply_bytes))
         return reply
+
+    def _on_schedule(self, number: int, params: "Any") -> None:
+        name = params["name"]
+        if not self._handlers.has("schedule", name):
+            self.connection.fail(number, "the module has no schedule '%s'" % name, data={"errno": -errno.ENOENT})
+            return
+        job = self._schedules.job(number, lambda cancelled: self._handle("schedule", name, dict(params, cancelled=cancelled)))
+        self._work(self._schedules.workers(name), number, job)
+
+    def _on_route(self, number: int, params: "Any") -> None:
+        key = "%s %s" % (params["method"], params["route"])
+        self._work(self._commands, number, lambda: self._handle("route", key, params))
+
+    def _handle(self, kind: str, key: str, params: "Any") -> "Dict[str, Any]":
+        if self._module is None or self._host is None:
+            raise ProtocolFailure("there is no module yet", errno=-errno.EAGAIN)
+        self._host.batches.clear()
+        with triggered_by(kind):
+            return self._handlers.call(self._module, kind, key, params)
 
     def _on_notify(self, number: int, params: "Any") -> None:
         # As in ceph-mgr, a command's result is complete before the module is notified of it.
@@ -324,12 +363,14 @@ class Runner:
 
     def _shutdown(self, number: int, params: "Any") -> None:
         end = time.monotonic() + (params.get("deadline_ms") or 5000) / 1000.0
+        self._schedules.cancel_all()
         try:
             handover.shut_down(self._module, params.get("reason") or "exit")
         except BaseException:
             log.exception("shutdown failed")
         try:
             self._log.flush()
+            self._flush_metrics()
             if not params.get("export_state"):
                 self.connection.answer(number, b"{}")
             if self._serve_thread is not None:
@@ -376,51 +417,6 @@ def _input(params: "Any") -> "Any":
         import base64
         return base64.b64decode(params["inbuf_base64"])
     return params.get("inbuf") or ""
-
-
-def _reply(result: "Any") -> "Dict[str, Any]":
-    """A command's (retval, stdout, stderr) for the wire."""
-    if not isinstance(result, (tuple, list)) or len(result) != 3:
-        return _wrong("returned %s" % _describe(result))
-    retval, stdout, stderr = result
-    if not isinstance(retval, int):
-        return _wrong("returned %s as its return value" % _describe(retval))
-    reply: "Dict[str, Any]" = {"retval": int(retval), "stdout": "", "stderr": ""}
-    for name, text in (("stdout", stdout), ("stderr", stderr)):
-        if isinstance(text, str):
-            try:
-                if not text.isascii():
-                    text.encode()
-                reply[name] = text
-                continue
-            except UnicodeEncodeError:
-                text = text.encode("utf-8", "surrogateescape" if name == "stdout" else "backslashreplace")
-        if not isinstance(text, (bytes, bytearray)):
-            return _wrong("returned %s as its %s" % (_describe(text), name))
-        try:
-            reply[name] = bytes(text).decode()
-        except UnicodeDecodeError:
-            if name == "stderr":
-                reply[name] = bytes(text).decode("utf-8", "backslashreplace")
-            else:
-                import base64
-                del reply["stdout"]
-                reply["stdout_base64"] = base64.b64encode(text).decode()
-    return reply
-
-
-def _describe(value: "Any") -> str:
-    return "%s (%.60r)" % (type(value).__name__, value)
-
-
-def _wrong(what: str) -> "Dict[str, Any]":
-    return {"retval": -errno.EINVAL, "stdout": "",
-            "stderr": "The module %s. A command must return (int, str, str): retval, stdout, stderr." % what}
-
-
-def _failed(text: str) -> bytes:
-    text = text.encode("utf-8", "backslashreplace").decode()
-    return encode({"retval": -errno.EINVAL, "stdout": "", "stderr": text})
 
 
 def _rados(self: "Any") -> "Any":

@@ -121,10 +121,13 @@ class Options(LocalCopy):
         super().__init__(values)
         self._mgr_id = mgr_id
         self._types: "Dict[str, str]" = {}
+        self._secrets: "List[str]" = []
 
     def declare(self, options: "Iterable[Mapping[str, Any]]") -> None:
         for option in options:
             self._types[option["name"]] = option.get("type") or "str"
+            if option.get("secret"):
+                self._secrets.append(option["name"])
 
     def value(self, name: str, localized: bool = False, real_times: bool = False) -> "Any":
         """The stored value, or None when none is stored (or the stored one does not fit its type). ceph-mgr's times are real numbers."""
@@ -138,5 +141,6 @@ class Options(LocalCopy):
             return float(typed(kind, text)) if real_times and kind in ("secs", "millisecs") else typed(kind, text)
         except ValueError:
             logging.getLogger("mgrp").warning(
-                "the stored value %r of option %s is not of type %s; using the default", text, name, self._types.get(name))
+                "the stored value %r of option %s is not of type %s; using the default",
+                "***" if name in self._secrets else text, name, self._types.get(name))
             return None

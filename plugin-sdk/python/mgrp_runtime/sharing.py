@@ -16,6 +16,7 @@ from contextlib import suppress
 from typing import Any, Callable, NoReturn, Optional
 
 from . import commands, scope
+from .import_paths import pth_directories
 from .loader import Plugin
 from .logs import HostLogHandler
 from .runner import Runner
@@ -36,6 +37,7 @@ class _PrivatePlugin(Plugin):
 
     def put_on_path(self, sdk: str) -> None:
         self.folders = [folder for folder in (self.path, os.path.join(self.path, "site-packages")) if os.path.isdir(folder)]
+        self.folders += [path for libraries in self.folders[1:] for path in pth_directories(libraries)]
         self.names = {file.partition(".")[0] for folder in self.folders for file in os.listdir(folder)
                       if file.endswith((".py", ".so")) or os.path.isdir(os.path.join(folder, file))}
         sys.path_hooks.insert(0, self._finder)

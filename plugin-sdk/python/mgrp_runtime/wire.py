@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import errno
 import itertools
 import json
@@ -13,7 +14,7 @@ from .errors import CALL_FAILED, PARSE_ERROR, HostError
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from typing import Any, Callable, Dict, List, Optional
+    from typing import Any, Callable, Dict, Iterator, List, Optional
 
 MESSAGE_BYTES = 16 * 1024 * 1024
 CALL_TIMEOUT = 120.0
@@ -21,6 +22,7 @@ CALL_TIMEOUT = 120.0
 # For the action log. Each kind of request has its own threads; the module's own threads count as `serve`.
 _TRIGGERED_CALLS = ("send_command", "remote", "set_module_option")
 _TRIGGERS = {"mgr.command": "command", "mgr.notify": "notify", "mgr.remote": "remote", "mgr.shutdown": "shutdown"}
+_handling = threading.local()
 
 # The compact form costs less to write and to read; NaN is not JSON and would make the host hang up.
 _write = json.JSONEncoder(separators=(",", ":"), allow_nan=False, ensure_ascii=False).encode
@@ -30,6 +32,16 @@ decode = json.JSONDecoder().decode
 def encode(value: "Any") -> bytes:
     """JSON in UTF-8. Half of a surrogate pair, which UTF-8 cannot say, becomes a question mark."""
     return _write(value).encode("utf-8", "replace")
+
+
+@contextlib.contextmanager
+def triggered_by(trigger: str) -> "Iterator[None]":
+    """For work whose kind the name of its thread does not show."""
+    _handling.trigger = trigger
+    try:
+        yield
+    finally:
+        _handling.trigger = None
 
 
 class _Call:
@@ -95,7 +107,8 @@ class Connection:
     def _start(self, call: _Call, params: "Any") -> int:
         number = next(self._ids)
         if call.method in _TRIGGERED_CALLS:
-            params = dict(params, trigger=_TRIGGERS.get(threading.current_thread().name, "serve"))
+            trigger = getattr(_handling, "trigger", None) or _TRIGGERS.get(threading.current_thread().name, "serve")
+            params = dict(params, trigger=trigger)
         line = encode({"jsonrpc": "2.0", "id": number, "method": call.method, "params": params})
         if len(line) >= self.message_bytes:
             raise HostError("%s would send %d bytes; the limit for one message is %d"

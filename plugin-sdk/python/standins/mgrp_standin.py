@@ -10,7 +10,7 @@ def stand_in(package):
     made = {}
 
     def complain(*args, **kwargs):
-        raise NoClusterAccess("this needs the Python package '%s', which is not installed for %s (Debian: python3-%s)"
+        raise NoClusterAccess("this needs the Python package '%s', which is not installed for %s (package python3-%s)"
                               % (package, sys.executable, package))
 
     def lookup(name):

@@ -378,6 +378,7 @@ class ClusterState(ModuleTest):
         self.assertEqual((module.get_mgr_id(), module.release_name), ("x", "pacific"))
         self.assertTrue(module.version.startswith("ceph version 16.2.15"))
         self.assertEqual(module.lookup_release_name(20), "tentacle")
+        self.assertEqual(module.lookup_release_name(21), "umbrella")
 
     def test_the_osd_map_answers_what_is_data(self):
         module = self.bare(FakeCluster(documents={"osd_map": OSD_MAP, "osd_map_crush": CRUSH}))

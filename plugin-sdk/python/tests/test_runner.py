@@ -222,7 +222,7 @@ class Module(MgrModule):
         with self.assertRaises(CallFailed) as caught:
             runner.initialize()
         self.assertIn("the Python package 'no_such_package' is not installed for", str(caught.exception))
-        self.assertIn("python3-no_such_package", str(caught.exception))
+        self.assertNotIn("python3-no_such_package", str(caught.exception))
 
     def test_a_failing_constructor_is_a_load_error(self):
         runner = self.start('''

@@ -1,0 +1,25 @@
+"""What mgrp offers a module beyond the interface of ceph-mgr: schedules, metrics, HTTP routes and tables.
+
+    from mgr_module import MgrModule
+    from mgrp import Gauge, every
+
+    class Module(MgrModule):
+        down = Gauge("osds_down", "Number of OSDs that are down")
+
+        @every("1m")
+        def count(self) -> None:
+            self.down.set(sum(not osd["up"] for osd in self.get("osd_map")["osds"]))
+
+These names are not in `mgr_module` or on `MgrModule`, so they cannot collide with those of a module written for ceph-mgr.
+"""
+
+from mgrp_runtime.durations import parse_duration
+from mgrp_runtime.metrics import Counter, Gauge, Histogram
+from mgrp_runtime.routes import Request, Response, call_route, route
+from mgrp_runtime.schedules import ScheduleRun, cron, every, now
+from mgrp_runtime.tables import Column, Table
+
+__all__ = [
+    "Column", "Counter", "Gauge", "Histogram", "Request", "Response", "ScheduleRun", "Table",
+    "call_route", "cron", "every", "now", "parse_duration", "route",
+]

@@ -1,0 +1,52 @@
+"""Explains a missing import. An import name says nothing about who owns that name on a public index, so no hint proposes it for pip."""
+
+from __future__ import annotations
+
+import os
+import sys
+
+_PYTHON_2 = frozenset("""
+    BaseHTTPServer CGIHTTPServer ConfigParser Cookie HTMLParser Queue SimpleHTTPServer SimpleXMLRPCServer SocketServer StringIO Tkinter
+    UserDict UserList UserString __builtin__ anydbm cPickle cStringIO commands cookielib copy_reg exceptions htmlentitydefs httplib md5
+    new robotparser sets sha thread urllib2 urlparse xmlrpclib""".split())
+
+_REMOVED = frozenset("""
+    aifc asynchat asyncore audioop cgi cgitb chunk crypt distutils imghdr imp lib2to3 mailcap nis nntplib pipes smtpd sndhdr spwd sunau
+    telnetlib uu xdrlib""".split())
+
+_CEPH_MODULES = frozenset("""
+    alerts balancer cephadm crash dashboard devicehealth diskprediction_local influx insights iostat k8sevents localpool mds_autoscaler
+    mirroring nfs orchestrator osd_perf_query osd_support pg_autoscaler progress prometheus rbd_support restful rgw rook selftest smb
+    snap_schedule stats status telegraf telemetry test_orchestrator volumes zabbix""".split())
+
+# The libraries that Ceph's own modules use.
+_SYSTEM_PACKAGES = {
+    "ceph": "python3-ceph-common",
+    "ceph_argparse": "python3-ceph-argparse",
+    "cherrypy": "python3-cherrypy3 (Debian) or python3-cherrypy (EL)",
+    "google": "python3-protobuf",
+    "OpenSSL": "python3-openssl (Debian) or python3-pyOpenSSL (EL)",
+    "yaml": "python3-yaml (Debian) or python3-pyyaml (EL)",
+    **{name: "python3-" + name for name in """
+        asyncssh bcrypt cryptography dateutil jinja2 jwt kubernetes natsort numpy pecan prettytable requests routes scipy
+        werkzeug""".split()},
+}
+
+
+def explain_missing(package: str, folder: str) -> str:
+    """The error message for a top-level name that the plugin in `folder` could not import."""
+    if package in _PYTHON_2:
+        return "'%s' is a module of Python 2's standard library; convert the code to Python 3" % package
+    if package in _REMOVED:
+        return ("'%s' is no longer in the standard library of Python %d.%d; replace it in the code, or use an older interpreter"
+                % (package, *sys.version_info[:2]))
+    if package in _CEPH_MODULES:
+        return ("'%s' is one of Ceph's manager modules, not a Python package; install Ceph's modules on this host, "
+                "or add their directory to the plugin paths" % package)
+    missing = "the Python package '%s' is not installed for %s" % (package, sys.executable)
+    if os.path.exists(os.path.join(folder, "requirements.txt")) and not os.path.isdir(os.path.join(folder, "site-packages")):
+        return missing + "; if requirements.txt provides it, run 'pip install -t site-packages -r requirements.txt' in " + folder
+    if package in _SYSTEM_PACKAGES:
+        return "%s; install the system package %s" % (missing, _SYSTEM_PACKAGES[package])
+    return (missing + "; check the module's documentation for the project that provides it, "
+            "because a public package of the same name may be unrelated")

@@ -1,0 +1,157 @@
+"""`@route`: HTTP handlers that the `rest` module serves with its own port, certificate and keys."""
+
+from __future__ import annotations
+
+import base64
+import inspect
+import json as jsonlib
+from typing import Any, Callable, Mapping, Sequence, TypeVar
+
+from .handlers import Handler, description
+from .host import current
+
+_F = TypeVar("_F", bound=Callable[..., Any])
+_METHODS = ("GET", "POST", "PUT", "PATCH", "DELETE")
+_NO_JSON: Any = object()
+
+
+class _InvalidBody(ValueError):
+    """The client's mistake. Unless the handler catches it, the client gets status 400."""
+
+
+class Request:
+    """An authenticated HTTP request."""
+
+    def __init__(self, params: Mapping[str, Any]):
+        self.method: str = params["method"]
+        self.path: str = params["path"]
+        self.params: dict[str, str] = params.get("params") or {}
+        """The values of the path's placeholders: `{"id": "3"}` for /osds/{id}."""
+        self.query: dict[str, list[str]] = params.get("query") or {}
+        self.headers: dict[str, str] = params.get("headers") or {}
+        """The names are in lowercase."""
+        self.body = _body_of(params)
+        self.caller: str = params.get("caller") or ""
+        """The name of the API key."""
+
+    @property
+    def text(self) -> str:
+        """The body as UTF-8."""
+        try:
+            return self.body.decode("utf-8-sig")
+        except UnicodeDecodeError:
+            raise _InvalidBody("the request's body is not UTF-8") from None
+
+    def json(self) -> Any:
+        """The parsed body. Raises a ValueError for invalid JSON, which becomes status 400 if it is not caught."""
+        text = self.text
+        try:
+            return jsonlib.loads(text)
+        except (ValueError, RecursionError) as error:
+            raise _InvalidBody("the request's body is not valid JSON: %s" % error) from None
+
+
+class Response:
+    """A response with a status or headers of its own. Give either `body` or `json`."""
+
+    def __init__(self, body: str | bytes = "", *, status: int = 200, headers: Mapping[str, str] | None = None, json: Any = _NO_JSON):
+        if json is not _NO_JSON and body:
+            raise ValueError("a Response has either a body or json, not both")
+        if not isinstance(body, (str, bytes, bytearray)):
+            raise TypeError("the body of a Response must be str or bytes, not %s; pass other values as json=" % type(body).__name__)
+        if not 200 <= status <= 599:
+            raise ValueError("the status of a Response must be from 200 to 599, not %r" % status)
+        self.status = int(status)
+        self.headers = {name.lower(): str(value) for name, value in (headers or {}).items()}
+        self._content = body
+        self._json = json
+
+    @property
+    def body(self) -> bytes:
+        if self._json is not _NO_JSON:
+            return jsonlib.dumps(self._json).encode()
+        return self._content.encode() if isinstance(self._content, str) else bytes(self._content)
+
+    @property
+    def text(self) -> str:
+        return self.body.decode()
+
+    def json(self) -> Any:
+        return jsonlib.loads(self.body)
+
+    def to_wire(self) -> dict[str, Any]:
+        result: dict[str, Any] = {"status": self.status, "headers": self.headers}
+        if self._json is not _NO_JSON:
+            result["json"] = self._json
+        elif isinstance(self._content, str):
+            result["body"] = self._content
+        else:
+            result["body_base64"] = base64.b64encode(self._content).decode()
+        return result
+
+    @staticmethod
+    def from_wire(result: Mapping[str, Any]) -> Response:
+        return Response(_body_of(result), status=result["status"], headers=result.get("headers"), json=result.get("json", _NO_JSON))
+
+
+def route(method: str, path: str, *, perm: str | None = None) -> Callable[[_F], _F]:
+    """Serve the method under /api/v2/module/NAME/routes: `@route("GET", "/osds/{id}")`.
+
+    The method can take a `Request`. It returns a `Response`, text, bytes, None for status 204, or any other value as JSON.
+    `perm` is what the caller's key needs: by default "r" for GET, and "rw" for the other methods.
+    """
+    verb = str(method).upper()
+    if verb not in _METHODS:
+        raise ValueError("the method of a route must be one of %s, not %r" % (", ".join(_METHODS), method))
+    if not path.startswith("/"):
+        raise ValueError("the path of a route must start with a slash: %r" % path)
+    if perm not in (None, "r", "rw"):
+        raise ValueError("the perm of a route must be 'r' or 'rw', not %r" % perm)
+
+    def decorate(function: _F) -> _F:
+        if inspect.iscoroutinefunction(function):
+            raise TypeError("the route %s is async; use a plain method" % function.__qualname__)
+        declaration = {"method": verb, "path": path, "desc": description(function), "perm": perm or ("r" if verb == "GET" else "rw")}
+        _Route("%s %s" % (verb, path), declaration).mark(function)
+        return function
+    return decorate
+
+
+def call_route(module: str, method: str, path: str, *, query: Mapping[str, Sequence[str]] | None = None,
+               headers: Mapping[str, str] | None = None, body: bytes = b"", caller: str = "", may_write: bool = False) -> Response:
+    """Call a route of another module, as `rest` does. Needs the capability "call_routes", and raises HostError on failure.
+
+    `path` is percent-encoded.
+    """
+    return Response.from_wire(current().call_route({
+        "module": module, "method": method.upper(), "path": path,
+        "query": {name: [values] if isinstance(values, str) else list(values) for name, values in (query or {}).items()},
+        "headers": {name.lower(): value for name, value in (headers or {}).items()},
+        "body_base64": base64.b64encode(body).decode(), "caller": caller, "may_write": may_write}))
+
+
+def _body_of(message: Mapping[str, Any]) -> bytes:
+    if "body_base64" in message:
+        return base64.b64decode(message["body_base64"])
+    return str(message.get("body") or "").encode()
+
+
+def _to_response(result: Any) -> Response:
+    if isinstance(result, Response):
+        return result
+    if result is None:
+        return Response(status=204)
+    if isinstance(result, (str, bytes, bytearray)):
+        return Response(result)
+    return Response(json=result)
+
+
+class _Route(Handler):
+    kind = "route"
+
+    def call(self, method: Callable[..., Any], params: dict[str, Any]) -> dict[str, Any]:
+        try:
+            result = method(Request(params)) if inspect.signature(method).parameters else method()
+        except _InvalidBody as error:
+            result = Response(status=400, json={"error": str(error)})
+        return _to_response(result).to_wire()

@@ -1,0 +1,72 @@
+"""What a plugin imports from outside its own files, and what it is told when that fails."""
+
+import os
+import sys
+import unittest
+
+sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+
+from fake_host import CallFailed, Plugins, RunnerProcess  # noqa: E402
+from mgrp_runtime.import_hints import explain_missing  # noqa: E402
+
+MODULE = """
+from mgr_module import CLIReadCommand, MgrModule
+%s
+
+def square(number):
+    return number * number
+
+class Module(MgrModule):
+    @CLIReadCommand("show")
+    def show(self):
+        return 0, str(%s), ""
+"""
+
+
+class Libraries(unittest.TestCase):
+    def setUp(self):
+        self.plugins = Plugins(self)
+
+    def show(self, imports, expression, **environment):
+        with RunnerProcess(self.plugins.write("sample", MODULE % (imports, expression)), environment=environment) as runner:
+            runner.initialize()
+            reply = runner.command("show")
+            return reply["stdout"] or reply["stderr"]
+
+    def test_pth_files_add_directories_and_run_their_imports(self):
+        self.plugins.write("sample/site-packages", {"a.pth": "# note\r\ninner\r\nimport hook\r\n", "hook.py": "import os; os.hooked = 2"})
+        self.plugins.write("sample/site-packages/inner", {"word.py": "TEXT = 'ahoy'"})
+        self.assertEqual("ahoyahoy", self.show("import os, word", "word.TEXT * os.hooked"))
+
+    def test_a_module_that_imports_one_of_cephs_gets_it_with_cephs_mgr_module(self):
+        with open(os.path.join(os.path.dirname(__file__), "..", "mgr_module.py"), encoding="utf-8") as file:
+            ceph = self.plugins.write("ceph/mgr", {"mgr_module.py": file.read() + "\nOWNER = 'ceph'"})
+        self.plugins.write("ceph/mgr/conductor", {"__init__.py": "from mgr_module import OWNER", "module.py": ""})
+        self.assertEqual("ceph", self.show("import conductor", "conductor.OWNER", MGRP_CEPH_MODULES=ceph))
+        self.plugins.write("ceph/mgr", {"mgr_util.py": "from mgr_module import OWNER as verify_tls"})
+        self.assertEqual("ceph", self.show("from mgr_util import (\n    verify_tls)", "verify_tls", MGRP_CEPH_MODULES=ceph))
+        self.assertEqual("False", self.show("import mgr_module\nfrom mgr_util import bold as strong  # fine",
+                                            "hasattr(mgr_module, 'OWNER')", MGRP_CEPH_MODULES=ceph))
+
+    def test_a_process_pool_runs_a_function_of_the_module(self):
+        self.assertEqual("49", self.show("from concurrent.futures import ProcessPoolExecutor\n"
+                                         "def compute():\n    with ProcessPoolExecutor(1) as pool:\n"
+                                         "        return pool.submit(square, 7).result()", "compute()"))
+
+    def test_a_refused_call_ends_its_traceback_in_the_module(self):
+        lines = self.show("", "self.render_template('', {})").splitlines()
+        self.assertIn("module.py", [line for line in lines if line.startswith("  File")][-1])
+        self.assertNotIn("mgr_module.py", "".join(lines))
+
+    def test_python_2_code_is_named_as_such(self):
+        self.assertRaisesRegex(CallFailed, "Python 2's standard library", self.show, "import commands", "0")
+
+    def test_no_hint_proposes_installing_an_unknown_name(self):
+        for name, expected in [("orchestrator", "one of Ceph's manager modules"), ("distutils", "no longer in the standard library"),
+                               ("acme_internal", "may be unrelated")]:
+            hint = explain_missing(name, self.plugins.root)
+            self.assertIn(expected, hint)
+            self.assertNotRegex(hint, "pip|requirements|python3-")
+        self.assertIn("python3-ceph-common", explain_missing("ceph", self.plugins.root))
+        folder = self.plugins.write("listed", {"requirements.txt": "acme"})
+        self.assertIn("pip install -t site-packages -r requirements.txt", explain_missing("acme", folder))
