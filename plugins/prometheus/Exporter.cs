@@ -6,13 +6,14 @@ using MgrPlatform.Plugins.Prometheus.Images;
 using MgrPlatform.Plugins.Prometheus.Metrics;
 using MgrPlatform.PluginSdk;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Primitives;
 using Microsoft.Net.Http.Headers;
 
 namespace MgrPlatform.Plugins.Prometheus;
 
 /// <summary>Answers <c>/metrics</c>, from the cluster's state of that moment.</summary>
-internal sealed class Exporter(ModuleHost host, ImageStats images) : IDisposable
+internal sealed class Exporter(ModuleHost host, ImageStats images, ILogger log) : IDisposable
 {
     private const string OpenMetrics = "application/openmetrics-text";
 
@@ -22,6 +23,7 @@ internal sealed class Exporter(ModuleHost host, ImageStats images) : IDisposable
 
     private long _scrapes;
     private long _ticks;
+    private string _skipped = "";
 
     public async Task AnswerAsync(HttpContext context, bool withCounters)
     {
@@ -67,6 +69,7 @@ internal sealed class Exporter(ModuleHost host, ImageStats images) : IDisposable
 
         var modules = await host.SendCommandAsync(
             CephTarget.Mgr, new JsonObject { ["prefix"] = "module ls", ["format"] = "json" }, cancellationToken);
+        var declared = await ClusterSnapshot.ReadAsync(host, "module_metrics", cancellationToken);
         using var table = await host.GetCounterTableAsync(cancellationToken);
         var counters = new CounterMetrics(table);
         counters.AddManager(host.Identity.MgrId);
@@ -87,14 +90,25 @@ internal sealed class Exporter(ModuleHost host, ImageStats images) : IDisposable
         var writer = new MetricWriter(output, isOpen);
         var history = HealthHistory.Parse(host.Store.Get(HealthHistory.Key)).With(cluster["health"], host.Time.GetUtcNow(), int.MaxValue);
         DaemonMetrics.Write(writer, cluster, history);
+        GatewayMetrics.Write(writer, cluster, withCounters);
         OsdMetrics.Write(writer, cluster);
         PoolMetrics.Write(writer, cluster);
         ModuleMetrics.Write(writer, modules.IsSuccess ? JsonElement.Parse(modules.Output) : default);
+        LogSkipped(await DeclaredMetrics.WriteAsync(writer, declared, cancellationToken));
         await counters.WriteAsync(writer, cancellationToken);
         await images.WriteAsync(writer, cancellationToken);
         WriteOwnTime(writer, host.Time.GetElapsedTime(begun));
         await writer.EndAsync(cancellationToken);
         await output.CompleteAsync();
+    }
+
+    private void LogSkipped(List<string> metrics)
+    {
+        var skipped = string.Join(", ", metrics);
+        if (Interlocked.Exchange(ref _skipped, skipped) != skipped && skipped.Length > 0)
+        {
+            log.LogWarning("These metrics are not exported because another metric has the same full name: {Metrics}", skipped);
+        }
     }
 
     private void WriteOwnTime(MetricWriter writer, TimeSpan took)

@@ -1,5 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Cryptography;
+using MgrPlatform.Plugins.Prometheus.Tls;
 using MgrPlatform.PluginSdk;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
@@ -7,7 +9,8 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Plugins.Prometheus;
 
 /// <summary>Keeps a server where the options want one, or knows why there is none.</summary>
-internal sealed class Listener(ModuleHost host, RequestDelegate handler, ILogger log) : IAsyncDisposable
+/// <param name="tls">Null on a standby, which serves no metrics and, like Ceph's, only plain HTTP.</param>
+internal sealed class Listener(ModuleHost host, MonitoringTls? tls, RequestDelegate handler, ILogger log) : IAsyncDisposable
 {
     private PlainServer? _server;
     private (string Address, int Port, bool WantsTls, Uri? Taken) _wanted;
@@ -20,8 +23,7 @@ internal sealed class Listener(ModuleHost host, RequestDelegate handler, ILogger
     /// <returns>Whether <see cref="Uri"/> or <see cref="Problem"/> has changed.</returns>
     public async Task<bool> FollowAsync(string address, int port, Uri? taken, CancellationToken cancellationToken)
     {
-        var secure = await host.Options.GetOfModuleAsync("cephadm", "secure_monitoring_stack", cancellationToken);
-        var wanted = (address, port, secure is "true" or "True" or "1", taken);
+        var wanted = (address, port, tls is not null && await tls.IsRequiredAsync(cancellationToken), taken);
         if (wanted == _wanted && Uri is not null)
         {
             return false;
@@ -32,9 +34,12 @@ internal sealed class Listener(ModuleHost host, RequestDelegate handler, ILogger
         _wanted = wanted;
         try
         {
-            (Uri, Problem) = _wanted.WantsTls
-                ? (null, "cephadm's secure_monitoring_stack requires TLS, which this module lacks; use Ceph's prometheus module")
-                : (await StartAsync(cancellationToken), (string?)null);
+            (Uri, Problem) = (await StartAsync(cancellationToken), null);
+        }
+        catch (CryptographicException error)
+        {
+            Uri = null;
+            Problem = $"cephadm's secure_monitoring_stack or management gateway requires TLS, but there is no certificate: {error.Message}";
         }
         catch (Exception error) when (error is IOException or SocketException or ArgumentException or UriFormatException)
         {
@@ -57,16 +62,19 @@ internal sealed class Listener(ModuleHost host, RequestDelegate handler, ILogger
         var address = _wanted.Address is "" or "::" ? (Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any)
             : IPAddress.TryParse(_wanted.Address, out var given) ? given
             : (await Dns.GetHostAddressesAsync(_wanted.Address, cancellationToken))[0];
+        var ownAddresses = (await ClusterSnapshot.ReadAsync(host, "mgr_ips", cancellationToken)).Items("ips").Select(static ip => $"{ip}");
         var shown = address.Equals(IPAddress.IPv6Any) || address.Equals(IPAddress.Any)
-            ? (await ClusterSnapshot.ReadAsync(host, "mgr_ips", cancellationToken)).Items("ips").Select(static ip => $"{ip}")
-                .FirstOrDefault(Dns.GetHostName())
+            ? ownAddresses.FirstOrDefault(Dns.GetHostName())
             : _wanted.Address;
-        if (new UriBuilder("http", shown, _wanted.Port).Uri == _wanted.Taken)
+        if (_wanted.Taken is { } taken && new UriBuilder(taken.Scheme, shown, _wanted.Port).Uri == taken)
         {
             return null;
         }
 
-        _server = new PlainServer(new IPEndPoint(address, _wanted.Port), handler, log);
-        return new UriBuilder("http", shown, await _server.StartAsync(cancellationToken)).Uri;
+        var certificate = _wanted.WantsTls
+            ? await tls!.GetCertificateAsync([shown, Dns.GetHostName(), .. ownAddresses], cancellationToken)
+            : null;
+        _server = new PlainServer(new IPEndPoint(address, _wanted.Port), certificate, handler, log);
+        return new UriBuilder(certificate is null ? "http" : "https", shown, await _server.StartAsync(cancellationToken)).Uri;
     }
 }

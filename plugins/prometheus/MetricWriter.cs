@@ -26,7 +26,7 @@ internal sealed partial class MetricWriter(PipeWriter output, bool isOpenMetrics
     public void Family(string name, string type, string help)
     {
         _name = Encoding.UTF8.GetBytes(name);
-        if (isOpenMetrics && type != "gauge")
+        if (isOpenMetrics && type is not ("gauge" or "histogram"))
         {
             // There a counter's samples must end with _total. Ceph's do not, and dashboards know them by name.
             (name, type) = type == "counter" && name.EndsWith("_total", StringComparison.Ordinal) ? (name[..^6], type) : (name, "unknown");
@@ -34,6 +34,9 @@ internal sealed partial class MetricWriter(PipeWriter output, bool isOpenMetrics
 
         Encoding.UTF8.GetBytes($"# HELP {name} {Escape(help, isOpenMetrics)}\n# TYPE {name} {type}\n", output);
     }
+
+    /// <summary>Names the following samples, within one metric: a histogram has three names.</summary>
+    public void UseName(string name) => _name = Encoding.UTF8.GetBytes(name);
 
     /// <summary>A metric with one sample.</summary>
     public void Family(string name, string type, string help, double value)

@@ -1,4 +1,6 @@
 using System.Net;
+using System.Net.Security;
+using MgrPlatform.Plugins.Prometheus.Tls;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http;
@@ -21,7 +23,7 @@ internal sealed class PlainServer : IHttpApplication<HttpContext>, IAsyncDisposa
     private readonly RequestDelegate _handler;
     private readonly ILogger _log;
 
-    public PlainServer(IPEndPoint place, RequestDelegate handler, ILogger log)
+    public PlainServer(IPEndPoint place, SslStreamCertificateContext? certificate, RequestDelegate handler, ILogger log)
     {
         (_handler, _log) = (handler, log);
         _connections = new ConnectionLimiter(MaxConnections, TimeProvider.System, log);
@@ -29,12 +31,19 @@ internal sealed class PlainServer : IHttpApplication<HttpContext>, IAsyncDisposa
         options.Limits.MaxRequestBodySize = 0;
         options.Limits.MaxResponseBufferSize = 512 * 1024;
         options.Limits.RequestHeadersTimeout = TimeSpan.FromSeconds(10);
-        options.Listen(place, listen => listen.Use(next => connection =>
+        options.Listen(place, listen =>
         {
-            // Kestrel takes the end of the input for a disconnect, but a client may close its sending side and still read (nc -N).
-            connection.ConnectionClosed = CancellationToken.None;
-            return _connections.AcceptAsync(connection, next);
-        }));
+            listen.Use(next => connection =>
+            {
+                // Kestrel takes the end of the input for a disconnect, but a client may close its sending side and still read (nc -N).
+                connection.ConnectionClosed = CancellationToken.None;
+                return _connections.AcceptAsync(connection, next);
+            });
+            if (certificate is not null)
+            {
+                TlsListening.Use(listen, certificate);
+            }
+        });
         var transport = new SocketTransportFactory(Options.Create(new SocketTransportOptions()), NullLoggerFactory.Instance);
         _kestrel = new KestrelServer(Options.Create(options), transport, NullLoggerFactory.Instance);
     }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Plugins.Prometheus.Images;
+using MgrPlatform.Plugins.Prometheus.Tls;
 using MgrPlatform.PluginSdk;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
@@ -80,9 +81,11 @@ public sealed class PrometheusModule : MgrModule
     protected override async Task ServeAsync(CancellationToken cancellationToken)
     {
         var images = new ImageStats(Host, Log);
-        using var exporter = new Exporter(Host, images);
-        await using var listener = new Listener(Host, context => AnswerAsync(context, exporter), Log);
+        using var exporter = new Exporter(Host, images, Log);
+        var tls = new MonitoringTls(Host);
+        await using var listener = new Listener(Host, tls, context => AnswerAsync(context, exporter), Log);
         await await Task.WhenAny(
+            RepeatAsync(10 * Beat, () => tls.RefreshAsync(cancellationToken), cancellationToken),
             RepeatAsync(Beat, () => ListenAsync(listener, cancellationToken), cancellationToken),
             RepeatAsync(5 * Beat, () => KeepHistoryAsync(cancellationToken), cancellationToken),
             RepeatAsync(
@@ -93,7 +96,7 @@ public sealed class PrometheusModule : MgrModule
 
     protected override async Task ServeStandbyAsync(CancellationToken cancellationToken)
     {
-        await using var listener = new Listener(Host, AnswerAsStandbyAsync, Log);
+        await using var listener = new Listener(Host, tls: null, AnswerAsStandbyAsync, Log);
         await RepeatAsync(Beat, FollowAsync, cancellationToken);
 
         // Two managers of one host may have one port, and then it is the active one's.

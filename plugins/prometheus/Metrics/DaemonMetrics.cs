@@ -3,7 +3,7 @@ using static MgrPlatform.Plugins.Prometheus.MetricWriter;
 
 namespace MgrPlatform.Plugins.Prometheus.Metrics;
 
-/// <summary>Health, and all daemons but OSDs.</summary>
+/// <summary>Health, and all daemons but OSDs and RGWs.</summary>
 internal static class DaemonMetrics
 {
     public static void Write(MetricWriter writer, ClusterSnapshot cluster, HealthHistory history)
@@ -12,12 +12,6 @@ internal static class DaemonMetrics
         WriteMonitors(writer, cluster);
         WriteManagers(writer, cluster);
         WriteFileSystems(writer, cluster);
-        writer.Family(
-            "ceph_rgw_metadata", "untyped", "RGW metadata",
-            cluster.Services.Values.Where(static known => known.Service.Text("type") == "rgw"),
-            static rgw => (Labels(
-                ("ceph_daemon", $"rgw.{rgw.Service.Text("name")}"), ("hostname", rgw.Host),
-                ("ceph_version", rgw.Service.Text("ceph_version")), ("instance_id", rgw.Service.Text("id"))), 1));
         writer.Family(
             "ceph_rbd_mirror_metadata", "untyped", "rbd-mirror metadata", cluster.Mirrors,
             one => (cluster.Describe(one.Key, ("id", one.Value.Text("id")), ("instance_id", one.Value.Text("instance_id"))), 1));
