@@ -8,6 +8,7 @@ using MgrPlatform.Plugins.Rest.Commands;
 using MgrPlatform.Plugins.Rest.Events;
 using MgrPlatform.Plugins.Rest.History;
 using MgrPlatform.Plugins.Rest.Keys;
+using MgrPlatform.Plugins.Rest.Modules;
 using MgrPlatform.Plugins.Rest.OpenApi;
 using MgrPlatform.Plugins.Rest.Overview;
 using MgrPlatform.Plugins.Rest.Requests;
@@ -240,10 +241,15 @@ public sealed class RestModule : MgrModule
             .. OsdRoutes.Of(shared), .. OsdConfigRoutes.Of(shared),
             .. ClusterRoutes.Of(cluster), .. CommandRoutes.Of(catalog, Host), .. EventRoutes.Of(_events, Host.Time, stopping),
             .. ClusterCommandRoutes.Of(catalog, Host), .. OverviewRoutes.Of(cluster, _status, History, Host.Time),
-            .. ModuleRoutes.Of(cluster, History),
+            .. ModuleRoutes.Of(cluster, History, Host.Time), .. new RouteProxy(Host).Routes,
         ];
-        routes.Add(new RestRoute("GET", RouteScope.Root + "/openapi.json", "This document", async context => await Responses.WriteAsync(
-            context, OpenApiDocument.Of(routes, await catalog.ListAsync(context.RequestAborted), $"Ceph cluster {Host.Identity.Fsid}"))));
+        routes.Add(new RestRoute("GET", RouteScope.Root + "/openapi.json", "This document", async context =>
+        {
+            var commands = await catalog.ListAsync(context.RequestAborted);
+            var features = await ModuleFeatures.ReadAsync(cluster, context.RequestAborted);
+            await Responses.WriteAsync(
+                context, OpenApiDocument.Of(routes, commands, features.Routes, $"Ceph cluster {Host.Identity.Fsid}"));
+        }));
         return routes;
     }
 

@@ -78,7 +78,10 @@ public sealed class ReadOnlyKeyTests
         }
 
         Assert.Equal(
-            ["/api/v2/cluster/config", "/api/v2/cluster/config/{key}", "/api/v2/events", "/api/v2/module/{name}/action"],
+            [
+                "/api/v2/cluster/config", "/api/v2/cluster/config/{key}", "/api/v2/cluster/log", "/api/v2/events",
+                "/api/v2/module/{name}/action",
+            ],
             refused.Order(StringComparer.Ordinal));
     }
 }

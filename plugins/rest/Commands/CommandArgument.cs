@@ -11,6 +11,9 @@ internal sealed record CommandArgument(string Name, string Type, bool IsRequired
     /// <summary>The class of a regular expression; empty when any will do.</summary>
     public string Letters { get; private init; } = "";
 
+    /// <summary>The module has declared it secret.</summary>
+    public bool IsSecret { get; init; }
+
     public static CommandArgument Read(JsonElement description)
     {
         var n = description.TryGetProperty("n", out var count) ? count.ToString() : "1";
@@ -42,6 +45,11 @@ internal sealed record CommandArgument(string Name, string Type, bool IsRequired
         {
             ["type"] = Type switch { "CephInt" => "integer", "CephFloat" => "number", "CephBool" => "boolean", _ => "string" },
         };
+        if (IsSecret)
+        {
+            item["format"] = "password";
+        }
+
         if (Choices.Count > 0)
         {
             item["enum"] = new JsonArray([.. Choices.Select(static choice => (JsonNode)choice)]);

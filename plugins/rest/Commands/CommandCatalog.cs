@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk;
+using MgrPlatform.Plugins.Rest.Modules;
 using MgrPlatform.Plugins.Rest.Server;
 
 namespace MgrPlatform.Plugins.Rest.Commands;
@@ -23,13 +24,14 @@ internal sealed class CommandCatalog(ModuleHost host, CephTarget target)
                 HttpStatus.OfErrno(reply.Code), $"cannot list the {target.Type} commands: {reply.Status}", reply.Code);
         }
 
+        var secrets = (await ModuleFeatures.ReadAsync(new ClusterView(host), cancellationToken)).SecretArguments();
         var list = ImmutableSortedDictionary.CreateBuilder<string, CommandDescription>(StringComparer.Ordinal);
         foreach (var entry in JsonElement.Parse(reply.Output).EnumerateObject())
         {
             var command = CommandDescription.Read(entry.Value);
             if (!command.IsRetired)
             {
-                list.TryAdd(command.Prefix, command);
+                list.TryAdd(command.Prefix, command.WithSecrets(secrets[command.Prefix]));
             }
         }
 

@@ -22,6 +22,9 @@ internal sealed record CommandDescription(string Prefix, IReadOnlyList<CommandAr
     /// <summary>It belongs to a module with a manifest. Only the manager reports this, not the monitors.</summary>
     public bool HasManifest { get; private init; }
 
+    public CommandDescription WithSecrets(IEnumerable<string> names) =>
+        this with { Arguments = [.. Arguments.Select(argument => argument with { IsSecret = names.Contains(argument.Name) })] };
+
     public static CommandDescription Read(JsonElement description)
     {
         var words = new List<string>();

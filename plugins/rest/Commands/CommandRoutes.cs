@@ -123,6 +123,11 @@ internal static class CommandRoutes
             }
 
             var argument = command.Arguments.FirstOrDefault(argument => argument.Name == name);
+            if (argument is { IsSecret: true })
+            {
+                throw ProblemException.BadRequest($"'{name}' is secret, and proxies log URLs; send it in the JSON body of a POST request");
+            }
+
             map[name] = argument?.IsList == true
                 ? new JsonArray([.. values.Select(static value => (JsonNode?)value)])
                 : values.ToString();

@@ -4,20 +4,26 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Plugins.Rest.History;
 
-/// <summary>Notes every ten seconds what the console plots. The last hour is in memory, and begins anew with each run.</summary>
+/// <summary>Samples what the console plots, every ten seconds. The samples are in memory, and a new run starts without any.</summary>
 internal sealed class HistoryRecorder(ModuleHost host)
 {
     private const int Seconds = 10;
-    private const int Kept = 3600 / Seconds;
+
+    private static readonly string[] Rates =
+        ["read_bytes_sec", "write_bytes_sec", "recovering_bytes_per_sec", "read_op_per_sec", "write_op_per_sec"];
 
     private readonly ClusterView _cluster = new(host);
     private volatile Dictionary<string, (TimeSeries Series, double Cpu, double Calls)> _modules = [];
 
-    public TimeSeries Groups { get; } = new(Kept);
+    public TimeSeries Groups { get; } = new();
+
+    public TimeSeries Throughput { get; } = new();
+
+    public MetricHistory Metrics { get; } = new();
 
     public PoolGrowth Pools { get; } = new(host.Store, host.Time);
 
-    public TimeSeries OfModule(string name) => _modules.GetValueOrDefault(name).Series ?? new TimeSeries(0);
+    public TimeSeries OfModule(string name) => _modules.GetValueOrDefault(name).Series ?? new TimeSeries();
 
     public async Task RecordAsync(ILogger log, CancellationToken cancellationToken)
     {
@@ -28,14 +34,17 @@ internal sealed class HistoryRecorder(ModuleHost host)
             {
                 var now = host.Time.GetUtcNow().ToUnixTimeSeconds();
                 NoteModules(now, await _cluster.ModulesAsync(cancellationToken));
-                var states = (await _cluster.GetAsync("pg_status", cancellationToken)).GetProperty("pgs_by_state").EnumerateArray();
+                Metrics.Record(now, await _cluster.FindAsync(MetricHistory.DocumentName, cancellationToken) ?? default);
+                var status = await _cluster.GetAsync("pg_status", cancellationToken);
+                Throughput.Add(now, [.. Rates.Select(rate => (rate, status.Number(rate)))]);
+                var states = status.GetProperty("pgs_by_state").EnumerateArray();
                 Groups.Add(
                     now, [.. states.Select(static one => ($"{one.GetProperty("state_name")}", one.GetProperty("count").GetDouble()))]);
 
                 // Every five minutes, and so not while pools look empty after a take-over.
                 if (tick % (300 / Seconds) == 0)
                 {
-                    await Pools.KeepAsync(await _cluster.GetAsync("df", cancellationToken), cancellationToken);
+                    await Pools.KeepAsync(_cluster, cancellationToken);
                 }
             }
             catch (Exception error) when (error is not OperationCanceledException)
@@ -53,7 +62,7 @@ internal sealed class HistoryRecorder(ModuleHost host)
             double Figure(string field) => module.GetProperty(field).GetDouble();
             double Rate(string field, double before) => Math.Round(Math.Max(0, Figure(field) - before) / Seconds, 4);
             var name = $"{module.GetProperty("name")}";
-            var (series, cpu, calls) = _modules.GetValueOrDefault(name, (new TimeSeries(Kept), Figure("cpu_seconds"), Figure("calls")));
+            var (series, cpu, calls) = _modules.GetValueOrDefault(name, (new TimeSeries(), Figure("cpu_seconds"), Figure("calls")));
             series.Add(
                 now,
                 ("cpu_percent", 100 * Rate("cpu_seconds", cpu)), ("rss_bytes", Figure("rss_bytes")), ("calls_per_s", Rate("calls", calls)),

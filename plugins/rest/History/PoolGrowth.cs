@@ -6,18 +6,21 @@ namespace MgrPlatform.Plugins.Rest.History;
 
 /// <summary>
 /// What each pool held, every three hours for 14 days. It is in the cluster's store, so a take-over loses nothing: a key for each pool,
-/// of <c>SECONDS:BYTES</c> with blanks between.
+/// of <c>SECONDS:BYTES</c> with blanks between. Ceph overstates what a pool stores while it has degraded objects, so those samples are
+/// left out.
 /// </summary>
 internal sealed class PoolGrowth(ModuleStore store, TimeProvider time)
 {
     private const string Prefix = "growth/";
+    private const int ErasureCoded = 3;
     private const long Hour = 3600;
     private const long Day = 24 * Hour;
 
-    public async Task KeepAsync(JsonElement df, CancellationToken cancellationToken)
+    public async Task KeepAsync(ClusterView cluster, CancellationToken cancellationToken)
     {
-        var pools = df.GetProperty("pools").EnumerateArray().ToDictionary(KeyOf);
-        foreach (var (key, pool) in pools)
+        var pools = (await cluster.GetAsync("df", cancellationToken)).GetProperty("pools").EnumerateArray().ToDictionary(KeyOf);
+        var degraded = await FindDegradedAsync(cluster, cancellationToken);
+        foreach (var (key, pool) in pools.Where(pool => !degraded.Contains(pool.Value.Text("id"))))
         {
             var points = PointsOf(pool);
             if (points is not [.., var last, var now] || now.Time - last.Time >= 3 * Hour)
@@ -33,10 +36,31 @@ internal sealed class PoolGrowth(ModuleStore store, TimeProvider time)
         }
     }
 
-    public JsonArray Describe(JsonElement df) => ClusterView.Select(df.GetProperty("pools"), pool =>
+    public async Task<JsonArray> DescribeAsync(ClusterView cluster, CancellationToken cancellationToken)
+    {
+        var pools = (await cluster.GetAsync("df", cancellationToken)).GetProperty("pools");
+        var settings = (await cluster.GetAsync("osd_map", cancellationToken)).Items("pools").ToDictionary(static pool => pool.Text("pool"));
+        var degraded = await FindDegradedAsync(cluster, cancellationToken);
+        return ClusterView.Select(
+            pools, pool => Describe(pool, settings.GetValueOrDefault(pool.Text("id")), degraded.Contains(pool.Text("id"))));
+    }
+
+    /// <returns>The IDs of the pools that have degraded objects.</returns>
+    private static async Task<HashSet<string>> FindDegradedAsync(ClusterView cluster, CancellationToken cancellationToken) =>
+    [
+        .. (await cluster.FindAsync("pool_stats", cancellationToken) ?? default).Items("pool_stats")
+            .Where(static pool => pool.At("stat_sum").Number("num_objects_degraded") > 0).Select(static pool => pool.Text("poolid")),
+    ];
+
+    private JsonObject Describe(JsonElement pool, JsonElement settings, bool isDegraded)
     {
         var points = PointsOf(pool);
         var (now, stored) = points[^1];
+        if (isDegraded && points.Count > 1)
+        {
+            points.RemoveAt(points.Count - 1);
+        }
+
         var (free, quota) = (Figure(pool, "max_avail"), Figure(pool, "quota_bytes"));
         var room = quota > 0 ? Math.Clamp(quota - stored, 0, free) : free;
         var growth = Slope(points) * Day;
@@ -44,13 +68,18 @@ internal sealed class PoolGrowth(ModuleStore store, TimeProvider time)
         {
             ["id"] = pool.GetProperty("id").GetInt64(),
             ["name"] = pool.GetProperty("name").GetString(),
+            ["type"] = settings.Number("type") == ErasureCoded ? "erasure" : "replicated",
+            ["size"] = (int)settings.Number("size"),
+            ["pg_num"] = (int)settings.Number("pg_num"),
+            ["applications"] = new JsonArray([.. settings.At("application_metadata").Members().Select(static use => use.Name)]),
+            ["degraded"] = isDegraded,
             ["stored"] = stored,
             ["room"] = room,
             ["growth_per_day"] = growth,
             ["full_at"] = growth > 0 && room / growth < 3650 ? now + (long)Math.Round(room / growth.Value * Day) : null,
             ["history"] = new JsonArray([.. points.Select(static point => new JsonArray(point.Time, point.Bytes))]),
         };
-    });
+    }
 
     private static string KeyOf(JsonElement pool) => $"{Prefix}{pool.GetProperty("id")}";
 

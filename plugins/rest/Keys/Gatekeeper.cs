@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Text;
+using MgrPlatform.Plugins.Rest.Modules;
 using Microsoft.AspNetCore.Http;
 
 namespace MgrPlatform.Plugins.Rest.Keys;
@@ -29,7 +30,8 @@ internal sealed class Gatekeeper(ApiKeyStore keys, FailureLimiter failures, Func
         }
 
         var caller = isEnabled() ? Identify(context) : Anonymous(context.Request);
-        if (!HttpMethods.IsGet(context.Request.Method) && !HttpMethods.IsHead(context.Request.Method))
+        var isRead = HttpMethods.IsGet(context.Request.Method) || HttpMethods.IsHead(context.Request.Method);
+        if (!isRead && !RouteProxy.Serves(context.Request.Path))
         {
             caller.RequireFullKey(context.Request.Method);
         }

@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using MgrPlatform.Plugins.Rest.Commands;
+using MgrPlatform.Plugins.Rest.Modules;
 using MgrPlatform.Plugins.Rest.Routes;
 using MgrPlatform.Plugins.Rest.Server;
 using MgrPlatform.PluginSdk;
@@ -19,6 +20,7 @@ internal static partial class ReadOnlyAccess
     [
         "/session", "/openapi.json", "/events", "/command", "/command/{**words}", "/request", "/request/{request_id}",
         "/module", "/module/{name}", "/module/{name}/history", "/module/{name}/log", "/module/{name}/option",
+        "/module/{name}/metric", "/module/{name}/schedule", "/cluster/io_history",
         "/cluster/command", "/cluster/status", "/cluster/osd_usage", "/cluster/pool_growth", "/cluster/pg_history",
         "/cluster/request", "/cluster/request/{request_id}", "/cluster/crush_rule", "/cluster/crush_rule_set",
         "/cluster/mon", "/cluster/mon/{name}", "/cluster/server", "/cluster/server/{fqdn}", "/cluster/pool", "/cluster/pool/{id:int}",
@@ -37,14 +39,17 @@ internal static partial class ReadOnlyAccess
         NotifyType.Health, NotifyType.Command,
     ];
 
-    public static bool Allows(RestRoute route) => route.Method == "GET" && Routes.Contains(route.Path[RouteScope.Root.Length..]);
+    /// <summary>A module declares the permission of each of its routes, and the manager enforces it.</summary>
+    public static bool Allows(RestRoute route) =>
+        route.Path == RouteProxy.Pattern || (route.Method == "GET" && Routes.Contains(route.Path[RouteScope.Root.Length..]));
 
     /// <summary>
     /// Ceph declares as <c>r</c> commands that make changes (<c>fs clone cancel</c>) or print passwords (<c>insights</c>), so its
     /// declarations are not trusted. A module with a manifest opts in by declaring <c>r</c>, unless the command's name suggests a secret.
     /// </summary>
     public static bool Allows(CommandDescription command) =>
-        command.IsReadOnly && (Commands.Contains(command.Prefix) || (command.HasManifest && !SuggestsSecret().IsMatch(command.Prefix)));
+        command.IsReadOnly && !command.Arguments.Any(static argument => argument.IsSecret)
+        && (Commands.Contains(command.Prefix) || (command.HasManifest && !SuggestsSecret().IsMatch(command.Prefix)));
 
     public static bool AllowsDocument(string name) => Documents.Contains(name);
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using MgrPlatform.Plugins.Rest.Commands;
+using MgrPlatform.Plugins.Rest.Modules;
 using MgrPlatform.Plugins.Rest.Routes;
 using MgrPlatform.Plugins.Rest.Server;
 
@@ -10,7 +11,8 @@ namespace MgrPlatform.Plugins.Rest.OpenApi;
 /// <summary>Describes the routes and the commands as OpenAPI 3.1, from the same declarations that serve them.</summary>
 internal static partial class OpenApiDocument
 {
-    public static JsonObject Of(IEnumerable<RestRoute> routes, IEnumerable<CommandDescription> commands, string title)
+    public static JsonObject Of(
+        IEnumerable<RestRoute> routes, IEnumerable<CommandDescription> commands, IEnumerable<ModuleFeatures.Route> declared, string title)
     {
         var paths = new JsonObject();
         foreach (var route in routes.Where(static route => !route.Path.Contains("**", StringComparison.Ordinal)))
@@ -22,10 +24,15 @@ internal static partial class OpenApiDocument
         {
             var path = $"{CommandRoutes.Root}/{command.Prefix.Replace(' ', '/')}";
             Add(paths, path, "POST", Operation(command, asBody: true));
-            if (command.IsReadOnly)
+            if (command.IsReadOnly && !command.Arguments.Any(static argument => argument.IsSecret))
             {
                 Add(paths, path, "GET", Operation(command, asBody: false));
             }
+        }
+
+        foreach (var route in declared)
+        {
+            Add(paths, RouteProxy.RootOf(route.Module) + route.Path, route.Method, Operation(route));
         }
 
         AddOperationIds(paths);
@@ -64,10 +71,10 @@ internal static partial class OpenApiDocument
         item[method.ToLowerInvariant()] = operation;
     }
 
-    private static JsonObject Operation(RestRoute route)
+    private static JsonArray PathParameters(string path)
     {
         var parameters = new JsonArray();
-        foreach (Match match in Parameter().Matches(route.Path))
+        foreach (Match match in Parameter().Matches(path))
         {
             parameters.Add(new JsonObject
             {
@@ -78,6 +85,31 @@ internal static partial class OpenApiDocument
             });
         }
 
+        return parameters;
+    }
+
+    /// <summary>A module declares no schemas, so any body is allowed in both directions.</summary>
+    private static JsonObject Operation(ModuleFeatures.Route route)
+    {
+        var operation = new JsonObject
+        {
+            ["summary"] = route.Description.Length > 0 ? route.Description : $"{route.Method} {route.Path}",
+            ["description"] = route.Permission == "r" ? "A read-only API key is sufficient." : "Requires a full API key.",
+            ["tags"] = new JsonArray(route.Module),
+            ["parameters"] = PathParameters(route.Path),
+        };
+        AddBody(operation, route.Method is "GET" or "DELETE" ? null : new JsonObject());
+        operation["responses"] = new JsonObject
+        {
+            ["2XX"] = Result("The module's response", "*/*", []),
+            ["default"] = Result("Error", "application/problem+json", ResponseSchemas.Of("Problem")),
+        };
+        return operation;
+    }
+
+    private static JsonObject Operation(RestRoute route)
+    {
+        var parameters = PathParameters(route.Path);
         foreach (var (name, description) in route.Query)
         {
             parameters.Add(new JsonObject

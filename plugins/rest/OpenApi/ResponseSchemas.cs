@@ -37,18 +37,28 @@ internal static class ResponseSchemas
         ["Status"] = "fsid:string health:Health quorum_names:string[] active_manager:string monmap:object mgrmap:object osdmap:object "
             + "fsmap:object pgmap:object",
         ["Health"] = "status:string checks:HealthCheck{}",
-        ["HealthCheck"] = "severity:string summary:object detail:object[] muted:boolean explanation:string command:string",
+        ["HealthCheck"] = "severity:string summary:object detail:object[] muted:boolean explanation:string command:string "
+            + "remedy:string module:string",
         ["HostUsage"] = "rack:string host:string osds:any[][]",
-        ["PoolGrowth"] = "id:integer name:string stored:integer room:integer growth_per_day:number? full_at:integer? history:integer[][]",
+        ["PoolGrowth"] = "id:integer name:string stored:integer room:integer growth_per_day:number? full_at:integer? history:integer[][] "
+            + "type:string size:integer pg_num:integer applications:string[] degraded:boolean",
+        ["LogEntry"] = "name:string rank:string addrs:object stamp:string seq:integer channel:string priority:string message:string",
         ["History"] = "time:integer[] series:number[]{}",
         ["Module"] = "name:string version:string language:string state:string reason:string reload_problem:string since:string "
             + "pid:integer? cpu_percent:number rss_bytes:integer calls:integer latency_p99_ms:number restarts:integer last_error:string "
             + "mode:string",
         ["ModuleDetails"] = "name:string version:string description:string state:string mode:string capabilities:object|string "
-            + "sandbox:object package:object? limits:object commands:object[]",
+            + "sandbox:object package:object? limits:object commands:object[] routes:ModuleRoute[] pages:ModulePage[] address:string",
+        ["ModuleRoute"] = "method:string path:string desc:string perm:string",
+        ["ModulePage"] = "title:string command:string refresh_s:number",
+        ["ModuleSchedule"] = "module:string name:string desc:string schedule:string state:string last_run:string? "
+            + "last_duration_s:number? last_error:string? next_run:string?",
+        ["ModuleMetric"] = "name:string type:string help:string unit:string series_count:integer time:integer[] series:number?[]{} "
+            + "counts:number?[]{}",
         ["ModuleAction"] = "number:integer time:string trigger:string command:string result:string code:integer message:string",
         ["ModuleLog"] = "next:integer lines:string[]",
-        ["ModuleOption"] = "name:string type:string value:string default:string allowed:string description:string",
+        ["ModuleOption"] = "name:string type:string value:string default:string allowed:string description:string secret:boolean "
+            + "is_set:boolean",
     };
 
     /// <summary>What GET returns, by path.</summary>
@@ -81,6 +91,8 @@ internal static class ResponseSchemas
         ["/cluster/osd_usage"] = "HostUsage[]",
         ["/cluster/pool_growth"] = "PoolGrowth[]",
         ["/cluster/pg_history"] = "History",
+        ["/cluster/io_history"] = "History",
+        ["/cluster/log"] = "LogEntry[]",
         ["/command"] = "Command[]|CommandResult",
         ["/events"] = "string",
         ["/session"] = "Session",
@@ -89,6 +101,8 @@ internal static class ResponseSchemas
         ["/module/{name}/action"] = "ModuleAction[]",
         ["/module/{name}/history"] = "History",
         ["/module/{name}/log"] = "ModuleLog",
+        ["/module/{name}/metric"] = "ModuleMetric[]",
+        ["/module/{name}/schedule"] = "ModuleSchedule[]",
         ["/module/{name}/option"] = "ModuleOption[]",
         ["/openapi.json"] = "object",
     };

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MgrPlatform.Plugins.Rest.Modules;
 using MgrPlatform.PluginSdk;
 using Microsoft.AspNetCore.Http;
 
@@ -45,16 +46,28 @@ internal sealed class ClusterStatus
         }
 
         var (status, health) = (JsonObject.Create(answers[0])!, JsonObject.Create(answers[1])!);
+        var features = await ModuleFeatures.ReadAsync(cluster, cancellationToken);
         foreach (var (code, check) in health["checks"] as JsonObject ?? [])
         {
-            (check!["explanation"], check["command"]) = HealthAdvice.For(
-                code, $"{(check["detail"] as JsonArray)?.FirstOrDefault()?["message"]}");
+            AddAdvice(code, check!, features);
         }
 
         status["health"] = health;
         status["pgmap"] = JsonObject.Create(await cluster.GetAsync("pg_status", cancellationToken));
         status["active_manager"] = (await cluster.GetAsync("mgr_map", cancellationToken)).GetProperty("active_name").GetString();
         return status;
+    }
+
+    /// <summary>A module cannot replace the advice for a check of Ceph's, and its remedy is never offered as a command to copy.</summary>
+    private static void AddAdvice(string code, JsonNode check, ModuleFeatures features)
+    {
+        var subject = (check["detail"] as JsonArray)?.FirstOrDefault()?["message"] ?? check["summary"]?["message"];
+        var (explanation, command) = HealthAdvice.For(code, $"{subject}");
+        (check["explanation"], check["command"]) = (explanation, command);
+        if (explanation.Length == 0 && features.AdviceFor(code) is { } own)
+        {
+            (check["explanation"], check["remedy"], check["module"]) = (own.Explanation, own.Remedy, own.Module);
+        }
     }
 
     /// <summary>Only the manager's own copy of the health report can have this check, because the monitors cannot be asked.</summary>

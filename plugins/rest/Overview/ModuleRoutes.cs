@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Plugins.Rest.History;
 using MgrPlatform.Plugins.Rest.Keys;
+using MgrPlatform.Plugins.Rest.Modules;
 using MgrPlatform.Plugins.Rest.Routes;
 using MgrPlatform.Plugins.Rest.Server;
 using MgrPlatform.PluginSdk;
@@ -14,17 +15,27 @@ internal static class ModuleRoutes
 {
     private const string Root = RouteScope.Root + "/module";
 
-    public static IEnumerable<RestRoute> Of(ClusterView cluster, HistoryRecorder history)
+    public static IEnumerable<RestRoute> Of(ClusterView cluster, HistoryRecorder history, TimeProvider time)
     {
         yield return new RestRoute("GET", Root, "List the modules, as 'module ls' does", async context =>
             await Responses.WriteAsync(context, await cluster.ModulesAsync(context.RequestAborted)));
-        yield return new RestRoute("GET", Root + "/{name}", "A module's details, as 'module info' shows them", async context =>
-            await Responses.WriteAsync(context, await AskAsync(context, new JsonObject { ["prefix"] = "module info" })));
+        yield return new RestRoute("GET", Root + "/{name}", "A module's 'module info', routes, pages and address", async context =>
+        {
+            var info = JsonObject.Create(await AskAsync(context, new JsonObject { ["prefix"] = "module info" }))!;
+            await AddFeaturesAsync(cluster, RouteScope.NameOf(context, "name"), info, context.RequestAborted);
+            await Responses.WriteAsync(context, info);
+        });
+        yield return new RestRoute("GET", Root + "/{name}/schedule", "A module's schedules, as in 'module schedule ls'", async context =>
+            await Responses.WriteAsync(context, await AskAsync(context, new JsonObject { ["prefix"] = "module schedule ls" })));
+        yield return HistoryRoute.Of(Root + "/{name}/metric", "The metrics that a module declares, over time", async (context, seconds) =>
+            history.Metrics.Describe(
+                RouteScope.NameOf(context, "name"), await cluster.FindAsync(MetricHistory.DocumentName, context.RequestAborted) ?? default,
+                time.GetUtcNow().ToUnixTimeSeconds(), seconds));
         yield return new RestRoute("GET", Root + "/{name}/action", "A module's action log, as 'module actions' shows it", async context =>
             await Responses.WriteAsync(
                 context, await AskAsync(context, new JsonObject { ["prefix"] = "module actions", ["count"] = 500 })));
-        yield return new RestRoute("GET", Root + "/{name}/history", "A module's resource usage in the last hour", context =>
-            Responses.WriteAsync(context, history.OfModule(RouteScope.NameOf(context, "name")).ToJson()));
+        yield return HistoryRoute.Of(Root + "/{name}/history", "A module's resource usage over time", context =>
+            history.OfModule(RouteScope.NameOf(context, "name")));
         yield return new RestRoute("GET", Root + "/{name}/log", "Up to 500 of a module's latest log lines", async context =>
             await Responses.WriteAsync(context, await AskAsync(context, new JsonObject
             {
@@ -49,5 +60,16 @@ internal static class ModuleRoutes
             command["module"] = RouteScope.NameOf(context, "name");
             return cluster.AskAsync(CephTarget.Mgr, command, context.RequestAborted);
         }
+    }
+
+    private static async Task AddFeaturesAsync(ClusterView cluster, string module, JsonObject info, CancellationToken cancellationToken)
+    {
+        var features = await ModuleFeatures.ReadAsync(cluster, cancellationToken);
+        info["routes"] = new JsonArray([.. features.Routes.Where(route => route.Module == module).Select(static route => new JsonObject
+        {
+            ["method"] = route.Method, ["path"] = route.Path, ["desc"] = route.Description, ["perm"] = route.Permission,
+        })]);
+        info["pages"] = new JsonArray([.. features.PagesOf(module).Select(static page => JsonObject.Create(page))]);
+        info["address"] = (await cluster.FindAsync("mgr_map", cancellationToken) ?? default).At("services").Text(module);
     }
 }

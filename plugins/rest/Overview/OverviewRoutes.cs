@@ -4,6 +4,8 @@ using MgrPlatform.Plugins.Rest.History;
 using MgrPlatform.Plugins.Rest.Keys;
 using MgrPlatform.Plugins.Rest.Routes;
 using MgrPlatform.Plugins.Rest.Server;
+using MgrPlatform.PluginSdk;
+using Microsoft.AspNetCore.Http;
 
 namespace MgrPlatform.Plugins.Rest.Overview;
 
@@ -11,6 +13,7 @@ namespace MgrPlatform.Plugins.Rest.Overview;
 internal static class OverviewRoutes
 {
     private const string Root = RouteScope.Root + "/cluster";
+    private const int LogEntries = 500;
 
     private static readonly (string Rack, string Host) Nowhere = ("", "");
 
@@ -27,10 +30,23 @@ internal static class OverviewRoutes
             await Responses.WriteAsync(context, json => WriteHosts(json, tree, usage));
         }),
         new("GET", Root + "/pool_growth", "Each pool's usage over 14 days and when it is expected to be full", async context =>
-            await Responses.WriteAsync(context, history.Pools.Describe(await cluster.GetAsync("df", context.RequestAborted)))),
-        new("GET", Root + "/pg_history", "Placement groups by state in the last hour", context =>
-            Responses.WriteAsync(context, history.Groups.ToJson())),
+            await Responses.WriteAsync(context, await history.Pools.DescribeAsync(cluster, context.RequestAborted))),
+        HistoryRoute.Of(Root + "/pg_history", "Placement groups by state over time", _ => history.Groups),
+        HistoryRoute.Of(Root + "/io_history", "Client and recovery throughput over time", _ => history.Throughput),
+        new("GET", Root + "/log", $"The last {LogEntries} entries of the cluster log or the audit log", async context =>
+            await Responses.WriteAsync(context, await cluster.AskAsync(CephTarget.Mon, LogCommand(context), context.RequestAborted)))
+        {
+            Query = new Dictionary<string, string> { ["channel"] = "cluster (the default) or audit" },
+        },
     ];
+
+    private static JsonObject LogCommand(HttpContext context)
+    {
+        var channel = context.Request.Query["channel"].FirstOrDefault("cluster");
+        return channel is "cluster" or "audit"
+            ? new JsonObject { ["prefix"] = "log last", ["num"] = LogEntries, ["level"] = "info", ["channel"] = channel }
+            : throw ProblemException.BadRequest($"invalid channel '{channel}'; use cluster or audit");
+    }
 
     private static void WriteHosts(Utf8JsonWriter json, JsonElement tree, JsonElement usage)
     {

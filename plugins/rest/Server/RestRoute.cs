@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 namespace MgrPlatform.Plugins.Rest.Server;
 
 /// <summary>One method on one path: served from this, and described by it in the OpenAPI document.</summary>
-/// <param name="Method">GET, POST, PATCH or DELETE.</param>
+/// <param name="Method">GET, POST, PUT, PATCH or DELETE.</param>
 /// <param name="Path">ASP.NET's pattern, below the root: <c>/api/v2/cluster/pool/{id:int}</c>.</param>
 /// <param name="Summary">One sentence.</param>
 /// <param name="Handler">Answers it.</param>

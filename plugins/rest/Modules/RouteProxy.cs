@@ -1,0 +1,153 @@
+using MgrPlatform.Plugins.Rest.Keys;
+using MgrPlatform.Plugins.Rest.Routes;
+using MgrPlatform.Plugins.Rest.Server;
+using MgrPlatform.PluginSdk;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace MgrPlatform.Plugins.Rest.Modules;
+
+/// <summary>Passes requests below <c>module/NAME/routes</c> to that module. The manager matches the path and checks permission.</summary>
+internal sealed class RouteProxy(ModuleHost host)
+{
+    public const string Pattern = RouteScope.Root + "/module/{name}/routes/{**path}";
+
+    // The manager allows this module 256 calls at a time. Slow routes must leave room for the console and for other modules' routes.
+    private const int MaxPerModule = 32;
+    private const int MaxInTotal = 128;
+    private const int MaxAuditedPath = 200;
+
+    // "", "api", "v2", "module", NAME and "routes".
+    private const int RootSegments = 6;
+
+    private static readonly string[] Methods = ["GET", "POST", "PUT", "PATCH", "DELETE"];
+
+    private readonly Lock _gate = new();
+    private readonly List<string> _running = [];
+
+    public IEnumerable<RestRoute> Routes =>
+        Methods.Select(method => new RestRoute(method, Pattern, "Call a route that a module declares", ForwardAsync));
+
+    public static string RootOf(string module) => $"{RouteScope.Root}/module/{Uri.EscapeDataString(module)}/routes";
+
+    public static bool Serves(PathString path) => path.Value?.Split('/') is ["", "api", "v2", "module", _, "routes", ..];
+
+    /// <summary>The path below the module's root, still percent-encoded, so that <c>%2F</c> and <c>%252F</c> stay distinct.</summary>
+    private static string PathOf(HttpContext context)
+    {
+        var target = context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Split('?')[0];
+        if (!target.StartsWith('/') || RouteHeaders.HasDotSegment(target))
+        {
+            throw ProblemException.BadRequest("the path of a module's route must begin with '/' and must not contain '.' or '..' segments");
+        }
+
+        return "/" + string.Join('/', target.Split('/').Skip(RootSegments));
+    }
+
+    private static int StatusOf(int errno) =>
+        Math.Abs(errno) == ErrorCode.NotSupported ? StatusCodes.Status405MethodNotAllowed : HttpStatus.OfErrno(errno);
+
+    private async Task ForwardAsync(HttpContext context)
+    {
+        var module = RouteScope.NameOf(context, "name");
+        RouteHeaders.Confine(context.Response);
+        Enter(context, module);
+        RouteCallResult result;
+        try
+        {
+            result = await CallAsync(context, await ReadAsync(context, module));
+        }
+        catch (ModuleCallException failed)
+        {
+            await AddErrorHeadersAsync(context, module, failed.Errno);
+
+            // An exception's text may hold anything that the module knows, and a read-only key can trigger it.
+            var detail = Math.Abs(failed.Errno) == ErrorCode.InputOutput
+                ? $"the route of module '{module}' failed; for details, run: ceph module logs {module}"
+                : failed.Message;
+            throw new ProblemException(StatusOf(failed.Errno), detail, failed.Errno);
+        }
+        finally
+        {
+            lock (_gate)
+            {
+                _running.Remove(module);
+            }
+        }
+
+        RouteHeaders.CopyResponse(result, module, context.Response);
+        if (result.Status is not (StatusCodes.Status204NoContent or StatusCodes.Status205ResetContent or StatusCodes.Status304NotModified))
+        {
+            context.Response.ContentLength = result.Body.Length;
+            await context.Response.Body.WriteAsync(result.Body, context.RequestAborted);
+        }
+
+        // A module's own 404 without a body must not be taken for an unknown path.
+        await context.Response.StartAsync(context.RequestAborted);
+    }
+
+    private void Enter(HttpContext context, string module)
+    {
+        lock (_gate)
+        {
+            if (_running.Count >= MaxInTotal || _running.Count(running => running == module) >= MaxPerModule)
+            {
+                context.Response.Headers.RetryAfter = "1";
+                throw new ProblemException(
+                    StatusCodes.Status503ServiceUnavailable,
+                    $"too many requests to module routes are in progress (the limit is {MaxPerModule} per module and {MaxInTotal} "
+                    + "in total); retry later");
+            }
+
+            _running.Add(module);
+        }
+    }
+
+    private static async Task<RouteCall> ReadAsync(HttpContext context, string module)
+    {
+        var request = context.Request;
+        var path = PathOf(context);
+        using var body = new MemoryStream();
+        await request.Body.CopyToAsync(body, context.RequestAborted);
+        return new RouteCall(module, HttpMethods.IsHead(request.Method) ? "GET" : request.Method.ToUpperInvariant(), path)
+        {
+            Query = request.Query.ToDictionary(static pair => pair.Key, static pair => pair.Value.OfType<string>().ToArray()),
+            Headers = RouteHeaders.OfRequest(request),
+            Body = body.GetBuffer().AsMemory(0, (int)body.Length),
+            Caller = Caller.Of(context).Name,
+        };
+    }
+
+    /// <summary>Only the manager knows which route matches, so the first call may not write. A refusal reveals a change.</summary>
+    private async Task<RouteCallResult> CallAsync(HttpContext context, RouteCall call)
+    {
+        try
+        {
+            return await host.CallRouteAsync(call, context.RequestAborted);
+        }
+        catch (ModuleCallException refused) when (Math.Abs(refused.Errno) == ErrorCode.AccessDenied)
+        {
+            var request = $"{call.Method} {RootOf(call.Module)}{call.Path[..Math.Min(call.Path.Length, MaxAuditedPath)]}";
+            Caller.Of(context).RequireFullKey(request);
+            await new AuditLog(host).RecordAsync(context, request.Replace("'", "%27", StringComparison.Ordinal));
+            return await host.CallRouteAsync(call with { MayWrite = true }, context.RequestAborted);
+        }
+    }
+
+    private async Task AddErrorHeadersAsync(HttpContext context, string module, int errno)
+    {
+        if (Math.Abs(errno) == ErrorCode.TryAgain)
+        {
+            context.Response.Headers.RetryAfter = "1";
+        }
+        else if (Math.Abs(errno) == ErrorCode.NotSupported)
+        {
+            var segments = PathOf(context).TrimEnd('/').Split('/');
+            bool Matches(string[] pattern) => pattern.Length == segments.Length
+                && pattern.Zip(segments).All(static pair => pair.First is ['{', ..] || pair.First == pair.Second);
+            var routes = (await ModuleFeatures.ReadAsync(new ClusterView(host), context.RequestAborted)).Routes
+                .Where(route => route.Module == module && Matches(route.Path.TrimEnd('/').Split('/')));
+            context.Response.Headers.Allow = string.Join(", ", routes.Select(static route => route.Method).Distinct());
+        }
+    }
+}
