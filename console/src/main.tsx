@@ -5,12 +5,14 @@ import { SessionContext } from './hooks';
 import { Cluster } from './pages/Cluster';
 import { Commands } from './pages/Commands';
 import { Login } from './pages/Login';
+import { Logs } from './pages/Logs';
 import { Module } from './pages/Module';
 import { Modules } from './pages/Modules';
 import { Osds } from './pages/Osds';
 import { Pools } from './pages/Pools';
+import { DEFAULT_RANGE, RangeContext } from './parts/TimeRange';
 
-const PAGES = { cluster: 'Cluster', osds: 'OSDs', pools: 'Pools', modules: 'Modules', commands: 'Commands' };
+const PAGES = { cluster: 'Cluster', osds: 'OSDs', pools: 'Pools', modules: 'Modules', commands: 'Commands', logs: 'Logs' };
 
 function switchTheme() {
   const { dataset } = document.documentElement;
@@ -20,6 +22,8 @@ function switchTheme() {
 
 function Shell({ session, onLeave }: { session: Session; onLeave: () => void }) {
   const [hash, setHash] = useState(location.hash);
+  const range = useState(Number(sessionStorage.getItem('range')) || DEFAULT_RANGE);
+  useEffect(() => sessionStorage.setItem('range', String(range[0])), [range[0]]);
   const [, asked, name] = /^#(\w+)(?:\/([\w+.-]+))?$/.exec(hash) ?? [];
   const page = (Object.hasOwn(PAGES, asked) ? asked : 'cluster') as keyof typeof PAGES;
   useEffect(() => {
@@ -40,11 +44,14 @@ function Shell({ session, onLeave }: { session: Session; onLeave: () => void }) 
         {session.name && <button onClick={onLeave}>Log out</button>}
       </header>
       <main>
-        {page === 'cluster' && <Cluster />}
-        {page === 'osds' && <Osds />}
-        {page === 'pools' && <Pools />}
-        {page === 'modules' && (name ? <Module key={name} name={name} /> : <Modules />)}
-        {page === 'commands' && <Commands chosen={name?.replaceAll('+', ' ')} />}
+        <RangeContext.Provider value={range}>
+          {page === 'cluster' && <Cluster />}
+          {page === 'osds' && <Osds />}
+          {page === 'pools' && <Pools />}
+          {page === 'modules' && (name ? <Module key={name} name={name} /> : <Modules />)}
+          {page === 'commands' && <Commands chosen={name?.replaceAll('+', ' ')} />}
+          {page === 'logs' && <Logs />}
+        </RangeContext.Provider>
       </main>
     </SessionContext.Provider>
   );

@@ -71,7 +71,7 @@ test('a module is reloaded, rolled back, disabled and enabled', async () => {
   await see(page.getByRole('status'), 'greeter');
   assert.equal(await runs(), earlier + 1);
   for (const [button, prefix, sign] of [
-    ['Roll back', 'module rollback', 'python 1.0.0'], ['Disable', 'mgr module disable', /^disabled$/],
+    ['Roll back to 1.0.0', 'module rollback', 'python 1.0.0'], ['Disable', 'mgr module disable', /^disabled$/],
     ['Enable', 'mgr module enable', /^running$/],
   ]) {
     await press(page, button);

@@ -2,15 +2,12 @@ import type { ComponentChildren } from 'preact';
 import type { History } from '../api';
 import { bytes, count, percent } from '../format';
 import { useLive } from '../hooks';
-import { Meter, Problem, ShellLine } from '../parts/Notes';
-import { Plot } from '../parts/Plot';
+import { Meter, Problem } from '../parts/Notes';
+import { Plot, type Mood } from '../parts/Plot';
+import { TimeRange, useHistory } from '../parts/TimeRange';
+import { HealthChecks, MOODS, type Check, type Severity } from './HealthChecks';
 
-type Severity = 'HEALTH_OK' | 'HEALTH_WARN' | 'HEALTH_ERR';
 type Rate = `${'read' | 'write'}_${'bytes_sec' | 'op_per_sec'}` | 'recovering_bytes_per_sec';
-
-interface Check {
-  severity: Severity; summary: { message: string }; detail?: { message: string }[]; muted?: boolean; explanation: string; command: string;
-}
 
 interface Status {
   fsid: string;
@@ -28,26 +25,13 @@ interface Status {
   progress_events?: Record<string, { message: string; progress: number }>;
 }
 
-const MOODS = { HEALTH_OK: 'good', HEALTH_WARN: 'warn', HEALTH_ERR: 'bad' };
-const SHOWN_DETAILS = 50;
+const THROUGHPUT: [Rate, string][] = [['read_bytes_sec', 'read'], ['write_bytes_sec', 'write'], ['recovering_bytes_per_sec', 'recovery']];
+
+const moodOf = (state: string): Mood => (state.includes('clean') ? 'good' : state.includes('active') ? 'warn' : 'bad');
 
 function Tile({ title, figure, isShort, children }: { title: string; figure: string; isShort?: boolean; children: ComponentChildren }) {
   return (
     <section class="card tile"><h3>{title}</h3><b class={isShort ? 'warn' : ''}>{figure}</b><div class="faint">{children}</div></section>
-  );
-}
-
-function HealthCheck({ code, check }: { code: string; check: Check }) {
-  const [first, ...more] = (check.detail ?? []).map((line) => line.message);
-  return (
-    <section class={`card check ${MOODS[check.severity]}`}>
-      <h2>{check.summary.message} <small class="faint">{code}{check.muted && ', muted'}</small></h2>
-      {more.length === 0 ? first && <p>{first}</p> : (
-        <details><summary>{first}, and {more.length} more</summary><pre>{more.slice(0, SHOWN_DETAILS).join('\n')}</pre></details>
-      )}
-      <p class="faint">{check.explanation}</p>
-      <ShellLine line={check.command} />
-    </section>
   );
 }
 
@@ -76,9 +60,35 @@ function Tiles({ status }: { status: Status }) {
   );
 }
 
+function Throughput() {
+  const [history, range] = useHistory<History>('cluster/io_history');
+  const lines = THROUGHPUT.map(([rate, name]) => ({ name, values: history?.series[rate] ?? [] }));
+  return (
+    <section class="card" aria-label="Throughput">
+      <h2>Throughput</h2>
+      {history && <Plot time={history.time} lines={lines} range={range} ticks="bytes" format={(rate) => `${bytes(rate)}/s`} />}
+    </section>
+  );
+}
+
+function PlacementGroups({ pgmap }: Pick<Status, 'pgmap'>) {
+  const [history, range] = useHistory<History>('cluster/pg_history');
+  const lines = Object.entries(history?.series ?? {}).map(([name, values = []]) => ({ name, values, mood: moodOf(name) }));
+  return (
+    <section class="card">
+      <div class="bar">
+        <h2>{count(pgmap.num_pgs)} placement groups</h2>
+        {pgmap.pgs_by_state.map(({ state_name: state, count: many }) => (
+          <span class={`badge ${moodOf(state)}`}>{count(many)} {state}</span>
+        ))}
+      </div>
+      {history && <Plot time={history.time} lines={lines} range={range} ticks="whole" format={count} />}
+    </section>
+  );
+}
+
 export function Cluster() {
   const [status, problem] = useLive<Status>('cluster/status', 5, ['osd_map', 'mon_map', 'fs_map', 'health', 'pg_summary']);
-  const [groups] = useLive<History>('cluster/pg_history', 10);
   return (
     <>
       <Problem text={problem} />
@@ -89,24 +99,17 @@ export function Cluster() {
             {problem
               ? <span role="status" class="badge bad">status unknown</span>
               : <span role="status" class={`badge ${MOODS[status.health.status]}`}>{status.health.status}</span>}
-            <span class="faint">{status.fsid}</span>
+            <span class="faint grow">{status.fsid}</span>
+            <TimeRange />
           </div>
           <Tiles status={status} />
-          {Object.entries(status.health.checks).map(([code, check]) => <HealthCheck key={code} code={code} check={check} />)}
           {Object.values(status.progress_events ?? {}).map(({ message, progress }) => (
             <label class="card">{message.split('\n')[0]}<progress value={progress} /></label>
           ))}
-          <section class="card" key="groups">
-            <div class="bar">
-              <h2>{count(status.pgmap.num_pgs)} placement groups</h2>
-              {status.pgmap.pgs_by_state.map(({ state_name: state, count: many }) => (
-                <span class={`badge ${state.includes('clean') ? 'good' : state.includes('active') ? 'warn' : 'bad'}`}>
-                  {count(many)} {state}
-                </span>
-              ))}
-            </div>
-            {groups && <Plot time={groups.time} series={Object.entries(groups.series) as [string, number[]][]} format={count} />}
-          </section>
+          <div class="plots" key="plots">
+            <HealthChecks checks={status.health.checks} />
+            <div class="plots" key="plots"><PlacementGroups pgmap={status.pgmap} /><Throughput /></div>
+          </div>
         </div>
       )}
     </>

@@ -6,23 +6,35 @@ import { AnswerView, VIEWS, type View } from '../parts/AnswerView';
 import { Confirm } from '../parts/Confirm';
 import { Problem, ShellLine } from '../parts/Notes';
 
-interface Schema { type: string; enum?: string[]; minimum?: number; maximum?: number; items?: Schema }
+interface Schema { type: string; format?: string; enum?: string[]; minimum?: number; maximum?: number; items?: Schema }
 interface Argument { name: string; type: string; required: boolean; schema: Schema }
 export interface Command {
   prefix: string; help: string; perm: string; shell_only: boolean; needs_full_key: boolean; arguments: Argument[]
 }
 
-function Field({ argument: { name, type, required, schema } }: { argument: Argument }) {
+const HIDDEN = '***';
+
+const isSecret = ({ schema }: Argument) => (schema.items ?? schema).format === 'password';
+
+/** The values as the page may show them. */
+function withoutSecrets(command: Command, values: Values): Values {
+  const secrets = command.arguments.filter((argument) => isSecret(argument) && argument.name in values);
+  return { ...values, ...Object.fromEntries(secrets.map(({ name }) => [name, HIDDEN])) };
+}
+
+function Field({ argument }: { argument: Argument }) {
+  const { name, type, required, schema } = argument;
   if (schema.type === 'boolean') {
     return <label class="tick"><input type="checkbox" name={name} />{name}</label>;
   }
   const hint = schema.items ? `${schema.items.enum?.join(' ') ?? 'values separated by spaces'}` : type.replace('Ceph', '').toLowerCase();
+  const kind = isSecret(argument) ? 'password' : ['integer', 'number'].includes(schema.type) ? 'number' : 'text';
   return (
     <label>
       <span>{name}{required || <small class="faint"> optional</small>}</span>
       {schema.enum
         ? <select name={name} required={required}>{['', ...schema.enum].map((choice) => <option>{choice}</option>)}</select>
-        : <input name={name} required={required} placeholder={hint} type={['integer', 'number'].includes(schema.type) ? 'number' : 'text'}
+        : <input name={name} required={required} placeholder={hint} type={kind}
           min={schema.minimum} max={schema.maximum} step={schema.type === 'number' ? 'any' : 1} autocomplete="off" />}
     </label>
   );
@@ -61,7 +73,8 @@ export function CommandForm({ command }: { command: Command }) {
   const onlyReads = !/[wx]/.test(command.perm);
   const obstacle = command.shell_only ? 'This command gives access to cephx keys or stored secrets. Run it with the ceph CLI.'
     : isReadOnly && command.needs_full_key ? 'This command requires a full API key.' : '';
-  const line = lineOf(command, values);
+  const shown = withoutSecrets(command, values);
+  const line = lineOf(command, shown);
   const read = (fields: HTMLFormElement) => setValues(valuesOf(fields, command));
   useLayoutEffect(() => {
     read(form.current!);
@@ -70,7 +83,8 @@ export function CommandForm({ command }: { command: Command }) {
 
   async function send(wanted: View) {
     setOutcome({ isRunning: true });
-    setOutcome(await run(command.prefix, { ...values, format: wanted === 'Text' ? 'plain' : 'json' }, onlyReads)
+    const fitsInUrl = onlyReads && !command.arguments.some(isSecret);
+    setOutcome(await run(command.prefix, { ...values, format: wanted === 'Text' ? 'plain' : 'json' }, fitsInUrl)
       .then((answer) => ({ answer }), (error) => ({ failure: sentence(error) })));
   }
   function show(wanted: View) {
@@ -99,7 +113,9 @@ export function CommandForm({ command }: { command: Command }) {
       </form>
       <Problem text={outcome.failure} />
       {outcome.answer && <AnswerView answer={outcome.answer} view={view} />}
-      {isAsking && <Confirm change={{ ...command, values, line }} onAnswer={(isMeant) => (setAsking(false), isMeant && send(view))} />}
+      {isAsking && (
+        <Confirm change={{ ...command, values: shown, line }} onAnswer={(isMeant) => (setAsking(false), isMeant && send(view))} />
+      )}
     </div>
   );
 }

@@ -4,7 +4,7 @@ import { LongList } from '../parts/LongList';
 import { Problem } from '../parts/Notes';
 import { CommandForm, type Command } from './CommandForm';
 
-const linkTo = (command: Command) => `#commands/${command.prefix.replaceAll(' ', '+')}`;
+export const linkTo = (prefix: string) => `#commands/${prefix.replaceAll(' ', '+')}`;
 
 /** Those that begin so, then those that have all words, then those whose help has them. */
 function search(commands: Command[], text: string): Command[] {
@@ -19,16 +19,20 @@ export function Commands({ chosen }: { chosen?: string }) {
   const [text, setText] = useState('');
   const found = search(commands, text);
   const command = commands.find(({ prefix }) => prefix === chosen);
+  function openFirst(event: Event) {
+    event.preventDefault();
+    location.hash = found[0] ? linkTo(found[0].prefix) : location.hash;
+  }
   return (
     <div class="stack">
       <Problem text={problem} />
       <h1>Commands</h1>
       <div class="split">
-        <form class="card" onSubmit={(event) => { event.preventDefault(); location.hash = found[0] ? linkTo(found[0]) : location.hash; }}>
+        <form class="card" onSubmit={openFirst}>
           <input type="search" aria-label="Search commands" placeholder={`Search ${commands.length} commands`}
             onInput={(event) => setText(event.currentTarget.value)} />
           <LongList key={text} label="Commands" items={found} rowHeight={50} row={(one) => (
-            <a key={one.prefix} class="choice" href={linkTo(one)} aria-current={one === command}>
+            <a key={one.prefix} class="choice" href={linkTo(one.prefix)} aria-current={one === command}>
               {one.prefix}<br /><small class="faint">{one.help}</small>
             </a>
           )} />

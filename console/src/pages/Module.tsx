@@ -3,38 +3,45 @@ import { events, get, run, sentence, type History } from '../api';
 import { shellLine } from '../format';
 import { SessionContext, useLive, useRepeat } from '../hooks';
 import { Confirm, type Change } from '../parts/Confirm';
-import { LongList } from '../parts/LongList';
+import { LogLines, type LogLine } from '../parts/LogLines';
 import { Problem } from '../parts/Notes';
 import { Spark } from '../parts/Plot';
+import { TimeRange, useHistory } from '../parts/TimeRange';
 import { ModuleActions } from './ModuleActions';
+import { ModuleInterfaces, type Interfaces } from './ModuleInterfaces';
+import { ModuleMetrics } from './ModuleMetrics';
+import { ModulePage, type Page } from './ModulePages';
 import { FIGURES, State, valueOf, type ModuleStatus } from './Modules';
+import { ModuleSchedules } from './ModuleSchedules';
 import { ModuleTrust, type ModuleInfo } from './ModuleTrust';
 import { Options } from './Options';
 
 const KEPT_LINES = 20_000;
 
+/** The further lines of an entry, such as a traceback, have the colour of its first. */
+function linesOf(entry: string): LogLine[] {
+  const mood = /^\S+ (error|critical)/.test(entry) ? 'bad' : /^\S+ warning/.test(entry) ? 'warn' : '';
+  return entry.split('\n').map((text) => ({ text, mood }));
+}
+
 function Log({ module }: { module: string }) {
-  const [lines, setLines] = useState<string[]>([]);
+  const [lines, setLines] = useState<LogLine[]>([]);
   const next = useRef(0);
   useRepeat(module, async () => {
     const news = await get<{ next: number; lines: string[] }>(`module/${module}/log?after=${next.current}`);
     const missed = next.current > 0 ? news.next - next.current - news.lines.length : 0;
-    const added = [...(missed > 0 ? [`… ${missed} lines are not shown`] : []), ...news.lines.flatMap((line) => line.split('\n'))];
+    const added = [...(missed > 0 ? [`… ${missed} lines are not shown`] : []), ...news.lines].flatMap(linesOf);
     next.current = news.next;
     // Cut seldom: each cut moves the text under a reader who has scrolled back.
     setLines((known) => (added.length === 0 ? known : known.slice(known.length > 2 * KEPT_LINES ? -KEPT_LINES : 0).concat(added)));
   }, 0.5);
-  return (
-    <LongList label="Log" class="log" follows items={lines} rowHeight={20} row={(line, index) => (
-      <div key={index} class={/^\S+ (error|critical)/.test(line) ? 'bad' : /^\S+ warning/.test(line) ? 'warn' : ''}>{line}</div>
-    )} />
-  );
+  return <LogLines label="Log" lines={lines} />;
 }
 
 export function Module({ name }: { name: string }) {
   const [modules, problem] = useLive<ModuleStatus[]>('module', 2, ['changed']);
-  const [info] = useLive<ModuleInfo>(`module/${name}`, 5, ['changed']);
-  const [history] = useLive<History>(`module/${name}/history`, 10);
+  const [info] = useLive<ModuleInfo & Interfaces & { pages: Page[] }>(`module/${name}`, 5, ['changed']);
+  const [history, range] = useHistory<History>(`module/${name}/history`);
   const [change, setChange] = useState<Change>();
   const [outcome, setOutcome] = useState<{ said?: string; failure?: string }>({});
   const { read_only: isReadOnly } = useContext(SessionContext);
@@ -55,13 +62,16 @@ export function Module({ name }: { name: string }) {
       events.dispatchEvent(new Event('changed'));
     }
   }
+  const previous = info?.package?.previous_version;
+  const rollback = previous ? { [`Roll back to ${previous}`]: 'module rollback' } : {};
   const actions = module.state === 'disabled'
     ? { Enable: 'mgr module enable' }
-    : { Reload: 'module reload', 'Roll back': 'module rollback', Disable: 'mgr module disable' };
+    : { Reload: 'module reload', ...rollback, Disable: 'mgr module disable' };
   return (
     <div class="stack">
       <div class="bar">
         <h1>{name}</h1><State module={module} /><span class="faint grow">{module.language} {module.version}</span>
+        <TimeRange />
         {Object.entries(actions).map(([title, prefix]) => <button disabled={isReadOnly} onClick={() => ask(prefix)}>{title}</button>)}
       </div>
       {info?.description && <p>{info.description}</p>}
@@ -70,12 +80,17 @@ export function Module({ name }: { name: string }) {
         <p class="note warn">Module rest is in observe mode, so the console cannot make changes. Run: ceph module mode rest act</p>
       )}
       <div class="tiles five">
-        {FIGURES.map(([figure, title, format]) => (
+        {FIGURES.map(([figure, title, format, floor]) => (
           <section class="card tile">
-            <h3>{title}</h3><b>{format(valueOf(module, figure, history))}</b><Spark values={history?.series[figure]} />
+            <h3>{title}</h3><b>{format(valueOf(module, figure, history))}</b>
+            <Spark time={history?.time} values={history?.series[figure]} range={range} floor={floor} format={format} />
           </section>
         ))}
       </div>
+      {module.state !== 'disabled' && info?.pages.map((page) => <ModulePage key={page.command} page={page} />)}
+      <ModuleMetrics module={name} />
+      <ModuleSchedules module={name} onChange={ask} />
+      {info && <ModuleInterfaces module={name} info={info} />}
       {info && (
         <ModuleTrust info={info} mode={module.mode} isReadOnly={isReadOnly} onMode={(mode) => ask('module mode', { module: name, mode })} />
       )}

@@ -1,3 +1,4 @@
+import { dateTime } from '../format';
 import { useLive } from '../hooks';
 import { LongList } from '../parts/LongList';
 import { Problem } from '../parts/Notes';
@@ -5,12 +6,11 @@ import { Problem } from '../parts/Notes';
 interface Action { number: number; time: string; trigger: string; command: string; result: string; code: number; message: string }
 
 const MOODS: Record<string, string> = { ok: 'good', observed: 'info', failed: 'bad', denied: 'warn' };
-const TIME = new Intl.DateTimeFormat(undefined, { dateStyle: 'short', timeStyle: 'medium' });
 
 function Row({ action }: { action: Action }) {
   return (
     <div class="row" role="row">
-      <span role="cell">{TIME.format(new Date(action.time))}</span>
+      <span role="cell">{dateTime(action.time)}</span>
       <span role="cell" title={action.trigger}>{action.trigger}</span>
       <span role="cell">
         <span class={`badge ${MOODS[action.result] ?? ''}`}>{action.result}{action.result === 'failed' && ` (${action.code})`}</span>

@@ -5,6 +5,7 @@ import { useLive } from '../hooks';
 import { LongList } from '../parts/LongList';
 import { Problem } from '../parts/Notes';
 import { Spark } from '../parts/Plot';
+import { TimeRange, useHistory } from '../parts/TimeRange';
 
 type Figure = 'cpu_percent' | 'rss_bytes' | 'calls_per_s' | 'latency_p99_ms' | 'restarts';
 
@@ -12,13 +13,16 @@ export interface ModuleStatus extends Partial<Record<Figure, number>> {
   name: string; version: string; language: string; state: string; mode: string; reason: string; reload_problem: string; runs: number;
 }
 
-export const FIGURES: [Figure, string, (value?: number) => string][] = [
-  ['cpu_percent', 'CPU', (value) => `${count(value)} %`],
-  ['rss_bytes', 'Memory', bytes],
-  ['calls_per_s', 'Calls per second', count],
-  ['latency_p99_ms', 'p99 latency', (value) => `${count(value)} ms`],
-  ['restarts', 'Restarts', count],
+/** Each with its title, its format and the smallest top of its plot's scale. */
+export const FIGURES: [Figure, string, (value?: number) => string, number][] = [
+  ['cpu_percent', 'CPU', (value) => `${count(value)} %`, 25],
+  ['rss_bytes', 'Memory', bytes, 256 * 1024 ** 2],
+  ['calls_per_s', 'Calls per second', count, 5],
+  ['latency_p99_ms', 'p99 latency', (value) => `${count(value)} ms`, 100],
+  ['restarts', 'Restarts', count, 5],
 ];
+
+const rankOf = ({ state, reload_problem: problem }: ModuleStatus) => ({ failed: 0, running: problem ? 1 : 2, disabled: 3 }[state] ?? 1);
 
 export function State({ module }: { module: ModuleStatus }) {
   return (
@@ -32,14 +36,18 @@ export function State({ module }: { module: ModuleStatus }) {
 /** The list has no rates; they are of the last ten seconds. */
 export const valueOf = (module: ModuleStatus, figure: Figure, history?: History) => module[figure] ?? history?.series[figure]?.at(-1);
 
-function Figures({ module, history }: { module: ModuleStatus; history?: History }) {
-  return <>{FIGURES.map(([figure, , format]) => (
-    <span role="cell">{format(valueOf(module, figure, history))}<Spark values={history?.series[figure]} /></span>
+function Figures({ module, history, range = 1 }: { module: ModuleStatus; history?: History; range?: number }) {
+  return <>{FIGURES.map(([figure, , format, floor]) => (
+    <span role="cell">
+      {format(valueOf(module, figure, history))}
+      <Spark time={history?.time} values={history?.series[figure]} range={range} floor={floor} format={format} />
+    </span>
   ))}</>;
 }
 
 function FiguresWithPlots({ module }: { module: ModuleStatus }) {
-  return <Figures module={module} history={useLive<History>(`module/${module.name}/history`, 10)[0]} />;
+  const [history, range] = useHistory<History>(`module/${module.name}/history`);
+  return <Figures module={module} history={history} range={range} />;
 }
 
 function Row({ module }: { module: ModuleStatus }) {
@@ -49,13 +57,15 @@ function Row({ module }: { module: ModuleStatus }) {
     const timer = setTimeout(setStays, 200, true);
     return () => clearTimeout(timer);
   }, []);
+  const problem = module.reload_problem || (module.state === 'running' ? '' : module.reason);
   return (
     <div class="row" role="row">
       <span role="cell">
         <a href={`#modules/${module.name}`}>{module.name}</a><br /><small class="faint">{module.language} {module.version}</small>
       </span>
       <span role="cell"><State module={module} /></span>
-      {module.state !== 'disabled' && (stays ? <FiguresWithPlots module={module} /> : <Figures module={module} />)}
+      {problem && <span role="cell" class="reason" title={problem}>{problem}</span>}
+      {!problem && module.state !== 'disabled' && (stays ? <FiguresWithPlots module={module} /> : <Figures module={module} />)}
     </div>
   );
 }
@@ -65,13 +75,14 @@ export function Modules() {
   const [filter, setFilter] = useState('');
   const wanted = filter.trim().toLowerCase();
   const found = modules.filter(({ name, state, mode, language }) => `${name} ${state} ${mode} ${language}`.includes(wanted))
-    .sort((one, other) => Number(one.state === 'disabled') - Number(other.state === 'disabled'));
+    .sort((one, other) => rankOf(one) - rankOf(other));
   return (
     <div class="stack">
       <Problem text={problem} />
       <div class="bar">
         <h1>Modules</h1>
         <input type="search" aria-label="Filter" placeholder="Name, state or language" onInput={(e) => setFilter(e.currentTarget.value)} />
+        <TimeRange />
       </div>
       <LongList label="Modules" class="card modules" heads={['Name', 'State', ...FIGURES.map(([, title]) => title)]} items={found}
         rowHeight={56} row={(module) => <Row key={module.name} module={module} />} />

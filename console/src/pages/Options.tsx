@@ -1,7 +1,22 @@
 import { useContext, useState } from 'preact/hooks';
+import { shellLine } from '../format';
 import { SessionContext, useLive } from '../hooks';
+import { ShellLine } from '../parts/Notes';
 
-type Option = Record<'name' | 'type' | 'value' | 'default' | 'allowed' | 'description', string>;
+type Option = Record<'name' | 'type' | 'value' | 'default' | 'allowed' | 'description', string> & { secret?: boolean; is_set?: boolean };
+
+/** The console neither shows nor takes the value. */
+function Secret({ module, option }: { module: string; option: Option }) {
+  return (
+    <div class="option secret">
+      <div>
+        <p>{option.name} <span class={option.is_set ? 'badge info' : 'badge'}>secret, {option.is_set ? 'set' : 'not set'}</span></p>
+        <small class="faint">{option.description}</small>
+      </div>
+      <ShellLine line={shellLine(['ceph', 'module', 'secret', 'set', module, option.name, '-i', 'FILE'])} />
+    </div>
+  );
+}
 
 function Field({ option, onSave }: { option: Option; onSave: (value: string) => void }) {
   const [value, setValue] = useState(option.value);
@@ -38,7 +53,9 @@ export function Options({ module, onChange }: { module: string; onChange: (prefi
   return (
     <section class="card">
       <h2>Options</h2>
-      {options.map((option) => <Field key={`${option.name} ${option.value}`} option={option} onSave={(value) => save(option, value)} />)}
+      {options.map((option) => (option.secret
+        ? <Secret key={option.name} module={module} option={option} />
+        : <Field key={`${option.name} ${option.value}`} option={option} onSave={(value) => save(option, value)} />))}
     </section>
   );
 }

@@ -7,8 +7,14 @@ import { Plot, Spark } from '../parts/Plot';
 
 interface Pool {
   id: number; name: string; stored: number; room: number; growth_per_day: number | null; full_at: number | null;
+  type: 'replicated' | 'erasure'; size: number; pg_num: number; applications: string[]; degraded: boolean;
   history: [time: number, stored: number][];
 }
+
+const HEADS = ['Name', 'Redundancy', 'PGs', 'Stored', 'Available', 'Daily growth', 'Expected full'];
+const HISTORY_SECONDS = 14 * 86400;
+
+const redundancyOf = ({ type, size }: Pool) => (type === 'erasure' ? `EC, ${size} shards` : `${size} ${size === 1 ? 'copy' : 'copies'}`);
 
 function Full({ pool }: { pool: Pool }) {
   if (pool.room === 0) {
@@ -17,7 +23,7 @@ function Full({ pool }: { pool: Pool }) {
   if (pool.full_at === null) {
     return <span class="faint">{pool.growth_per_day === null ? 'needs an hour of data' : 'not expected'}</span>;
   }
-  const days = Math.round((pool.full_at - pool.history.at(-1)![0]) / 86400);
+  const days = Math.round((pool.full_at - Date.now() / 1000) / 86400);
   const day = new Date(pool.full_at * 1000).toLocaleDateString('sv'); // Year, month, day.
   return <span class={`badge ${days <= 14 ? 'bad' : days <= 60 ? 'warn' : 'info'}`}>{day}, in {days} d</span>;
 }
@@ -27,17 +33,26 @@ export function Pools() {
   const [chosen, setChosen] = useState<number>();
   const shown = pools?.find(({ id }) => id === chosen) ?? pools?.toSorted((one, other) => other.stored - one.stored)[0];
   const amounts = (pool: Pool) => pool.history.map(([, stored]) => stored);
+  const times = (pool: Pool) => pool.history.map(([time]) => time);
   return (
     <div class="stack">
       <Problem text={problem} />
       <h1>Pools</h1>
-      <LongList label="Pools" class="card pools" heads={['Name', 'Stored', 'Available', 'Daily growth', 'Expected full']}
+      <LongList label="Pools" class="card pools" heads={HEADS}
         items={pools ?? []} rowHeight={52} row={(pool) => (
           <div class="row" role="row" key={pool.id}>
-            <span role="cell"><button class="link" onClick={() => setChosen(pool.id)}>{pool.name}</button></span>
+            <span role="cell">
+              <button class="link" onClick={() => setChosen(pool.id)}>{pool.name}</button><br />
+              <small class="faint">{pool.applications.join(', ') || 'no application'}</small>
+            </span>
+            <span role="cell">{redundancyOf(pool)}{pool.degraded && <><br /><span class="badge warn">degraded</span></>}</span>
+            <span role="cell">{pool.pg_num}</span>
             <span role="cell">{bytes(pool.stored)}<Meter share={pool.stored / (pool.stored + pool.room)} /></span>
             <span role="cell">{bytes(pool.room)}</span>
-            <span role="cell">{pool.growth_per_day === null ? '–' : bytes(pool.growth_per_day)}<Spark values={amounts(pool)} /></span>
+            <span role="cell">
+              {pool.growth_per_day === null ? '–' : bytes(pool.growth_per_day)}
+              <Spark time={times(pool)} values={amounts(pool)} range={HISTORY_SECONDS} format={bytes} />
+            </span>
             <span role="cell"><Full pool={pool} /></span>
           </div>
         )} />
@@ -45,7 +60,8 @@ export function Pools() {
       {shown && (
         <section class="card">
           <h2>{shown.name}</h2>
-          <Plot time={shown.history.map(([time]) => time)} series={[['stored', amounts(shown)]]} format={bytes} />
+          {shown.degraded && <p class="faint">Ceph overstates what a degraded pool stores, so the chart leaves this time out.</p>}
+          <Plot time={times(shown)} lines={[{ name: 'stored', values: amounts(shown) }]} ticks="bytes" format={bytes} />
         </section>
       )}
     </div>

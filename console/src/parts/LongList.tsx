@@ -9,7 +9,7 @@ interface Props<T> {
   rowHeight: number;
   row: (item: T, index: number) => ComponentChildren;
   /** The heads of its columns: with them it is a table. */
-  heads?: string[];
+  heads?: ComponentChildren[];
   class?: string;
   /** Stays at its end while items are added, unless the reader has left it. */
   follows?: boolean;

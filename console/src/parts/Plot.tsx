@@ -1,47 +1,117 @@
 import { useEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';
+import type { Format } from '../format';
 import { useWidth } from '../hooks';
 
-const COLOURS = ['#2f7de1', '#e08a1e', '#a259d9', '#d9534f', '#17a2b8', '#8a8f2a'];
+const COLOURS = ['#2f7de1', '#e08a1e', '#a259d9', '#17a2b8', '#d9534f', '#8a8f2a', '#d65fa6', '#7d8794'];
+
+/** Shades of the badges' colours, for series that have a badge next to the plot. */
+const SHADES = {
+  good: ['#22a06b', '#5fc79b', '#14704a'], warn: ['#e08a1e', '#e6bb3a', '#a86a14', '#f0a868'], bad: ['#d9534f', '#a12622', '#f08c88'],
+};
 
 // Grey that reads on light and on dark.
 const AXIS = { stroke: '#7d8794', grid: { stroke: '#7d879426', width: 1 }, ticks: { show: false } };
 const TIME_MARKS = [[86400, '{MMM} {D}'], [3600, '{WWW} {HH}:{mm}'], [60, '{HH}:{mm}'], [0, '{HH}:{mm}:{ss}']];
+const STEPS = [1, 2, 5, 10, 20, 50, 100, 200, 512];
 
-interface Props { time: number[]; series: [name: string, values: number[]][]; format: (value: number) => string }
+/** The distances between ticks that give round labels. */
+const TICKS = {
+  decimal: undefined,
+  whole: Array.from({ length: 16 }, (_, power) => [1, 2, 5].map((step) => step * 10 ** power)).flat(),
+  bytes: Array.from({ length: 7 }, (_, power) => STEPS.map((step) => step * 1024 ** power)).flat(),
+};
 
-export function Plot({ time, series, format }: Props) {
+export type Mood = keyof typeof SHADES;
+export type Ticks = keyof typeof TICKS;
+export interface Line { name: string; values: (number | null)[]; mood?: Mood }
+
+interface Props {
+  time: number[];
+  lines: Line[];
+  format: Format;
+  ticks?: Ticks;
+  /** The length of the time axis in seconds; by default that of the data. */
+  range?: number;
+}
+
+function colourOf(lines: Line[], index: number): string {
+  const { mood } = lines[index];
+  const shades = mood ? SHADES[mood] : COLOURS;
+  return shades[lines.slice(0, index).filter((line) => line.mood === mood).length % shades.length];
+}
+
+function optionsOf({ lines, format, ticks = 'decimal', range }: Props, width: number): uPlot.Options {
+  const clock = uPlot.fmtDate('{MMM} {D} {HH}:{mm}:{ss}');
+  const emptyTop = ticks === 'decimal' ? 1 : 2;
+  return {
+    width,
+    height: 170,
+    cursor: { y: false, drag: { x: false }, sync: { key: 'time' } },
+    scales: {
+      x: { range: (plot, first, last) => (range ? [plot.data[0].at(-1)! - range, plot.data[0].at(-1)!] : [first, last]) },
+      y: { range: (_plot, least, most) => [Math.min(0, 1.1 * least), most > 0 ? 1.15 * most : least < 0 ? 0 : emptyTop] },
+    },
+    axes: [
+      { ...AXIS, size: 30, space: 90, values: TIME_MARKS },
+      { ...AXIS, size: 84, incrs: TICKS[ticks], values: (_plot, marks) => marks.map((mark) => format(mark)) },
+    ],
+    // While the pointer is elsewhere, the legend shows the latest values.
+    series: [
+      { value: (plot, time, _series, point) => clock(new Date(1000 * (point === null ? plot.data[0].at(-1) ?? 0 : time))) },
+      ...lines.map(({ name }, index): uPlot.Series => {
+        const stroke = colourOf(lines, index);
+        function value(plot: uPlot, hovered: number | null, series: number, point: number | null): string {
+          const shown = point === null ? plot.data[series].at(-1) : hovered;
+          return typeof shown === 'number' ? format(shown) : '–';
+        }
+        return { label: name, stroke, value, fill: `${stroke}1f`, width: 2, points: { show: false, size: 5, filter: isolatedPoints } };
+      }),
+    ],
+  };
+}
+
+/** A value between two gaps has no line, so it is drawn as a point. */
+function isolatedPoints(plot: uPlot, series: number): number[] {
+  const values = [...plot.data[series]];
+  const has = (index: number) => typeof values[index] === 'number';
+  return [...values.keys()].filter((index) => has(index) && !has(index - 1) && !has(index + 1));
+}
+
+export function Plot(props: Props) {
+  const { time, lines, range } = props;
   const [box, width] = useWidth();
   const plot = useRef<uPlot>();
-  const names = series.map(([name]) => name).join('\n');
+  const names = lines.map(({ name }) => name).join('\n');
   const isDrawn = width > 0 && time.length > 1;
+  const data: uPlot.AlignedData = [time, ...lines.map(({ values }) => values)];
   useEffect(() => {
-    plot.current = !isDrawn ? undefined : new uPlot({
-      width,
-      height: 200,
-      scales: { y: { range: (_plot, _least, most) => [0, 1.1 * most || 1] } },
-      axes: [
-        { ...AXIS, size: 30, space: 90, values: TIME_MARKS },
-        { ...AXIS, size: 76, values: (_plot, marks) => marks.map((mark) => format(mark)) },
-      ],
-      series: [{ value: '{YYYY}-{MM}-{DD} {HH}:{mm}:{ss}' }, ...series.map(([label], index): uPlot.Series => {
-        const stroke = label === 'active+clean' ? '#22a06b' : COLOURS[index % COLOURS.length];
-        const value = (_plot: uPlot, at: number | null) => (at === null ? '' : format(at));
-        return { label, stroke, value, fill: `${stroke}1f`, width: 2, points: { show: false } };
-      })],
-    }, undefined, box.current!);
+    plot.current = isDrawn ? new uPlot(optionsOf(props, width), data, box.current!) : undefined;
     return () => plot.current?.destroy();
-  }, [width, names, isDrawn]);
-  useEffect(() => plot.current?.setData([time, ...series.map(([, values]) => values)]));
+  }, [width, names, isDrawn, range]);
+  useEffect(() => plot.current?.setData(data));
   return <>{time.length < 2 && <p class="faint">The chart appears after the second sample.</p>}<div ref={box} /></>;
 }
 
-export function Spark({ values = [] }: { values?: number[] }) {
-  const most = Math.max(...values) || 1;
-  const points = values.map((value, index) => `${index},${(19 - 17 * value / most).toFixed(1)}`).join(' ');
+interface SparkProps {
+  time?: number[];
+  values?: number[];
+  /** The length of the time axis in seconds. */
+  range: number;
+  /** The top of the scale is at least this, so that the noise of an idle value stays flat. */
+  floor?: number;
+  format: Format;
+}
+
+/** A small plot, labelled with the top of its scale. */
+export function Spark({ time = [], values = [], range, floor = 1, format }: SparkProps) {
+  const top = Math.max(floor, ...values);
+  const start = (time.at(-1) ?? 0) - range;
+  const points = values.map((value, index) => `${(100 * (time[index] - start) / range).toFixed(2)},${(19 - 18 * value / top).toFixed(1)}`);
   return (
-    <svg class="spark" viewBox={`0 0 ${Math.max(1, values.length - 1)} 20`} preserveAspectRatio="none" aria-hidden="true">
-      <polyline points={points} />
-    </svg>
+    <span class="spark" aria-hidden="true">
+      <svg viewBox="0 0 100 20" preserveAspectRatio="none"><polyline points={points.join(' ')} /></svg>
+      <small>{format(top)}</small>
+    </span>
   );
 }

@@ -1,0 +1,44 @@
+import { ShellLine } from '../parts/Notes';
+
+export type Severity = 'HEALTH_OK' | 'HEALTH_WARN' | 'HEALTH_ERR';
+
+export interface Check {
+  severity: Severity; summary: { message: string }; detail?: { message: string }[]; muted?: boolean; explanation: string; command: string;
+  /** Only if the advice comes from the module that raised the check. */
+  remedy?: string;
+  module?: string;
+}
+
+export const MOODS = { HEALTH_OK: 'good', HEALTH_WARN: 'warn', HEALTH_ERR: 'bad' };
+
+const SHOWN_DETAILS = 50;
+const OPEN_CHECKS = 3;
+
+const rankOf = (check: Check) => (check.muted ? 2 : check.severity === 'HEALTH_ERR' ? 0 : 1);
+
+function HealthCheck({ code, check, isOpen }: { code: string; check: Check; isOpen: boolean }) {
+  const [first, ...more] = (check.detail ?? []).map((line) => line.message).filter((line) => line !== check.summary.message);
+  return (
+    <details class={`card check ${MOODS[check.severity]}`} open={isOpen}>
+      <summary><b>{check.summary.message}</b> <small class="faint">{code}{check.muted && ', muted'}</small></summary>
+      <div class="advice">
+        {more.length === 0 ? first && <p>{first}</p> : (
+          <details><summary>{first}, and {more.length} more</summary><pre>{more.slice(0, SHOWN_DETAILS).join('\n')}</pre></details>
+        )}
+        {check.explanation && <p class="faint">{check.explanation}</p>}
+        {check.remedy ? <p><b>Remedy:</b> {check.remedy}</p> : <ShellLine line={check.command} />}
+        {check.module && <small class="faint">Advice from the module <a href={`#modules/${check.module}`}>{check.module}</a></small>}
+      </div>
+    </details>
+  );
+}
+
+/** Errors come first and muted checks last. Only the first few are expanded. */
+export function HealthChecks({ checks }: { checks: Record<string, Check> }) {
+  const sorted = Object.entries(checks).sort(([, one], [, other]) => rankOf(one) - rankOf(other));
+  return sorted.length === 0 ? null : (
+    <section class="checks" aria-label="Health checks">
+      {sorted.map(([code, check], index) => <HealthCheck key={code} code={code} check={check} isOpen={index < OPEN_CHECKS} />)}
+    </section>
+  );
+}

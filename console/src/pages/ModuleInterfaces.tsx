@@ -1,0 +1,44 @@
+import type { ComponentChildren } from 'preact';
+import { linkTo } from './Commands';
+
+/** The parts of a module's details that tell how it is used. */
+export interface Interfaces {
+  address?: string;
+  commands?: { cmd: string; desc: string }[];
+  routes?: { method: string; path: string; desc: string; perm: string }[];
+}
+
+const OPEN_UP_TO = 8;
+
+const prefixOf = (signature: string) => signature.split(/\s+/).filter((word) => word && !word.includes('=')).join(' ');
+
+function List({ title, children }: { title: string; children: ComponentChildren[] }) {
+  return children.length === 0 ? null : (
+    <>
+      <dt>{title}</dt>
+      <dd>{children.length <= OPEN_UP_TO ? children : <details><summary>Show all {children.length}</summary>{children}</details>}</dd>
+    </>
+  );
+}
+
+export function ModuleInterfaces({ module, info: { address, commands = [], routes = [] } }: { module: string; info: Interfaces }) {
+  const root = new URL(`../api/v2/module/${module}/routes`, location.href).pathname;
+  // A module chooses its address, which could be a javascript: URL.
+  const link = address && /^https?:\/\//.test(address) ? <a href={address} target="_blank" rel="noreferrer">{address}</a> : address;
+  return !address && commands.length + routes.length === 0 ? null : (
+    <section class="card" aria-label="Interfaces">
+      <h2>Interfaces</h2>
+      <dl class="facts">
+        {address && <><dt>Address</dt><dd><p>{link}</p></dd></>}
+        <List title="Commands">
+          {commands.map(({ cmd, desc }) => <p><a href={linkTo(prefixOf(cmd))}>{prefixOf(cmd)}</a> <span class="faint">{desc}</span></p>)}
+        </List>
+        <List title="Routes">
+          {routes.map(({ method, path, desc, perm }) => (
+            <p><code>{method} {root}{path}</code> <span class="faint">{desc}{perm !== 'r' && ' (full key)'}</span></p>
+          ))}
+        </List>
+      </dl>
+    </section>
+  );
+}

@@ -1,0 +1,68 @@
+import { useMemo, useState } from 'preact/hooks';
+import { bytes, dateTime, duration, number, percent, type Format } from '../format';
+import { LongList } from './LongList';
+
+type Cell = string | number | boolean | null;
+interface Column { key: string; title?: string; kind?: string }
+
+/** What a command returns for the format table-json. */
+export interface Table { columns: Column[]; rows: Cell[][] }
+
+const FORMATS: Record<string, Format | undefined> = {
+  number: (value) => (Number.isInteger(value) ? String(value) : number(value)),
+  bytes,
+  percent,
+  duration,
+  time: (seconds) => dateTime(1000 * seconds),
+};
+const BY_NAME = new Intl.Collator('en', { numeric: true }).compare;
+
+export function isTable(output: unknown): output is Table {
+  const { columns, rows } = (output ?? {}) as Partial<Table>;
+  return Array.isArray(columns) && columns.every((column) => typeof column?.key === 'string')
+    && Array.isArray(rows) && rows.every(Array.isArray);
+}
+
+function textOf(cell: Cell | undefined, { kind = 'text' }: Column): string {
+  const format = Object.hasOwn(FORMATS, kind) ? FORMATS[kind] : undefined;
+  return typeof cell === 'number' && format ? format(cell) : String(cell ?? '–');
+}
+
+/** An empty cell is the smallest. */
+function compare(one: Cell, other: Cell): number {
+  if (one === null || other === null) {
+    return Number(other === null) - Number(one === null);
+  }
+  return typeof one === 'number' && typeof other === 'number' ? one - other : BY_NAME(String(one), String(other));
+}
+
+/** A command's table, formatted by the kinds of its columns. A click on a heading sorts by the raw values. */
+export function HintedTable({ label, table: { columns, rows } }: { label: string; table: Table }) {
+  const [order, setOrder] = useState<{ column: number; sign: number }>();
+  const sorted = useMemo(
+    () => (order ? rows.toSorted((one, other) => order.sign * compare(one[order.column], other[order.column])) : rows), [rows, order]);
+  const titles = columns.map(({ key, title }) => String(title ?? key.toUpperCase()));
+  const widths = columns.map((column, index) => {
+    const longest = Math.max(titles[index].length + 3, ...rows.slice(0, 200).map((row) => textOf(row[index], column).length));
+    return `minmax(${8.5 * Math.min(40, longest)}px, 1fr)`;
+  });
+  const alignment = (column: Column) => (['text', 'time', undefined].includes(column.kind) ? '' : 'right');
+  const sortBy = (column: number) => setOrder({ column, sign: order?.column === column ? -order.sign : 1 });
+  const heads = columns.map((column, index) => (
+    <button class={`sort ${alignment(column)}`} onClick={() => sortBy(index)}>
+      {titles[index]}{order?.column === index && (order.sign > 0 ? ' ▲' : ' ▼')}
+    </button>
+  ));
+  return (
+    <div style={{ '--columns': widths.join(' ') }}>
+      <LongList label={label} heads={heads} items={sorted} rowHeight={34} row={(row, index) => (
+        <div key={index} class="row" role="row">
+          {columns.map((column, at) => (
+            <span role="cell" class={alignment(column)} title={String(row[at] ?? '')}>{textOf(row[at], column)}</span>
+          ))}
+        </div>
+      )} />
+      {rows.length === 0 && <p class="faint">The table has no rows.</p>}
+    </div>
+  );
+}
