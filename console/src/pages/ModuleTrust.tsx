@@ -14,6 +14,7 @@ export interface ModuleInfo {
 const CAPABILITIES: Record<string, string> = {
   documents: 'Reads', commands: 'Sends', store: 'Stores keys', remote: 'Calls', options: 'Uses the options of',
   health: 'Raises health checks', progress: 'Reports progress', cluster_log: 'Writes to the cluster log',
+  call_routes: "Calls other modules' routes",
   rados: "Connects with librados, using the manager's key",
 };
 
