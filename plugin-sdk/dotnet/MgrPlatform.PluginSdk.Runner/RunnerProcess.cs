@@ -185,7 +185,7 @@ internal sealed class RunnerProcess : IDisposable
             var result = method switch
             {
                 "initialize" => await InitializeAsync(parameters, cancellation.Token).ConfigureAwait(false),
-                "command" => await CommandAsync(parameters, cancellation.Token).ConfigureAwait(false),
+                "command" or "route" => await InSlotAsync(method, parameters, cancellation.Token).ConfigureAwait(false),
                 "shutdown" => await ShutdownAsync(parameters, cancellation.Token).ConfigureAwait(false),
                 _ => await Instance().HandleAsync(method, parameters, cancellation.Token).ConfigureAwait(false),
             };
@@ -276,7 +276,8 @@ internal sealed class RunnerProcess : IDisposable
         }
     }
 
-    private async ValueTask<JsonObject?> CommandAsync(JsonElement parameters, CancellationToken cancellationToken)
+    /// <summary>Commands and routes share the module's concurrency limit.</summary>
+    private async ValueTask<JsonObject?> InSlotAsync(string method, JsonElement parameters, CancellationToken cancellationToken)
     {
         if (Interlocked.Increment(ref _waitingCommands) > MaxWaitingCommands)
         {
@@ -288,6 +289,10 @@ internal sealed class RunnerProcess : IDisposable
         try
         {
             await slots.WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (method == "route")
+        {
+            throw new ModuleCallException(-ErrorCode.Canceled, "the request was cancelled while it was queued");
         }
         catch (OperationCanceledException)
         {
@@ -303,7 +308,7 @@ internal sealed class RunnerProcess : IDisposable
 
         try
         {
-            return await Instance().HandleAsync("command", parameters, cancellationToken).ConfigureAwait(false);
+            return await Instance().HandleAsync(method, parameters, cancellationToken).ConfigureAwait(false);
         }
         finally
         {

@@ -8,6 +8,14 @@ public sealed class ManualTimeProvider : TimeProvider
     private DateTimeOffset _now = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
     private TaskCompletionSource _armed = NewSignal();
 
+    /// <summary>Starts the clock at 2026-01-01 00:00 UTC.</summary>
+    public ManualTimeProvider()
+    {
+    }
+
+    /// <summary>Starts the clock at the given time.</summary>
+    public ManualTimeProvider(DateTimeOffset start) => _now = start.ToUniversalTime();
+
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
     /// <summary>

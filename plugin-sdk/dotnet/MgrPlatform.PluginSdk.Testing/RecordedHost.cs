@@ -6,7 +6,7 @@ using MgrPlatform.PluginSdk.Hosting;
 namespace MgrPlatform.PluginSdk.Testing;
 
 /// <summary>The host's side of the protocol in memory: answers from the setup and remembers what the module did.</summary>
-internal sealed class RecordedHost(TestHostSetup setup) : IHostChannel
+internal sealed class RecordedHost(TestHostSetup setup, ManifestRules? manifest, SnapshotFile? snapshot) : IHostChannel
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<string, (long Version, string Json)> _documents = [];
@@ -23,6 +23,8 @@ internal sealed class RecordedHost(TestHostSetup setup) : IHostChannel
 
     public ImmutableDictionary<string, (string Message, double Fraction)> Progress { get; private set; } =
         ImmutableDictionary<string, (string Message, double Fraction)>.Empty;
+
+    public TestMetrics Metrics { get; } = new();
 
     public string? Uri { get; private set; }
 
@@ -67,6 +69,7 @@ internal sealed class RecordedHost(TestHostSetup setup) : IHostChannel
             throw new ModuleCallException(-ErrorCode.AccessDenied, $"the manifest does not allow {method}");
         }
 
+        manifest?.Check(method, parameters);
         JsonNode answer;
         lock (_gate)
         {
@@ -85,6 +88,10 @@ internal sealed class RecordedHost(TestHostSetup setup) : IHostChannel
             {
                 Log = Log.AddRange(parameters["lines"]!.AsArray().Select(static line =>
                     new TestLogLine((string)line!["level"]!, (string)line["name"]!, (string)line["message"]!)));
+            }
+            else if (method == "metrics")
+            {
+                Metrics.Apply(parameters);
             }
             else if (method == "serve_ended")
             {
@@ -185,6 +192,11 @@ internal sealed class RecordedHost(TestHostSetup setup) : IHostChannel
 
     private JsonObject Document(string name, JsonObject parameters)
     {
+        if (!_documents.ContainsKey(name) && snapshot?.FindDocument(name) is { } recorded)
+        {
+            _documents[name] = (1, recorded);
+        }
+
         if (!_documents.TryGetValue(name, out var document))
         {
             return new JsonObject { ["version"] = 0, ["value"] = null };
@@ -229,6 +241,7 @@ internal sealed class RecordedHost(TestHostSetup setup) : IHostChannel
         {
             ["set"] = value is null ? [] : new JsonObject { [key] = value },
             ["removed"] = value is null ? new JsonArray(key) : [],
+            ["normalized"] = OptionTexts.Normalize(value is null ? [] : [KeyValuePair.Create(key, value)]),
         });
     }
 
@@ -237,6 +250,8 @@ internal sealed class RecordedHost(TestHostSetup setup) : IHostChannel
         IsError = (string?)check["severity"] == "error",
         Count = (long)check["count"]!,
         Detail = [.. check["detail"]!.AsArray().Select(static line => (string)line!)],
+        Explanation = (string?)check["explanation"],
+        Remedy = (string?)check["remedy"],
     };
 
     private JsonObject Send(JsonObject parameters)

@@ -5,6 +5,20 @@ namespace MgrPlatform.PluginSdk.Testing;
 /// <summary>The cluster and the stored settings that a module finds when it starts.</summary>
 public sealed class TestHostSetup
 {
+    internal const string ManagerId = "x";
+
+    /// <summary>
+    /// The path of <c>plugin.json</c>, which turns on the manager's checks: a call needs its capability, and a command's arguments and an
+    /// option's value must fit their declarations. A relative path is looked up in the tests' directory and those above it.
+    /// </summary>
+    public string? Manifest { get; set; }
+
+    /// <summary>
+    /// The path of a file from <c>mgrp snapshot</c>, which supplies what <see cref="Documents"/> and <see cref="Metadata"/> lack.
+    /// A relative path is looked up like <see cref="Manifest"/>.
+    /// </summary>
+    public string? Snapshot { get; set; }
+
     /// <summary>Documents as JSON text, by name: <c>Documents["health"] = """{"status": "HEALTH_OK"}"""</c>.</summary>
     public IDictionary<string, string> Documents { get; } = new Dictionary<string, string>(StringComparer.Ordinal);
 
@@ -32,7 +46,7 @@ public sealed class TestHostSetup
     /// <summary>Answers calls to other modules: module, method, arguments. Without it there are no other modules.</summary>
     public Func<string, string, JsonArray, JsonNode?>? AnswerRemote { get; set; }
 
-    /// <summary>Handles calls to the routes of other modules. It can throw <see cref="ModuleCallException"/>; the default is -2.</summary>
+    /// <summary>Handles calls to other modules' routes. It can throw <see cref="ModuleCallException"/>; the default is -2.</summary>
     public Func<RouteCall, RouteCallResult>? AnswerRoute { get; set; }
 
     /// <summary>
@@ -43,9 +57,9 @@ public sealed class TestHostSetup
     /// <summary>State that the module imports before it starts, as after a reload.</summary>
     public JsonNode? State { get; set; }
 
-    /// <summary>The module's name.</summary>
+    /// <summary>The module's name, unless a <see cref="Manifest"/> gives it.</summary>
     public string ModuleName { get; set; } = "module_under_test";
 
-    /// <summary>The clock that the module sees.</summary>
+    /// <summary>The clock that the module sees. The default is a <see cref="ManualTimeProvider"/> if the module has a schedule.</summary>
     public TimeProvider Time { get; set; } = TimeProvider.System;
 }

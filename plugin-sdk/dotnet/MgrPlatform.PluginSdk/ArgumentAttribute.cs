@@ -18,4 +18,7 @@ public sealed class ArgumentAttribute : Attribute
 
     /// <summary>One sentence; shown in the command's help.</summary>
     public string? Description { get; init; }
+
+    /// <summary>Keeps the value out of logs, the audit log and the console.</summary>
+    public bool Secret { get; init; }
 }

@@ -9,6 +9,9 @@ public sealed record CommandReply(int Code, string Output, string Status)
     /// <summary>True when <see cref="Code"/> is not an error.</summary>
     public bool IsSuccess => Code >= 0;
 
+    /// <summary>Rows that the manager prints instead of <see cref="Output"/>. A command method can also return the table itself.</summary>
+    public ResultTable? Table { get; init; }
+
     /// <summary>A success with a text for stdout.</summary>
     /// <param name="output">What the tool prints to stdout.</param>
     /// <param name="status">What the tool prints to stderr.</param>

@@ -5,4 +5,8 @@ namespace MgrPlatform.PluginSdk;
 /// <param name="Description">Its help, one sentence.</param>
 /// <param name="Permission">What the caller needs: <c>r</c>, <c>w</c> or <c>rw</c>.</param>
 /// <param name="Poll">The official tool repeats it by itself.</param>
-public sealed record DeclaredCommand(string Signature, string Description, string Permission = "rw", bool Poll = false);
+public sealed record DeclaredCommand(string Signature, string Description, string Permission = "rw", bool Poll = false)
+{
+    /// <summary>The names of the arguments whose values are kept out of logs, the audit log and the console.</summary>
+    public IReadOnlyList<string> SecretArguments { get; init; } = [];
+}

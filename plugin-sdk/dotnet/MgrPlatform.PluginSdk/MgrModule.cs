@@ -44,6 +44,8 @@ public abstract class MgrModule
 
     internal IEnumerable<DeclaredCommand> ListCommands() => DeclareCommands();
 
+    internal IEnumerable<Metric> ListMetrics() => DeclareMetrics();
+
     internal Task<CommandReply> RunCommandAsync(CommandContext context, CancellationToken cancellationToken) =>
         HandleCommandAsync(context, cancellationToken);
 
@@ -102,6 +104,10 @@ public abstract class MgrModule
     /// </summary>
     /// <returns>The declarations; asked once, before <see cref="ServeAsync"/>.</returns>
     protected virtual IEnumerable<DeclaredCommand> DeclareCommands() => [];
+
+    /// <summary>Declares metrics that are not in a field of this class, such as those of a helper class.</summary>
+    /// <returns>The metrics; asked once, before <see cref="ServeAsync"/>.</returns>
+    protected virtual IEnumerable<Metric> DeclareMetrics() => [];
 
     /// <summary>Answers a command for which no method is marked with <see cref="ModuleCommandAttribute"/>.</summary>
     /// <param name="context">The command, its arguments and its caller.</param>

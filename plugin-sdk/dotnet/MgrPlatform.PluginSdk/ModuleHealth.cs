@@ -20,13 +20,24 @@ public sealed class ModuleHealth
         var map = new JsonObject();
         foreach (var check in checks)
         {
-            map[check.Code] = new JsonObject
+            var json = new JsonObject
             {
                 ["severity"] = check.IsError ? "error" : "warning",
                 ["summary"] = check.Summary,
                 ["count"] = check.Count,
                 ["detail"] = new JsonArray([.. check.Detail.Select(static line => (JsonNode)line)]),
             };
+            if (check.Explanation is not null)
+            {
+                json["explanation"] = check.Explanation;
+            }
+
+            if (check.Remedy is not null)
+            {
+                json["remedy"] = check.Remedy;
+            }
+
+            map[check.Code] = json;
         }
 
         await _channel.CallAsync("set_health_checks", new JsonObject { ["checks"] = map }, cancellationToken).ConfigureAwait(false);

@@ -13,4 +13,10 @@ public sealed record ModuleHealthCheck(string Code, string Summary)
 
     /// <summary>One line for each thing.</summary>
     public IReadOnlyList<string> Detail { get; init; } = [];
+
+    /// <summary>What the check means, as plain text for the console.</summary>
+    public string? Explanation { get; init; }
+
+    /// <summary>What the operator should do, as plain text for the console.</summary>
+    public string? Remedy { get; init; }
 }

@@ -40,4 +40,7 @@ public sealed class ModuleOptionAttribute : Attribute
 
     /// <summary>False: a change takes effect when the module is reloaded.</summary>
     public bool Runtime { get; init; } = true;
+
+    /// <summary>Keeps the value out of <c>config dump</c>, logs and the console. Operators use <c>module secret set</c>.</summary>
+    public bool Secret { get; init; }
 }

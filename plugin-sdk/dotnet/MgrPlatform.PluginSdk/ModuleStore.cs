@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk.Hosting;
 
@@ -27,6 +28,31 @@ public sealed class ModuleStore
     /// <param name="key">The key, without the module's name.</param>
     /// <returns>The value, or null.</returns>
     public string? Get(string key) => Volatile.Read(ref _pairs).GetValueOrDefault(key);
+
+    /// <summary>Reads a value that <see cref="SetJsonAsync"/> stored.</summary>
+    /// <typeparam name="T">A simple type, record or class, or an array, list, set or dictionary of these.</typeparam>
+    /// <param name="key">The key, without the module's name.</param>
+    /// <returns>A new object, or the default of <typeparamref name="T"/> if the key does not exist.</returns>
+    /// <exception cref="JsonException">The stored text is not JSON or does not fit the type.</exception>
+    public T? GetJson<T>(string key)
+    {
+        try
+        {
+            return Get(key) is { } json ? PlainJsonReader.Read<T>(json) : default;
+        }
+        catch (JsonException error)
+        {
+            throw new JsonException($"cannot read the stored key '{key}': {error.Message}", error);
+        }
+    }
+
+    /// <summary>Stores a value as JSON, with its public properties under snake_case names.</summary>
+    /// <param name="key">The key, without the module's name.</param>
+    /// <param name="value">The value.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <returns>A task that completes when it is durable; a read sees it from then on.</returns>
+    public Task SetJsonAsync(string key, object? value, CancellationToken cancellationToken) =>
+        WriteAsync(key, ResultText.Format(PlainJson.From(value), "json"), cancellationToken);
 
     /// <summary>All pairs whose keys begin with a prefix.</summary>
     /// <param name="prefix">The prefix.</param>

@@ -5,7 +5,7 @@ namespace MgrPlatform.PluginSdk;
 /// <summary>An HTTP request for a route of a module; see <see cref="ModuleHost.CallRouteAsync"/>.</summary>
 /// <param name="Module">The module that declares the route.</param>
 /// <param name="Method">The HTTP method: <c>GET</c>.</param>
-/// <param name="Path">The path within the module's routes: <c>/osds/3</c>.</param>
+/// <param name="Path">The percent-encoded path within the module's routes: <c>/osds/3</c>.</param>
 public sealed record RouteCall(string Module, string Method, string Path)
 {
     /// <summary>The decoded values of each query parameter.</summary>

@@ -17,6 +17,9 @@ public sealed class ConformanceModule : MgrModule
 
     private readonly List<string> _seen = [];
     private readonly TaskCompletionSource _told = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly CounterMetric _events = new("events_total", "Events by kind", "kind");
+    private readonly GaugeMetric _level = new("level", "A level") { Unit = MetricUnit.Ratio };
+    private readonly HistogramMetric _wait = new("wait_seconds", "Waits", [0.1, 1]) { Unit = MetricUnit.Seconds };
     private JsonNode? _imported;
     private string? _reason;
 
@@ -31,6 +34,9 @@ public sealed class ConformanceModule : MgrModule
 
     [ModuleOption(Description = "A text")]
     public string Place { get; private set; } = "world";
+
+    [ModuleOption(Description = "A secret", Secret = true)]
+    public string Token { get; private set; } = "";
 
     [ModuleCommand("conformance echo", Permission = "r", Description = "Answer with the text")]
     public string Echo(string text) => text;
@@ -144,6 +150,99 @@ public sealed class ConformanceModule : MgrModule
 
     [ModuleCommand("conformance fault", Description = "Let serve fail")]
     public void Fault() => _told.TrySetException(new InvalidOperationException("serve broke"));
+
+    [ModuleCommand("conformance measure", Permission = "r", Description = "Update a metric")]
+    public void Measure(string metric, double value, string kind = "")
+    {
+        if (metric == _events.Name)
+        {
+            _events.Add(value, kind);
+        }
+        else if (metric == _level.Name)
+        {
+            _level.Set(value);
+        }
+        else
+        {
+            _wait.Observe(value);
+        }
+    }
+
+    [ModuleCommand("conformance forget", Permission = "r", Description = "Remove a series")]
+    public void Forget(string kind) => _events.Remove(kind);
+
+    [ModuleCommand("conformance call_route", Description = "Call a route of another module")]
+    public async Task<string> CallRouteAsync(CancellationToken cancellationToken)
+    {
+        var call = new RouteCall("other", "POST", "/things")
+        {
+            Query = new Dictionary<string, string[]> { ["q"] = ["1"] },
+            Headers = new Dictionary<string, string> { ["X-Trace"] = "t2" },
+            Body = "hi"u8.ToArray(),
+            Caller = "admin",
+            MayWrite = true,
+        };
+        var result = await Host.CallRouteAsync(call, cancellationToken);
+        return $"{result.Status} {result.Headers["Content-Type"]} {result.Text}";
+    }
+
+    [ModuleCommand("conformance table", Permission = "r", Description = "Return a table")]
+    public ResultTable Table() => ResultTable.Of(["a", "b"])
+        .Text("name", row => row)
+        .Number("count", row => row == "a" ? 3 : null)
+        .Bytes("used", row => row == "a" ? 1536 : null, title: "SPACE")
+        .Percent("full", row => row == "a" ? 0.5 : null)
+        .Duration("age", row => row == "a" ? TimeSpan.FromSeconds(90) : null)
+        .Time("seen", row => row == "a" ? DateTimeOffset.FromUnixTimeSeconds(1732000000) : null);
+
+    [ModuleCommand("conformance login", Permission = "r", Description = "Compare a secret argument with a secret option")]
+    public string Login([Argument(Secret = true)] string token) => token == Token ? "true" : "false";
+
+    [ModuleCommand("conformance advise", Description = "Raise a health check with advice")]
+    public Task AdviseAsync(CancellationToken cancellationToken) => Host.Health.SetAsync(
+        [new ModuleHealthCheck("ADVISED", "one thing") { Explanation = "Why it matters.", Remedy = "What to do." }], cancellationToken);
+
+    [Schedule(Every = "5m", Description = "Send a command")]
+    public async Task TickAsync(ScheduleRun run, CancellationToken cancellationToken)
+    {
+        var command = new JsonObject
+        {
+            ["prefix"] = "tick",
+            ["due"] = run.Due.ToUnixTimeSeconds(),
+            ["previous"] = run.Previous?.ToUnixTimeSeconds() ?? 0,
+            ["manual"] = run.IsManual,
+        };
+        await Host.SendCommandAsync(CephTarget.Mon, command, cancellationToken);
+    }
+
+    [Schedule(EveryOption = nameof(Interval))]
+    public void Poll()
+    {
+        // Only its declaration and its response are tested.
+    }
+
+    [Schedule(Cron = "0 2 * * SAT", TimeZone = "Europe/Berlin", TimeoutSeconds = 90)]
+    public void Nightly() => throw new InvalidOperationException("schedule broke");
+
+    [ModuleRoute("GET", "/things/{id}", Description = "Describe a thing")]
+    public object GetThing(string id, string q, RouteRequest request) => new { id, q, Trace = request.Headers["X-Trace"], request.Caller };
+
+    [ModuleRoute("POST", "/things")]
+    public RouteResponse PostThing(RouteRequest request) =>
+        new(201, Convert.ToHexStringLower(request.Body.Span)) { Headers = { ["Location"] = "/things/9" } };
+
+    [ModuleRoute("GET", "/bytes")]
+    public byte[] GetBytes() => [0xff, 0];
+
+    [ModuleRoute("DELETE", "/things/{id}")]
+    public async Task DeleteThingAsync(CancellationToken cancellationToken)
+    {
+        await SendAsync("delete", cancellationToken);
+        throw new InvalidOperationException("route broke");
+    }
+
+    [RemoteMethod]
+    public void SetLevel(double value) => _level.Set(value);
 
     [RemoteMethod]
     public long Add(long a, long b) => a + b;

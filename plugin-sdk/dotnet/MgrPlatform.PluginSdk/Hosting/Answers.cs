@@ -17,6 +17,11 @@ internal static class Answers
     public static long Integer(JsonElement answer, string name) =>
         Member(answer, name) is { ValueKind: JsonValueKind.Number } value && value.TryGetInt64(out var number) ? number : 0;
 
+    /// <summary>A time that is written as seconds since 1970.</summary>
+    public static DateTimeOffset? Time(JsonElement answer, string name) => Member(answer, name) is { ValueKind: JsonValueKind.Number } value
+        ? DateTimeOffset.FromUnixTimeMilliseconds((long)Math.Round(value.GetDouble() * 1000))
+        : null;
+
     /// <summary>The texts of an object; other values as their JSON.</summary>
     public static IEnumerable<KeyValuePair<string, string>> Pairs(JsonElement answer, string name)
     {

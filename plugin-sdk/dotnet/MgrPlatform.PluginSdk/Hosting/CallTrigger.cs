@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 namespace MgrPlatform.PluginSdk.Hosting;
 
 /// <summary>The request of the host that the current code is handling. The host shows it in the module's action log.</summary>
-internal sealed record CallTrigger(string Kind, long? Session)
+internal sealed record CallTrigger(string Kind, long? Session, string? Schedule)
 {
     private static readonly AsyncLocal<CallTrigger?> Current = new();
 
@@ -14,7 +14,9 @@ internal sealed record CallTrigger(string Kind, long? Session)
         var session = method == "command" && parameters.TryGetProperty("session", out var given) && given.ValueKind == JsonValueKind.Number
             ? given.GetInt64()
             : (long?)null;
-        Current.Value = method is "command" or "notify" or "remote" or "shutdown" ? new CallTrigger(method, session) : null;
+        var isTrigger = method is "command" or "notify" or "remote" or "schedule" or "route" or "shutdown";
+        var schedule = method == "schedule" ? Answers.Text(parameters, "name") : null;
+        Current.Value = isTrigger ? new CallTrigger(method, session, schedule) : null;
     }
 
     /// <returns>The same parameters, with the trigger added.</returns>
@@ -24,6 +26,11 @@ internal sealed record CallTrigger(string Kind, long? Session)
         if (Current.Value?.Session is { } session)
         {
             parameters["session"] = session;
+        }
+
+        if (Current.Value?.Schedule is { } schedule)
+        {
+            parameters["schedule"] = schedule;
         }
 
         return parameters;

@@ -7,16 +7,13 @@ namespace MgrPlatform.PluginSdk.Hosting;
 /// <summary>The methods of a module class that are commands, and those that other modules may call.</summary>
 internal sealed class CommandTable
 {
-    private const BindingFlags AllMethods =
-        BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.FlattenHierarchy;
-
     private readonly Dictionary<string, MethodCall> _commands = new(StringComparer.Ordinal);
     private readonly Dictionary<string, MethodCall> _remote = new(StringComparer.Ordinal);
     private readonly JsonArray _declarations = [];
 
     public CommandTable(Type type)
     {
-        foreach (var method in type.GetMethods(AllMethods))
+        foreach (var method in type.GetMethods(MethodCall.AllMethods))
         {
             if (method.GetCustomAttribute<ModuleCommandAttribute>() is { } command)
             {
@@ -24,7 +21,7 @@ internal sealed class CommandTable
             }
 
             if (method.GetCustomAttribute<RemoteMethodAttribute>() is { } remote
-                && !_remote.TryAdd(remote.Name ?? SnakeCase.OfMethod(method.Name), new MethodCall(method)))
+                && !_remote.TryAdd(remote.Name ?? SnakeCase.OfMethod(method.Name), new MethodCall(method, typeof(CommandContext))))
             {
                 throw new ModuleCallException(
                     -ErrorCode.Exists,
@@ -50,13 +47,17 @@ internal sealed class CommandTable
 
     private static JsonObject Declaration(DeclaredCommand command) => new()
     {
-        ["cmd"] = command.Signature, ["desc"] = command.Description, ["perm"] = command.Permission, ["poll"] = command.Poll,
+        ["cmd"] = command.Signature,
+        ["desc"] = command.Description,
+        ["perm"] = command.Permission,
+        ["poll"] = command.Poll,
+        ["secret_args"] = PlainJson.From(command.SecretArguments),
     };
 
     private void AddCommand(MethodInfo method, ModuleCommandAttribute command)
     {
         var prefix = string.Join(' ', command.Prefix.Split(' ', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries));
-        var call = new MethodCall(method);
+        var call = new MethodCall(method, typeof(CommandContext));
         if (prefix.Length == 0 || !_commands.TryAdd(prefix, call))
         {
             throw new ModuleCallException(
@@ -78,6 +79,9 @@ internal sealed class CommandTable
             }
         }
 
-        _declarations.Add(Declaration(new DeclaredCommand(signature.ToString(), help.ToString(), command.Permission, command.Poll)));
+        _declarations.Add(Declaration(new DeclaredCommand(signature.ToString(), help.ToString(), command.Permission, command.Poll)
+        {
+            SecretArguments = [.. call.Arguments.Where(static argument => argument.IsSecret).Select(static argument => argument.Name)],
+        }));
     }
 }

@@ -11,6 +11,8 @@ internal sealed class LoadedModule
 {
     private readonly CommandTable _commands;
     private readonly OptionTable _options;
+    private readonly ScheduleTable _schedules;
+    private readonly RouteTable _routes;
     private readonly ILogger _log;
     private readonly CoalescedWork _apply;
     private readonly CoalescedWork _tell;
@@ -25,6 +27,8 @@ internal sealed class LoadedModule
         Module.Attach(host, log);
         _commands = new CommandTable(type);
         _options = new OptionTable(Module);
+        _schedules = new ScheduleTable(type, _options);
+        _routes = new RouteTable(type);
         HasServe = Overrides("ServeAsync", typeof(CancellationToken));
         ApplyOptions();
     }
@@ -41,13 +45,16 @@ internal sealed class LoadedModule
     /// <summary>Completes when the properties have the values that were told of: what the host asks later sees the change.</summary>
     public Task OptionsApplied => _apply.Last;
 
-    public JsonObject Declare()
+    public JsonObject Declare(MetricBatch metrics)
     {
         var reason = Module.AskCanRun();
         return new JsonObject
         {
             ["commands"] = _commands.Declarations(Module.ListCommands()),
             ["options"] = _options.Declarations(),
+            ["schedules"] = _schedules.Declarations(),
+            ["metrics"] = metrics.Declare(Module),
+            ["routes"] = _routes.Declarations(),
             ["notify_types"] = new JsonArray([.. NotifyTypes().Select(static type => (JsonNode)type)]),
             ["can_run"] = reason is null,
             ["can_run_reason"] = reason ?? "",
@@ -93,6 +100,18 @@ internal sealed class LoadedModule
         {
             return CommandReply.Failure(ErrorCode.Invalid, error.ToString());
         }
+    }
+
+    public async Task RunScheduleAsync(JsonElement parameters, CancellationToken cancellationToken)
+    {
+        await OptionsApplied.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await _schedules.RunAsync(Module, parameters, cancellationToken).ConfigureAwait(false);
+    }
+
+    public async Task<JsonObject> HandleRouteAsync(JsonElement parameters, CancellationToken cancellationToken)
+    {
+        await OptionsApplied.WaitAsync(cancellationToken).ConfigureAwait(false);
+        return await _routes.HandleAsync(Module, parameters, cancellationToken).ConfigureAwait(false);
     }
 
     public async ValueTask<JsonNode?> AnswerRemoteAsync(JsonElement parameters, CancellationToken cancellationToken)

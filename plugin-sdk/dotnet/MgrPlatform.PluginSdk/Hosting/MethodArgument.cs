@@ -12,9 +12,10 @@ internal sealed class MethodArgument
     private readonly Type? _itemType;
     private readonly Type _valueType;
 
-    public MethodArgument(ParameterInfo parameter, NullabilityInfoContext nullability)
+    public MethodArgument(ParameterInfo parameter, NullabilityInfoContext nullability, Type context)
     {
         _parameter = parameter;
+        IsContext = parameter.ParameterType == context;
         Attribute = parameter.GetCustomAttribute<ArgumentAttribute>();
         Name = Attribute?.Name ?? SnakeCase.Of(parameter.Name!);
         var type = parameter.ParameterType;
@@ -34,11 +35,19 @@ internal sealed class MethodArgument
 
     public bool IsRequired { get; }
 
+    public string ParameterName => _parameter.Name!;
+
+    public bool IsList => _itemType is not null;
+
+    public bool IsSecret => Attribute?.Secret == true;
+
+    public bool CanBeText => ValueConversion.ArgumentType(_valueType) is not null;
+
     public bool IsInjected => IsToken || IsContext;
 
     private bool IsToken => _parameter.ParameterType == typeof(CancellationToken);
 
-    private bool IsContext => _parameter.ParameterType == typeof(CommandContext);
+    private bool IsContext { get; }
 
     /// <summary>Ceph's declaration of the argument: <c>name=person,type=CephString,req=false</c>.</summary>
     public string Declaration()
@@ -56,7 +65,7 @@ internal sealed class MethodArgument
         return text + (IsRequired ? "" : ",req=false");
     }
 
-    public object? Value(JsonNode? given, CommandContext? context, CancellationToken cancellationToken)
+    public object? Value(JsonNode? given, object? context, CancellationToken cancellationToken)
     {
         if (IsToken)
         {
@@ -105,8 +114,10 @@ internal sealed class MethodArgument
         var text = ValueConversion.ScalarText(given);
         return text is not null && ValueConversion.TryConvert(text, _valueType, out var value)
             ? value
-            : throw new CommandException(ErrorCode.Invalid, $"{Name}: {given?.ToJsonString() ?? "null"} is not {Expected()}");
+            : throw new CommandException(ErrorCode.Invalid, $"{Name}: {Shown(given)} is not {Expected()}");
     }
+
+    private string Shown(JsonNode? given) => IsSecret ? "the secret value" : given?.ToJsonString() ?? "null";
 
     private string Expected() => _valueType switch
     {

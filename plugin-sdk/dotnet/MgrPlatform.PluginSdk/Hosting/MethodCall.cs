@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 
 namespace MgrPlatform.PluginSdk.Hosting;
@@ -6,9 +7,14 @@ namespace MgrPlatform.PluginSdk.Hosting;
 /// <summary>A method of the module that can be called with JSON arguments, whatever it returns and however it waits.</summary>
 internal sealed class MethodCall
 {
+    public const BindingFlags AllMethods =
+        BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.FlattenHierarchy;
+
     private readonly MethodInfo _method;
 
-    public MethodCall(MethodInfo method)
+    /// <param name="method">The method.</param>
+    /// <param name="context">The type of parameter that gets the request instead of an argument.</param>
+    public MethodCall(MethodInfo method, Type context)
     {
         _method = method;
         if (method.IsGenericMethodDefinition || method.GetParameters().Any(static parameter => parameter.ParameterType.IsByRef))
@@ -18,14 +24,26 @@ internal sealed class MethodCall
         }
 
         var nullability = new NullabilityInfoContext();
-        Arguments = [.. method.GetParameters().Select(parameter => new MethodArgument(parameter, nullability))];
+        Arguments = [.. method.GetParameters().Select(parameter => new MethodArgument(parameter, nullability, context))];
     }
 
     public IReadOnlyList<MethodArgument> Arguments { get; }
 
+    public ModuleCallException Invalid(string problem) =>
+        new(-ErrorCode.Invalid, $"{_method.DeclaringType?.Name}.{_method.Name} {problem}");
+
+    /// <summary>An async void method would seem to finish at its first await, and its exception would end the process.</summary>
+    public void RequireAwaitable()
+    {
+        if (_method.ReturnType == typeof(void) && _method.IsDefined(typeof(AsyncStateMachineAttribute)))
+        {
+            throw Invalid("is async void; make it return a Task.");
+        }
+    }
+
     /// <summary>Calls the method; arguments that are not among the positional ones are taken by name.</summary>
     public async ValueTask<object?> InvokeAsync(
-        MgrModule module, JsonArray? positional, JsonObject named, CommandContext? context, CancellationToken cancellationToken)
+        MgrModule module, JsonArray? positional, JsonObject named, object? context, CancellationToken cancellationToken)
     {
         var values = new object?[Arguments.Count];
         var next = 0;

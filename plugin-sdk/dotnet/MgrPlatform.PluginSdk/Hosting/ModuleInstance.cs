@@ -21,7 +21,9 @@ public sealed class ModuleInstance : IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly Lock _gate = new();
     private readonly List<(string Method, JsonElement Parameters)> _whileLoading = []; // Bounded by the host's start timeout.
+    private readonly List<Task> _scheduleRuns = []; // At most one for each schedule.
     private ReplyLimit _replyLimit = new();
+    private MetricBatch? _metrics;
     private LoadedModule? _loaded;
     private Task _serve = Task.CompletedTask;
     private bool _isStandby;
@@ -72,9 +74,7 @@ public sealed class ModuleInstance : IAsyncDisposable
     public Task OptionsApplied => Volatile.Read(ref _loaded)?.ConfigChanges ?? Task.CompletedTask;
 
     /// <summary>Carries out a request of the host (section 3 of the protocol). Requests may overlap.</summary>
-    /// <param name="method">
-    /// <c>initialize</c>, <c>import_state</c>, <c>start</c>, <c>command</c>, <c>notify</c>, <c>remote</c>, <c>ping</c> or <c>shutdown</c>.
-    /// </param>
+    /// <param name="method">Its method, such as <c>initialize</c> or <c>command</c>.</param>
     /// <param name="parameters">Its params.</param>
     /// <param name="cancellationToken">The host's <c>cancel</c>.</param>
     /// <returns>The result, or null when the method is unknown (answer -32601).</returns>
@@ -90,6 +90,8 @@ public sealed class ModuleInstance : IAsyncDisposable
                 "import_state" => await ImportStateAsync(parameters, cancellationToken).ConfigureAwait(false),
                 "start" => Start(),
                 "command" => _replyLimit.Apply(await CommandAsync(parameters, cancellationToken).ConfigureAwait(false)),
+                "schedule" => await ScheduleAsync(parameters, cancellationToken).ConfigureAwait(false),
+                "route" => _replyLimit.ApplyToRoute(await Loaded().HandleRouteAsync(parameters, cancellationToken).ConfigureAwait(false)),
                 "notify" => await NotifyAsync(parameters, cancellationToken).ConfigureAwait(false),
                 "remote" => await RemoteAsync(parameters, cancellationToken).ConfigureAwait(false),
                 "ping" => [],
@@ -101,7 +103,16 @@ public sealed class ModuleInstance : IAsyncDisposable
         {
             throw Failures.ToCallException(error, cancellationToken);
         }
+        finally
+        {
+            if (method is "command" or "schedule" or "route" or "shutdown")
+            {
+                FlushMetrics();
+            }
+        }
     }
+
+    internal void FlushMetrics() => _metrics?.Flush();
 
     /// <summary>Takes a notification of the host: <c>options</c> or <c>store</c>; others are ignored. Never waits for the module.</summary>
     /// <param name="method">Its method.</param>
@@ -158,8 +169,13 @@ public sealed class ModuleInstance : IAsyncDisposable
         await _stopping.CancelAsync().ConfigureAwait(false);
         if (Volatile.Read(ref _loaded) is { } loaded)
         {
-            Task rest = Task.WhenAll(_serve, loaded.ConfigChanges).WaitAsync(RestLimit);
+            Task rest = BackgroundWork(loaded).WaitAsync(RestLimit);
             await rest.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        if (_metrics is { } metrics)
+        {
+            await metrics.DisposeAsync().ConfigureAwait(false);
         }
 
         await _log.DisposeAsync().ConfigureAwait(false);
@@ -191,7 +207,8 @@ public sealed class ModuleInstance : IAsyncDisposable
         var host = new ModuleHost(_channel, identity, options, new ModuleStore(_channel, Answers.Pairs(parameters, "store")), _time);
         _log.Minimum = LogBatch.Level(options.Find("log_level"));
         var loaded = new LoadedModule(_type, host, _log.Logger(identity.Module));
-        var declarations = loaded.Declare();
+        _metrics = new MetricBatch(_channel, _log.Logger(identity.Module), parameters);
+        var declarations = loaded.Declare(_metrics);
         lock (_gate)
         {
             _whileLoading.ForEach(change => Apply(loaded, change.Method, change.Parameters));
@@ -231,6 +248,7 @@ public sealed class ModuleInstance : IAsyncDisposable
             }
         }
 
+        _metrics?.Start();
         return [];
     }
 
@@ -259,7 +277,58 @@ public sealed class ModuleInstance : IAsyncDisposable
     private async ValueTask<JsonObject> CommandAsync(JsonElement parameters, CancellationToken cancellationToken)
     {
         var reply = await Loaded().AnswerAsync(parameters, cancellationToken).ConfigureAwait(false);
-        return new JsonObject { ["retval"] = reply.Code, ["stdout"] = reply.Output, ["stderr"] = reply.Status };
+        var result = new JsonObject { ["retval"] = reply.Code, ["stdout"] = reply.Output, ["stderr"] = reply.Status };
+        if (reply.Table is { } table)
+        {
+            result["stdout"] = "";
+            result["table"] = table.ToJson();
+        }
+
+        return result;
+    }
+
+    /// <summary>A run is background work like ServeAsync: a shutdown cancels it and waits for it.</summary>
+    private async ValueTask<JsonObject> ScheduleAsync(JsonElement parameters, CancellationToken cancellationToken)
+    {
+        var loaded = Loaded();
+        var finished = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        lock (_gate)
+        {
+            if (_shutDown)
+            {
+                throw new ModuleCallException(-ErrorCode.Canceled, "the module is shutting down");
+            }
+
+            _scheduleRuns.Add(finished.Task);
+        }
+
+        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stopping.Token);
+        try
+        {
+            await loaded.RunScheduleAsync(parameters, cancellation.Token).ConfigureAwait(false);
+            return [];
+        }
+        catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
+        {
+            throw new ModuleCallException(-ErrorCode.Canceled, "the run was cancelled because the module is shutting down");
+        }
+        finally
+        {
+            lock (_gate)
+            {
+                _scheduleRuns.Remove(finished.Task);
+            }
+
+            finished.SetResult();
+        }
+    }
+
+    private Task BackgroundWork(LoadedModule loaded)
+    {
+        lock (_gate)
+        {
+            return Task.WhenAll([_serve, loaded.ConfigChanges, .. _scheduleRuns]);
+        }
     }
 
     private async ValueTask<JsonObject> NotifyAsync(JsonElement parameters, CancellationToken cancellationToken)
@@ -303,7 +372,7 @@ public sealed class ModuleInstance : IAsyncDisposable
         if (Volatile.Read(ref _loaded) is { } loaded)
         {
             await loaded.Module.RunShutdownAsync(Answers.Reason(parameters), deadline.Token).ConfigureAwait(false);
-            await Task.WhenAll(_serve, loaded.ConfigChanges).WaitAsync(deadline.Token).ConfigureAwait(false);
+            await BackgroundWork(loaded).WaitAsync(deadline.Token).ConfigureAwait(false);
             if (Answers.Member(parameters, "export_state") is { ValueKind: JsonValueKind.True })
             {
                 // As text and back: the node may have a parent, or hold objects whose types would keep the plugin loaded.

@@ -41,6 +41,10 @@ internal sealed class OptionTable
         }
     }
 
+    /// <summary>The name of the option that has this name or this property, or null.</summary>
+    public string? FindName(string nameOrProperty) =>
+        _options.Find(option => option.Name == nameOrProperty || option.Property.Name == nameOrProperty).Name;
+
     public JsonArray Declarations()
     {
         var list = new JsonArray();
@@ -62,6 +66,7 @@ internal sealed class OptionTable
                 ["tags"] = Texts(attribute.Tags),
                 ["see_also"] = Texts(attribute.SeeAlso),
                 ["runtime"] = attribute.Runtime,
+                ["secret"] = attribute.Secret,
             });
         }
 
@@ -79,8 +84,8 @@ internal sealed class OptionTable
             if (option is not null && !TryConvert(option, TypeOf(property), declared.Type, out value))
             {
                 value = fallback;
-                refused.Add(
-                    $"option {name}: '{option.Text}' is not a valid {ValueConversion.OptionType(TypeOf(property))}; the default is used");
+                var shown = declared.Secret ? "the secret value" : $"'{option.Text}'";
+                refused.Add($"option {name}: {shown} is not a valid {ValueConversion.OptionType(TypeOf(property))}; the default is used");
             }
 
             property.SetValue(_module, value);

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Globalization;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
@@ -16,6 +17,9 @@ internal static class PlainJson
     private const int MaxDepth = 64;
 
     public static JsonNode? From(object? value) => From(value, 0);
+
+    public static string NameOf(PropertyInfo property) =>
+        property.GetCustomAttribute<JsonPropertyNameAttribute>()?.Name ?? SnakeCase.Of(property.Name);
 
     private static JsonNode? From(object? value, int depth)
     {
@@ -54,6 +58,7 @@ internal static class PlainJson
             Guid or Uri or Version or System.Net.IPAddress or DateOnly or TimeOnly => JsonValue.Create(
                 Convert.ToString(value, CultureInfo.InvariantCulture)),
             byte[] bytes => JsonValue.Create(Convert.ToBase64String(bytes)),
+            ResultTable table => ResultTable.ToObjects(table.ToJson()),
             IDictionary map => FromMap(map, depth),
             IEnumerable list => FromList(list, depth),
             _ => FromObject(value, depth),
@@ -114,8 +119,16 @@ internal static class PlainJson
                 continue;
             }
 
-            var name = property.GetCustomAttribute<JsonPropertyNameAttribute>()?.Name ?? SnakeCase.Of(property.Name);
-            result[name] = From(property.GetValue(value), depth + 1);
+            result[NameOf(property)] = From(property.GetValue(value), depth + 1);
+        }
+
+        // A value tuple has fields instead of properties, and would be stored as an empty object.
+        if (value is ITuple and ValueType)
+        {
+            foreach (var field in value.GetType().GetFields(BindingFlags.Public | BindingFlags.Instance))
+            {
+                result[SnakeCase.Of(field.Name)] = From(field.GetValue(value), depth + 1);
+            }
         }
 
         return result;

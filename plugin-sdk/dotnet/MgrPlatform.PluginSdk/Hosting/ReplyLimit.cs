@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
@@ -7,8 +8,16 @@ namespace MgrPlatform.PluginSdk.Hosting;
 /// <summary>How large a command's reply may be, wherever the module runs.</summary>
 internal sealed record ReplyLimit(long Bytes = 16 * 1024 * 1024)
 {
+    // By default the limit equals that of a message, which also has to hold the JSON-RPC members.
+    private const int EnvelopeBytes = 64;
+
+    private string TooLarge => $"the module's reply is larger than {Bytes} bytes, which is the limit; this is a bug in the module";
+
     public static ReplyLimit Of(JsonElement initialize) =>
         Answers.Integer(Answers.Member(initialize, "limits") ?? default, "reply_bytes") is > 0 and var bytes ? new(bytes) : new();
+
+    public JsonObject ApplyToRoute(JsonObject response) =>
+        Fits(response) ? response : throw new ModuleCallException(-ErrorCode.Invalid, TooLarge);
 
     public JsonObject Apply(JsonObject reply)
     {
@@ -16,11 +25,19 @@ internal sealed record ReplyLimit(long Bytes = 16 * 1024 * 1024)
         var (output, status) = ((string)reply["stdout"]!, (string)reply["stderr"]!);
         var fits = (output.Length + (long)status.Length) * 3 <= Bytes
             || (long)Encoding.UTF8.GetByteCount(output) + Encoding.UTF8.GetByteCount(status) <= Bytes;
-        return fits ? reply : new JsonObject
+        return fits && (reply["table"] is null || Fits(reply)) ? reply : new JsonObject
         {
             ["retval"] = -ErrorCode.Invalid,
             ["stdout"] = "",
-            ["stderr"] = $"the module's reply is larger than {Bytes} bytes, which is the limit; this is a bug in the module",
+            ["stderr"] = TooLarge,
         };
+    }
+
+    private bool Fits(JsonObject result)
+    {
+        var options = new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+        using var counter = new Utf8JsonWriter(Stream.Null, options);
+        result.WriteTo(counter);
+        return counter.BytesCommitted + counter.BytesPending + EnvelopeBytes <= Bytes;
     }
 }

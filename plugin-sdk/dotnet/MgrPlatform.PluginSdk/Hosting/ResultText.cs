@@ -18,6 +18,7 @@ internal static class ResultText
     {
         null => CommandReply.Success(),
         CommandReply reply => reply,
+        ResultTable table => CommandReply.Success() with { Table = table },
         string text => CommandReply.Success(text),
         Action<Utf8JsonWriter> write => CommandReply.Success(Written(write, format)),
         _ => CommandReply.Success(Format(PlainJson.From(result), format)),
@@ -33,7 +34,7 @@ internal static class ResultText
         return Text(write, format == "json" ? Compact : Pretty);
     }
 
-    private static string Format(JsonNode? node, string format) => format switch
+    public static string Format(JsonNode? node, string format) => format switch
     {
         "yaml" => YamlText.Of(node),
         _ => Text(

@@ -21,6 +21,35 @@ internal static class RouteJson
     public static RouteCallResult Result(JsonElement result) =>
         new((int)Answers.Integer(result, "status"), Headers(result), Convert.FromBase64String(Answers.Text(result, "body_base64") ?? ""));
 
+    /// <summary>The response for what a route's method returned.</summary>
+    public static JsonObject Response(object? returned)
+    {
+        var response = returned as RouteResponse ?? new RouteResponse(returned is null ? 204 : 200, returned);
+        var (member, body) = response.Body switch
+        {
+            null => ("body", JsonValue.Create("")),
+            string text => ("body", JsonValue.Create(text)),
+            byte[] bytes => ("body_base64", JsonValue.Create(Convert.ToBase64String(bytes))),
+            ReadOnlyMemory<byte> bytes => ("body_base64", JsonValue.Create(Convert.ToBase64String(bytes.Span))),
+            var value => ("json", PlainJson.From(value)),
+        };
+        return new JsonObject { ["status"] = response.Status, ["headers"] = Headers(response.Headers), [member] = body };
+    }
+
+    public static Dictionary<string, string[]> Query(JsonElement message)
+    {
+        var values = new Dictionary<string, string[]>(StringComparer.Ordinal);
+        if (Answers.Member(message, "query") is { ValueKind: JsonValueKind.Object } query)
+        {
+            foreach (var parameter in query.EnumerateObject())
+            {
+                values[parameter.Name] = [.. Answers.Texts(query, parameter.Name)];
+            }
+        }
+
+        return values;
+    }
+
     public static JsonObject Headers(IEnumerable<KeyValuePair<string, string>> headers)
     {
         var json = new JsonObject();

@@ -1,0 +1,31 @@
+using Cronos;
+
+namespace MgrPlatform.PluginSdk.Testing;
+
+/// <summary>The times of a cron expression, by the manager's rules (plugin-sdk/protocol/cron-cases.json).</summary>
+internal sealed class CronTimes
+{
+    private readonly CronExpression[] _expressions;
+    private readonly TimeZoneInfo _zone;
+
+    /// <exception cref="FormatException">The expression or the time zone is not valid.</exception>
+    public CronTimes(string cron, string? zone)
+    {
+        if (cron.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries) is not [var minute, var hour, var day, var month, var weekday])
+        {
+            throw new FormatException($"the cron expression '{cron}' must have five fields");
+        }
+
+        // In a crontab, a day matches if either of its two restricted fields does. Cronos requires both.
+        string[] forms = day[0] is '*' or '?' || weekday[0] is '*' or '?'
+            ? [$"{minute} {hour} {day} {month} {weekday}"]
+            : [$"{minute} {hour} {day} {month} *", $"{minute} {hour} * {month} {weekday}"];
+        _expressions = [.. forms.Select(static form => CronExpression.Parse(form))];
+        _zone = zone is null or "UTC" ? TimeZoneInfo.Utc
+            : TimeZoneInfo.TryFindSystemTimeZoneById(zone, out var found) ? found
+            : throw new FormatException($"unknown time zone '{zone}'");
+    }
+
+    public DateTimeOffset? Next(DateTimeOffset after) =>
+        _expressions.Min(expression => expression.GetNextOccurrence(after, _zone))?.ToUniversalTime();
+}

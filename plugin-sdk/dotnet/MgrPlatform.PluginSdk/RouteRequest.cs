@@ -1,0 +1,62 @@
+using System.Text;
+using System.Text.Json;
+using MgrPlatform.PluginSdk.Hosting;
+
+namespace MgrPlatform.PluginSdk;
+
+/// <summary>The HTTP request that a route is handling. A route's method can take it as a parameter.</summary>
+public sealed class RouteRequest
+{
+    internal RouteRequest(JsonElement message)
+    {
+        Method = Answers.Text(message, "method") ?? "";
+        Path = Answers.Text(message, "path") ?? "";
+        Caller = Answers.Text(message, "caller") ?? "";
+        Parameters = Answers.Pairs(message, "params").ToDictionary(StringComparer.Ordinal);
+        Query = RouteJson.Query(message);
+        Headers = RouteJson.Headers(message);
+        Body = Answers.Text(message, "body_base64") is { } encoded
+            ? Convert.FromBase64String(encoded)
+            : Encoding.UTF8.GetBytes(Answers.Text(message, "body") ?? "");
+    }
+
+    /// <summary>The HTTP method.</summary>
+    public string Method { get; }
+
+    /// <summary>The path within the module's routes: <c>/osds/3</c>.</summary>
+    public string Path { get; }
+
+    /// <summary>The name of the API key that made the request.</summary>
+    public string Caller { get; }
+
+    /// <summary>The values of the path's parameters.</summary>
+    public IReadOnlyDictionary<string, string> Parameters { get; }
+
+    /// <summary>The decoded values of each query parameter.</summary>
+    public IReadOnlyDictionary<string, string[]> Query { get; }
+
+    /// <summary>The headers. Their names are case-insensitive.</summary>
+    public IReadOnlyDictionary<string, string> Headers { get; }
+
+    /// <summary>The body.</summary>
+    public ReadOnlyMemory<byte> Body { get; }
+
+    /// <summary><see cref="Body"/> as UTF-8 text, without a byte order mark.</summary>
+    public string Text => Encoding.UTF8.GetString(Body.Span).TrimStart('\uFEFF');
+
+    /// <summary>Reads the body as JSON with snake_case names.</summary>
+    /// <typeparam name="T">A type that <see cref="ModuleStore.GetJson"/> supports.</typeparam>
+    /// <returns>The value, which is never null.</returns>
+    /// <exception cref="CommandException">The body is not such a value. Unless it is caught, the response has status 400.</exception>
+    public T ReadJson<T>()
+    {
+        try
+        {
+            return PlainJsonReader.Read<T>(Text) ?? throw new JsonException("it is null");
+        }
+        catch (JsonException error)
+        {
+            throw new CommandException(ErrorCode.Invalid, $"the request's body is not the expected JSON: {error.Message}");
+        }
+    }
+}

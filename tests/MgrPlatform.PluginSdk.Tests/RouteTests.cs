@@ -1,0 +1,106 @@
+using MgrPlatform.PluginSdk.Testing;
+
+namespace MgrPlatform.PluginSdk.Tests;
+
+public sealed class RouteTests
+{
+    [Theory]
+    [InlineData("GET", "/osds/3?tag=a&tag=b%20c&full=true", 200, """{"osd_id":3,"tag":["a","b c"],"full":true}""")]
+    [InlineData("GET", "/osds/3/?osd_id=4", 200, """{"osd_id":3,"tag":null,"full":false}""")]
+    [InlineData("GET", "/osds/all", 200, """[{"osd":1,"used":2000000000000000},{"osd":2,"used":null}]""")]
+    [InlineData("GET", "/osds/x", 400, """{"error":"osd_id: \"x\" is not a whole number that fits Int32"}""")]
+    [InlineData("GET", "/osds/99", 404, """{"error":"there is no osd.99"}""")]
+    [InlineData("GET", "/nothing", 404, """{"error":"the module has no route for GET /nothing"}""")]
+    [InlineData("PUT", "/osds/3", 405, """{"error":"the module has no route for PUT /osds/3"}""")]
+    [InlineData("DELETE", "/osds/3", 204, "")]
+    public async Task A_request_is_bound_to_the_parameters_of_its_method(string method, string path, int status, string body)
+    {
+        await using var host = await TestHost.StartAsync<Served>();
+
+        var response = await host.RequestAsync(method, path);
+
+        Assert.Equal((status, body), (response.Status, response.Text));
+    }
+
+    [Theory]
+    [InlineData("""{"text": "hi", "later": 1}""", 201, "hi for 1")]
+    [InlineData("\uFEFF{\"text\": \"hi\",\r\n\"keep_days\": 3}", 201, "hi for 3")]
+    [InlineData("", 400, "not the expected JSON")]
+    [InlineData("null", 400, "it is null")]
+    [InlineData("[]", 400, "$ is not a valid Note")]
+    [InlineData("{}", 400, "$.text is missing")]
+    [InlineData("""{"text": null}""", 400, "$.text is missing")]
+    [InlineData("""{"text": "hi", "keep_days": 1e99}""", 400, "$.keep_days is not a valid Int32")]
+    public async Task A_body_that_does_not_fit_its_type_gets_status_400(string body, int status, string text)
+    {
+        await using var host = await TestHost.StartAsync<Served>();
+
+        var response = await host.RequestAsync("POST", "/notes", body);
+
+        Assert.Equal(status, response.Status);
+        Assert.Contains(text, response.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_read_only_caller_cannot_use_a_route_that_writes()
+    {
+        await using var host = await TestHost.StartAsync<Served>();
+
+        Assert.Equal(403, (await host.CallRouteAsync(new RouteCall("", "DELETE", "/osds/3"))).Status);
+        Assert.Equal(200, (await host.CallRouteAsync(new RouteCall("", "GET", "/osds/3"))).Status);
+    }
+
+    [Fact]
+    public async Task A_response_that_would_not_fit_in_a_message_fails_alone()
+    {
+        await using var host = await TestHost.StartAsync<Served>();
+
+        var error = await Assert.ThrowsAsync<ModuleCallException>(() => host.RequestAsync("GET", "/huge"));
+
+        Assert.Contains("is larger than", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_parameter_that_a_route_cannot_check_fails_the_load()
+    {
+        await Loading.FailsAsync<BodyAsParameter>("RouteRequest.ReadJson");
+        await Loading.FailsAsync<Ranged>("cannot have a Range");
+    }
+
+    private sealed record Note(string Text, int KeepDays = 1);
+
+    private sealed class Served : MgrModule
+    {
+        [ModuleRoute("GET", "/osds/{osdId}")]
+        public static object Get(int osdId, string[]? tag, bool full = false) =>
+            osdId == 99 ? throw new CommandException(ErrorCode.NotFound, "there is no osd.99") : new { osdId, tag, full };
+
+        [ModuleRoute("GET", "/osds/all")]
+        public static ResultTable All() => ResultTable.Of([1, 2]).Number("osd", id => id).Bytes("used", id => id == 1 ? 2e15 : double.NaN);
+
+        [ModuleRoute("delete", "/osds/{id}")]
+        public static Task DeleteAsync() => Task.CompletedTask;
+
+        [ModuleRoute("POST", "/notes")]
+        public static RouteResponse Post(RouteRequest request)
+        {
+            var note = request.ReadJson<Note>();
+            return new RouteResponse(201, $"{note.Text} for {note.KeepDays}");
+        }
+
+        [ModuleRoute("GET", "/huge")]
+        public static byte[] Huge() => new byte[13 << 20];
+    }
+
+    private sealed class BodyAsParameter : MgrModule
+    {
+        [ModuleRoute("POST", "/notes")]
+        public static string Post(Note note) => note.Text;
+    }
+
+    private sealed class Ranged : MgrModule
+    {
+        [ModuleRoute("GET", "/top")]
+        public static int Top([Argument(Range = "1|5")] int count) => count;
+    }
+}
