@@ -63,6 +63,8 @@ public sealed class HttpTests
             await idle[i].ConnectAsync(IPAddress.Loopback, exporter.Client.BaseAddress!.Port, Token);
         }
 
+        // Kestrel takes accepted sockets in any order, so only a closed one shows that the limit has been reached.
+        await Task.WhenAny(idle.Select(static socket => socket.GetStream().ReadAsync(new byte[1], Token).AsTask()));
         Assert.Contains("ceph_health_status 0", await exporter.ScrapeAsync());
 
         idle.ForEach(static socket => socket.Dispose());
