@@ -1,4 +1,4 @@
-using System.Globalization;
+using System.Net;
 using System.Runtime.InteropServices;
 
 namespace MgrPlatform.Commands;
@@ -9,7 +9,40 @@ public static class HostMetadata
     private const string OsRelease = "/etc/os-release";
 
     /// <summary>A value that cannot be read is empty.</summary>
-    public static SortedDictionary<string, string> Read() => new(StringComparer.Ordinal)
+    public static SortedDictionary<string, string> Read() => Read(Dns.GetHostName(), Environment.GetEnvironmentVariable);
+
+    /// <param name="hostName">With its domain, if the kernel has one; Ceph's daemons do not shorten it.</param>
+    /// <param name="environment">cephadm and Rook describe the container in variables.</param>
+    public static SortedDictionary<string, string> Read(string hostName, Func<string, string?> environment)
+    {
+        var metadata = ReadSystem();
+        metadata["hostname"] = hostName;
+        var isInContainer = Copy("POD_NAME", "pod_name") | Copy("CONTAINER_NAME", "container_name");
+        isInContainer |= Copy("CONTAINER_IMAGE", "container_image");
+        if (isInContainer)
+        {
+            Copy("POD_NAMESPACE", "pod_namespace");
+            if (Copy("NODE_NAME", "hostname"))
+            {
+                metadata["container_hostname"] = hostName;
+            }
+        }
+
+        return metadata;
+
+        bool Copy(string variable, string key)
+        {
+            if (environment(variable) is not { Length: > 0 } value)
+            {
+                return false;
+            }
+
+            metadata[key] = value;
+            return true;
+        }
+    }
+
+    private static SortedDictionary<string, string> ReadSystem() => new(StringComparer.Ordinal)
     {
         ["arch"] = RuntimeInformation.OSArchitecture switch
         {
@@ -21,11 +54,10 @@ public static class HostMetadata
         ["distro"] = FirstValue(OsRelease, "ID", '='),
         ["distro_description"] = FirstValue(OsRelease, "PRETTY_NAME", '='),
         ["distro_version"] = FirstValue(OsRelease, "VERSION_ID", '='),
-        ["hostname"] = Environment.MachineName,
         ["kernel_description"] = Lines("/proc/sys/kernel/version").FirstOrDefault(""),
         ["kernel_version"] = Lines("/proc/sys/kernel/osrelease").FirstOrDefault(""),
         ["mem_swap_kb"] = FirstValue("/proc/meminfo", "SwapTotal", ':').Replace(" kB", "", StringComparison.Ordinal),
-        ["mem_total_kb"] = (GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 1024).ToString(CultureInfo.InvariantCulture),
+        ["mem_total_kb"] = FirstValue("/proc/meminfo", "MemTotal", ':').Replace(" kB", "", StringComparison.Ordinal),
         ["os"] = "Linux",
     };
 

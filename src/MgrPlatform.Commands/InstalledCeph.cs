@@ -1,35 +1,82 @@
+using System.ComponentModel;
+using System.Diagnostics;
 using System.Text.RegularExpressions;
+using MgrPlatform.Wire.Primitives;
 
-namespace MgrPlatform.Manager;
+namespace MgrPlatform.Commands;
 
-/// <summary>The version of Ceph's modules in the plugin paths. They do not say it; the tool of the same installation does.</summary>
-internal static partial class InstalledCeph
+/// <summary>Finds the version of the Ceph that is installed on this host or in this container, from the constants in its CLI.</summary>
+public static partial class InstalledCeph
 {
     private const int LongestTool = 1024 * 1024;
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
-    /// <returns>As a daemon prints it; null when there is none, or it cannot be told.</returns>
-    public static string? FindVersion(IEnumerable<string> pluginPaths)
+    /// <summary>The version of the installation that Ceph's manager modules in these directories belong to.</summary>
+    public static CephBuild? FindForModules(IEnumerable<string> pluginPaths)
+    {
+        var found = pluginPaths.Select(static path => new FileInfo(Path.Combine(path, "mgr_module.py")))
+            .FirstOrDefault(static file => file.Exists);
+        try
+        {
+            // PREFIX/share/ceph/mgr/mgr_module.py
+            return found is null ? null : Read(Path.Combine((found.ResolveLinkTarget(true) ?? found).FullName, "../../../../bin"));
+        }
+        catch (IOException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>The version of the first of Ceph's own <c>ceph</c> programs in a search path.</summary>
+    public static CephBuild? FindInPath(string? path) =>
+        (path ?? "").Split(':').Where(Path.IsPathRooted).Append("/usr/bin").Select(Read).FirstOrDefault(static build => build is not null);
+
+    private static CephBuild? Read(string directory)
     {
         try
         {
-            if (pluginPaths.Select(static path => new FileInfo(Path.Combine(path, "mgr_module.py")))
-                .FirstOrDefault(static file => file.Exists) is not { } found)
+            var tool = new FileInfo(Path.Combine(directory, "ceph"));
+            var target = tool.Exists ? tool.ResolveLinkTarget(true) as FileInfo ?? tool : tool;
+            var values = Constant().Matches(target is { Exists: true, Length: < LongestTool } ? File.ReadAllText(target.FullName) : "")
+                .DistinctBy(static line => line.Groups[1].Value)
+                .ToDictionary(static line => line.Groups[1].Value, static line => line.Groups[2].Value);
+            if (values.Count < 4)
             {
                 return null;
             }
 
-            // PREFIX/share/ceph/mgr/mgr_module.py
-            var tool = new FileInfo(Path.Combine((found.ResolveLinkTarget(true) ?? found).FullName, "../../../../bin/ceph"));
-            var said = Constant().Matches(tool is { Exists: true, Length: < LongestTool } ? File.ReadAllText(tool.FullName) : "")
-                .DistinctBy(static line => line.Groups[1].Value)
-                .ToDictionary(static line => line.Groups[1].Value, static line => line.Groups[2].Value);
-            return said.Count == 4
-                ? $"ceph version {said["GIT_NICE_VER"]} ({said["GIT_VER"]}) {said["RELEASE_NAME"]} ({said["RELEASE_TYPE"]})"
-                : null;
+            var build = CephBuild.Parse(
+                $"ceph version {values["GIT_NICE_VER"]} ({values["GIT_VER"]}) {values["RELEASE_NAME"]} ({values["RELEASE_TYPE"]})");
+            return build is { Release: > Release.Reef } ? WithBuildType(build, tool.DirectoryName!) : build;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             return null;
+        }
+    }
+
+    // Newer daemons append their build type, which the CLI's constants lack. Rook takes a different text for a different version.
+    private static CephBuild WithBuildType(CephBuild build, string directory)
+    {
+        try
+        {
+            var start = new ProcessStartInfo(Path.Combine(directory, "ceph-conf"), ["--version"])
+            {
+                RedirectStandardOutput = true,
+                RedirectStandardError = true,
+            };
+            using var tool = Process.Start(start)!;
+            if (!tool.WaitForExit(Timeout))
+            {
+                tool.Kill();
+                return build;
+            }
+
+            return CephBuild.Parse(tool.StandardOutput.ReadLine()) is { } exact && exact.ShortVersion == build.ShortVersion ? exact : build;
+        }
+        catch (Win32Exception)
+        {
+            return build;
         }
     }
 

@@ -72,15 +72,8 @@ internal sealed class CephVariables(EntityName name, string cluster, Func<string
         "pid" => Environment.ProcessId.ToString(CultureInfo.InvariantCulture),
         "cctid" => "0", // Tells the clients of one process apart; there is one.
         "home" => Environment.GetEnvironmentVariable("HOME") ?? "",
-        "host" => findOption("host") is { Length: > 0 } host ? host : ShortHostName(),
+        "host" => findOption("host") is { Length: > 0 } host ? host : HostName.WithoutDomain,
         "data_dir" => findOption($"{name.Type.ToName()}_data"),
         _ => findOption(variable),
     };
-
-    private static string ShortHostName()
-    {
-        var host = Environment.MachineName;
-        var dot = host.IndexOf('.', StringComparison.Ordinal);
-        return dot > 0 ? host[..dot] : host;
-    }
 }

@@ -23,7 +23,8 @@ public static class MonitorKeys
 
     private static readonly KeyList Process = new KeyList(OptionUse.Local).Named(
         "mon_data", "fsid", "monmap", "keyring", "public_addr", "public_addrv", "public_bind_addr", "admin_socket", "run_dir",
-        "auth_cluster_required", "ms_mon_service_mode", "debug_mon");
+        "auth_cluster_required", "ms_mon_service_mode", "debug_mon", "mon_host", "mon_initial_members", "public_network",
+        "public_network_interface");
 
     // The quorum. Ceph's defaults are 5, 5 and 2 s.
     public static readonly OptionKey<TimeSpan> Lease = Local.Seconds("mon_lease", ownDefault: "1");
@@ -37,6 +38,7 @@ public static class MonitorKeys
     public static readonly OptionKey<bool> RefusesDeprecated = Runtime.Flag("mon_debug_deprecated_as_obsolete");
     public static readonly OptionKey<TimeSpan> AuthTicketLifetime = Runtime.Seconds("auth_mon_ticket_ttl", 1);
     public static readonly OptionKey<TimeSpan> ServiceTicketLifetime = Runtime.Seconds("auth_service_ticket_ttl", 1);
+    public static readonly OptionKey<string> EmergencyCiphers = Local.Text("mon_auth_emergency_allowed_ciphers");
     public static readonly OptionKey<int> ConfigKeyMaxEntrySize = Runtime.Whole<int>("mon_config_key_max_entry_size");
 
     // The cluster log.

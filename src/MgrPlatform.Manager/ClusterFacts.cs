@@ -23,7 +23,7 @@ internal sealed record ClusterFacts(string Version, string Release, bool TakesTa
     /// <summary>What an operator must know of a release that is not in our table; null for one that is.</summary>
     public string? Caution => NumberOf(Version) is < ReleaseTraits.Oldest or > ReleaseTraits.Newest
         ? $"This manager supports Ceph {(int)ReleaseTraits.Oldest} to {(int)ReleaseTraits.Newest}, but the cluster runs {Version}. "
-            + "Features specific to that release are missing; keep a ceph-mgr as a standby, and check for a newer mgrp"
+            + "That release is untested, and some of its features are missing; keep a ceph-mgr as a standby, and check for a newer mgrp"
         : null;
 
     public static ClusterFacts Read(IEnumerable<(DaemonKey Key, Dictionary<string, string> Metadata)> monitors)
@@ -35,8 +35,9 @@ internal sealed record ClusterFacts(string Version, string Release, bool TakesTa
             return Unknown;
         }
 
-        var version = known.Select(static metadata => metadata["ceph_version"]).Order(StringComparer.Ordinal).First();
-        var release = known.Select(static metadata => metadata.GetValueOrDefault("ceph_release", "")).Order(StringComparer.Ordinal).First();
+        var oldest = known.MinBy(static metadata => CephBuild.Parse(metadata["ceph_version"])?.Number ?? new System.Version())!;
+        var version = oldest["ceph_version"];
+        var release = oldest.GetValueOrDefault("ceph_release", "");
         return new ClusterFacts(
             version, release.Length > 0 ? release : ReleaseIn(version), known.All(static metadata => metadata.ContainsKey(OwnMonitorKey)));
     }
@@ -44,10 +45,10 @@ internal sealed record ClusterFacts(string Version, string Release, bool TakesTa
     public static Release NumberOf(string version) =>
         version.Split(' ', '.') is [_, _, var major, ..] && byte.TryParse(major, out var number) ? (Release)number : default;
 
-    /// <summary>A manager is of the release of its modules when that is the newer one, as it is at the beginning of an upgrade.</summary>
+    /// <summary>A manager has the version of its modules when that is newer. Managers are upgraded before the monitors.</summary>
     public ClusterFacts With(string? installed) =>
-        installed is not null && NumberOf(installed) > NumberOf(Version)
-            ? this with { Version = installed, Release = ReleaseIn(installed) }
+        CephBuild.Parse(installed) is { } build && build.Number > CephBuild.Parse(Version)?.Number
+            ? this with { Version = build.Text, Release = build.ReleaseName }
             : this;
 
     /// <summary>What <c>mgr metadata</c> shows of us.</summary>
@@ -63,6 +64,5 @@ internal sealed record ClusterFacts(string Version, string Release, bool TakesTa
         return metadata.ToImmutableSortedDictionary(StringComparer.Ordinal);
     }
 
-    // "ceph version 16.2.15 (618f…) pacific (stable)"
-    private static string ReleaseIn(string version) => version.Split(' ') is [_, _, _, _, var name, ..] ? name : Unknown.Release;
+    private static string ReleaseIn(string version) => CephBuild.Parse(version)?.ReleaseName ?? Unknown.Release;
 }

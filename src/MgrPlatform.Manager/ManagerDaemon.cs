@@ -83,7 +83,7 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
                 new AdminSocketOptions
                 {
                     Path = path,
-                    CephVersion = facts.Version,
+                    CephVersion = () => facts.Version,
                     FindRefusal = ModuleProcesses.FindRefusal,
                     OnRefused = (peer, reason) => _term?.Backend.WriteClusterLog(
                         new ClusterLogEntry("audit", "warning", $"from='{peer}': access denied: {reason}")),
@@ -180,7 +180,8 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
             // The monitors must not choose one that cannot serve: for as long as it tries the cluster has no manager.
             await Place(options).CheckAsync(options.Transport, cancellationToken);
             var facts = await AskFactsAsync(monitors, cancellationToken);
-            return new ManagerDaemon(options, endpoint, monitors, facts.With(InstalledCeph.FindVersion(options.PluginPaths)), loggers);
+            facts = facts.With(InstalledCeph.FindForModules(options.PluginPaths)?.Text);
+            return new ManagerDaemon(options, endpoint, monitors, facts, loggers);
         }
         catch
         {
@@ -248,7 +249,7 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
         return answer.IsSuccess ? ClusterFacts.Read(MetadataQuery.Read("mon", null, answer.Output)) : ClusterFacts.Unknown;
     }
 
-    private IReadOnlyList<CounterGroup> Counters() => (_term ?? _next)?.Counters() ?? [];
+    private IReadOnlyList<CounterGroup> Counters() => (_term ?? _next)?.Counters() ?? [TermCounters.OfProcess()];
 
     private void FollowOptions()
     {

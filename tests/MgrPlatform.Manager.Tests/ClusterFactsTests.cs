@@ -29,9 +29,23 @@ public sealed class ClusterFactsTests
             "addr", "addrs", "arch", "ceph_release", "ceph_version", "ceph_version_short", "cpu", "distro", "distro_description",
             "distro_version", "hostname", "kernel_description", "kernel_version", "mem_swap_kb", "mem_total_kb", "mgrp_version", "os",
         ];
-        Assert.Equal(keys, metadata.Keys);
+        string[] onlyInContainers = ["container_hostname", "container_image", "container_name", "pod_name", "pod_namespace"];
+        Assert.Equal(keys, metadata.Keys.Except(onlyInContainers));
         Assert.Matches(@"^\d+$", metadata["mem_swap_kb"]);
         Assert.Equal(File.ReadAllText("/proc/sys/kernel/osrelease").Trim(), metadata["kernel_version"]);
+    }
+
+    [Fact]
+    public void Versions_are_compared_as_numbers()
+    {
+        const string Older = "ceph version 16.2.9 (4c36) pacific (stable)";
+        var older = (new DaemonKey("mon", "b"), new Dictionary<string, string> { ["ceph_version"] = Older });
+
+        var facts = Read(Cephs("a"), older);
+
+        Assert.Equal(Older, facts.Version);
+        Assert.Equal(Version, facts.With(Version).Version);
+        Assert.Equal(Version, Read(Cephs("a")).With(Older).Version);
     }
 
     private static ClusterFacts Read(params (DaemonKey, Dictionary<string, string>)[] monitors) => ClusterFacts.Read(monitors);

@@ -46,7 +46,7 @@ internal abstract class CephDaemon(EntityType type, ObeyedOptions obeyed)
     protected abstract Task<int> PrintVersionAsync(DaemonArguments arguments, CancellationToken cancellationToken);
 
     /// <returns>What to do in the place of serving; null for nothing.</returns>
-    protected virtual Func<int>? FindErrand(DaemonArguments arguments, CephConfiguration configuration) => null;
+    protected virtual Func<CancellationToken, Task<int>>? FindErrand(DaemonArguments arguments, CephConfiguration configuration) => null;
 
     protected abstract Task<int> ServeAsync(CephConfiguration configuration, CephLog log, CancellationToken cancellationToken);
 
@@ -98,7 +98,7 @@ internal abstract class CephDaemon(EntityType type, ObeyedOptions obeyed)
         DaemonUser.Become(configuration.Get("setuser", ""), configuration.Get("setgroup", ""));
         if (errand is not null)
         {
-            return errand();
+            return await errand(cancellationToken);
         }
 
         using var pidFile = PidFile.Take(configuration.Get("pid_file", ""));

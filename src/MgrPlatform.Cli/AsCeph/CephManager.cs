@@ -30,7 +30,7 @@ internal sealed class CephManager() : CephDaemon(EntityType.Manager, ManagerKeys
             Node = configuration.Get(ManagerKeys.Node.Name, ManagerKeys.Node.Default),
             OptionsChanged = log.Follow,
             Obeyed = ManagerKeys.AsCeph,
-            CephModulesAdvice = $"'apt install ceph-mgr-modules-core' on its host; they start when they are in {cephs}",
+            CephModulesAdvice = $"install the package ceph-mgr-modules-core on its host; they start when they are in {cephs}",
         };
         return ManagerService.RunAsync(options, null, log, LogLevel.Information, cancellationToken);
     }

@@ -1,8 +1,9 @@
-using System.Net;
 using System.Runtime.InteropServices;
 using MgrPlatform.Cli.Monitors;
 using MgrPlatform.Client.Configuration;
+using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Daemon;
 using MgrPlatform.Monitor.Mkfs;
 using MgrPlatform.Wire.Handshake;
@@ -15,19 +16,21 @@ namespace MgrPlatform.Cli.AsCeph;
 internal sealed class CephMonitor() : CephDaemon(EntityType.Monitor, MonitorKeys.AsCeph)
 {
     protected override string Usage => """
-          --mkfs --monmap FILE --keyring FILE  create the store in mon_data and exit
+          --mkfs --keyring FILE                create the store in mon_data, unless it exists, and exit
+          --monmap FILE                        the monitors for --mkfs; by default those in mon_host
           --extract-monmap FILE                write a stopped monitor's monmap to FILE
           --inject-monmap FILE                 replace a stopped monitor's members with those in FILE
           --public-bind-addr IP                listen on this address instead of the one in the monmap
         """;
 
     protected override Task<int> PrintVersionAsync(DaemonArguments arguments, CancellationToken cancellationToken) =>
-        Task.FromResult(CephVersion.Print(null));
+        Task.FromResult(CephVersion.Print(FindInstalled()?.Text));
 
-    protected override Func<int>? FindErrand(DaemonArguments arguments, CephConfiguration configuration) =>
-        arguments.Has("mkfs") ? () => Make(configuration)
+    protected override Func<CancellationToken, Task<int>>? FindErrand(DaemonArguments arguments, CephConfiguration configuration) =>
+        arguments.Has("mkfs") ? token => CephMkfs.RunAsync(configuration, new MonitorDirectory(Data(configuration)), FindInstalled(), token)
         : arguments.Has("extract-monmap") || arguments.Has("inject-monmap")
-            ? () => MonMapVerb.Run(Data(configuration), [], arguments["inject-monmap"], arguments["extract-monmap"], Console.Out)
+            ? _ => Task.FromResult(
+                MonMapVerb.Run(Data(configuration), [], arguments["inject-monmap"], arguments["extract-monmap"], Console.Out))
             : null;
 
     protected override async Task<int> ServeAsync(CephConfiguration configuration, CephLog log, CancellationToken cancellationToken)
@@ -44,7 +47,8 @@ internal sealed class CephMonitor() : CephDaemon(EntityType.Monitor, MonitorKeys
             ClusterLog = files,
             Name = configuration.Name.Id,
             Directory = new MonitorDirectory(Data(configuration)),
-            Addresses = Address(configuration.Get("public_addrv", configuration.Get("public_addr", ""))),
+            Addresses = InitialMonitors.FindOwnAddresses(configuration),
+            Monitor = new MonitorOptions { InstalledCeph = FindInstalled() },
             BindAddress = MonRunVerb.BindAddress(configuration.Get("public_bind_addr", "")),
             Modes = configuration.Get("ms_mon_service_mode", "").Contains("crc", StringComparison.Ordinal)
                 ? [ConnectionMode.Secure, ConnectionMode.Crc]
@@ -59,25 +63,5 @@ internal sealed class CephMonitor() : CephDaemon(EntityType.Monitor, MonitorKeys
 
     private static string Data(CephConfiguration configuration) => configuration.Get("mon_data", ".");
 
-    private static int Make(CephConfiguration configuration)
-    {
-        var keyring = configuration.Get("keyring", "").Split(',', StringSplitOptions.TrimEntries).FirstOrDefault(File.Exists);
-        if (keyring is null || configuration.Find("monmap") is not { Length: > 0 } monmap)
-        {
-            throw new CommandLineException(
-                "--mkfs requires --monmap FILE (from monmaptool or 'ceph mon getmap') and --keyring FILE with the 'mon.' key",
-                ExitCode.Failure);
-        }
-
-        var cipher = MonitorMkfs.CipherOf(File.ReadAllText(keyring));
-        return MkfsVerb.Run(configuration.Name.Id, Data(configuration), configuration.Fsid, [], monmap, keyring, cipher, TextWriter.Null);
-    }
-
-    /// <summary>It counts only for a monitor that is in no map yet.</summary>
-    private static EntityAddressVector Address(string text) => text.Length == 0 ? EntityAddressVector.Empty
-        : !EntityAddressParser.TryParse(text, EntityAddressType.Msgr2, out EntityAddressVector? given)
-            ? throw new CommandLineException($"'{text}' is not an address; use IP or IP:PORT", ExitCode.Failure)
-        : given.Msgr2 is { EndPoint: { Port: 0 } host } address
-            ? new EntityAddressVector([address with { EndPoint = new IPEndPoint(host.Address, MonitorHosts.DefaultPort) }])
-        : given;
+    private static CephBuild? FindInstalled() => InstalledCeph.FindInPath(Environment.GetEnvironmentVariable("PATH"));
 }

@@ -1,8 +1,7 @@
-using System.ComponentModel;
-using System.Diagnostics;
 using MgrPlatform.Client;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Client.Monitors;
+using MgrPlatform.Commands;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -26,7 +25,8 @@ internal static class CephVersion
 
     /// <summary>Of the monitors; where they cannot be asked, as in a new container, of the Ceph that is installed.</summary>
     public static async Task<int> PrintOfClusterAsync(DaemonArguments? arguments, CancellationToken cancellationToken) =>
-        Print(await AskMonitorsAsync(arguments, cancellationToken) ?? AskInstalled());
+        Print(await AskMonitorsAsync(arguments, cancellationToken)
+            ?? InstalledCeph.FindInPath(Environment.GetEnvironmentVariable("PATH"))?.Text);
 
     private static async Task<string?> AskMonitorsAsync(DaemonArguments? arguments, CancellationToken cancellationToken)
     {
@@ -42,19 +42,6 @@ internal static class CephVersion
             return answer.IsSuccess ? answer.OutputText.Trim() : null;
         }
         catch (ClientException)
-        {
-            return null;
-        }
-    }
-
-    private static string? AskInstalled()
-    {
-        try
-        {
-            using var tool = Process.Start(new ProcessStartInfo("ceph-conf", ["--version"]) { RedirectStandardOutput = true })!;
-            return tool.WaitForExit(Patience) ? tool.StandardOutput.ReadLine() : null;
-        }
-        catch (Win32Exception)
         {
             return null;
         }

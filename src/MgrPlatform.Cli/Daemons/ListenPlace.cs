@@ -20,10 +20,15 @@ internal static class ListenPlace
     /// <param name="find">Finds an option that somebody has set.</param>
     /// <exception cref="CommandLineException">There is no such place; the message says what to do.</exception>
     public static ListenRange Choose(string? given, Func<string, string?> find, IPEndPoint monitor) =>
-        Choose(given, find, monitor, () => [.. NetworkInterface.GetAllNetworkInterfaces()
-            .Where(card => Words(find("public_network_interface")) is var names && (names.Length == 0 || names.Contains(card.Name)))
-            .SelectMany(static card => card.GetIPProperties().UnicastAddresses)
-            .Select(static address => address.Address)]);
+        Choose(given, find, monitor, () => OwnAddresses(find));
+
+    /// <summary>This host's first address in <c>public_network</c>; null if it has none, or the option is not set.</summary>
+    /// <exception cref="CommandLineException">The option is not a list of networks.</exception>
+    public static IPAddress? FindInPublicNetwork(Func<string, string?> find)
+    {
+        var text = find("public_network") ?? "";
+        return Words(text).SelectMany(word => Allowed(OwnAddresses(find), find).Where(Network(word, text).Contains)).FirstOrDefault();
+    }
 
     /// <param name="own">This machine's addresses.</param>
     internal static ListenRange Choose(
@@ -45,6 +50,14 @@ internal static class ListenPlace
             : throw new CommandLineException(
                 $"the range from ms_bind_port_min = {first} to ms_bind_port_max = {last} is empty; set both", ExitCode.Failure);
     }
+
+    private static IPAddress[] OwnAddresses(Func<string, string?> find) =>
+    [
+        .. NetworkInterface.GetAllNetworkInterfaces()
+            .Where(card => Words(find("public_network_interface")) is var names && (names.Length == 0 || names.Contains(card.Name)))
+            .SelectMany(static card => card.GetIPProperties().UnicastAddresses)
+            .Select(static address => address.Address),
+    ];
 
     private static string[] Words(string? list) => list?.Split([',', ' ', ';'], StringSplitOptions.RemoveEmptyEntries) ?? [];
 

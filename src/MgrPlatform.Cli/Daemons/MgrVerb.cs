@@ -61,7 +61,7 @@ internal static class MgrVerb
                         StateDirectory = Path.GetFullPath(parsed.GetValue(state) ?? usual.StateDirectory),
                         Python = options.PythonOf(parsed),
                         Node = options.NodeOf(parsed),
-                        CephModulesAdvice = "'apt install ceph-mgr-modules-core' on its host, and start it with "
+                        CephModulesAdvice = "install the package ceph-mgr-modules-core on its host, and start it with "
                             + "'--plugin-path /usr/share/ceph/mgr --python /usr/bin/python3'",
                     },
                     parsed.GetValue(address),

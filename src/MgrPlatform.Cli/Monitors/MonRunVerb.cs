@@ -115,7 +115,7 @@ internal static class MonRunVerb
     {
         Environment.SetEnvironmentVariable(InlineCompletions, "1");
         using var transport = new SocketTransport();
-        var config = options.Monitor.Config.With(ConfigLevel.Startup, MonitorKeys.Host.Name, Environment.MachineName);
+        var config = options.Monitor.Config.With(ConfigLevel.Startup, MonitorKeys.Host.Name, HostName.WithoutDomain);
         options = options.With(config) with { IsPatient = true };
         try
         {

@@ -20,7 +20,7 @@ internal static class MonitorSocket
     {
         var logger = loggers.CreateLogger<AdminSocketServer>();
         var socket = new AdminSocketServer(
-            new AdminSocketOptions { Path = path, FindRefusal = ModuleProcesses.FindRefusal },
+            new AdminSocketOptions { Path = path, CephVersion = () => monitor.CephVersion, FindRefusal = ModuleProcesses.FindRefusal },
             static () => CommandCatalog.MonitorTell.Table,
             (request, stopping) => AskAsync(monitor, request, stopping),
             logger);

@@ -81,7 +81,7 @@ public static class MonitorHosts
     }
 
     /// <summary>At commas, semicolons and blanks, but not inside brackets.</summary>
-    internal static IEnumerable<string> Split(string text)
+    public static IEnumerable<string> Split(string text)
     {
         var depth = 0;
         var start = 0;

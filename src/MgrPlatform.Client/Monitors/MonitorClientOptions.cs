@@ -51,7 +51,7 @@ public sealed record MonitorClientOptions
     /// <summary>What a daemon wants from the first moment on, besides <c>monmap</c> and <c>config</c>.</summary>
     public IReadOnlyList<string> Subscriptions { get; init; } = [];
 
-    public string HostName { get; init; } = Environment.MachineName;
+    public string HostName { get; init; } = MgrPlatform.Configuration.HostName.WithoutDomain;
 
     /// <summary>So many monitors are tried at the same time; the first that lets us in wins.</summary>
     public int HuntParallel { get; init; } = 3;

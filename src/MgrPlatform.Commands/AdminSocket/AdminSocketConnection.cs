@@ -135,6 +135,7 @@ internal sealed partial class AdminSocketConnection(
     {
         var caller = CommandCaller.Local with { Origin = peer.ToString() };
         var command = new CommandRequest(request.Command, request.Input, caller) { HasClientGone = HasClientGone };
+        command = AdminSocketWords.ResolveAlias(command);
         if (words.TryAnswer(command) is { } answer)
         {
             return answer;

@@ -8,7 +8,8 @@ public sealed record AdminSocketOptions
     /// <summary>
     /// What <c>version</c> and <c>git_version</c> answer from: the version of Ceph that this daemon passes for, as Ceph prints it.
     /// </summary>
-    public string CephVersion { get; init; } = "ceph version 16.2.15 (618f440892089921c3e944a991122ddc44e60516) pacific (stable)";
+    public Func<string> CephVersion { get; init; } =
+        static () => "ceph version 16.2.15 (618f440892089921c3e944a991122ddc44e60516) pacific (stable)";
 
     /// <summary>Why a client is refused, or null if it is served.</summary>
     public Func<AdminSocketPeer, string?>? FindRefusal { get; init; }

@@ -8,9 +8,13 @@ namespace MgrPlatform.Commands.AdminSocket;
 /// <summary>The words that every daemon of Ceph answers by itself, at its admin socket and when it is told something by name.</summary>
 /// <param name="cephVersion">As Ceph prints it: <c>ceph version 16.2.15 (618f…) pacific (stable)</c>.</param>
 /// <param name="table">What else there is to call.</param>
-public sealed class AdminSocketWords(string cephVersion, Func<CommandTable> table)
+public sealed class AdminSocketWords(Func<string> cephVersion, Func<CommandTable> table)
 {
     private const string ProtocolVersion = "2";
+
+    private CephBuild? Build => CephBuild.Parse(cephVersion());
+
+    private string Commit => cephVersion().Split('(', ')').ElementAtOrDefault(1) ?? "";
 
     /// <returns>The answer, or null when the word is not ours.</returns>
     public CommandResult? TryAnswer(CommandRequest request) => request.Prefix switch
@@ -18,15 +22,32 @@ public sealed class AdminSocketWords(string cephVersion, Func<CommandTable> tabl
         "0" => CommandResult.Success(ProtocolVersion),
         "version" => Write(request, new JsonObject
         {
-            ["version"] = OfVersion(2), ["release"] = OfVersion(4), ["release_type"] = OfVersion(5),
+            ["version"] = Build?.ShortVersion, ["release"] = Build?.ReleaseName, ["release_type"] = Build?.ReleaseType,
         }),
-        "git_version" => Write(request, new JsonObject { ["git_version"] = OfVersion(3) }),
+        "git_version" => Write(request, new JsonObject { ["git_version"] = Commit }),
         "help" => Write(request, Help()),
         CommandDescriptions.Prefix => Write(request, CommandDescriptions.ToJson(All())),
         _ => null,
     };
 
-    private string OfVersion(int part) => (cephVersion.Split(' ').ElementAtOrDefault(part) ?? "").Trim('(', ')');
+    /// <summary>Replaces the old names under which collectd and Telegraf ask for counters.</summary>
+    internal static CommandRequest ResolveAlias(CommandRequest request)
+    {
+        var prefix = request.Prefix switch
+        {
+            "1" or "perfcounters_dump" => "perf dump",
+            "2" or "perfcounters_schema" => "perf schema",
+            _ => null,
+        };
+        if (prefix is null)
+        {
+            return request;
+        }
+
+        var command = request.Command.DeepClone().AsObject();
+        command["prefix"] = prefix;
+        return request with { Command = command };
+    }
 
     // A word of ours that somebody else has too stays listed once, as theirs, and is answered here.
     private CommandTable All() => table().Or(CommandCatalog.Socket.Table);

@@ -5,6 +5,14 @@ namespace MgrPlatform.Manager.Tell;
 /// <param name="Events">Of a time: how many it is the sum of.</param>
 internal sealed record OwnCounter(string Name, CounterKind Kind, string Description, double Value, long Events = 0)
 {
+    private const int Interesting = 8;
+    private const int Useful = 5;
+
+    /// <summary>The column title in <c>ceph daemonperf</c>; empty for a counter that it does not show by default.</summary>
+    public string Nick { get; init; } = "";
+
+    public int Priority => Nick.Length > 0 ? Interesting : Useful;
+
     public bool IsBytes => Name.EndsWith("_bytes", StringComparison.Ordinal);
 
     public static OwnCounter Count(string name, long value, string description) => new(name, CounterKind.Count, description, value);

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using MgrPlatform.Commands;
+using MgrPlatform.Commands.AdminSocket;
 using MgrPlatform.Manager.Commands;
 
 namespace MgrPlatform.Manager.Tell;
@@ -44,11 +45,14 @@ internal static class PerfWords
                 _ => "integer",
             });
             json.WriteString("description", counter.Description);
-            json.WriteString("nick", "");
-            json.WriteNumber("priority", 0);
+            json.WriteString("nick", counter.Nick);
+            json.WriteNumber("priority", counter.Priority);
             json.WriteString("units", counter.IsBytes ? "bytes" : "none");
             json.WriteEndObject();
         });
+
+    public static CommandResult WithLabels(CommandCall call, CommandResult counters) =>
+        new(0, call.JsonAnyway(json => LabelledCounters.Write(json, counters.Output)), "");
 
     private static CommandResult Write(
         CommandCall call, IReadOnlyList<CounterGroup> groups, string? group, string? name, Action<Utf8JsonWriter, OwnCounter> write) =>

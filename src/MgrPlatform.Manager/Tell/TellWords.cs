@@ -43,6 +43,8 @@ internal sealed class TellWords(RunningOptions options, Func<ManagerStatus> stat
         "config set" => ConfigWords.Set(call, options),
         "config show" => ConfigWords.Show(call, options.Current),
         "config unset" => ConfigWords.Unset(call, options),
+        "counter dump" => PerfWords.WithLabels(call, PerfWords.Dump(call, counters())),
+        "counter schema" => PerfWords.WithLabels(call, PerfWords.Schema(call, counters())),
         "injectargs" => ConfigWords.Inject(call, options),
         "perf dump" => PerfWords.Dump(call, counters()),
         "perf schema" => PerfWords.Schema(call, counters()),

@@ -106,7 +106,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         _dispatcher = new CommandDispatcher(
             Host, new OwnCommandExecutor(OwnContext, Connections, AskMonitorsAsync), options.CommandPatience, _time);
         _audit = new CommandAudit(line => sender.Log(new ClusterLogEntry("audit", "info", line)));
-        _words = new AdminSocketWords(identity.CephVersion, () => TellWords.With(_dispatcher.Table));
+        _words = new AdminSocketWords(() => identity.CephVersion, () => TellWords.With(_dispatcher.Table));
         _steering = new PoolSteering(AskMonitorsAsync, loggers.CreateLogger<PoolSteering>());
         _metadata = new MetadataFetcher(monitors, _daemons, Post, _logger, _stopping.Token);
         _watch = new MonitorWatch(_state, Backend.Apply, _logger);

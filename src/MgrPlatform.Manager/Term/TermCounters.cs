@@ -43,24 +43,27 @@ internal static class TermCounters
     }
 
     private static CounterGroup OfServer(DaemonServer server, MessengerEndpoint endpoint) => new("mgr", [
-        OwnCounter.Count("reports", server.Counters.Reports, "Daemon reports received"),
-        OwnCounter.Count("pg_reports", server.Counters.GroupReports, "PG statistics reports received from OSDs"),
+        OwnCounter.Count("reports", server.Counters.Reports, "Daemon reports received") with { Nick = "rep" },
+        OwnCounter.Count("pg_reports", server.Counters.GroupReports, "PG statistics reports received from OSDs") with { Nick = "pgs" },
         OwnCounter.Gauge(
             "daemons",
             endpoint.Connections.Count(static connection => connection.Tag is ServerPeer { Session.Key: not null }),
-            "Daemons with an open session"),
+            "Daemons with an open session") with { Nick = "sess" },
         OwnCounter.Latency(
-            "command_latency", server.Counters.Commands, server.Counters.CommandTime, "Commands handled over the network"),
-        OwnCounter.Count("commands_failed", server.Counters.FailedCommands, "Commands that returned an error"),
+            "command_latency", server.Counters.Commands, server.Counters.CommandTime, "Commands handled over the network")
+            with { Nick = "lat" },
+        OwnCounter.Count("commands_failed", server.Counters.FailedCommands, "Commands that returned an error") with { Nick = "fail" },
     ]);
 
-    private static CounterGroup OfProcess()
+    public static CounterGroup OfProcess()
     {
         using var process = Process.GetCurrentProcess();
         return new("process", [
             OwnCounter.Time("cpu_time", process.TotalProcessorTime, "CPU time of the manager, excluding modules"),
-            OwnCounter.Gauge("resident_bytes", process.WorkingSet64, "Resident memory of the manager, excluding modules"),
-            OwnCounter.Gauge("heap_bytes", GC.GetTotalMemory(forceFullCollection: false), "Managed heap size of the manager"),
+            OwnCounter.Gauge("resident_bytes", process.WorkingSet64, "Resident memory of the manager, excluding modules")
+                with { Nick = "rss" },
+            OwnCounter.Gauge("heap_bytes", GC.GetTotalMemory(forceFullCollection: false), "Managed heap size of the manager")
+                with { Nick = "heap" },
         ]);
     }
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using MgrPlatform.Commands;
 
 namespace MgrPlatform.Modules.Services;
 
@@ -10,8 +11,9 @@ internal sealed class PerfQueryCalls(HostContext context, CapabilityGuard guard,
     public Action<Utf8JsonWriter> Add(JsonElement parameters)
     {
         guard.RequireDocument(Capability);
+        var release = CephBuild.Parse(context.Backend.Identity.CephVersion)?.Number.Major ?? 0;
         var query = PerfQueryReader.Read(
-            CallParameters.Text(parameters, "service"), parameters.TryGetProperty("query", out var given) ? given : default);
+            CallParameters.Text(parameters, "service"), parameters.TryGetProperty("query", out var given) ? given : default, release);
         var id = context.Told.Queries.Add(module, run, query);
         return writer => writer.WriteNumber("id", id);
     }

@@ -11,6 +11,7 @@ namespace MgrPlatform.Modules.Services;
 internal static partial class PerfQueryReader
 {
     private const int MostEntries = 32;
+    private const int FirstReleaseWithSubvolumes = 21;
     private const int LongestPattern = 16 * 1024;
 
     // Each in the order of its numbers.
@@ -29,12 +30,20 @@ internal static partial class PerfQueryReader
         "avg_metadata_latency", "stdev_metadata_latency",
     ];
 
+    private static readonly string[] SubvolumeCounters =
+    [
+        "subv_read_iops", "subv_write_iops", "subv_read_throughput", "subv_write_throughput", "subv_avg_read_latency",
+        "subv_avg_write_latency", "subv_quota_bytes", "subv_used_bytes",
+    ];
+
     /// <exception cref="ModuleCallException">Says what is wrong with it.</exception>
-    public static PerfQuery Read(string service, JsonElement query)
+    public static PerfQuery Read(string service, JsonElement query, int release = 0)
     {
-        var (keyNames, counterNames) = service switch
+        (string[] keyNames, string[] counterNames) = service switch
         {
             "osd" => (OsdKeys, OsdCounters),
+            "mds" when release >= FirstReleaseWithSubvolumes =>
+                ([.. MdsKeys, "subvolume_path"], [.. MdsCounters, .. SubvolumeCounters]),
             "mds" => (MdsKeys, MdsCounters),
             _ => throw Wrong("the service of a query must be 'osd' or 'mds'"),
         };

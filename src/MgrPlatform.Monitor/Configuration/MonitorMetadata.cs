@@ -12,27 +12,26 @@ internal static class MonitorMetadata
     /// </summary>
     public const string TakesCommandTables = "mgrp_command_table";
 
-    /// <summary>The release whose words and formats ours are.</summary>
-    public const string VersionNumber = "16.2.15";
-
-    public static readonly string CephVersion = $"ceph version {VersionNumber} "
-        + $"(MgrPlatform {typeof(MonitorMetadata).Assembly.GetName().Version?.ToString(3)}) pacific (stable)";
+    public const string ProductVersion = "mgrp_version";
 
     /// <summary>The commit that this monitor was built from; empty when the build did not record it.</summary>
     public static readonly string Commit = typeof(MonitorMetadata).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()
         ?.InformationalVersion.Split('+').ElementAtOrDefault(1) ?? "";
 
-    public static IReadOnlyDictionary<string, string> OfThisHost(EntityAddressVector addresses, IReadOnlyList<BlockDevice> disks) =>
-        new SortedDictionary<string, string>(HostMetadata.Read(), StringComparer.Ordinal)
+    public static IReadOnlyDictionary<string, string> OfThisHost(
+        EntityAddressVector addresses, IReadOnlyList<BlockDevice> disks, CephBuild? installed = null)
+    {
+        var metadata = new SortedDictionary<string, string>(HostMetadata.Read(), StringComparer.Ordinal)
         {
             ["addrs"] = addresses.ToString(),
-            ["ceph_release"] = "pacific",
-            ["ceph_version"] = CephVersion,
-            ["ceph_version_short"] = VersionNumber,
             ["compression_algorithms"] = "none",
             ["device_ids"] = string.Join(',', from disk in disks where disk.Id.Length > 0 select $"{disk.Name}={disk.Id}"),
             ["device_paths"] = string.Join(',', from disk in disks where disk.Path.Length > 0 select $"{disk.Name}={disk.Path}"),
             ["devices"] = string.Join(',', disks.Select(static disk => disk.Name)),
+            [ProductVersion] = MonitorVersion.Product,
             [TakesCommandTables] = "any beacon",
         };
+        MonitorVersion.Write(metadata, MonitorVersion.Of(installed, Release.Pacific, MonitorVersion.Product));
+        return metadata;
+    }
 }

@@ -1,3 +1,4 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
 
 namespace MgrPlatform.Monitor.Configuration;
@@ -5,6 +6,9 @@ namespace MgrPlatform.Monitor.Configuration;
 /// <summary>What a monitor may be told at its start; the rest is in the maps. Names and defaults are Ceph's where Ceph has them.</summary>
 public sealed record MonitorOptions
 {
+    /// <summary>The Ceph whose <c>ceph-mon</c> this monitor replaces, if any; the monitor reports its version.</summary>
+    public CephBuild? InstalledCeph { get; init; }
+
     /// <summary>How often services look at what is due.</summary>
     public TimeSpan TickInterval { get; init; } = MonitorKeys.TickInterval.Default;
 

@@ -98,6 +98,9 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
 
     public EntityAddressVector Addresses => _addresses;
 
+    /// <summary>As <c>ceph version</c> prints it.</summary>
+    public string CephVersion => _core.Context.Version.Text;
+
     bool ILoopPressure.IsStepOverdue => Elapsed() - _stepBegan > TurnLimit;
 
     bool ILoopPressure.HasMonitorInputs => _inputs.Reader.Count > 0;
@@ -124,10 +127,12 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
             if (addresses.Msgr2?.EndPoint is null)
             {
                 throw new MonitorStoreException(
-                    $"mon.{options.Name} is not in monmap epoch {map.Epoch}; to join the cluster, set its address with --public-addr");
+                    $"mon.{options.Name} is not in monmap epoch {map.Epoch}; to join the cluster, set its address with --public-addr "
+                    + "or, as ceph-mon, with a public_network in which this host has an address");
             }
 
-            var metadata = MonitorMetadata.OfThisHost(addresses, new BlockDevices().Below(options.Directory.Path));
+            var disks = new BlockDevices().Below(options.Directory.Path);
+            var metadata = MonitorMetadata.OfThisHost(addresses, disks, options.Monitor.InstalledCeph);
             var identity = new MonitorIdentity(map.Fsid, options.Name, addresses, metadata);
             var daemon = new MonitorDaemon(options, store, identity, ReadKey(options.Directory), transport, time, loggers);
             await daemon.ListenAsync(cancellationToken);

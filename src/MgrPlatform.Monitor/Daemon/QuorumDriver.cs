@@ -281,6 +281,7 @@ internal sealed partial class QuorumDriver
 
         monmap.SetMetadata(new SortedDictionary<int, IReadOnlyDictionary<string, string>>(metadata));
         QuorumFormat.Raise(monmap, _members);
+        monmap.RaiseMinimumRelease([.. _members.Values.Select(static member => member.Metadata)]);
         _monitor.Log(
             Wire.Messages.Mon.LogLevel.Information,
             $"mon.{_monitor.Name} is new leader, mons {string.Join(',', _monitor.Quorum.Select(rank => _monitor.MonMap.Ranks[rank]))} " +

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
-using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services;
 using MgrPlatform.Monitor.Services.Health;
 using MgrPlatform.Monitor.Services.Status;
@@ -29,16 +28,16 @@ internal static class MonitorCommands
         .SlowRead("versions", call => DaemonListCommands.Versions(monitor, call))
         .SlowRead("node ls", call => DaemonListCommands.Nodes(monitor, call))
         .Read("mon_status", call => call.Json(json => MonitorStatus.Write(json, monitor), prettyByDefault: true))
-        .Read("version", Version)
+        .Read("version", call => Version(monitor.Version.Text, call))
         .SlowRead("report", call => ClusterReport.Snapshot(monitor, call))
         .Commands;
 
-    private static CommandResult Version(CommandCall call) => call.IsPlain
-        ? CommandResult.Success(MonitorMetadata.CephVersion + "\n")
-        : call.Json(static json =>
+    private static CommandResult Version(string version, CommandCall call) => call.IsPlain
+        ? CommandResult.Success(version + "\n")
+        : call.Json(json =>
         {
             json.WriteStartObject();
-            json.WriteString("version", MonitorMetadata.CephVersion);
+            json.WriteString("version", version);
             json.WriteEndObject();
         });
 

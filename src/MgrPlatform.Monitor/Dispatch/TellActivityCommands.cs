@@ -1,5 +1,7 @@
+using System.Text;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Commands.AdminSocket;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services;
 using MgrPlatform.Monitor.Services.Osd;
@@ -14,8 +16,10 @@ internal static class TellActivityCommands
         .Read("ops", call => call.Json(Operations(monitor.Activity.Open, monitor.Now)))
         .Read("dump_historic_ops", call => call.Json(Operations(monitor.Activity.Last, monitor.Now)))
         .Read("dump_historic_slow_ops", call => call.Json(Operations(monitor.Activity.Slow, monitor.Now)))
-        .Read("perf dump", call => Counters(monitor, call, static (_, value) => value))
-        .Read("perf schema", call => Counters(monitor, call, (name, _) => Schema(monitor.Activity.Counters.ContainsKey(name))))
+        .Read("perf dump", call => call.Json(Values(monitor, call)))
+        .Read("perf schema", call => call.Json(Schemas(monitor, call)))
+        .Read("counter dump", call => WithLabels(call, Values(monitor, call)))
+        .Read("counter schema", call => WithLabels(call, Schemas(monitor, call)))
         .Read("perf reset", call => Reset(monitor.Activity, call))
         .Commands;
 
@@ -34,10 +38,44 @@ internal static class TellActivityCommands
         return new JsonObject { ["ops"] = all, ["num_ops"] = all.Count };
     }
 
-    private static JsonObject Schema(bool grows) =>
-        new() { ["type"] = grows ? 10 : 2, ["metric_type"] = grows ? "counter" : "gauge", ["value_type"] = "integer" };
+    private static CommandResult WithLabels(CommandCall call, JsonObject counters) =>
+        call.Json(json => LabelledCounters.Write(json, Encoding.UTF8.GetBytes(counters.ToJsonString())), prettyByDefault: true);
 
-    private static CommandResult Counters(MonitorContext monitor, CommandCall call, Func<string, long, JsonNode> show)
+    private static JsonObject Values(MonitorContext monitor, CommandCall call) => Counters(monitor, call, static (_, value) => value);
+
+    private static JsonObject Schemas(MonitorContext monitor, CommandCall call) =>
+        Counters(monitor, call, (name, _) => Schema(name, monitor.Activity.Counters.ContainsKey(name)));
+
+    // 'ceph daemonperf' shows the counters of priority 8 and above, under their nicks.
+    private static JsonObject Schema(string name, bool grows)
+    {
+        var (description, nick) = Describe(name);
+        return new JsonObject
+        {
+            ["type"] = grows ? 10 : 2, ["metric_type"] = grows ? "counter" : "gauge", ["value_type"] = "integer",
+            ["description"] = description, ["nick"] = nick, ["priority"] = nick.Length > 0 ? 8 : 5, ["units"] = "none",
+        };
+    }
+
+    private static (string Description, string Nick) Describe(string counter) => counter switch
+    {
+        "num_mon" => ("Monitors", ""),
+        "num_mon_quorum" => ("Monitors in the quorum", ""),
+        "num_osd" => ("OSDs", ""),
+        "num_osd_up" => ("OSDs that are up", ""),
+        "num_osd_in" => ("OSDs that are in", ""),
+        "osd_epoch" => ("Epoch of the OSD map", ""),
+        "num_pool" => ("Pools", ""),
+        "num_sessions" => ("Open sessions", "sess"),
+        "session_add" => ("Sessions opened", "sadd"),
+        "session_rm" => ("Sessions closed", "srm"),
+        "num_elections" => ("Elections", "ecnt"),
+        "election_win" => ("Elections won", "ewon"),
+        "election_lose" => ("Elections lost", "elst"),
+        _ => ("", ""),
+    };
+
+    private static JsonObject Counters(MonitorContext monitor, CommandCall call, Func<string, long, JsonNode> show)
     {
         var map = monitor.Service<OsdMapService>().Map;
         var osds = Enumerable.Range(0, map.Client.MaxOsd);
@@ -58,7 +96,7 @@ internal static class TellActivityCommands
             }
         }
 
-        return call.Json(all);
+        return all;
     }
 
     private static CommandResult Reset(MonitorActivity activity, CommandCall call)

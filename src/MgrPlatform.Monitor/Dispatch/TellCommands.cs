@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
-using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Services;
 using MgrPlatform.Monitor.Services.Config;
@@ -15,7 +14,7 @@ namespace MgrPlatform.Monitor.Dispatch;
 internal static class TellCommands
 {
     public static IReadOnlyList<MonitorCommand> Of(MonitorContext monitor) => new CommandHandlers(CommandCatalog.MonitorTell)
-        .Read("version", Version)
+        .Read("version", call => Version(monitor.Version, call))
         .Read("mon_status", call => call.Json(
             json => MonitorStatus.Write(json, monitor), prettyByDefault: true))
         .Read("sessions", call => Sessions(monitor, call))
@@ -27,13 +26,13 @@ internal static class TellCommands
         .Read("help", Help)
         .Commands;
 
-    internal static CommandResult Version(CommandCall call) => call.Json(
+    private static CommandResult Version(CephBuild version, CommandCall call) => call.Json(
         json =>
         {
             json.WriteStartObject();
-            json.WriteString("version", MonitorMetadata.VersionNumber);
-            json.WriteString("release", "pacific");
-            json.WriteString("release_type", "stable");
+            json.WriteString("version", version.ShortVersion);
+            json.WriteString("release", version.ReleaseName);
+            json.WriteString("release_type", version.ReleaseType);
             json.WriteEndObject();
         },
         prettyByDefault: true);

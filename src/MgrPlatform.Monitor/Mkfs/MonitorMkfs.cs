@@ -53,6 +53,11 @@ public static class MonitorMkfs
     /// <exception cref="MonitorStoreException">The keyring will not do.</exception>
     public static KeyType CipherOf(string keyring) => AuthKeyring.Parse(MonitorsKey(keyring)).Single().Value.Key.Type;
 
+    /// <summary>The ciphers that a new cluster must accept. It accepts the weaker one only if the keyring has such a key.</summary>
+    /// <exception cref="MonitorStoreException">The keyring will not do.</exception>
+    public static IEnumerable<KeyType> CiphersIn(string keyring) =>
+        new[] { CipherOf(keyring) }.Concat(AuthKeyring.Parse(keyring).Select(static entry => entry.Value.Key.Type)).Distinct().Order();
+
     /// <summary>A keyring for a new cluster: the monitors' key and the administrator's.</summary>
     public static string NewKeyring(KeyType cipher, UTime now, FillRandom random)
     {

@@ -1,3 +1,4 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Events;
@@ -35,6 +36,9 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
 
     /// <summary>The one that the cluster's last upgrade has ended with.</summary>
     public Release Release { get; internal set; } = Release.Pacific;
+
+    /// <summary>The Ceph version that this monitor reports.</summary>
+    internal CephBuild Version => MonitorVersion.Of(Options.InstalledCeph, Release, MonitorVersion.Product);
 
     internal MonitorActivity Activity { get; } = new();
 

@@ -78,7 +78,27 @@ public sealed class SqliteMonitorStore : IMonitorStore
             ? Guard(path, () => new SqliteMonitorStore(path))
             : Directory.Exists(path) ? throw new MonitorStoreException(
                 $"{path} is a store of Ceph's own monitor; start it with Ceph's ceph-mon, or convert it with 'mgrp mon import'")
-            : throw new MonitorStoreException($"there is no store at {path}; create one with 'mgrp mon mkfs'");
+            : throw new MonitorStoreException(DescribeMissing(path));
+    }
+
+    // File.Exists is also false for a file in a directory that this user cannot enter.
+    private static string DescribeMissing(string path)
+    {
+        try
+        {
+            File.GetAttributes(path);
+        }
+        catch (UnauthorizedAccessException)
+        {
+            var (user, directory) = (Environment.UserName, Path.GetDirectoryName(path));
+            return $"the user {user} cannot read {path}: permission denied; as root, run 'chown -R {user}: {directory}'";
+        }
+        catch (IOException)
+        {
+            // It really does not exist.
+        }
+
+        return $"there is no store at {path}; create one with 'mgrp mon mkfs'";
     }
 
     /// <exception cref="MonitorStoreException">There is one already, or none can be made.</exception>

@@ -15,4 +15,5 @@ public enum Release : byte
     Reef = 18,
     Squid = 19,
     Tentacle = 20,
+    Umbrella = 21,
 }

@@ -9,6 +9,9 @@ public static class ReleaseTraits
     public const Release Oldest = Release.Pacific;
     public const Release Newest = Release.Tentacle;
 
+    /// <summary>Recognized by name, but not tested.</summary>
+    public const Release NewestKnown = Release.Umbrella;
+
     public const Release RulesWithoutSizes = Release.Quincy;
     public const Release FileSystemFlags = Release.Quincy;
     public const Release ScrubSchedule = Release.Quincy;

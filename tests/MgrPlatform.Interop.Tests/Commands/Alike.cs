@@ -14,7 +14,7 @@ internal static partial class Alike
         ["container_name", "container_image", "device_ids", "device_paths", "devices", "mgrp_command_table", "feature_map"];
 
     // mgrp monitors also list always-on modules for the managers of releases that 16.2 does not know.
-    private static readonly string[] LaterReleases = ["quincy", "reef", "squid", "tentacle"];
+    private static readonly string[] LaterReleases = ["quincy", "reef", "squid", "tentacle", "umbrella"];
 
     public static string Text(string text, string folder)
     {

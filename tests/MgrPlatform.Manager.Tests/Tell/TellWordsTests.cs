@@ -158,7 +158,7 @@ public sealed class TellWordsTests
         Assert.Equal("""{"mgr":{"reports":3}}""", Ask("perf dump", ("logger", "mgr"), ("counter", "reports")).OutputText);
         var schema = JsonNode.Parse(Ask("perf schema").OutputText)!;
         Assert.Equal(
-            """{"type":10,"metric_type":"counter","value_type":"integer","description":"Reports","nick":"","priority":0,"units":"none"}""",
+            """{"type":10,"metric_type":"counter","value_type":"integer","description":"Reports","nick":"","priority":5,"units":"none"}""",
             schema["mgr"]!["reports"]!.ToJsonString());
         Assert.Equal("bytes", schema["process"]!["heap_bytes"]!["units"]!.GetValue<string>());
     }

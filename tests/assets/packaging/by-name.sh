@@ -1,7 +1,7 @@
 #!/bin/bash
 # by-name.sh MGRP: a monitor and a manager are made, started, rotated and stopped with Ceph's tools and command lines.
 . "$(dirname "$0")/steps.sh"
-mgrp=$(realpath "$1")
+mgrp=$(realpath "$1") script=$(realpath "$0")
 cd "$(mktemp -d)"
 stop() { kill "$(cat "$1.pid")"; soon test ! -e "$1.pid"; }
 trap 'for file in *.pid; do [ ! -e "$file" ] || stop "${file%.pid}"; done; tail -n 15 ./*.log; rm -r "$PWD"' EXIT
@@ -37,7 +37,7 @@ ceph-authtool --create-keyring keyring --gen-key -n mon. --cap mon 'allow *'
 ceph-authtool keyring --gen-key -n client.admin --cap mon 'allow *' --cap mgr 'allow *'
 monmaptool --create --fsid "$fsid" --addv a "[v2:$ip:3300,v1:$ip:6789]" monmap
 mkdir -p cephs/store.db
-says 'already contains a monitor store' fails ./ceph-mon --mkfs -i a --monmap monmap --keyring keyring --mon-data cephs
+says 'already contains a monitor store' ./ceph-mon --mkfs -i a --monmap monmap --keyring keyring --mon-data cephs
 says "a store of Ceph's own monitor" fails ./ceph-mon -i a --mon-data cephs
 ./ceph-mon --mkfs -i a --fsid "$fsid" --monmap monmap --keyring keyring --mon-data mon
 ./ceph-mon -i a --public-addr "$ip"
@@ -51,9 +51,12 @@ mkdir mgr modules
 says 'mgr/keyring' fails ./ceph-mgr -i x
 ./ceph auth get-or-create mgr.x mon 'allow profile mgr' -o mgr/keyring
 ./ceph-mgr -i x
-soon says "mgr.x is running without Ceph's modules balancer.*apt install" ./ceph health detail
+soon says "mgr.x is running without Ceph's modules balancer.*ceph-mgr-modules-core" ./ceph health detail
 says "$ip:6800" ./ceph mgr dump
 for name in ceph ceph-mgr ceph-mon; do says '^ceph version 16.2.15 \([0-9a-f]+\) pacific \(stable\) mgrp [0-9]' ./$name --version; done
+
+step "monitoring tools read both sockets"
+"$(dirname "$script")/monitoring.sh" "$PWD/ceph-mon.a.asok" "$PWD/ceph-mgr.x.asok"
 
 step "logs are opened anew"
 for daemon in mon.a mgr.x; do

@@ -30,6 +30,11 @@ internal sealed class ChildRuntime(
         CreatePrivate(folder);
         var (path, token) = (Path.Combine(folder, "s"), Convert.ToHexString(RandomNumberGenerator.GetBytes(16)));
         var environment = OwnProcess.Inherited.SetItems(plan.Environment);
+        if (start.Plugin.Capabilities.Rados)
+        {
+            environment = environment.SetItems(OwnProcess.ClusterAccess);
+        }
+
         if (start.Confinement is { } confinement)
         {
             environment = environment.SetItems(confinement.Prepare(plan, folder));

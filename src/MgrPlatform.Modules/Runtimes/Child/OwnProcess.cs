@@ -26,14 +26,19 @@ internal sealed class OwnProcess : IRunProcess
     }
 
     /// <summary>What a child gets of the manager's environment, which may hold secrets.</summary>
-    public static ImmutableDictionary<string, string> Inherited => ((string[])[
+    public static ImmutableDictionary<string, string> Inherited => FromEnvironment([
             "PATH", "HOME", "USER", "LOGNAME", "LANG", "LC_ALL", "TZ", "TMPDIR", "DOTNET_ROOT", "SSL_CERT_FILE", "SSL_CERT_DIR",
             "NODE_EXTRA_CA_CERTS", "CEPH_CONF", "http_proxy", "https_proxy", "no_proxy", "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY",
             "REQUESTS_CA_BUNDLE", "KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_PORT", "POD_NAMESPACE", "ROOK_CEPH_CLUSTER_CRD_NAME",
-            "ROOK_CEPH_CLUSTER_CRD_VERSION", "ROOK_OPERATOR_NAMESPACE",
-        ])
-        .Where(static name => Environment.GetEnvironmentVariable(name) is not null)
-        .ToImmutableDictionary(static name => name, static name => Environment.GetEnvironmentVariable(name)!);
+            "ROOK_CEPH_CLUSTER_CRD_VERSION", "ROOK_OPERATOR_NAMESPACE", "KUBERNETES_SERVICE_PORT_HTTPS", "POD_NAME", "NODE_NAME",
+            "CONTAINER_IMAGE", "OPENSSL_CONF", "CEPH_USE_RANDOM_NONCE",
+        ]);
+
+    /// <summary>
+    /// How Ceph's tools find the cluster. Under Rook, ceph.conf is empty and only these name the monitors. They can contain a key, so only
+    /// a module that may use the manager's credentials gets them.
+    /// </summary>
+    public static ImmutableDictionary<string, string> ClusterAccess => FromEnvironment(["CEPH_ARGS", "CEPH_KEYRING"]);
 
     public int? Id => _id;
 
@@ -108,4 +113,8 @@ internal sealed class OwnProcess : IRunProcess
         await Task.WhenAny(Drained, Task.Delay(LeaveTime));
         Array.ForEach(_pipes, static pipe => pipe.Dispose());
     }
+
+    private static ImmutableDictionary<string, string> FromEnvironment(string[] names) => names
+        .Where(static name => Environment.GetEnvironmentVariable(name) is not null)
+        .ToImmutableDictionary(static name => name, static name => Environment.GetEnvironmentVariable(name)!);
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MgrPlatform.Commands;
+using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Fs;
 using MgrPlatform.Monitor.Services.Monmap;
@@ -305,8 +306,17 @@ public sealed class AuthService(MonitorContext monitor) : PaxosService(monitor, 
         Volatile.Write(ref _keys, new KeyServer(
             entities,
             rotating,
-            [.. Monitor.MonMap.AuthAllowedCiphers.Select(static cipher => (KeyType)cipher)],
+            [.. AllowedCiphers()],
             Monitor.Options.AuthTicketLifetime,
             Monitor.Options.ServiceTicketLifetime,
             _globalIds));
+
+    // The option lets an operator back in whose key the monmap no longer allows.
+    private IEnumerable<KeyType> AllowedCiphers()
+    {
+        var names = Monitor.Config.Get(MonitorKeys.EmergencyCiphers).Split([',', ' '], StringSplitOptions.RemoveEmptyEntries);
+        var allowed = Monitor.MonMap.AuthAllowedCiphers.Select(static cipher => (KeyType)cipher);
+        allowed = names.Contains("aes") ? allowed.Append(KeyType.Aes) : allowed;
+        return (names.Contains("aes256k") ? allowed.Append(KeyType.Aes256k) : allowed).Distinct();
+    }
 }

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using MgrPlatform.Configuration;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Wire.Maps.Health;
 
 namespace MgrPlatform.Monitor.Services.Health;
@@ -29,17 +30,19 @@ internal sealed partial class VersionCheck(MonitorContext monitor)
     }
 
     private static IEnumerable<string> Behind(PaxosService service) => service.DaemonMetadata
-        .GroupBy(static daemon => daemon.Value.GetValueOrDefault(DaemonMetadata.Version, ""), static daemon => daemon.Key)
-        .Select(same => (Version: VersionOf(service.DaemonKind, same.Key), Names: same))
-        .SelectMany(static same => same.Names, (same, name) => (same.Version, Name: $"{service.DaemonKind}.{name}"))
-        .GroupBy(static daemon => daemon.Version, static daemon => daemon.Name)
+        .GroupBy(daemon => VersionOf(service.DaemonKind, daemon.Value), daemon => $"{service.DaemonKind}.{daemon.Key}")
         .Where(static daemons => daemons.Key is not null).OrderBy(static daemons => daemons.Key).SkipLast(1)
         .Select(static daemons => $"{daemons.Count()} running an older version, {daemons.Key}: {string.Join(' ', daemons.Take(20))}");
 
-    /// <summary>All our monitors say 16.2.15 first, and then their own.</summary>
-    private static Version? VersionOf(string kind, string text) => Version.TryParse(
-        Number().Matches(text).ElementAtOrDefault(kind == "mon" ? 1 : 0)?.Value,
-        out var version) ? version : null;
+    /// <summary>Monitors are compared by their mgrp version. Before 0.3, that is only the second number in their Ceph version.</summary>
+    private static Version? VersionOf(string kind, IReadOnlyDictionary<string, string> metadata)
+    {
+        var text = metadata.GetValueOrDefault(DaemonMetadata.Version, "");
+        var number = kind == "mon"
+            ? metadata.GetValueOrDefault(MonitorMetadata.ProductVersion) ?? Number().Match(text).NextMatch().Value
+            : Number().Match(text).Value;
+        return Version.TryParse(number, out var version) ? version : null;
+    }
 
     [GeneratedRegex(@"\d{1,4}\.\d{1,4}\.\d{1,4}")]
     private static partial Regex Number();

@@ -1,5 +1,6 @@
 using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Wire.Maps.Mgr;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Mgr;
 
@@ -22,6 +23,7 @@ internal static class AlwaysOnModules
         [18] = SinceOctopus,
         [19] = SinceOctopus,
         [20] = SinceOctopus,
+        [21] = SinceOctopus,
     };
 
     /// <summary>For the release that this cluster's commands are those of.</summary>
@@ -40,6 +42,7 @@ internal static class AlwaysOnModules
         }
 
         var managers = map.Standbys.Values.Select(static standby => standby.Name).Append(map.ActiveName);
-        return map.ActiveGid == 0 || managers.Any(name => (uint?)OsdReleases.Of(metadata(name)) > newest);
+        return (map.ActiveGid == 0 && newest < (uint)ReleaseTraits.Newest)
+            || managers.Any(name => (uint?)OsdReleases.Of(metadata(name)) > newest);
     }
 }

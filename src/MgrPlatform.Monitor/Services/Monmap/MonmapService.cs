@@ -1,6 +1,7 @@
 using System.Collections.ObjectModel;
 using MgrPlatform.Commands.Caps;
 using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Encoding;
@@ -45,7 +46,7 @@ public sealed class MonmapService(MonitorContext monitor) : PaxosService(monitor
 
     public override IEnumerable<KeyValuePair<string, IReadOnlyDictionary<string, string>>> DaemonMetadata =>
         Metadata.Where(member => member.Key < Map.Ranks.Count).OrderBy(static member => member.Key)
-            .Select(member => KeyValuePair.Create(Map.Ranks[member.Key], member.Value));
+            .Select(member => KeyValuePair.Create(Map.Ranks[member.Key], MonitorVersion.Update(member.Value, Monitor.Release)));
 
     internal MonitorContext Context => Monitor;
 
@@ -143,7 +144,21 @@ public sealed class MonmapService(MonitorContext monitor) : PaxosService(monitor
 
     public override void OnActive() => CommitMapInForce();
 
-    public override void Tick() => CommitMapInForce();
+    public override void Tick()
+    {
+        CommitMapInForce();
+        RaiseMinimumRelease([]);
+    }
+
+    /// <param name="members">The metadata of the quorum's members, after an election.</param>
+    internal void RaiseMinimumRelease(IReadOnlyCollection<IReadOnlyDictionary<string, string>> members)
+    {
+        if (IsWriteable && LastCommitted > 0 && MinimumRelease.Of(_pending, Monitor.Release, members) is var release
+            && release > _pending.MinMonRelease)
+        {
+            Change(_pending with { MinMonRelease = release });
+        }
+    }
 
     /// <summary>
     /// A leader that has all that was committed goes by a map that was not: an operator gave it to this monitor's store. Now the others,

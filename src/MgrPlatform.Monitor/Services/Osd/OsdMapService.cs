@@ -371,11 +371,14 @@ public sealed class OsdMapService : PaxosService
 
     private void EncodeFirst(MonitorTransaction transaction)
     {
-        var first = FirstOsdMap.Make(Monitor.Fsid, Monitor.Now, Options);
-        var full = WireWriter.Encode(first, Monitor.QuorumFeatures);
+        var release = (Release)Math.Max((int)Options.RequireOsdRelease, (int)Monitor.MonMap.MinMonRelease);
+        var options = Monitor.MonMap.MinMonRelease > Release.Pacific ? Options with { RequireOsdRelease = release } : Options;
+        var first = FirstOsdMap.Make(Monitor.Fsid, Monitor.Now, options);
+        var features = OsdReleases.Encoding(release);
+        var full = WireWriter.Encode(first, features);
         var client = new OsdIncrementalClientPart { Fsid = Monitor.Fsid, Epoch = first.Epoch, Modified = Monitor.Now, FullMap = full };
-        var daemons = new OsdIncrementalDaemonPart { EncodeFeatures = OsdReleases.Encoding(Release.Pacific) };
-        PutVersion(transaction, WireWriter.Encode(new OsdMapIncremental(client, daemons, 0, OsdMap.CrcOf(full)), Monitor.QuorumFeatures));
+        var daemons = new OsdIncrementalDaemonPart { EncodeFeatures = features };
+        PutVersion(transaction, WireWriter.Encode(new OsdMapIncremental(client, daemons, 0, OsdMap.CrcOf(full)), features));
         PutFull(transaction, full);
     }
 }

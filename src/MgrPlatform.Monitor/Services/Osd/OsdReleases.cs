@@ -15,7 +15,7 @@ internal static class OsdReleases
     // Those on which the encoding of a map depends; Ceph stores no others with an epoch.
     private const Features SignificantInPacific = (Features)0x0f00088010212a04;
 
-    private static readonly Dictionary<string, Release> ByName = Enumerable.Range(1, (int)Release.Tentacle)
+    private static readonly Dictionary<string, Release> ByName = Enumerable.Range(1, (int)ReleaseTraits.NewestKnown)
         .Select(static number => (Release)number).ToDictionary(static release => release.ToName(), StringComparer.Ordinal);
 
     public static Release? Find(string? name) => name is not null && ByName.TryGetValue(name, out var release) ? release : null;

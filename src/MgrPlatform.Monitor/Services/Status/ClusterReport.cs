@@ -55,7 +55,7 @@ internal static class ClusterReport
     {
         json.WriteStartObject();
         json.WriteString("cluster_fingerprint", Fingerprint(monitor.MonMap));
-        json.WriteString("version", MonitorMetadata.VersionNumber);
+        json.WriteString("version", monitor.Version.ShortVersion);
         json.WriteString("commit", MonitorMetadata.Commit);
         json.WriteString("timestamp", $"{monitor.Now}");
         json.WriteString("tag", tag);

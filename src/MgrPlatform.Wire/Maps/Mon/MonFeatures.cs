@@ -17,6 +17,7 @@ public enum MonFeatures : ulong
     Reef = 1UL << 9,
     Squid = 1UL << 10,
     Tentacle = 1UL << 11,
+    Umbrella = 1UL << 12,
     CephxAes256k = 1UL << 31,
     NvmeofBeaconDiff = 1UL << 32,
 

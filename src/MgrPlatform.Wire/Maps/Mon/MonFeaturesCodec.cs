@@ -48,6 +48,7 @@ public static class MonFeaturesCodec
         MonFeatures.Reef => "reef",
         MonFeatures.Squid => "squid",
         MonFeatures.Tentacle => "tentacle",
+        MonFeatures.Umbrella => "umbrella",
         MonFeatures.CephxAes256k => "cephx_auth_aes256k",
         MonFeatures.NvmeofBeaconDiff => "nvmeof_beacon_diff",
         MonFeatures.MgrpFormat2 => "mgrp-format-2",

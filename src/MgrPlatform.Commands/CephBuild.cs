@@ -1,0 +1,27 @@
+using System.Text.RegularExpressions;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Commands;
+
+/// <summary>A version of Ceph as its daemons print it: <c>ceph version 20.2.4 (7f79…) tentacle (stable)</c>.</summary>
+/// <param name="Number">For ordering; a vendor's or a development build's suffix does not count.</param>
+/// <param name="ShortVersion">The third word, such as <c>18.2.1-229.el9cp</c>.</param>
+public sealed partial record CephBuild(string Text, Version Number, string ShortVersion, string ReleaseName, string ReleaseType)
+{
+    public Release Release => (Release)Math.Min(Number.Major, byte.MaxValue);
+
+    /// <returns>Null if the text is not in that form.</returns>
+    public static CephBuild? Parse(string? text)
+    {
+        if (Form().Match(text ?? "") is not { Success: true } match)
+        {
+            return null;
+        }
+
+        var parts = match.Groups;
+        return new CephBuild(text!, Version.Parse(parts["number"].Value), parts["short"].Value, parts["name"].Value, parts["type"].Value);
+    }
+
+    [GeneratedRegex(@"^ceph version (?<short>(?<number>[0-9]{1,4}\.[0-9]{1,4}\.[0-9]{1,4})\S*) \([^)]*\) (?<name>\S+) \((?<type>\w+)")]
+    private static partial Regex Form();
+}

@@ -1,0 +1,25 @@
+using MgrPlatform.Configuration;
+using MgrPlatform.Monitor.Configuration;
+using MgrPlatform.Monitor.Tests.Harness;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Monitor.Tests.Daemon;
+
+public sealed class EmergencyCipherTests
+{
+    [Theory]
+    [InlineData("", false)]
+    [InlineData("aes256k", false)]
+    [InlineData("aes,aes256k", true)]
+    public void The_option_admits_a_key_that_the_monmap_no_longer_allows(string option, bool isAdmitted)
+    {
+        var config = new MonitorOptions().Config.With(ConfigLevel.Startup, MonitorKeys.EmergencyCiphers.Name, option);
+        var cluster = new TestCluster(1, options: new MonitorOptions { Config = config }).Start();
+        var admin = cluster.Connect("a");
+        Assert.Equal(0, admin.Run("auth get-or-create", "entity", "client.old", "key_type", "aes").Code);
+
+        admin.Type("mon set auth_allowed_ciphers aes256k");
+
+        Assert.Equal(isAdmitted, cluster.Leader.Core.Keys.Find(new EntityName(EntityType.Client, "old")) is not null);
+    }
+}
