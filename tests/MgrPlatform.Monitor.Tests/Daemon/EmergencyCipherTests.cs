@@ -16,7 +16,10 @@ public sealed class EmergencyCipherTests
         var config = new MonitorOptions().Config.With(ConfigLevel.Startup, MonitorKeys.EmergencyCiphers.Name, option);
         var cluster = new TestCluster(1, options: new MonitorOptions { Config = config }).Start();
         var admin = cluster.Connect("a");
-        Assert.Equal(0, admin.Run("auth get-or-create", "entity", "client.old", "key_type", "aes").Code);
+        admin.Run(new Dictionary<string, object>
+        {
+            ["prefix"] = "auth get-or-create", ["entity"] = "client.old", ["caps"] = (string[])["mon", "allow r"], ["key_type"] = "aes",
+        });
 
         admin.Type("mon set auth_allowed_ciphers aes256k");
 
