@@ -25,6 +25,12 @@ internal sealed class HelpWithExamples(HelpAction help) : SynchronousCommandLine
         ],
         ["module show"] = ["mgrp module show hello-0.2.0.mgrp", "mgrp module show hello-0.2.0.mgrp --against hello-0.1.0.mgrp"],
         ["module index"] = ["mgrp module index /srv/www/modules"],
+        ["snapshot"] =
+        [
+            "mgrp snapshot -c /etc/ceph/ceph.conf -o prod.snapshot",
+            "mgrp snapshot -c /etc/ceph/ceph.conf --id snapshot --anonymize -o report.snapshot",
+            "mgrp dev --from prod.snapshot",
+        ],
         ["mon mkfs"] = ["mgrp mon mkfs --id a --data /var/lib/mgrp/mon.a --mon a=10.0.0.1:3300 --keyring /etc/ceph/keyring"],
         ["mon run"] = ["mgrp mon run --id a --data /var/lib/mgrp/mon.a"],
         ["mon backup"] = ["mgrp mon backup --data /var/lib/ceph/mon/ceph-a -o mon.tar.gz"],

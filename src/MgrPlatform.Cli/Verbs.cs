@@ -8,6 +8,7 @@ using MgrPlatform.Cli.Dev;
 using MgrPlatform.Cli.Monitors;
 using MgrPlatform.Cli.Packages;
 using MgrPlatform.Cli.Plugins;
+using MgrPlatform.Cli.Snapshots;
 
 namespace MgrPlatform.Cli;
 
@@ -31,6 +32,7 @@ internal static partial class Verbs
                 ShowVerb.Create(),
                 PackageVerbs.Index(),
             },
+            SnapshotVerb.Create(),
             MonVerb.Create(),
             MgrVerb.Create(),
             CompletionVerb.Create(),

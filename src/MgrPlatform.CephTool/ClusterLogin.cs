@@ -1,0 +1,24 @@
+using MgrPlatform.CephTool.Clusters;
+using MgrPlatform.CephTool.Words;
+using MgrPlatform.Client;
+using MgrPlatform.Client.Configuration;
+using MgrPlatform.Configuration.CommandLines;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace MgrPlatform.CephTool;
+
+/// <summary>Connects another subcommand to the cluster that <c>mgrp ceph</c> would use.</summary>
+public static class ClusterLogin
+{
+    /// <param name="options">Connection options of <c>mgrp ceph</c>, such as <c>--conf FILE</c>.</param>
+    /// <exception cref="CommandLineException">An option is invalid, or no cluster is configured.</exception>
+    /// <exception cref="ClientException">The configuration is incomplete, or the monitors refuse the key or do not respond.</exception>
+    public static Task<ClusterClient> ConnectAsync(string[] options, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var arguments = CephArguments.Parse(options, Environment.GetEnvironmentVariable(CephCommandLine.Variable));
+        var connection = ClusterChoice.Find(arguments)
+            ?? throw new CommandLineException("no cluster found; name its configuration file with -c", ExitCode.Failure);
+        var configuration = CephConfiguration.Load(ClusterConfiguration.Source(connection));
+        return ClusterClient.ConnectAsync(configuration, timeout, NullLoggerFactory.Instance, cancellationToken);
+    }
+}
