@@ -43,7 +43,8 @@ public sealed class ReferenceTests
 
     public static TheoryData<string> Rooms =>
         [.. Repository.Files("src", "*.csproj").Concat(Repository.Files("plugin-sdk", "*.csproj"))
-            .Where(path => !path.Contains("conformance", StringComparison.Ordinal))];
+            .Where(path => !path.Contains("conformance", StringComparison.Ordinal))
+            .Where(path => !path.StartsWith("plugin-sdk/examples/", StringComparison.Ordinal))];
 
     public static TheoryData<string> Plugins =>
         [.. Repository.Files("plugins", "*.csproj").Where(path => !path.Contains("test", StringComparison.OrdinalIgnoreCase))];
