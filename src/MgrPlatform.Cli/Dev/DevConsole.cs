@@ -8,16 +8,34 @@ namespace MgrPlatform.Cli.Dev;
 /// <summary>Lines that are typed while a dev cluster runs: they stop and start daemons, all else is sent to the cluster.</summary>
 internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
 {
-    public const string Help =
+    private const string Help =
         "Type any cluster command here, or one of these. Ctrl-C stops the cluster.\n"
         + "  stop osd.2, start osd.2       stop or start a daemon (also mgr.y, mon.a ...)\n"
+        + "  stop host NAME                stop or start the daemons of a host (also rack ...)\n"
         + "  latency osd.2 250             make an OSD report a latency, in ms\n"
         + "  counter osd.0 osd.op_w 500    set a perf counter\n"
         + "  hold, play                    pause or resume the simulated counters and traffic\n"
         + "  document df [FILE]            show a document that modules read, or replace it";
 
+    private const string ReplicaHelp =
+        "  fill POOL 10%                 write a part of the pool's capacity, or a size such as 2T\n"
+        + "  backfill 200M                 set the speed per OSD and second; also 0 or instant";
+
+    private readonly WhatIf _whatIf = new(cluster);
+
     /// <summary>A module that is being tried: its commands go before the words of the prompt.</summary>
     public string? Module { get; init; }
+
+    public static string HelpFor(LocalCluster cluster) => cluster.Replica is null ? Help : $"{Help}\n{ReplicaHelp}";
+
+    /// <summary>For a replica, prints what it was created from and what it does not reproduce.</summary>
+    public static void Introduce(LocalCluster cluster, DevTerminal terminal)
+    {
+        foreach (var line in cluster.Replica?.Introduction ?? [])
+        {
+            terminal.Say(line);
+        }
+    }
 
     /// <summary>Until it is cancelled, also when the input ends before.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -61,6 +79,17 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
             case ["start", var name]:
                 terminal.Say(LogLevel.Information, await GroupOf(name).StartAsync(name, cancellationToken));
                 break;
+            case ["stop" or "start", var type, var name]:
+                terminal.Say(LogLevel.Information, await _whatIf.SwitchBucketAsync(type, name, words[0] == "start", cancellationToken));
+                break;
+            case ["fill", var pool, var amount]:
+                terminal.Say(LogLevel.Information, await _whatIf.FillAsync(pool, amount, cancellationToken));
+                break;
+            case ["fill", ..]:
+                throw new CommandLineException("fill takes a pool and an amount: fill rbd 10%");
+            case ["backfill"] or ["backfill", _]:
+                terminal.Say(LogLevel.Information, await _whatIf.SetBackfillAsync(words.ElementAtOrDefault(1)));
+                break;
             case ["latency", var name, var figure]:
                 terminal.Say(LogLevel.Information, cluster.Storage.SetLatency(name, Milliseconds(figure)));
                 break;
@@ -78,7 +107,7 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
                 terminal.Say(LogLevel.Information, $"counters and traffic {(isHeld ? "paused" : "resumed")}");
                 break;
             case ["help"]:
-                terminal.Say(Help);
+                terminal.Say(HelpFor(cluster));
                 break;
             default:
                 await CephVerb.RunAsync(["--dir", cluster.Directory.FullPath, .. words], TemplateAnswer.Render, cancellationToken);
@@ -93,7 +122,7 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
 
     // Other modules may have the same words as the prompt too, but for those that stop and start daemons.
     private bool IsOfModule(string word) => cluster.Managers.Active?.Commands.Entries.Any(entry => entry.Signature.Words[0] == word
-        && (entry.Owner == Module || word is "latency" or "hold" or "play" or "document" or "counter")) == true;
+        && (entry.Owner == Module || word is "latency" or "hold" or "play" or "document" or "counter" or "fill" or "backfill")) == true;
 
     private IDaemonGroup GroupOf(string name)
     {

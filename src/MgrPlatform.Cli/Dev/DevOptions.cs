@@ -18,6 +18,18 @@ internal sealed record DevOptions(
     string Node,
     LogLevel LogLevel)
 {
+    /// <summary>A larger cluster is generated.</summary>
+    public const int MostRecordedOsds = 100;
+
+    /// <summary>The snapshot file to start a replica of.</summary>
+    public string? Snapshot { get; init; }
+
+    /// <summary>With a number, the cluster is generated at any size.</summary>
+    public int? Pgs { get; init; }
+
+    /// <summary>Bytes per second for each OSD of a replica; null for the speed of the last run, or the default.</summary>
+    public double? BackfillSpeed { get; init; }
+
     /// <summary>False where one plugin is tried alone.</summary>
     public bool HasBundledModules { get; init; } = true;
 

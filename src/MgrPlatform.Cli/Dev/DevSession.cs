@@ -32,6 +32,7 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
             using var stopping = cancellationToken.Register(() => terminal.Say("Stopping. Press Ctrl-C again to exit without waiting."));
             terminal.Say(
                 $"{(isKept ? "Resuming the cluster in" : "Creating a cluster in")} {files.Shown(Environment.CurrentDirectory)}");
+            DevConsole.Introduce(cluster, terminal);
             await cluster.StartMonitorsAsync(cancellationToken);
             terminal.Say($"{cluster.Monitors.Summary}: in quorum after {Seconds}{(isKept ? ", with the existing stores" : "")}");
             await cluster.StartStorageAsync(cancellationToken);
@@ -41,7 +42,7 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
             await cluster.WhenCommandsAreKnownAsync(cancellationToken);
             profile?.Keep();
             isUp = true;
-            SayReady(files, cluster.Directory, cluster.Managers.Modules, cluster.Storage);
+            SayReady(files, cluster);
             await new DevConsole(cluster, terminal).RunAsync(cancellationToken);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -60,7 +61,13 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
 
     private async Task SayStorageAsync(LocalCluster cluster, CancellationToken cancellationToken)
     {
-        if (cluster.Storage is { Names.Count: > 0 } storage)
+        if (cluster.Storage is ReplicaStorage replica)
+        {
+            var reported = await cluster.WhenCleanAsync(cancellationToken) ? "all" : "not all";
+            var speed = ByteAmount.DescribeSpeed(await replica.Fleet.GetBackfillSpeedAsync());
+            terminal.Say($"{replica.Summary}: {reported} PGs reported after {Seconds}; {speed}");
+        }
+        else if (cluster.Storage is { Names.Count: > 0 } storage)
         {
             var isClean = await cluster.WhenCleanAsync(cancellationToken);
             terminal.Say(isClean
@@ -105,8 +112,9 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
         terminal.Say($"  log in with {key ?? "NAME:KEY, after 'mgrp ceph auth_key_create NAME'"}");
     }
 
-    private void SayReady(ClusterDirectory files, DevDirectory directory, IReadOnlyList<ModuleStatus> modules, DevStorage storage)
+    private void SayReady(ClusterDirectory files, LocalCluster cluster)
     {
+        var (directory, modules, storage) = (cluster.Directory, cluster.Managers.Modules, cluster.Storage);
         var shown = files.Shown(Environment.CurrentDirectory);
         var where = shown == ClusterDirectory.DefaultName ? "" : $"--dir {shown} ";
         terminal.Say("");
@@ -127,7 +135,7 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
             terminal.Say($"  mgrp ceph {where}mgr module enable {module.Name}        (found, but not enabled yet)");
         }
 
-        terminal.Say(DevConsole.Help);
+        terminal.Say(DevConsole.HelpFor(cluster));
         var failed = modules.Count(static module => module.State is ModuleState.Failed or ModuleState.Backoff);
         terminal.Say("");
         terminal.Say(failed == 0

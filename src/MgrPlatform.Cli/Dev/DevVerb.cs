@@ -8,7 +8,6 @@ namespace MgrPlatform.Cli.Dev;
 internal static class DevVerb
 {
     private const int MostMonitors = 7;
-    private const int MostOsds = 100;
 
     public static Command Create()
     {
@@ -26,10 +25,6 @@ internal static class DevVerb
         {
             Description = "Number of managers, 1 to 5", HelpName = "n", DefaultValueFactory = static _ => 2,
         };
-        var osds = new Option<int?>("--osds")
-        {
-            Description = "Number of simulated OSDs, 0 to 100 [default: the existing number, or 3]", HelpName = "n",
-        };
         var pluginPaths = new Option<string[]>("--plugin-path")
         {
             Description = "A plugin, or a directory of plugins; can be repeated",
@@ -38,24 +33,28 @@ internal static class DevVerb
         var options = new RunOptions();
         var command = new Command("dev", "Run a local dev cluster in the foreground, with simulated OSDs")
         {
-            directory, monitors, managers, osds, pluginPaths,
+            directory, monitors, managers, pluginPaths,
         };
+        var storage = new StorageOptions();
+        storage.AddTo(command);
         options.AddTo(command);
         options.AddHold(command);
-        command.SetAction((parsed, cancellationToken) => RunAsync(
-            new DevOptions(
+        command.SetAction((parsed, cancellationToken) =>
+        {
+            var cluster = new DevOptions(
                 Path.GetFullPath(parsed.GetRequiredValue(directory)),
                 parsed.GetValue(monitors),
                 parsed.GetValue(managers),
-                parsed.GetValue(osds),
+                Osds: null,
                 ExistingFolders(parsed.GetRequiredValue(pluginPaths)),
                 options.PythonOf(parsed),
                 options.NodeOf(parsed),
                 options.LogLevelOf(parsed))
             {
                 IsHeld = options.IsHeld(parsed),
-            },
-            cancellationToken));
+            };
+            return RunAsync(storage.Apply(parsed, cluster), cancellationToken);
+        });
         return command;
     }
 
@@ -63,7 +62,6 @@ internal static class DevVerb
     {
         Require("--mons", options.Monitors, 1, MostMonitors);
         Require("--mgrs", options.Managers, 1, LocalCluster.MostManagers);
-        Require("--osds", options.Osds, 0, MostOsds);
         return new DevSession(options, new DevTerminal(TimeProvider.System)).RunAsync(cancellationToken);
     }
 

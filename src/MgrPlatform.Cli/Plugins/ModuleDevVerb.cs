@@ -21,13 +21,15 @@ internal static class ModuleDevVerb
         {
             path
         };
+        var storage = new StorageOptions();
+        storage.AddTo(command);
         options.AddTo(command);
         options.AddHold(command);
         command.SetAction((parsed, cancellationToken) =>
         {
             var plugin = SinglePlugin.Read(parsed.GetRequiredValue(path));
             var cluster = options.Alone(parsed, plugin) with { LogLevel = options.LogLevelOf(parsed), IsHeld = options.IsHeld(parsed) };
-            return RunAsync(plugin, cluster, cancellationToken);
+            return RunAsync(plugin, storage.Apply(parsed, cluster), cancellationToken);
         });
         return command;
     }
@@ -38,6 +40,8 @@ internal static class ModuleDevVerb
         using var stopping = cancellationToken.Register(() => terminal.Say("Stopping. Press Ctrl-C again to exit without waiting."));
         try
         {
+            await using var builds = new BuildOnSave(plugin.Folder, terminal.Say);
+            await builds.StartAsync(cancellationToken);
             await SinglePlugin.WithClusterAsync(plugin, options, terminal.Say, ServeAsync, cancellationToken);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -49,6 +53,7 @@ internal static class ModuleDevVerb
 
         async Task ServeAsync(LocalCluster cluster)
         {
+            DevConsole.Introduce(cluster, terminal);
             var news = new StartNews(terminal.CreateProgress());
             cluster.Managers.Echo = (level, category, line) => Echo(terminal, plugin.Name, level, category, line);
             cluster.Managers.ModuleChanged += news.Show;
@@ -85,7 +90,7 @@ internal static class ModuleDevVerb
             terminal.Say($"  {command.Signature.Usage,-30}  mgrp ceph --dir {cluster.Directory.FullPath} {command.Prefix}");
         }
 
-        terminal.Say(DevConsole.Help);
+        terminal.Say(DevConsole.HelpFor(cluster));
         terminal.Say("");
         terminal.Say("READY");
     }

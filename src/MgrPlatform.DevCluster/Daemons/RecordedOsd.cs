@@ -16,7 +16,7 @@ namespace MgrPlatform.DevCluster.Daemons;
 /// An OSD without a disk: it logs in with its own key, boots, reports recorded counters and the groups that it leads to the active manager,
 /// and is marked down when it stops. It serves no data.
 /// </summary>
-public sealed partial class RecordedOsd : IRecordedDaemon, IManagerReporter
+public sealed partial class RecordedOsd : ISimulatedOsd, IManagerReporter
 {
     private const int InputLimit = 1024;
     private const uint BeaconSeconds = 300;

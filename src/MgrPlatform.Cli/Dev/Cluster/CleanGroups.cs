@@ -4,7 +4,8 @@ using System.Text.Json;
 namespace MgrPlatform.Cli.Dev.Cluster;
 
 /// <summary>Waits until every placement group is clean, and the monitors say so too.</summary>
-internal sealed class CleanGroups(DevAdmin admin, Patience patience)
+/// <param name="knownPgs">For a replica, whose PGs need not be clean: waits only until this many have a known state.</param>
+internal sealed class CleanGroups(DevAdmin admin, Patience patience, Func<long>? knownPgs = null)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(25);
     private static readonly TimeSpan AnswerPatience = TimeSpan.FromSeconds(20);
@@ -36,7 +37,7 @@ internal sealed class CleanGroups(DevAdmin admin, Patience patience)
                     await timer.WaitForNextTickAsync(token);
                 }
             },
-            () => $"all PGs to be active+clean: {states}",
+            () => $"all PGs to be {(knownPgs is null ? "active+clean" : "reported")}: {states}",
             cancellationToken);
     }
 
@@ -51,17 +52,25 @@ internal sealed class CleanGroups(DevAdmin admin, Patience patience)
 
         using var heard = JsonDocument.Parse(answer.Output);
         var summary = heard.RootElement.GetProperty("pg_summary").GetProperty("num_pg_by_state");
-        if (!heard.RootElement.GetProperty("pg_ready").GetBoolean() || !IsClean(summary, "name"))
+        if (!heard.RootElement.GetProperty("pg_ready").GetBoolean() || !IsClean(summary, "name", "num"))
         {
             return (false, string.Join(", ", summary.EnumerateArray().Select(static state =>
                 $"{state.GetProperty("num")} {state.GetProperty("name")}")));
         }
 
         using var told = await admin.ReadAsync("status", cancellationToken);
-        var isKnown = IsClean(told.RootElement.GetProperty("pgmap").GetProperty("pgs_by_state"), "state_name");
+        var isKnown = IsClean(told.RootElement.GetProperty("pgmap").GetProperty("pgs_by_state"), "state_name", "count");
         return (isKnown, "the monitors have no PG statistics yet");
     }
 
-    private static bool IsClean(JsonElement states, string name) =>
-        states.GetArrayLength() == 1 && states[0].GetProperty(name).GetString() == "active+clean";
+    private bool IsClean(JsonElement states, string name, string count)
+    {
+        if (knownPgs is null)
+        {
+            return states.GetArrayLength() == 1 && states[0].GetProperty(name).GetString() == "active+clean";
+        }
+
+        var known = states.EnumerateArray().Where(state => state.GetProperty(name).GetString() != "unknown");
+        return known.Sum(state => state.GetProperty(count).GetInt64()) >= knownPgs();
+    }
 }

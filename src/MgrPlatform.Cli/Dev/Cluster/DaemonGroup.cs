@@ -17,7 +17,7 @@ internal abstract class DaemonGroup<TDaemon>(Action<string> warn) : IDaemonGroup
     private volatile bool _isStopping;
 
     /// <summary>With their kind: <c>osd.2</c>. Whether or not they run now.</summary>
-    public IReadOnlyList<string> Names { get; protected set; } = [];
+    public virtual IReadOnlyList<string> Names { get; protected set; } = [];
 
     /// <summary>All of them in a few words.</summary>
     public virtual string Summary => string.Join(", ", Names);
@@ -29,23 +29,26 @@ internal abstract class DaemonGroup<TDaemon>(Action<string> warn) : IDaemonGroup
     /// <summary>All of them are stopped for good: what they say now is no news.</summary>
     protected bool IsStopping => _isStopping;
 
-    public async Task<string> StartAsync(string name, CancellationToken cancellationToken)
+    public async Task<string> StartAsync(string name, CancellationToken cancellationToken) =>
+        await StartAsync([name], cancellationToken) is [] ? $"{name} is already running" : $"{name} is starting";
+
+    public async Task<string> StopAsync(string name, CancellationToken cancellationToken) =>
+        await StopAsync([name], cancellationToken) is [] ? $"{name} is not running" : $"{name} is stopped";
+
+    /// <summary>Starts those of the daemons that do not run, and returns them.</summary>
+    public async Task<IReadOnlyList<string>> StartAsync(IReadOnlyList<string> names, CancellationToken cancellationToken)
     {
         await _one.WaitAsync(cancellationToken);
         try
         {
-            if (_running.TryGetValue(name, out var known) && !EndOf(known).IsCompleted)
+            string[] stopped = [.. names.Where(name => !_running.TryGetValue(name, out var known) || EndOf(known).IsCompleted)];
+            foreach (var name in stopped)
             {
-                return $"{name} is already running";
+                await CloseAsync(name);
+                await OpenAsync(name, cancellationToken);
             }
 
-            if (_running.TryRemove(name, out var ended))
-            {
-                await ended.DisposeAsync();
-            }
-
-            await OpenAsync(name, cancellationToken);
-            return $"{name} is starting";
+            return stopped;
         }
         finally
         {
@@ -53,18 +56,15 @@ internal abstract class DaemonGroup<TDaemon>(Action<string> warn) : IDaemonGroup
         }
     }
 
-    public async Task<string> StopAsync(string name, CancellationToken cancellationToken)
+    /// <summary>Stops those of the daemons that run, all at once, and returns them.</summary>
+    public async Task<IReadOnlyList<string>> StopAsync(IReadOnlyList<string> names, CancellationToken cancellationToken)
     {
         await _one.WaitAsync(cancellationToken);
         try
         {
-            if (!_running.TryRemove(name, out var daemon))
-            {
-                return $"{name} is not running";
-            }
-
-            await daemon.DisposeAsync();
-            return $"{name} is stopped";
+            string[] running = [.. names.Where(_running.ContainsKey)];
+            await Task.WhenAll(running.Select(CloseAsync));
+            return running;
         }
         finally
         {
@@ -97,6 +97,8 @@ internal abstract class DaemonGroup<TDaemon>(Action<string> warn) : IDaemonGroup
         _running[name] = daemon;
         _ = TellEndAsync(name, daemon);
     }
+
+    private Task CloseAsync(string name) => _running.TryRemove(name, out var daemon) ? daemon.DisposeAsync().AsTask() : Task.CompletedTask;
 
     private async Task TellEndAsync(string name, TDaemon daemon)
     {

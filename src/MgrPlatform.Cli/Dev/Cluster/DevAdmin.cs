@@ -48,9 +48,12 @@ internal sealed class DevAdmin : IAsyncDisposable
 
     /// <summary>A command that must succeed.</summary>
     /// <exception cref="CommandLineException">The monitors refuse it.</exception>
-    public async Task<string> AskAsync(string command, CancellationToken cancellationToken)
+    public Task<string> AskAsync(string command, CancellationToken cancellationToken) => AskAsync(command, default, cancellationToken);
+
+    /// <inheritdoc cref="AskAsync(string, CancellationToken)"/>
+    public async Task<string> AskAsync(string command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
     {
-        var answer = await TryAsync(command, cancellationToken);
+        var answer = await TryAsync(command, input, cancellationToken);
         return answer.IsSuccess
             ? answer.OutputText
             : throw new CommandLineException($"cluster setup failed: {command}: {answer.Status}", ExitCode.Failure);
@@ -104,7 +107,7 @@ internal sealed class DevAdmin : IAsyncDisposable
     /// <param name="caps">A JSON array, as the command takes it.</param>
     public async Task MakeKeyAsync(string entity, string caps, CancellationToken cancellationToken)
     {
-        var known = await TryAsync($$"""{"prefix":"auth get","entity":"{{entity}}"}""", cancellationToken);
+        var known = await TryAsync($$"""{"prefix":"auth get","entity":"{{entity}}"}""", default, cancellationToken);
         _directory.WriteDaemonKey(
             entity,
             known.IsSuccess
@@ -120,13 +123,13 @@ internal sealed class DevAdmin : IAsyncDisposable
         return json.RootElement.GetProperty("prefix").GetString()!;
     }
 
-    private async Task<CommandResult> TryAsync(string command, CancellationToken cancellationToken)
+    private async Task<CommandResult> TryAsync(string command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
     {
         var asked = new object();
         _unanswered[asked] = command;
         try
         {
-            var answer = await _client.Monitors.CommandAsync(command, default, Patience.Limit, cancellationToken);
+            var answer = await _client.Monitors.CommandAsync(command, input, Patience.Limit, cancellationToken);
             _whenAnswered?.Invoke(command);
             return answer;
         }

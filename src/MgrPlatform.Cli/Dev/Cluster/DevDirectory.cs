@@ -6,6 +6,7 @@ using System.Text;
 using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Monitor.Mkfs;
+using MgrPlatform.Snapshots;
 using MgrPlatform.Wire.Cephx;
 using MgrPlatform.Wire.Primitives;
 
@@ -43,14 +44,15 @@ internal sealed class DevDirectory(string path)
 
     /// <summary>Makes what is missing; the names of the monitors, and whether the cluster was there already.</summary>
     /// <param name="asked">So many monitors; null for as many as there are, or one.</param>
+    /// <param name="replica">What a new cluster starts with; null for an empty one.</param>
     /// <exception cref="CommandLineException">Another number of monitors lives here, or the folder cannot be used.</exception>
-    public (IReadOnlyList<string> Monitors, bool IsKept) Prepare(int? asked)
+    public (IReadOnlyList<string> Monitors, bool IsKept) Prepare(int? asked, ClusterSnapshot? replica = null)
     {
         var isKept = File.Exists(Conf);
         if (!isKept)
         {
             RefuseStores();
-            WriteWhole(Conf, ConfText(FindPorts(asked ?? 1, path), asked ?? 1));
+            WriteWhole(Conf, ConfText(replica?.OsdMap.Client.Fsid ?? Guid.NewGuid(), FindPorts(asked ?? 1, path), asked ?? 1));
         }
 
         var configuration = Load(new EntityName(EntityType.Client, "admin"));
@@ -92,7 +94,7 @@ internal sealed class DevDirectory(string path)
 
         foreach (var name in names.Where(name => !File.Exists(Monitor(name).Store)))
         {
-            MonitorMkfs.Run(Monitor(name), new MkfsRequest(name, map, File.ReadAllText(MonitorsKeyring)));
+            CreateStore(new MkfsRequest(name, map, File.ReadAllText(MonitorsKeyring)), replica);
         }
 
         return (names, isKept);
@@ -148,18 +150,36 @@ internal sealed class DevDirectory(string path)
 
     private string MakeDaemon(string name) => Directory.CreateDirectory(Daemon(name), OwnerOnly | UnixFileMode.UserExecute).FullName;
 
-    private static void WriteWhole(string file, string text)
+    /// <summary>Replaces a file in one step. Only its owner can read it.</summary>
+    public static void WriteWhole(string file, string text) => WriteWhole(file, stream => stream.Write(Encoding.UTF8.GetBytes(text)));
+
+    /// <inheritdoc cref="WriteWhole(string, string)"/>
+    public static void WriteWhole(string file, Action<Stream> write)
     {
         var fresh = file + ".new";
         File.Delete(fresh);
         using (var stream = new FileStream(
             fresh, new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = OwnerOnly }))
         {
-            stream.Write(Encoding.UTF8.GetBytes(text));
+            write(stream);
             stream.Flush(flushToDisk: true);
         }
 
         File.Move(fresh, file, overwrite: true);
+    }
+
+    private void CreateStore(MkfsRequest request, ClusterSnapshot? replica)
+    {
+        if (replica is null)
+        {
+            MonitorMkfs.Run(Monitor(request.Name), request);
+            return;
+        }
+
+        // Documents and tables then have the fields of the source cluster's release.
+        var release = (Release)Math.Max((int)request.Map.MinMonRelease, (int)replica.OsdMap.Daemons.RequireOsdRelease);
+        var map = request.Map with { MinMonRelease = release };
+        PopulatedMkfs.Run(Monitor(request.Name), request with { Map = map }, ReplicaFiles.ContentsOf(replica));
     }
 
     /// <summary>Each folder looks elsewhere first: a cluster that does not run now wants its ports back one day.</summary>
@@ -204,9 +224,9 @@ internal sealed class DevDirectory(string path)
         }
     }
 
-    private string ConfText(int firstPort, int count) => string.Create(CultureInfo.InvariantCulture, $"""
+    private string ConfText(Guid fsid, int firstPort, int count) => string.Create(CultureInfo.InvariantCulture, $"""
         [global]
-        fsid = {Guid.NewGuid()}
+        fsid = {fsid}
         mon_host = {string.Join(' ', Enumerable.Range(firstPort, count).Select(static port => $"v2:127.0.0.1:{port}"))}
         keyring = {AdminKeyring}
         auth_cluster_required = cephx

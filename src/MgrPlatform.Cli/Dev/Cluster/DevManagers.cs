@@ -5,6 +5,7 @@ using MgrPlatform.Manager;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Wire.Maps.Mgr;
+using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging;
 
@@ -26,6 +27,9 @@ internal sealed class DevManagers(
 
     /// <summary>Gets level, category and text of every line of the logs; without it only warnings are told.</summary>
     public Action<LogLevel, string, string>? Echo { get; set; }
+
+    /// <inheritdoc cref="ManagerOptions.EarlierStatistics"/>
+    public Func<PgMapImage?>? EarlierStatistics { get; set; }
 
     /// <summary>Null when none is, or one of another process.</summary>
     public ManagerDaemon? Active => Running.Values.FirstOrDefault(static daemon => daemon.Role == ManagerRole.Active);
@@ -164,6 +168,7 @@ internal sealed class DevManagers(
         BuildSources = true,
         Role = new RoleOptions { TableQuiet = TimeSpan.Zero }, // Our monitors take a table at any time, and an author waits for it.
         AdminSocket = directory.AdminSocket(name),
+        EarlierStatistics = EarlierStatistics,
     };
 
     /// <summary>What the host remarks of a module in passing is shown as the module's news already.</summary>

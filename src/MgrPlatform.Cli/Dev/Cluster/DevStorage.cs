@@ -1,6 +1,5 @@
 using System.Globalization;
 using MgrPlatform.Cli.Daemons;
-using MgrPlatform.Client;
 using MgrPlatform.DevCluster.Daemons;
 using MgrPlatform.Wire.Primitives;
 
@@ -8,7 +7,7 @@ namespace MgrPlatform.Cli.Dev.Cluster;
 
 /// <summary>The recorded OSDs and metadata servers of a dev cluster.</summary>
 internal sealed class DevStorage(DevDirectory directory, DevAdmin admin, DevLogs logs, Patience patience, Action<string> warn)
-    : DaemonGroup<IRecordedDaemon>(warn)
+    : SimulatedStorage(warn)
 {
     private const int Listed = 6;
 
@@ -18,12 +17,13 @@ internal sealed class DevStorage(DevDirectory directory, DevAdmin admin, DevLogs
     private int _count;
     private HashSet<string> _staysDown = [];
 
-    public Playback Playback { get; } = new(TimeProvider.System);
-
     /// <summary>Many OSDs are a range.</summary>
     public override string Summary => _count <= Listed
         ? base.Summary
         : string.Create(CultureInfo.InvariantCulture, $"osd.0 to osd.{_count - 1}, {string.Join(", ", Names.Skip(_count))}");
+
+    public override IEnumerable<string> MdsOn(string host) =>
+        MdsNames.Where((_, index) => RecordedMetadata.HostOf(index, _count) == host).Select(static mds => $"mds.{mds}");
 
     /// <summary>Makes what is missing of so many OSDs: numbers, places in the CRUSH map, keys.</summary>
     /// <param name="isAsked">Somebody wants so many now: those that were removed from the cluster come back.</param>
@@ -49,13 +49,11 @@ internal sealed class DevStorage(DevDirectory directory, DevAdmin admin, DevLogs
             return $$"""{"prefix":"osd crush create-or-move","id":{{osd}},"weight":0.00099,"args":["root=default","host={{host}}"]}""";
         });
         await EachAsync(static osd => $$"""{"prefix":"osd crush set-device-class","class":"hdd","ids":["{{osd}}"]}""");
-        await Task.WhenAll(missing.Select(osd => admin.MakeKeyAsync(
-            $"osd.{osd}", """["mon","allow profile osd","mgr","allow profile osd","osd","allow *"]""", cancellationToken)));
+        await Task.WhenAll(missing.Select(osd => admin.MakeKeyAsync($"osd.{osd}", OsdCaps, cancellationToken)));
 
         foreach (var mds in count > 0 ? MdsNames : [])
         {
-            await admin.MakeKeyAsync(
-                $"mds.{mds}", """["mon","profile mds","osd","allow *","mds","allow","mgr","profile mds"]""", cancellationToken);
+            await admin.MakeKeyAsync($"mds.{mds}", MdsCaps, cancellationToken);
         }
 
         Names =
@@ -94,25 +92,6 @@ internal sealed class DevStorage(DevDirectory directory, DevAdmin admin, DevLogs
         Task WhenUpAsync(IRecordedDaemon daemon) => Task.WhenAny(daemon.WhenUpAsync(cancellationToken), daemon.Completion);
     }
 
-    /// <returns>What to tell about it.</returns>
-    /// <exception cref="CommandLineException">No such OSD runs.</exception>
-    public string SetLatency(string name, uint milliseconds)
-    {
-        Osd(name).SetLatency(milliseconds);
-        return $"{name} reports a latency of {milliseconds} ms until it is stopped; see 'osd perf'";
-    }
-
-    public string SetCounter(string name, string path, string figure) =>
-        !long.TryParse(figure, NumberStyles.None, CultureInfo.InvariantCulture, out var value)
-            ? throw new CommandLineException($"'{figure}' is not a non-negative integer")
-        : Osd(name).TrySetCounter(path, value) ? $"{name} reports {path} = {value} until it is stopped"
-        : throw new CommandLineException($"{name} has no counter {path}; 'tell {name} perf dump' shows them");
-
-    private RecordedOsd Osd(string name) =>
-        Running.GetValueOrDefault(name) as RecordedOsd ?? throw new CommandLineException($"{name} is not a running OSD of this cluster");
-
-    protected override Task<string> EndOf(IRecordedDaemon daemon) => daemon.Completion;
-
     protected override async Task<IRecordedDaemon> CreateAsync(string name, CancellationToken cancellationToken)
     {
         var loggers = logs.Open(name, static file => new DaemonLogProvider(file, TimeProvider.System));
@@ -143,19 +122,6 @@ internal sealed class DevStorage(DevDirectory directory, DevAdmin admin, DevLogs
         foreach (var name in Names.Skip(_count))
         {
             await TryOpenAsync(name, cancellationToken);
-        }
-    }
-
-    /// <summary>One that the cluster refuses, because somebody has removed it or its key, keeps the others from nothing.</summary>
-    private async Task TryOpenAsync(string name, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await OpenAsync(name, cancellationToken);
-        }
-        catch (ClientException refused)
-        {
-            Warn($"{name} failed to start: {refused.Message}");
         }
     }
 }

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net.Sockets;
 using MgrPlatform.Client;
 using MgrPlatform.Monitor.Store;
+using MgrPlatform.Snapshots;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
 
@@ -46,7 +47,10 @@ internal sealed class LocalCluster(DevOptions options, Action<LogLevel, string> 
 
     public DevManagers Managers { get; private set; } = null!;
 
-    public DevStorage Storage { get; private set; } = null!;
+    public SimulatedStorage Storage { get; private set; } = null!;
+
+    /// <summary>From <see cref="Prepare"/> on; null for an ordinary dev cluster.</summary>
+    public Replica? Replica { get; private set; }
 
     /// <summary>What to tell of something that has ended a start; null for a fault of ours.</summary>
     public static CommandLineException? Explain(Exception error, string directory) => error switch
@@ -54,7 +58,7 @@ internal sealed class LocalCluster(DevOptions options, Action<LogLevel, string> 
         AddressInUseException => new CommandLineException(
             $"a monitor of {directory} cannot listen: {error.Message}; stop the other process, or use another --dir",
             ExitCode.Failure),
-        ClientException or MonitorStoreException or SocketException or IOException or UnauthorizedAccessException =>
+        ClientException or MonitorStoreException or SnapshotException or SocketException or IOException or UnauthorizedAccessException =>
             new CommandLineException(error.Message, ExitCode.Failure),
         _ => null,
     };
@@ -63,8 +67,10 @@ internal sealed class LocalCluster(DevOptions options, Action<LogLevel, string> 
     public bool Prepare()
     {
         ThreadPool.SetMinThreads(Threads, Threads);
+        var request = ReplicaFiles.ReadRequest(options);
         Keep(ClusterLock.Take(options.Directory));
-        (_monitorNames, var isKept) = Directory.Prepare(options.Monitors);
+        Replica = new ReplicaFiles(Directory).Open(request, options);
+        (_monitorNames, var isKept) = Directory.Prepare(options.Monitors, Replica?.Snapshot);
         return isKept;
     }
 
@@ -76,7 +82,10 @@ internal sealed class LocalCluster(DevOptions options, Action<LogLevel, string> 
         Admin = Keep(await DevAdmin.ConnectAsync(Directory, Patience, cancellationToken));
         await Monitors.WhenTogetherAsync(Admin, cancellationToken);
         Managers = Keep(new DevManagers(Directory, options, Admin, logs, Patience, say));
-        Storage = Keep(new DevStorage(Directory, Admin, logs, Patience, Warn) { Playback = { IsHeld = options.IsHeld } });
+        Storage = Keep<SimulatedStorage>(Replica is null
+            ? new DevStorage(Directory, Admin, logs, Patience, Warn)
+            : new ReplicaStorage(Replica.Snapshot, Directory, Admin, logs, Patience, Warn));
+        Storage.Playback.IsHeld = options.IsHeld;
         _published = new ClusterFile(
             Directory.AdminSocket($"mgr.{ManagerNames[0]}"), Environment.ProcessId, Product.Version, Directory.Conf)
             .Publish(new ClusterDirectory(options.Directory));
@@ -85,11 +94,19 @@ internal sealed class LocalCluster(DevOptions options, Action<LogLevel, string> 
     /// <summary>Before the managers: the first thing that modules see is a whole cluster.</summary>
     public async Task StartStorageAsync(CancellationToken cancellationToken)
     {
+        if (Storage is ReplicaStorage replica)
+        {
+            await replica.StartAllAsync(options.BackfillSpeed, cancellationToken);
+            Managers.EarlierStatistics = () => replica.Fleet.DownStatistics;
+            return;
+        }
+
+        var recorded = (DevStorage)Storage;
         var osds = Directory.CountOsds(options.Osds, DefaultOsds);
-        await Admin.StepAsync(token => Storage.MakeAsync(osds, options.Osds is not null, token), cancellationToken);
+        await Admin.StepAsync(token => recorded.MakeAsync(osds, options.Osds is not null, token), cancellationToken);
         if (osds > 0)
         {
-            await Storage.StartAllAsync(cancellationToken);
+            await recorded.StartAllAsync(cancellationToken);
 
             // With fewer OSDs than copies not even new pools become clean.
             await Admin.StepAsync(
@@ -108,9 +125,18 @@ internal sealed class LocalCluster(DevOptions options, Action<LogLevel, string> 
         return await Managers.StartAllAsync(ManagerNames[..options.Managers], cancellationToken);
     }
 
-    /// <returns>Whether all placement groups are clean.</returns>
-    public Task<bool> WhenCleanAsync(CancellationToken cancellationToken) =>
-        new CleanGroups(Admin, Patience).WaitAsync(_isNew ? NewStillness : Stillness, cancellationToken);
+    /// <returns>Whether all placement groups are clean; for a replica, whether all have been reported.</returns>
+    public async Task<bool> WhenCleanAsync(CancellationToken cancellationToken)
+    {
+        if (Storage is not ReplicaStorage replica)
+        {
+            return await new CleanGroups(Admin, Patience).WaitAsync(_isNew ? NewStillness : Stillness, cancellationToken);
+        }
+
+        var areReported = await new CleanGroups(Admin, Patience, () => replica.KnownPgs).WaitAsync(NewStillness, cancellationToken);
+        await replica.WhenRanksAreTakenAsync(cancellationToken);
+        return areReported;
+    }
 
     /// <summary>All steps, for whoever has nothing to say between them.</summary>
     public async Task StartAsync(CancellationToken cancellationToken)

@@ -1,0 +1,75 @@
+using System.CommandLine;
+using System.Numerics;
+using MgrPlatform.DevCluster.Replicas;
+
+namespace MgrPlatform.Cli.Dev;
+
+/// <summary>The options of <c>mgrp dev</c> and <c>mgrp module dev</c> that choose the OSDs and their data.</summary>
+internal sealed class StorageOptions
+{
+    private const int MostOsds = 3000;
+
+    private readonly Option<string> _from = new("--from")
+    {
+        Description = "Start a replica of the cluster in this file from 'mgrp snapshot'", HelpName = "file",
+    };
+
+    private readonly Option<int?> _osds = new("--osds")
+    {
+        Description = $"Number of simulated OSDs, 0 to {MostOsds}; above {DevOptions.MostRecordedOsds}, a cluster with racks, device "
+            + "classes and data is generated [default: the existing number, or 3]",
+        HelpName = "n",
+    };
+
+    private readonly Option<int?> _pgs = new("--pgs")
+    {
+        Description = "Generate a cluster with this many PGs in all, a power of two; needs --osds", HelpName = "n",
+    };
+
+    private readonly Option<string> _speed = new("--backfill-speed")
+    {
+        Description = "Bytes per second for each OSD of a replica or generated cluster: 200M, 0 or instant", HelpName = "speed",
+    };
+
+    public void AddTo(Command command)
+    {
+        command.Options.Add(_from);
+        command.Options.Add(_osds);
+        command.Options.Add(_pgs);
+        command.Options.Add(_speed);
+    }
+
+    /// <exception cref="CommandLineException">A value is out of range, or the options contradict each other.</exception>
+    public DevOptions Apply(ParseResult parsed, DevOptions options)
+    {
+        var (from, osds, pgs) = (parsed.GetValue(_from), parsed.GetValue(_osds), parsed.GetValue(_pgs));
+        if (osds is < 0 or > MostOsds)
+        {
+            throw new CommandLineException($"--osds must be 0 to {MostOsds}, not {osds}");
+        }
+
+        if (from is not null && (osds ?? pgs) is not null)
+        {
+            throw new CommandLineException("a snapshot has its own OSDs and PGs; omit --osds and --pgs, or omit --from");
+        }
+
+        if (pgs is { } count && (count is < ClusterGenerator.FewestPgs or > ClusterGenerator.MostPgs || !BitOperations.IsPow2(count)))
+        {
+            throw new CommandLineException(
+                $"--pgs must be a power of two from {ClusterGenerator.FewestPgs} to {ClusterGenerator.MostPgs}, not {count}");
+        }
+
+        if (pgs is not null && (osds ?? 0) < ClusterGenerator.FewestOsds)
+        {
+            throw new CommandLineException($"--pgs needs --osds {ClusterGenerator.FewestOsds} or more");
+        }
+
+        return options with
+        {
+            Snapshot = from,
+            Osds = osds,
+            Pgs = pgs,
+            BackfillSpeed = parsed.GetValue(_speed) is { } speed ? ByteAmount.ParseSpeed(speed) : null,
+        };
+    }
+}

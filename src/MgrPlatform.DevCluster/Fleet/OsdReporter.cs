@@ -1,0 +1,107 @@
+using MgrPlatform.Client.Managers;
+using MgrPlatform.DevCluster.Daemons;
+using MgrPlatform.DevCluster.Model;
+using MgrPlatform.DevCluster.Recording;
+using MgrPlatform.Wire.Maps.Pg;
+using MgrPlatform.Wire.Messages.Mgr;
+
+namespace MgrPlatform.DevCluster.Fleet;
+
+/// <summary>
+/// Sends one simulated OSD's counters and statistics to the manager. PGs are included only around a change and once a minute, so that a
+/// large idle cluster uses little CPU.
+/// </summary>
+internal sealed class OsdReporter(int osd, Playback playback)
+{
+    // The manager ignores a report that arrives before the OSD map that it belongs to.
+    private static readonly TimeSpan RepeatTime = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan RefreshTime = TimeSpan.FromMinutes(1);
+
+    private volatile PlayedCounters _counters = new(CounterRecording.Of("osd", $"{osd % 3}"), playback);
+    private volatile OsdStat _stat = OsdStat.Zero;
+    private volatile int _latencyMilliseconds = -1;
+    private bool _hasNewCounters;
+    private ReportSession _declared = new();
+    private OsdSession? _session;
+    private TimeSpan _due;
+    private TimeSpan _repeatUntil;
+    private TimeSpan _refreshAt;
+    private uint _sequence;
+
+    public void OnChanged(TimeSpan now)
+    {
+        _due = now;
+        _refreshAt = now;
+        _repeatUntil = now + RepeatTime;
+    }
+
+    /// <summary>May be called beside the fleet's loop.</summary>
+    public void SetLatency(uint milliseconds)
+    {
+        _latencyMilliseconds = (int)milliseconds;
+        _counters = _counters.WithLatency(TimeSpan.FromMilliseconds(milliseconds));
+        Volatile.Write(ref _hasNewCounters, true);
+    }
+
+    /// <inheritdoc cref="SetLatency"/>
+    public bool TrySetCounter(string path, long value)
+    {
+        var changed = _counters.With(path, value);
+        _counters = changed ?? _counters;
+        Volatile.Write(ref _hasNewCounters, true);
+        return changed is not null;
+    }
+
+    /// <summary>The recorded counters, with this OSD's own size and PG count. Safe from any thread.</summary>
+    public IReadOnlyList<(PerfCounterType Type, PerfCounterValue Value)> ReadCounters()
+    {
+        var stat = _stat;
+        return [.. _counters.Read().Select(counter => (counter.Type, counter.Type.Path switch
+        {
+            "osd.numpg" => new PerfCounterValue(stat.PgCount, 0, 0),
+            "osd.stat_bytes" => new PerfCounterValue(stat.Statfs.Total, 0, 0),
+            "osd.stat_bytes_used" => new PerfCounterValue(stat.Statfs.UsedRaw, 0, 0),
+            _ => counter.Value,
+        }))];
+    }
+
+    public void ReportIfDue(OsdSession? session, ClusterModel model, TimeSpan now)
+    {
+        if (session is not { IsReady: true, Configuration: { } wanted })
+        {
+            return;
+        }
+
+        if (session != _session)
+        {
+            _session = session;
+            _declared = new ReportSession();
+            OnChanged(now);
+        }
+
+        if (!Interlocked.Exchange(ref _hasNewCounters, false) && now < _due)
+        {
+            return;
+        }
+
+        var withPgs = now >= _refreshAt || now < _repeatUntil;
+        _refreshAt = withPgs ? now + RefreshTime : _refreshAt;
+        _due = now + TimeSpan.FromSeconds(Math.Max(1, wanted.StatsPeriodSeconds));
+        var report = model.Report(osd, withPgs);
+        var upFrom = model.Map.Daemons.Infos[osd].UpFrom;
+        _stat = report.OsdStat with
+        {
+            UpFrom = upFrom,
+            Sequence = ((ulong)upFrom << 32) + ++_sequence,
+            Performance = _latencyMilliseconds is >= 0 and var latency ? PerformanceOf(latency) : report.OsdStat.Performance,
+        };
+        session.Send(_declared.Next(new DaemonReport { Counters = ReadCounters() }, wanted.StatsThreshold, $"{osd}", ""));
+        session.Send(report with { OsdStat = _stat });
+    }
+
+    private static ObjectStorePerformance PerformanceOf(int milliseconds)
+    {
+        var nanoseconds = (ulong)TimeSpan.FromMilliseconds(milliseconds).TotalNanoseconds;
+        return new ObjectStorePerformance(ObjectStorePerformance.MillisecondsVersion, nanoseconds, nanoseconds);
+    }
+}

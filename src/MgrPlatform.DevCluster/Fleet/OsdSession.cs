@@ -1,0 +1,68 @@
+using MgrPlatform.Messenger;
+using MgrPlatform.Messenger.Protocol;
+using MgrPlatform.Wire.Messages;
+using MgrPlatform.Wire.Messages.Mgr;
+
+namespace MgrPlatform.DevCluster.Fleet;
+
+/// <summary>
+/// One connection of a simulated OSD to a monitor or a manager. It only records its state for the fleet's loop. The maps that a monitor
+/// sends are not decoded, because the fleet follows them once for all OSDs.
+/// </summary>
+internal sealed class OsdSession(Action wake) : IPeerHandler
+{
+    private volatile bool _isReady;
+    private volatile CloseReason? _closed;
+    private volatile MMgrConfigure? _configuration;
+
+    public PeerConnection Connection { get; set; } = null!;
+
+    /// <summary>Whether the loop has reacted to the connection becoming ready.</summary>
+    public bool IsStarted { get; set; }
+
+    public bool IsReady => _isReady && _closed is null;
+
+    public bool IsConnecting => !_isReady && _closed is null;
+
+    public CloseReason? Closed => _closed;
+
+    /// <summary>What the manager wants reported; null before it has said so.</summary>
+    public MMgrConfigure? Configuration => _configuration;
+
+    public void Send(Message message)
+    {
+        if (IsReady && !Connection.Send(message))
+        {
+            Connection.Abort("the send queue is full");
+        }
+    }
+
+    public ValueTask OnReadyAsync(PeerConnection connection)
+    {
+        _isReady = true;
+        wake();
+        return ValueTask.CompletedTask;
+    }
+
+    public ValueTask OnMessageAsync(PeerConnection connection, IncomingMessage message)
+    {
+        if ((MessageType)message.Header.Type == MessageType.MgrConfigure && message.Decode() is MMgrConfigure configuration)
+        {
+            _configuration = configuration;
+            wake();
+        }
+
+        return ValueTask.CompletedTask;
+    }
+
+    public ValueTask OnInterruptedAsync(PeerConnection connection, CloseReason reason) => ValueTask.CompletedTask;
+
+    public ValueTask OnSessionLostAsync(PeerConnection connection) => ValueTask.CompletedTask;
+
+    public ValueTask OnClosedAsync(PeerConnection connection, CloseReason reason)
+    {
+        _closed = reason;
+        wake();
+        return ValueTask.CompletedTask;
+    }
+}

@@ -1,0 +1,16 @@
+using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Maps.Pg;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.DevCluster.Model;
+
+/// <summary>What a <see cref="ClusterModel"/> starts from. Immutable.</summary>
+/// <param name="Map">The epoch that the statistics belong to.</param>
+internal sealed record ModelState(OsdMap Map, PgMapImage Statistics)
+{
+    /// <summary>Null for a snapshot, where the copies are inferred from the statistics.</summary>
+    public IReadOnlyDictionary<PgId, PgCopy[]>? Copies { get; init; }
+
+    /// <summary>See <see cref="ClusterModel.BackfillSpeed"/>; null for the default.</summary>
+    public double? BackfillSpeed { get; init; }
+}

@@ -1,0 +1,14 @@
+using MgrPlatform.Monitor.Services.Config;
+using MgrPlatform.Wire.Maps.Fs;
+using MgrPlatform.Wire.Maps.Osd;
+
+namespace MgrPlatform.Monitor.Mkfs;
+
+/// <summary>What a new cluster takes over from another one. The maps keep their epochs.</summary>
+/// <param name="OsdMap">With the new cluster's fsid.</param>
+/// <param name="FsMap">Its metadata servers are removed, so each rank waits for a standby.</param>
+public sealed record InitialContents(
+    OsdMap OsdMap,
+    FsMap FsMap,
+    IReadOnlyDictionary<int, IReadOnlyDictionary<string, string>> OsdMetadata,
+    IReadOnlyList<ConfigEntry> Options);
