@@ -92,7 +92,7 @@ async function record(mgr: Manager, forget?: number | '*'): Promise<void> {
   const map = await mgr.get('osd_map');
   const now = secondsNow(mgr);
   const stored = historyOf(mgr);
-  const { epoch, flaps: known } = stored ?? { epoch: map.epoch, flaps: [] };
+  const { epoch, flaps: known }: History = stored ?? { epoch: map.epoch, flaps: [] };
   const returned = findReturned(map, epoch);
   const all = known.concat(returned.map((osd) => [osd, now]));
   const flaps = prune(all, map, now).filter(([osd]) => forget !== '*' && osd !== forget);

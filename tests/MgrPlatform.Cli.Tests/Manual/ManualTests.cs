@@ -21,6 +21,11 @@ public sealed class ManualTests
     public Task The_commands_of_the_overview_for_authors_print_what_it_shows() =>
         FollowAsync("docs/module-authors/README.md", isInstalled: true);
 
+    [Fact]
+    [Trait("matrix", "full")]
+    public Task The_commands_of_the_TypeScript_page_print_what_it_shows() =>
+        FollowAsync("docs/module-authors/typescript.md", isInstalled: true);
+
     private static async Task FollowAsync(string page, bool isInstalled)
     {
         var cancellationToken = TestContext.Current.CancellationToken;

@@ -34,6 +34,18 @@ public sealed class GeneratedPluginTests
     }
 
     [Fact]
+    public async Task The_typescript_tests_pass_without_installing_anything()
+    {
+        PluginScaffold.Write(_folder, "typescript", SdkDirectory.Of("javascript"));
+        ChangeGreeting("index.ts");
+
+        var run = await ToolRun.RunAsync(_folder, "npm", "test");
+
+        Assert.True(run.ExitCode == 0, run.Everything);
+        Assert.Contains("pass 2", run.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     [Trait("tier", "slow")]
     public async Task The_dotnet_plugin_and_its_tests_build()
     {

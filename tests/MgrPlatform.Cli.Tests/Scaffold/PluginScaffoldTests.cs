@@ -51,12 +51,14 @@ public sealed class PluginScaffoldTests
     [Theory]
     [InlineData("python")]
     [InlineData("javascript")]
+    [InlineData("typescript")]
     [InlineData("dotnet")]
+    [InlineData("csharp")]
     public void No_placeholder_and_no_path_of_this_machine_is_left(string language)
     {
         var folder = Path.Combine(_folder, "tape_robot");
 
-        var files = PluginScaffold.Write(folder, language, SdkDirectory.Of(language));
+        var files = PluginScaffold.Write(folder, language, SdkDirectory.Of(PluginScaffold.RuntimeOf(language)));
 
         Assert.Contains("plugin.json", files);
         Assert.Contains("README.md", files);

@@ -122,7 +122,7 @@ function valuesOf(part, field) {
   const isOpenEnded = from === undefined || (to === undefined && step !== undefined);
   const last = isOpenEnded ? field.max : numberOf(to ?? from, field);
   if (match === null || [first, last].some((value) => !(value >= field.min && value <= field.max))) {
-    throw new TypeError(`"${part}" is not a ${field.name} that the test host supports: use ${field.min} to ${field.max}, *, -, / and ,`);
+    throw new TypeError(`"${part}" is not a valid ${field.name}: the test host supports ${field.min} to ${field.max}, *, ranges and steps`);
   }
   const lastBeforeWrap = field.words === WEEKDAYS ? 6 : field.max; // Sunday must not count twice.
   const values = first <= last ? range(first, last) : [...range(first, lastBeforeWrap), ...range(field.min, last)];

@@ -7,6 +7,7 @@ const { createGunzip } = require('node:zlib');
 
 const FORMAT = 1;
 const BLOCK = 512;
+const GZIP_HEADER = 10;
 const MIB = 1024 * 1024;
 const LIMITS = { header: MIB, document: 256 * MIB, other: 512 * MIB, total: 2048 * MIB };
 const HEADER = 'snapshot.json';
@@ -70,13 +71,14 @@ class ByteReader {
  * @returns {Promise<Snapshot>}
  */
 async function readSnapshot(file) {
-  const stream = pipeline(fs.createReadStream(file), createGunzip(), () => { /* The reader below gets the error. */ });
+  const source = fs.createReadStream(file);
+  const stream = pipeline(source, createGunzip(), () => { /* The reader below gets the error. */ });
   const reader = new ByteReader(stream);
   try {
     return await readArchive(reader);
   } catch (error) {
-    const isForeign = error.code === 'Z_DATA_ERROR' && /header/.test(error.message);
-    const reason = isForeign ? FOREIGN : error.code?.startsWith('Z_') ? TRUNCATED : error.message;
+    const isForeign = /incorrect header|unknown compression/.test(error.message) || source.bytesRead < GZIP_HEADER;
+    const reason = !error.code?.startsWith('Z_') ? error.message : isForeign ? FOREIGN : TRUNCATED;
     throw new Error(`cannot load the snapshot ${file}: ${reason}`, { cause: error });
   } finally {
     stream.destroy();
