@@ -17,7 +17,7 @@ public sealed class GeneratedPluginTests
         var run = await ToolRun.RunAsync(_folder, "python3", "-m", "unittest");
 
         Assert.True(run.ExitCode == 0, run.Everything);
-        Assert.Contains("Ran 2 tests", run.Error, StringComparison.Ordinal);
+        Assert.Contains("Ran 3 tests", run.Error, StringComparison.Ordinal);
     }
 
     [Fact]
