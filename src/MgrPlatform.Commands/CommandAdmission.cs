@@ -39,7 +39,10 @@ public static class CommandAdmission
         }
 
         var needs = isAdmin ? CommandPermission.Everything : entry.Declaration.Permission;
-        var asked = new CommandPermission(entry.Module, entry.Prefix, binding.Arguments, needs) { Service = entry.Service };
+        var asked = new CommandPermission(entry.Module, entry.Prefix, binding.Arguments, needs)
+        {
+            Service = entry.Service, SecretNames = entry.Declaration.SecretNames,
+        };
         return request.Caller.IsAllowed(asked) ? null : CommandResult.Failure(
             Errno.AccessDenied,
             $"access denied: {request.Caller.Entity} may not send '{entry.Prefix}': its mgr capabilities lack '{needs}' for it");

@@ -41,7 +41,9 @@ public static class CommandHelp
 
     private static void AppendArguments(StringBuilder text, CommandEntry entry, int width)
     {
-        var arguments = entry.Signature.Arguments;
+        // For one word of any text, a row would only repeat the usage line.
+        var arguments = entry.Signature.Arguments.RemoveAll(static argument =>
+            argument is { Type: ArgumentType.String, GoodCharacters: null, IsPositional: true, IsRepeated: false, Count: <= 1 });
         if (arguments.IsEmpty)
         {
             return;

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace MgrPlatform.Commands;
 
 /// <summary>What a caller's capabilities are asked about.</summary>
@@ -10,4 +12,7 @@ public sealed record CommandPermission(
 
     /// <inheritdoc cref="CommandDeclaration.Service"/>
     public string Service { get; init; } = "mgr";
+
+    /// <summary>The arguments that the audit log must not show.</summary>
+    public ImmutableArray<string> SecretNames { get; init; } = [];
 }

@@ -11,14 +11,18 @@ using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Runtimes.Sharing;
 using MgrPlatform.Modules.Sandbox;
+using MgrPlatform.Modules.Schedules;
+using MgrPlatform.Modules.Secrets;
 using MgrPlatform.Modules.Services;
 
 namespace MgrPlatform.Modules;
 
 /// <summary>The host's own commands, such as <c>module ls</c>. They are listed like a module's.</summary>
-internal sealed class HostCommands(ModuleHost host, HostContext context)
+internal sealed class HostCommands(ModuleHost host, HostContext context, Scheduler scheduler)
 {
     private readonly InstalledPackages _packages = new(context, new PackageCache(context.Options));
+    private readonly ScheduleCommands _schedules = new(context, scheduler);
+    private readonly SecretCommands _secrets = new(context);
 
     public async Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken)
     {
@@ -48,15 +52,22 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
                 CommandResult.Success(ModuleSummary.Of(host.FindAgent(module)!, context, _packages)),
             "module info" => Info(host.FindAgent(module)!, request.Format),
             "module logs" => Logs(host.FindAgent(module)!, request),
-            "module options" => StoredSettings.List(context.Backend, host.FindAgent(module)!, request),
+            "module options" => StoredSettings.List(context, host.FindAgent(module)!, request),
             "module mode" => await ActionCommands.SetModeAsync(context, host.FindAgent(module)!, request, cancellationToken),
             "module reload" => await ReloadAsync(module, cancellationToken),
             "module attach" => await AttachCommands.AttachAsync(context, host.FindAgent(module)!, cancellationToken),
             "module detach" => await AttachCommands.DetachAsync(host.FindAgent(module)!, cancellationToken),
+            "module schedule ls" or "module schedule run" or "module schedule pause" or "module schedule resume" =>
+                await _schedules.ExecuteAsync(NamedOrAll(module), request, cancellationToken),
+            "module secret ls" or "module secret set" or "module secret rm" =>
+                await _secrets.ExecuteAsync(NamedOrAll(module), request, cancellationToken),
             CommandDescriptions.Prefix => DescribeForModules(),
             _ => CommandResult.Failure(Errno.Invalid, $"unknown command '{request.Prefix}'"),
         };
     }
+
+    private ModuleAgent[] NamedOrAll(string module) =>
+        module.Length > 0 ? [host.FindAgent(module)!] : [.. context.Modules().OrderBy(static agent => agent.Name, StringComparer.Ordinal)];
 
     /// <summary>A table, or a list of objects for whoever asks for a format.</summary>
     public static CommandResult Rows(CommandRequest request, string[] columns, IEnumerable<string[]> rows) => WantsJson(request)
@@ -149,6 +160,9 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
             ["cmd"] = command.Signature, ["desc"] = command.Description, ["perm"] = command.Permission,
         })]);
         json["options"] = List([.. status.Options.Select(option => option.Name)]);
+        json["schedules"] = List([.. agent.Declarations.Schedules.Select(static schedule => schedule.Name)]);
+        json["metrics"] = List([.. agent.Declarations.Metrics.Select(static metric => metric.Name)]);
+        json["routes"] = List([.. agent.Declarations.Routes.Select(static route => route.Name)]);
         json["notify_types"] = List(status.NotifyTypes);
         return Json(json, format is "json" ? format : "json-pretty");
     }
@@ -225,6 +239,7 @@ internal sealed class HostCommands(ModuleHost host, HostContext context)
     private static string OneLine(ModuleStatus status)
     {
         var text = status.ReloadProblem.Length > 0 ? $"not reloaded: {status.ReloadProblem}"
+            : status is { State: ModuleState.Disabled, Reason.Length: > 0 } ? $"would not run: {status.Reason}"
             : status.State is ModuleState.Running or ModuleState.Disabled ? status.LastError
             : status.Reason;
         text = text.ReplaceLineEndings(" ");

@@ -4,6 +4,8 @@ using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Options;
 using MgrPlatform.Modules.Runtimes.Sharing;
+using MgrPlatform.Modules.Schedules;
+using MgrPlatform.Modules.Secrets;
 using MgrPlatform.Modules.Services;
 
 namespace MgrPlatform.Modules;
@@ -12,7 +14,7 @@ namespace MgrPlatform.Modules;
 /// Names in the cluster's health every module that fails, was restarted, could not be reloaded, or is over a limit, with the reason.
 /// A module that cannot run on this machine is no fault of the cluster: <c>module ls</c> shows it.
 /// </summary>
-internal sealed class HostHealth(HostContext context, VersionWatch versions, SharedGroup group, PackageMirror mirror)
+internal sealed class HostHealth(HostContext context, VersionWatch versions, SharedGroup group, PackageMirror mirror, Scheduler scheduler)
 {
     private static readonly TimeSpan RecentRestart = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan RecentLoss = TimeSpan.FromMinutes(1);
@@ -80,7 +82,7 @@ internal sealed class HostHealth(HostContext context, VersionWatch versions, Sha
             status.State is ModuleState.Unsupported or ModuleState.Failed
                 ? status.Reason
                 : agent.Plugin?.Problem ?? agent.Declarations.Reason,
-            HostOptions.AddTo(status.Options),
+            HostOptions.AddTo(status.Options).RemoveAll(static option => option.IsSecret), // So that 'config set' refuses them.
             status.Commands);
     }
 
@@ -109,6 +111,9 @@ internal sealed class HostHealth(HostContext context, VersionWatch versions, Sha
                 $"Module '{module.Name}' still runs its old code, because the new code failed to load: {module.Status.ReloadProblem}")));
         Add(checks, "MGR_MODULE_DEPENDENCY", HealthSeverity.Warning, "have failed dependencies", agents.SelectMany(FailedDependencies));
         Add(checks, "MGR_MODULE_LIMIT", HealthSeverity.Warning, "are over a limit", agents.SelectMany(OverLimits));
+        Add(checks, "MGR_MODULE_SCHEDULE", HealthSeverity.Warning, "have a failing schedule", scheduler.Failing.Select(DescribeFailing));
+        Add(checks, "MGR_MODULE_SECRET", HealthSeverity.Warning, "have an exposed secret", agents.SelectMany(
+            agent => SecretCommands.FindExposed(context, agent)));
         var missing = context.Commands.Missing.Select(DescribeMissing);
         Add(checks, "MGR_MODULE_MISSING", HealthSeverity.Warning, "are enabled but missing", missing);
         Add(checks, "MGR_MODULE_SHARED", HealthSeverity.Warning, "may have crashed their shared process", group.Culprits);
@@ -157,6 +162,9 @@ internal sealed class HostHealth(HostContext context, VersionWatch versions, Sha
         }
     }
 
+    private static (string Module, string Text) DescribeFailing(ScheduleStatus schedule) =>
+        (schedule.Module, $"Module '{schedule.Module}' has a failing schedule '{schedule.Declaration.Name}': {schedule.Error}");
+
     private (string Module, string Text) DescribeMissing(string name)
     {
         var manager = $"mgr.{context.Backend.Identity.ManagerId}";
@@ -199,6 +207,13 @@ internal sealed class HostHealth(HostContext context, VersionWatch versions, Sha
                 agent.Name,
                 $"Module '{agent.Name}' has more than its limit of {mib} MiB in {context.DataFolderOf(agent.Name)}; "
                     + $"delete files there or raise mgr/{agent.Name}/data_mib");
+        }
+
+        if (agent.Current is { Metrics.IsOverLimit: true } run)
+        {
+            yield return (
+                agent.Name,
+                $"Module '{agent.Name}' has reached its limit of {run.Plugin.Limits.MetricSeries} metric series; new series are dropped");
         }
 
         if (IsLosing(agent))

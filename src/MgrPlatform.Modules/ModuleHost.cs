@@ -13,6 +13,8 @@ using MgrPlatform.Modules.Runtimes.DotNet;
 using MgrPlatform.Modules.Runtimes.JavaScript;
 using MgrPlatform.Modules.Runtimes.Python;
 using MgrPlatform.Modules.Runtimes.Sharing;
+using MgrPlatform.Modules.Schedules;
+using MgrPlatform.Modules.Secrets;
 using MgrPlatform.Modules.Services;
 using Microsoft.Extensions.Logging;
 
@@ -35,6 +37,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
     private readonly VersionWatch _versions;
     private readonly ModuleRegistry _registry;
     private readonly HostHealth _health;
+    private readonly Scheduler _scheduler;
     private readonly RunFolder _runFolder;
     private readonly ModuleRuntimes _runtimes;
     private readonly ConcurrentDictionary<string, ModuleAgent> _agents = new(StringComparer.Ordinal);
@@ -53,6 +56,8 @@ public sealed partial class ModuleHost : IAsyncDisposable
         _context = new HostContext(options, backend, time, loggers, documents)
         {
             FindModule = name => _agents.GetValueOrDefault(name),
+            Modules = () => _agents.Values,
+            OnRunStarted = () => _scheduler!.Wake(),
             ExecuteAsync = ExecuteForModuleAsync,
             Notify = Notify,
             OnModuleChanged = OnModuleChanged,
@@ -66,10 +71,11 @@ public sealed partial class ModuleHost : IAsyncDisposable
         _packageCommands = new PackageCommands(_context, store, _mirror, installer);
         _versions = new VersionWatch(_context, _stopping.Token);
         var group = new SharedGroup(_context, _runFolder.FullName);
-        _health = new HostHealth(_context, _versions, group, _mirror);
+        _scheduler = new Scheduler(_context);
+        _health = new HostHealth(_context, _versions, group, _mirror, _scheduler);
         _registry = new ModuleRegistry(_context, _agents, _mirror, _health);
         _runtimes = new ModuleRuntimes(_context, _runFolder.FullName, group, _health.AddLeak);
-        _commands = new HostCommands(this, _context);
+        _commands = new HostCommands(this, _context, _scheduler);
         _context.Commands.SetOwnCommands(CommandCatalog.ModuleHost.Declarations);
     }
 
@@ -156,8 +162,9 @@ public sealed partial class ModuleHost : IAsyncDisposable
             return CommandResult.Failure(Errno.NotSupported, $"module '{entry.Owner}' was removed");
         }
 
+        agent.Secrets.Remember(entry.Declaration, bound.Command);
         return _context.Modes.IsObserved(agent.Name)
-            ? await ActionCommands.ExecuteObservedAsync(_context, agent, bound, cancellationToken)
+            ? await ActionCommands.NoteObservedAsync(_context, agent, () => agent.ExecuteAsync(bound, cancellationToken))
             : await agent.ExecuteAsync(bound, cancellationToken);
     }
 
@@ -172,6 +179,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        _scheduler.Stop();
         _subscription?.Dispose();
         await _stopping.CancelAsync();
         await _loop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // Who runs the host has seen it.
@@ -183,6 +191,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
         }
 
         await WhenEndedAsync();
+        await _scheduler.DisposeAsync();
         await _context.Actions.FlushAsync();
         foreach (var agent in _agents.Values)
         {
@@ -232,11 +241,16 @@ public sealed partial class ModuleHost : IAsyncDisposable
                 Notify(notified);
                 break;
             case BackendEvent.OptionsChanged options:
-                _context.Sandboxes.FollowOptions(_agents.Values);
-                Push("options", options.Keys, _context.Backend.Options);
+                PushOptions(options.Keys);
                 break;
             case BackendEvent.StoreChanged store:
                 Push("store", store.Keys, _context.Backend.Store);
+                PushOptions([.. store.Keys.Select(ModuleSecrets.OptionKeyOf).OfType<string>()]);
+                if (store.Keys.Any(ScheduleStore.IsPauseKey))
+                {
+                    _scheduler.Wake();
+                }
+
                 break;
             case BackendEvent.ModulesChanged:
                 _wake.Writer.TryWrite(true);
@@ -251,6 +265,16 @@ public sealed partial class ModuleHost : IAsyncDisposable
         foreach (var agent in _agents.Values)
         {
             agent.Notify(notified);
+        }
+    }
+
+    private void PushOptions(ImmutableArray<string> keys)
+    {
+        if (!keys.IsEmpty)
+        {
+            _context.Sandboxes.FollowOptions(_agents.Values);
+            Push("options", keys, _context.Secrets.Options);
+            _scheduler.Wake();
         }
     }
 
@@ -280,6 +304,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
         SignalChange();
         ModuleChanged?.Invoke(agent.Status());
         _health.MarkChanged();
+        _scheduler.Wake();
         _wake.Writer.TryWrite(true);
     }
 

@@ -109,6 +109,9 @@ public sealed record ModuleHostOptions
     /// <summary>A module that has not finished with one notification for this long is named in health.</summary>
     public TimeSpan NotificationPatience { get; init; } = TimeSpan.FromSeconds(60);
 
+    /// <summary>How long a reload or a stop waits for a schedule's run before it cancels it.</summary>
+    public TimeSpan ScheduleDrain { get; init; } = TimeSpan.FromSeconds(10);
+
     /// <summary>Longest wait for commands under way when a run is retired; a command's own deadline if that is shorter.</summary>
     public TimeSpan DrainPatience { get; init; } = TimeSpan.FromSeconds(30);
 }

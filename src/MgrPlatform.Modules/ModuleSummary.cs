@@ -27,7 +27,19 @@ internal static class ModuleSummary
 
         AppendSection(text, "Commands", status.Commands.Select(static command => (PrefixOf(command), Described(command.Description))));
         AppendSection(text, "Options", status.Options.Select(static option => (option.Name, Described(option.Description))));
+        var declared = agent.Declarations;
+        AppendIfAny(text, "Schedules", declared.Schedules.Select(static schedule => (schedule.Name, Described(schedule.Description))));
+        AppendIfAny(text, "Metrics", declared.Metrics.Select(static metric => (metric.Name, Described(metric.Help))));
+        AppendIfAny(text, "Routes", declared.Routes.Select(static route => (route.Name, Described(route.Description))));
         return text.ToString();
+    }
+
+    private static void AppendIfAny(StringBuilder text, string title, IEnumerable<(string Label, string Value)> rows)
+    {
+        if (rows.Any())
+        {
+            AppendSection(text, title, rows);
+        }
     }
 
     private static IEnumerable<(string Label, string Value)> Overview(ModuleAgent agent, ModuleStatus status)

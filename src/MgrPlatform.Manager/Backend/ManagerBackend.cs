@@ -32,6 +32,9 @@ public sealed class ManagerBackend(
 
     public ClusterIdentity Identity { get; } = identity;
 
+    /// <summary>Implements <see cref="ConfirmActiveAsync"/>. Without it, this manager is never confirmed.</summary>
+    public Func<CancellationToken, Task<uint?>> ActiveCheck { get; init; } = static _ => Task.FromResult<uint?>(null);
+
     public HealthRegister Health { get; } = new();
 
     public ProgressRegister Progress { get; } = new();
@@ -92,7 +95,7 @@ public sealed class ManagerBackend(
 
     public async Task SetOptionAsync(string key, string? value, CancellationToken cancellationToken)
     {
-        await WriteAsync(
+        await SendToMonitorsAsync(
             value is null
                 ? new JsonObject { ["prefix"] = "config rm", ["who"] = "mgr", ["name"] = key }
                 : new JsonObject
@@ -106,13 +109,21 @@ public sealed class ManagerBackend(
 
     public async Task SetStoreAsync(string key, string? value, CancellationToken cancellationToken)
     {
-        await WriteAsync(
+        await SendToMonitorsAsync(
             value is null
                 ? new JsonObject { ["prefix"] = "config-key rm", ["key"] = key }
                 : new JsonObject { ["prefix"] = "config-key set", ["key"] = key, ["val"] = value },
             cancellationToken);
         Change(events => state.SetStored(key, value, events));
     }
+
+    public async Task<IReadOnlyDictionary<string, string>> ReadStoreAsync(string prefix, CancellationToken cancellationToken)
+    {
+        var result = await SendToMonitorsAsync(new JsonObject { ["prefix"] = "config-key dump", ["key"] = prefix }, cancellationToken);
+        return JsonNode.Parse(result.Output.Span)!.AsObject().ToDictionary(static pair => pair.Key, static pair => $"{pair.Value}");
+    }
+
+    public Task<uint?> ConfirmActiveAsync(CancellationToken cancellationToken) => ActiveCheck(cancellationToken);
 
     public Task<CommandResult> SendCommandAsync(
         CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken) =>
@@ -142,13 +153,15 @@ public sealed class ManagerBackend(
 
     public void ReportModules(ImmutableArray<ModuleReport> modules) => ModulesReported?.Invoke(modules);
 
-    private async Task WriteAsync(JsonObject command, CancellationToken cancellationToken)
+    private async Task<CommandResult> SendToMonitorsAsync(JsonObject command, CancellationToken cancellationToken)
     {
         var result = await sender.SendAsync(new CommandTarget("mon", ""), command, default, cancellationToken);
         if (!result.IsSuccess)
         {
             throw new ModuleCallException(result.Code, $"monitor command '{command["prefix"]}' failed: {result.Status}");
         }
+
+        return result;
     }
 
     private void Change(Action<List<BackendEvent>> change)

@@ -101,7 +101,10 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         _state.AddSource(_pgDocuments.Find);
         _pgMap = new PgMap(new PgMapOptions(), UTime.From(_time.GetUtcNow()));
         var sender = new ClusterCommands(monitors, _tell, _state, ExecuteOwnAsync);
-        Backend = new ManagerBackend(identity, _state, _daemons, sender, _time);
+        Backend = new ManagerBackend(identity, _state, _daemons, sender, _time)
+        {
+            ActiveCheck = new ActiveCheck(monitors, _time).ConfirmAsync,
+        };
         Host = new ModuleHost(TermOptions.Host(options), Backend, _time, loggers);
         _dispatcher = new CommandDispatcher(
             Host, new OwnCommandExecutor(OwnContext, Connections, AskMonitorsAsync), options.CommandPatience, _time);

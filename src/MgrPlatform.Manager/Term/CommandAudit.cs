@@ -20,19 +20,21 @@ internal sealed class CommandAudit(Action<string> write)
             if (Interlocked.Increment(ref checks) == 1 && (!isAllowed || asked.Permission != "r"))
             {
                 var from = request.Caller.Origin is { } origin ? $"from='{origin}' " : "";
-                write($"{from}entity='{request.Caller.Entity}' cmd=[{Shown(request)}]: {(isAllowed ? "dispatch" : "access denied")}");
+                var verdict = isAllowed ? "dispatch" : "access denied";
+                write($"{from}entity='{request.Caller.Entity}' cmd=[{Shown(request, asked)}]: {verdict}");
             }
 
             return isAllowed;
         }
     }
 
-    private static string Shown(CommandRequest request)
+    private static string Shown(CommandRequest request, CommandPermission asked)
     {
         var shown = new JsonObject { ["prefix"] = request.Prefix };
         foreach (var (name, value) in request.Command.Where(static pair => SecretArguments.IsPlain(pair.Key)).Take(MostArguments))
         {
-            shown.TryAdd(name, SecretArguments.IsHarmless(request.Prefix, name, value) ? value!.DeepClone() : SecretArguments.Mask);
+            var isShown = !asked.SecretNames.Contains(name) && SecretArguments.IsHarmless(request.Prefix, name, value);
+            shown.TryAdd(name, isShown ? value!.DeepClone() : SecretArguments.Mask);
         }
 
         return shown.ToJsonString();

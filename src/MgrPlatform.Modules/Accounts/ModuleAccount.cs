@@ -24,6 +24,9 @@ public sealed class ModuleAccount
 
     public LatencyHistogram Latency { get; } = new();
 
+    /// <summary>Replaces the module's secrets in a text.</summary>
+    public Func<string, string> Mask { get; init; } = static text => text;
+
     public long Calls => Volatile.Read(ref _calls);
 
     /// <summary>Commands that ended with an exception, a broken answer, or with the run.</summary>
@@ -102,7 +105,7 @@ public sealed class ModuleAccount
     {
         lock (_lock)
         {
-            _lastError = ModuleText.OneLine(error);
+            _lastError = ModuleText.OneLine(Mask(error));
             _lastErrorTime = time;
         }
     }

@@ -58,12 +58,11 @@ internal static class ActionCommands
         return CommandResult.Success(table, note);
     }
 
-    /// <summary>Runs a command of a module. If observe mode held something back meanwhile, the result reports that.</summary>
-    public static async Task<CommandResult> ExecuteObservedAsync(
-        HostContext context, ModuleAgent agent, CommandRequest request, CancellationToken cancellationToken)
+    /// <summary>Runs a command or a schedule of a module. If observe mode held something back meanwhile, the result reports that.</summary>
+    public static async Task<CommandResult> NoteObservedAsync(HostContext context, ModuleAgent agent, Func<Task<CommandResult>> run)
     {
         var before = context.Actions.ObservedCount(agent.Name);
-        var result = await agent.ExecuteAsync(request, cancellationToken);
+        var result = await run();
         var held = context.Actions.ObservedCount(agent.Name) - before;
         if (held <= 0)
         {

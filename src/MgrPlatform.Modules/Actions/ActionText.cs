@@ -11,7 +11,8 @@ internal readonly record struct ActionText(string Line, bool HidesSomething)
     private const int LongestLine = 400;
 
     /// <summary>For example <c>osd pool set pool=data var=size val=2</c>, or <c>tell osd.1 compact</c>.</summary>
-    public static ActionText Of(CommandTarget target, CommandRequest request)
+    /// <param name="isSecret">Decides for an argument's name and value, in addition to the heuristics.</param>
+    public static ActionText Of(CommandTarget target, CommandRequest request, Func<string, JsonNode?, bool>? isSecret = null)
     {
         var isForDaemon = ChangeRules.IsForDaemon(target);
         var builtIn = isForDaemon ? null : ChangeRules.FindBuiltIn(request.Prefix);
@@ -20,7 +21,7 @@ internal readonly record struct ActionText(string Line, bool HidesSomething)
         var hides = !request.Input.IsEmpty;
         foreach (var (name, value) in request.Command.Where(static argument => argument.Key is not ("prefix" or "format")))
         {
-            var isShown = IsShown(builtIn, request, name, value);
+            var isShown = IsShown(builtIn, request, name, value) && isSecret?.Invoke(name, value) != true;
             hides |= !isShown;
             if (line.Length <= LongestLine)
             {

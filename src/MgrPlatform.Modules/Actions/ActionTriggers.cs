@@ -14,6 +14,20 @@ internal sealed class ActionTriggers(HostContext context)
     private const int LongestTrigger = 120;
 
     private readonly List<(string Caller, string Callee)> _remoteCalls = [];
+    private readonly List<Activity> _activities = [];
+
+    /// <summary>Notes that a module is handling a schedule or a route, until the result is disposed.</summary>
+    /// <param name="kind">As the runner reports it in <c>trigger</c>.</param>
+    public IDisposable Begin(string module, string kind, string name, string suffix)
+    {
+        var activity = new Activity(this, module, kind, name, $"{kind} '{name}'{suffix}");
+        lock (_activities)
+        {
+            _activities.Add(activity);
+        }
+
+        return activity;
+    }
 
     public void BeginRemoteCall(string caller, string callee)
     {
@@ -43,9 +57,12 @@ internal sealed class ActionTriggers(HostContext context)
             "command" => Command(agent, Number(parameters, "session")) ?? "command",
             "notify" => Notification(run) ?? "notification",
             "remote" => RemoteCall(agent) ?? "remote call",
+            "schedule" => ActivityOf(agent, "schedule", TextOrNull(parameters, "schedule")) ?? "schedule",
+            "route" => ActivityOf(agent, "route") ?? "route",
             "shutdown" => "shutdown",
             "serve" => "serve",
-            _ => Command(agent, 0) ?? RemoteCall(agent) ?? Notification(run) ?? (run == agent.Current ? "serve" : "shutdown"),
+            _ => Command(agent, 0) ?? ActivityOf(agent, "route") ?? RemoteCall(agent) ?? Notification(run)
+                ?? ActivityOf(agent, "schedule") ?? (run == agent.Current ? "serve" : "shutdown"),
         };
         return ActionText.Cut(trigger, LongestTrigger);
     }
@@ -67,6 +84,27 @@ internal sealed class ActionTriggers(HostContext context)
         lock (_remoteCalls)
         {
             return _remoteCalls.Find(call => call.Callee == agent.Name).Caller is { } caller ? $"remote call by {caller}" : null;
+        }
+    }
+
+    /// <summary>Lists all that are in progress unless the runner names one: a guess could blame the wrong caller.</summary>
+    private string? ActivityOf(ModuleAgent agent, string kind, string? name = null)
+    {
+        lock (_activities)
+        {
+            var found = _activities.FindAll(one => one.Module == agent.Name && one.Kind == kind && (name is null || one.Name == name));
+            return found.Count == 0 ? null : string.Join(" or ", found.Select(static one => one.Text).Distinct());
+        }
+    }
+
+    private sealed record Activity(ActionTriggers Owner, string Module, string Kind, string Name, string Text) : IDisposable
+    {
+        public void Dispose()
+        {
+            lock (Owner._activities)
+            {
+                Owner._activities.Remove(this);
+            }
         }
     }
 }

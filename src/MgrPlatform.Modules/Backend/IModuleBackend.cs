@@ -57,6 +57,15 @@ public interface IModuleBackend
     /// </summary>
     Task SetStoreAsync(string key, string? value, CancellationToken cancellationToken);
 
+    /// <summary>The keys that begin with a prefix, as the monitors have them now. <see cref="Store"/> may be a moment behind.</summary>
+    Task<IReadOnlyDictionary<string, string>> ReadStoreAsync(string prefix, CancellationToken cancellationToken);
+
+    /// <summary>
+    /// Asks the monitors whether this manager is active. If it is, its successor will see everything that it has stored so far.
+    /// </summary>
+    /// <returns>The current epoch of the manager map, or null when this manager is not active in it.</returns>
+    Task<uint?> ConfirmActiveAsync(CancellationToken cancellationToken);
+
     /// <summary>Sends a command to a monitor, a daemon or a manager of the cluster.</summary>
     Task<CommandResult> SendCommandAsync(
         CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken);

@@ -88,7 +88,18 @@ internal sealed class PackageInstaller(
             }
 
             await cache.EnsureAsync(module, previous, store, client.Token);
-            changes.Admit(records, previous.Sha256); // Its key may have lost the cluster's trust.
+            try
+            {
+                changes.Admit(records, previous.Sha256); // Its key may have lost the cluster's trust.
+            }
+            catch (CommandException error) when (error.Errno == Errno.PermissionDenied && records.RequiresSignature)
+            {
+                throw new CommandException(
+                    error.Errno,
+                    $"cannot roll back to {module} {previous.Version}: it is not signed with a trusted key, and this cluster accepts "
+                        + "signed packages only; to allow it, run 'ceph module trust require off'");
+            }
+
             var review = _reviewer.Review(records, module, previous.Sha256, old.Current);
             review.Enforce(isGranted);
             await changes.TryAsync(module, previous.Sha256, client.Token);

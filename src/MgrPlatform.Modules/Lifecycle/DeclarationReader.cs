@@ -1,8 +1,11 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Metrics;
 using MgrPlatform.Modules.Options;
+using MgrPlatform.Modules.Routes;
+using MgrPlatform.Modules.Schedules;
+using static MgrPlatform.Modules.Lifecycle.DeclarationFields;
 
 namespace MgrPlatform.Modules.Lifecycle;
 
@@ -13,7 +16,6 @@ internal static class DeclarationReader
     private const int MaximumOptions = 1000;
     private const int MaximumNames = 100;
     private const int MaximumWarnings = 100;
-    private const int LongestText = 16 * 1024;
 
     private static readonly string[] KnownNotifyTypes =
     [
@@ -55,6 +57,9 @@ internal static class DeclarationReader
             RunsAnyway = Flag(json, "runs_anyway", "", false),
             ExportsState = Flag(json, "exports_state", "", false),
             ImportsState = Flag(json, "imports_state", "", false),
+            Schedules = ScheduleDeclaration.ReadAll(json, options),
+            Metrics = MetricDeclaration.ReadAll(json),
+            Routes = RouteDeclaration.ReadAll(json),
         };
     }
 
@@ -75,10 +80,26 @@ internal static class DeclarationReader
             throw new FormatException($"'{where}perm' of '{signature}' is '{permission}'; use r, w, rw, rwx or *");
         }
 
-        return new CommandDeclaration(signature, Text(command, "desc", where, ""), permission, Flag(command, "poll", where, false))
+        var (description, polls) = (Text(command, "desc", where, ""), Flag(command, "poll", where, false));
+        var declaration = new CommandDeclaration(signature, description, permission, polls) { Traits = traits };
+        return WithSecrets(declaration, Texts(command, "secret_args", where, MaximumNames));
+    }
+
+    /// <summary>A misspelled name fails the load, because the real argument would be logged.</summary>
+    private static CommandDeclaration WithSecrets(CommandDeclaration command, ImmutableArray<string> names)
+    {
+        if (names.IsEmpty)
         {
-            Traits = traits,
-        };
+            return command;
+        }
+
+        if (CommandSignature.TryParse(command.Signature, out var signature, out _)
+            && names.Except(signature!.Arguments.Select(static argument => argument.Name)).FirstOrDefault() is { } unknown)
+        {
+            throw new FormatException($"the command '{command.Prefix}' marks '{unknown}' as secret, but has no such argument");
+        }
+
+        return command with { SecretNames = names, Flags = command.Flags | CommandFlags.SecretArguments };
     }
 
     private static OptionDeclaration ReadOption(JsonElement option, int index, ImmutableArray<string>.Builder warnings)
@@ -100,69 +121,19 @@ internal static class DeclarationReader
             type = "str";
         }
 
+        var isSecret = Flag(option, "secret", where, false);
+        if (isSecret && HostOptions.AddTo([]).Any(reserved => reserved.Name == name))
+        {
+            throw new FormatException($"the option '{name}' cannot be secret, because the manager uses this name for every module");
+        }
+
         return new OptionDeclaration(
             name, type, Scalar(option, "default", where), Text(option, "desc", where, ""), Text(option, "long_desc", where, ""),
             Scalar(option, "min", where), Scalar(option, "max", where), Texts(option, "enum_allowed", where, MaximumNames),
             Texts(option, "tags", where, MaximumNames), Texts(option, "see_also", where, MaximumNames),
-            Flag(option, "runtime", where, false));
-    }
-
-    private static List<JsonElement> Objects(JsonElement parent, string name, int most)
-    {
-        var list = List(parent, name, "", most);
-        var wrong = list.FindIndex(static element => element.ValueKind != JsonValueKind.Object);
-        return wrong < 0 ? list : throw new FormatException($"'{name}[{wrong}]' is not an object");
-    }
-
-    private static ImmutableArray<string> Texts(JsonElement parent, string name, string where, int most)
-    {
-        var list = List(parent, name, where, most);
-        return list.TrueForAll(static element => element.ValueKind == JsonValueKind.String)
-            ? [.. list.Select(element => Bounded(element.GetString()!, name, where))]
-            : throw new FormatException($"'{where}{name}' has an entry that is not a string");
-    }
-
-    private static List<JsonElement> List(JsonElement parent, string name, string where, int most)
-    {
-        if (!TryGet(parent, name, out var value))
+            Flag(option, "runtime", where, false))
         {
-            return [];
-        }
-
-        return value.ValueKind != JsonValueKind.Array ? throw new FormatException($"'{where}{name}' is not a list")
-            : value.GetArrayLength() > most
-                ? throw new FormatException($"'{where}{name}' has {value.GetArrayLength()} entries; at most {most} are allowed")
-            : [.. value.EnumerateArray()];
+            IsSecret = isSecret,
+        };
     }
-
-    private static string Text(JsonElement parent, string name, string where, string? fallback = null)
-    {
-        if (!TryGet(parent, name, out var value))
-        {
-            return fallback ?? throw new FormatException($"'{where}{name}' is missing");
-        }
-
-        return value.ValueKind == JsonValueKind.String
-            ? ControlCharacters.ReplaceKeepingLines(Bounded(value.GetString()!, name, where))
-            : throw new FormatException($"'{where}{name}' is not a string");
-    }
-
-    // Ceph's own modules write "poll": "true".
-    private static bool Flag(JsonElement parent, string name, string where, bool fallback) =>
-        !TryGet(parent, name, out var value) ? fallback
-        : value.ValueKind is JsonValueKind.True or JsonValueKind.False ? value.GetBoolean()
-        : value.ValueKind == JsonValueKind.String && bool.TryParse(value.GetString(), out var flag) ? flag
-        : throw new FormatException($"'{where}{name}' is neither true nor false");
-
-    private static JsonNode? Scalar(JsonElement parent, string name, string where) =>
-        !TryGet(parent, name, out var value) ? null
-        : value.ValueKind is JsonValueKind.Object or JsonValueKind.Array
-            ? throw new FormatException($"'{where}{name}' must be a string, a number or a boolean")
-        : JsonNode.Parse(Bounded(value.GetRawText(), name, where));
-
-    private static bool TryGet(JsonElement parent, string name, out JsonElement value) =>
-        parent.TryGetProperty(name, out value) && value.ValueKind != JsonValueKind.Null;
-
-    private static string Bounded(string text, string name, string where) => text.Length <= LongestText ? text
-        : throw new FormatException($"'{where}{name}' is {text.Length} characters long; at most {LongestText} are allowed");
 }

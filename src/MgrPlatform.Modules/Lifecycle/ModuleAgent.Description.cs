@@ -24,8 +24,12 @@ internal sealed partial class ModuleAgent
     public bool IsUnknown => State == ModuleState.Disabled && Plugin is { Problem: null, Language: not PluginLanguage.DotNet } plugin
         && Volatile.Read(ref _description)?.Stamp != plugin.Stamp;
 
-    public void Remember(Plugin plugin, ModuleDeclarations declarations) =>
-        Volatile.Write(ref _description, new Description(plugin.Stamp, declarations));
+    /// <summary>Why the code on disk would not run if it were enabled; empty when no reason is known.</summary>
+    private string KnownProblem => Plugin?.Problem
+        ?? (Volatile.Read(ref _description) is { } known && known.Stamp == Plugin?.Stamp ? known.Problem : "");
 
-    private sealed record Description(ulong Stamp, ModuleDeclarations Declarations);
+    public void Remember(Plugin plugin, ModuleDeclarations declarations, string problem = "") =>
+        Volatile.Write(ref _description, new Description(plugin.Stamp, declarations, problem));
+
+    private sealed record Description(ulong Stamp, ModuleDeclarations Declarations, string Problem);
 }

@@ -1,14 +1,11 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using System.Text.Json;
-using MgrPlatform.Commands;
 using MgrPlatform.Modules.Accounts;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Logs;
-using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Secrets;
 using MgrPlatform.Modules.Services;
-using MgrPlatform.PluginSdk;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Lifecycle;
@@ -32,6 +29,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     private volatile bool _isStandby; // As the machine says after its last input.
     private volatile Standing _standing = new(ModuleState.Discovered, "");
     private int _restarts;
+    private string? _switchedVersion;
     private DateTimeOffset _since;
     private (ModuleState, string, string, int, int?) _shown;
 
@@ -40,7 +38,9 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         Name = name;
         _context = context;
         _logger = context.Loggers.CreateLogger($"module.{name}");
-        Log = new ModuleLog(name, _logger, context.Time) { OnLine = line => context.RouteLogLine(this, line) };
+        Secrets = new SecretMask(() => context.Secrets.ValuesOf(name, Declarations));
+        Account = new ModuleAccount { Mask = Secrets.Apply };
+        Log = new ModuleLog(name, _logger, context.Time) { OnLine = line => context.RouteLogLine(this, line), Mask = Secrets.Apply };
         _machine = new ModuleMachine(context.Options.Restarts);
         _since = context.Time.GetUtcNow();
         Runs = new RunSupervisor(this, context);
@@ -53,7 +53,9 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
 
     public RunSupervisor Runs { get; }
 
-    public ModuleAccount Account { get; } = new();
+    public ModuleAccount Account { get; }
+
+    public SecretMask Secrets { get; }
 
     /// <summary>The folder as last found; null when there is none of this name.</summary>
     public Plugin? Plugin => Volatile.Read(ref _plugin);
@@ -102,75 +104,13 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     public Task<string?> RequestAsync(ModuleInput input, CancellationToken cancellationToken) =>
         _inbox.Add(input).WaitAsync(cancellationToken);
 
-    public async Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken)
-    {
-        while (true)
-        {
-            var route = Volatile.Read(ref _route);
-            if (route.Run is not { } run)
-            {
-                return !_context.Backend.EnabledModules.Contains(Name)
-                    ? CommandResult.Failure(Errno.NotSupported, NotEnabled(request.Prefix))
-                    : CommandResult.Failure(AbsenceCode(), Unavailable(route.Reason));
-            }
-
-            if (!run.TryEnter())
-            {
-                await Task.Yield(); // It is being retired: the route to its successor is set already, or about to be.
-                continue;
-            }
-
-            var session = _context.Sessions.Open(request);
-            try
-            {
-                return await run.ExecuteAsync(request, session, cancellationToken);
-            }
-            finally
-            {
-                _context.Sessions.Close(session);
-                run.Leave();
-            }
-        }
-    }
-
-    /// <summary>Calls a method of the module for another module.</summary>
-    public async Task<JsonElement> RemoteAsync(Action<Utf8JsonWriter> writeParameters, CancellationToken cancellationToken)
-    {
-        var route = Volatile.Read(ref _route);
-        if (route.Run is not { } run || !run.TryEnter())
-        {
-            throw new ModuleCallException(-Errno.TryAgain, Unavailable(route.Reason));
-        }
-
-        try
-        {
-            using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            deadline.CancelAfter(run.Limits.CommandDeadline);
-            await run.StateImported.WaitAsync(deadline.Token);
-            return await run.Runner.Begin("remote", writeParameters).WaitAsync(deadline.Token);
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            throw new ModuleCallException(
-                -Errno.TimedOut, $"module '{Name}' did not respond within {run.Limits.CommandDeadline.TotalSeconds:0.#} s");
-        }
-        catch (RpcException error)
-        {
-            throw new ModuleCallException(-Errno.InputOutput, $"module '{Name}' exited during the call: {error.Message}");
-        }
-        finally
-        {
-            run.Leave();
-        }
-    }
-
     public void Notify(BackendEvent.Notified notified) => Current?.Notifications.Offer(notified);
 
     /// <summary>Ends a run that must not go on.</summary>
     public void Fault(int run, string reason)
     {
         Account.SetLastError(reason, _context.Time.GetUtcNow());
-        Post(new ModuleInput.RunFaulted(run, ModuleText.OneLine(reason)));
+        Post(new ModuleInput.RunFaulted(run, ModuleText.OneLine(Secrets.Apply(reason))));
     }
 
     public ModuleStatus Status()
@@ -187,7 +127,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             plugin?.Kind ?? "",
             plugin?.IsCephPlugin ?? false,
             state,
-            reason,
+            state == ModuleState.Disabled && reason.Length == 0 ? KnownProblem : reason,
             _machine.ReloadProblem,
             _since,
             run?.Runner.ProcessId,
@@ -226,30 +166,6 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         await _loop;
         await Runs.DisposeAsync();
     }
-
-    private int AbsenceCode() => State switch
-    {
-        ModuleState.Unsupported => Errno.NotSupported,
-
-        // What tools that were written for ceph-mgr take for a failed module.
-        ModuleState.Backoff or ModuleState.Failed when Plugin is { IsCephPlugin: true } => Errno.InputOutput,
-        _ => Errno.TryAgain,
-    };
-
-    private string Unavailable(string reason) => State switch
-    {
-        ModuleState.Starting when IsAttaching =>
-            $"module '{Name}' is waiting for a runner to be started by hand; to start it normally, run 'ceph module detach {Name}'",
-        ModuleState.Starting or ModuleState.Discovered => $"module '{Name}' is starting; try again in a moment{Because(reason)}",
-        ModuleState.Warm => $"module '{Name}' is waiting for this manager to become active",
-        ModuleState.Backoff => $"module '{Name}' is being restarted; try again in a moment{Because(reason)}",
-        ModuleState.Failed => $"module '{Name}' has failed{Because(reason)}",
-        _ => $"module '{Name}' is not running{Because(reason)}",
-    };
-
-    /// <summary>What Ceph's manager says.</summary>
-    private string NotEnabled(string command) =>
-        $"Module '{Name}' is not enabled/loaded (required by command '{command}'): use `ceph mgr module enable {Name}` to enable it";
 
     public static string Because(string reason) => reason.Length == 0 ? "" : $" ({reason})";
 
@@ -363,6 +279,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             case ModuleEffect.Switch to when Runs.TryFind(to.Run, out var run):
                 Remember(run.Plugin, run.Declarations);
                 Volatile.Write(ref _held, null);
+                NoteSwitch(run);
                 _context.Commands.SwitchCommands(this, run.Declarations);
                 _handOver = StateHandOver.Begin(Current, run);
                 Volatile.Write(ref _route, new Route(run, ""));
@@ -404,6 +321,19 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
                 break;
             default:
                 break; // Of a run that has ended meanwhile: its end is in the queue.
+        }
+    }
+
+    /// <summary>An upgrade or a rollback does not change the state, so it needs its own line, time and clean slate.</summary>
+    private void NoteSwitch(ModuleRun run)
+    {
+        var (previous, version) = (_switchedVersion, run.Plugin.Version);
+        _switchedVersion = version;
+        _since = _context.Time.GetUtcNow();
+        if (previous is not null && previous != version)
+        {
+            Log.Write(LogLevel.Information, ModuleLog.HostSource, $"run {run.Number} has version '{version}', which replaces '{previous}'");
+            Account.SetLastError("", default);
         }
     }
 

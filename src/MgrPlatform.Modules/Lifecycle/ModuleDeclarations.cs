@@ -1,7 +1,10 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Metrics;
 using MgrPlatform.Modules.Options;
+using MgrPlatform.Modules.Routes;
+using MgrPlatform.Modules.Schedules;
 
 namespace MgrPlatform.Modules.Lifecycle;
 
@@ -29,6 +32,12 @@ public sealed record ModuleDeclarations(
 
     /// <summary>It accepts the state of the run that it replaces.</summary>
     public bool ImportsState { get; init; }
+
+    internal ImmutableArray<ScheduleDeclaration> Schedules { get; init; } = [];
+
+    internal ImmutableArray<MetricDeclaration> Metrics { get; init; } = [];
+
+    internal ImmutableArray<RouteDeclaration> Routes { get; init; } = [];
 
     /// <exception cref="FormatException">With a sentence that names the member.</exception>
     public static ModuleDeclarations Read(JsonElement json) => DeclarationReader.Read(json);

@@ -1,12 +1,11 @@
 using System.Collections.Concurrent;
-using System.Text;
 using System.Text.Json;
-using System.Text.Unicode;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Accounts;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Metrics;
 using MgrPlatform.Modules.Options;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Runtimes.Rpc;
@@ -39,6 +38,7 @@ internal sealed class ModuleRun
     private readonly SemaphoreSlim _permits;
     private readonly ConcurrentDictionary<long, CommandUnderWay> _underWay = new();
     private readonly TaskCompletionSource _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _closing = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _gate = new();
     private long _lastCommand;
     private int _inside;
@@ -95,6 +95,17 @@ internal sealed class ModuleRun
 
     public bool ServeStarted { get; set; }
 
+    /// <summary>It has responded to <c>start</c>, which it gets only when its predecessor is gone.</summary>
+    public bool HasStarted { get; set; }
+
+    /// <summary>Completes when its retirement begins.</summary>
+    public Task Closed => _closing.Task;
+
+    public RunMetrics? Metrics { get; init; }
+
+    /// <summary>The stored options of all modules, as they were when it was loaded.</summary>
+    public IReadOnlyDictionary<string, string>? OptionsAtLoad { get; init; }
+
     /// <summary>Calls into the module wait for this. It is set before the run is current, by <see cref="StateHandOver"/>.</summary>
     public Task StateImported { get; set; } = Task.CompletedTask;
 
@@ -135,6 +146,7 @@ internal sealed class ModuleRun
         lock (_gate)
         {
             _closed = true;
+            _closing.TrySetResult();
             if (_inside == 0)
             {
                 _drained.TrySetResult();
@@ -147,16 +159,29 @@ internal sealed class ModuleRun
     /// <summary>Sends a command, in its turn. The caller holds a place (<see cref="TryEnter"/>).</summary>
     public async Task<CommandResult> ExecuteAsync(CommandRequest request, long session, CancellationToken cancellationToken)
     {
+        var call = new QueuedCall("command", request.Prefix, writer => CommandMessages.Write(writer, request, session));
+        var outcome = await CallAsync(call, cancellationToken);
+        var result = outcome.Failure ?? Read(request, outcome.Response);
+
+        // The output is data and stays as it is; the status is a message.
+        return result.Status.Length == 0
+            ? result
+            : result with { Status = ControlCharacters.ReplaceKeepingLines(_log.Mask(result.Status)) };
+    }
+
+    /// <summary>Sends a command or an HTTP request, in its turn. The caller holds a place (<see cref="TryEnter"/>).</summary>
+    public async Task<CallOutcome> CallAsync(QueuedCall request, CancellationToken cancellationToken)
+    {
         var limit = Limits.CommandDeadline;
         if (StateImported.IsCompleted && _permits.Wait(0, CancellationToken.None))
         {
-            return await SendAsync(request, session, limit, cancellationToken);
+            return await SendAsync(request, limit, cancellationToken);
         }
 
         if (Interlocked.Increment(ref _waiting) > _plugin.Limits.QueueLength)
         {
             Interlocked.Decrement(ref _waiting);
-            return CommandResult.Failure(
+            return CallOutcome.Failed(
                 Errno.TryAgain, $"module '{_plugin.Name}' has {_plugin.Limits.QueueLength} commands queued; try again later");
         }
 
@@ -167,7 +192,7 @@ internal sealed class ModuleRun
         {
             if (OverdueWhileFull() is { } overdue)
             {
-                return CommandResult.Failure(
+                return CallOutcome.Failed(
                     Errno.TryAgain,
                     $"module '{_plugin.Name}' has been running '{overdue.Prefix}' "
                         + $"for {_time.GetElapsedTime(overdue.Started).TotalSeconds:0} s, past its deadline; try again later");
@@ -179,8 +204,8 @@ internal sealed class ModuleRun
         catch (OperationCanceledException)
         {
             return cancellationToken.IsCancellationRequested
-                ? CommandResult.Failure(Errno.Canceled, "the client cancelled the command")
-                : TimedOut(request.Prefix, limit, "the command was still queued");
+                ? CallOutcome.Failed(Errno.Canceled, "the client cancelled the command")
+                : TimedOut(request.Name, limit, "the command was still queued");
         }
         finally
         {
@@ -189,7 +214,7 @@ internal sealed class ModuleRun
 
         var remaining = limit == Timeout.InfiniteTimeSpan ? limit
             : TimeSpan.FromTicks(Math.Max(TimeSpan.TicksPerMillisecond, (limit - _time.GetElapsedTime(arrived)).Ticks));
-        return await SendAsync(request, session, remaining, cancellationToken);
+        return await SendAsync(request, remaining, cancellationToken);
     }
 
     /// <summary>
@@ -272,18 +297,17 @@ internal sealed class ModuleRun
         _pingSentAt = null;
     }
 
-    private async Task<CommandResult> SendAsync(
-        CommandRequest request, long session, TimeSpan remaining, CancellationToken cancellationToken)
+    private async Task<CallOutcome> SendAsync(QueuedCall request, TimeSpan remaining, CancellationToken cancellationToken)
     {
         var id = Interlocked.Increment(ref _lastCommand);
-        var command = new CommandUnderWay(request.Prefix, _time.GetTimestamp());
+        var command = new CommandUnderWay(request.Name, _time.GetTimestamp());
         _underWay[id] = command;
-        var call = _runner.Begin("command", writer => Write(writer, request, session, remaining));
+        var call = _runner.Begin(request.Method, writer => Write(writer, request, remaining));
         if (call.Answer.IsFaulted && call.Answer.Exception.InnerException is RpcException)
         {
             _underWay.TryRemove(id, out _);
             _permits.Release();
-            return CommandResult.Failure(
+            return CallOutcome.Failed(
                 Errno.TryAgain, $"module '{_plugin.Name}' has exited and is being restarted; try again in a moment");
         }
 
@@ -301,26 +325,26 @@ internal sealed class ModuleRun
         {
             var answer = await call.Answer.WaitAsync(remaining, _time, cancellationToken);
             _account.CountCall(_time.GetElapsedTime(command.Started));
-            return Read(request.Prefix, answer);
+            return new CallOutcome(answer);
         }
         catch (TimeoutException)
         {
             call.Cancel();
-            DumpStacks($"command '{request.Prefix}' passed its deadline");
+            DumpStacks($"command '{request.Name}' passed its deadline");
             return TimedOut(
-                request.Prefix, Limits.CommandDeadline,
+                request.Name, Limits.CommandDeadline,
                 $"the command is still running. To allow more time, set the option mgr/{_plugin.Name}/command_deadline_s");
         }
         catch (OperationCanceledException)
         {
             call.Cancel();
-            return CommandResult.Failure(Errno.Canceled, "the client cancelled the command");
+            return CallOutcome.Failed(Errno.Canceled, "the client cancelled the command");
         }
         catch (ModuleCallException error)
         {
-            _account.CountFailure($"'{request.Prefix}': {error.Message}", _time.GetUtcNow());
-            var status = ControlCharacters.ReplaceKeepingLines(error.Traceback ?? error.Message);
-            return new CommandResult(error.Errno < 0 ? error.Errno : -Errno.Invalid, default, status);
+            _account.CountFailure($"'{request.Name}': {error.Message}", _time.GetUtcNow());
+            var errno = error.Errno < 0 ? error.Errno : Errno.Invalid;
+            return CallOutcome.Failed(errno, error.Traceback ?? error.Message) with { HasThrown = true };
         }
         catch (RpcException)
         {
@@ -328,10 +352,10 @@ internal sealed class ModuleRun
                 .ContinueWith(
                     ended => ended.IsCompletedSuccessfully ? ModuleText.OneLine(ended.Result) : "it exited",
                     CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
-            _account.CountFailure($"'{request.Prefix}': {reason}", _time.GetUtcNow());
-            return CommandResult.Failure(
+            _account.CountFailure($"'{request.Name}': {reason}", _time.GetUtcNow());
+            return CallOutcome.Failed(
                 Errno.InputOutput,
-                $"module '{_plugin.Name}' exited while running '{request.Prefix}': {reason}; the command may have been partly applied");
+                $"module '{_plugin.Name}' exited while running '{request.Name}': {reason}; the command may have been partly applied");
         }
     }
 
@@ -349,12 +373,12 @@ internal sealed class ModuleRun
         return oldest is not null && _time.GetElapsedTime(oldest.Started) > deadline ? oldest : null;
     }
 
-    private CommandResult TimedOut(string prefix, TimeSpan limit, string detail)
+    private CallOutcome TimedOut(string prefix, TimeSpan limit, string detail)
     {
         var text = $"module '{_plugin.Name}' did not respond to '{prefix}' within {limit.TotalSeconds:0.#} s; {detail}";
         _account.CountTimeout(text, _time.GetUtcNow());
         _log.Write(LogLevel.Error, "host", text);
-        return CommandResult.Failure(Errno.TimedOut, text);
+        return CallOutcome.Failed(Errno.TimedOut, text);
     }
 
     private void DumpStacks(string why)
@@ -373,59 +397,30 @@ internal sealed class ModuleRun
 
     private static string LastLine(string text) => text.TrimEnd().Split('\n')[^1].Trim();
 
-    private static void Write(Utf8JsonWriter writer, CommandRequest request, long session, TimeSpan remaining)
+    private static void Write(Utf8JsonWriter writer, QueuedCall request, TimeSpan remaining)
     {
-        writer.WritePropertyName("cmd");
-        request.Command.WriteTo(writer);
-        if (Utf8.IsValid(request.Input.Span))
-        {
-            writer.WriteString("inbuf", request.Input.Span);
-        }
-        else
-        {
-            writer.WriteString("inbuf", "");
-            writer.WriteBase64String("inbuf_base64", request.Input.Span);
-        }
-
-        writer.WriteNumber("session", session);
+        request.Write(writer);
         writer.WriteNumber(
             "deadline_ms", remaining == Timeout.InfiniteTimeSpan ? NoDeadline : (long)Math.Max(1, remaining.TotalMilliseconds));
     }
 
-    private CommandResult Read(string prefix, JsonElement answer)
+    private CommandResult Read(CommandRequest request, JsonElement response)
     {
-        if (answer.ValueKind == JsonValueKind.Object
-            && answer.TryGetProperty("retval", out var value) && value.ValueKind == JsonValueKind.Number && value.TryGetInt32(out var code)
-            && TryReadOutput(answer, out var output)
-            && answer.TryGetProperty("stderr", out var status) && status.ValueKind == JsonValueKind.String)
+        var text = $"module '{_plugin.Name}' returned an invalid result for '{request.Prefix}'";
+        try
         {
-            // The output is data and stays as it is; the status is a message.
-            var message = ControlCharacters.ReplaceKeepingLines(status.GetString()!);
-            return new CommandResult(code, _plugin.IsCephPlugin ? CephOutput.Normalize(output) : output, message);
+            if (CommandMessages.Read(response, request.Format, _plugin.IsCephPlugin) is { } result)
+            {
+                return result;
+            }
+        }
+        catch (Exception error) when (error is FormatException or Commands.CommandException)
+        {
+            text = $"module '{_plugin.Name}' returned an invalid table for '{request.Prefix}': {error.Message}";
         }
 
-        var text = $"module '{_plugin.Name}' returned an invalid result for '{prefix}'";
         _account.CountFailure(text, _time.GetUtcNow());
         return CommandResult.Failure(Errno.Invalid, text);
-    }
-
-    private static bool TryReadOutput(JsonElement answer, out ReadOnlyMemory<byte> output)
-    {
-        output = default;
-        if (answer.TryGetProperty("stdout_base64", out var encoded) && encoded.ValueKind == JsonValueKind.String)
-        {
-            var valid = encoded.TryGetBytesFromBase64(out var bytes);
-            output = bytes;
-            return valid;
-        }
-
-        if (!answer.TryGetProperty("stdout", out var text) || text.ValueKind != JsonValueKind.String)
-        {
-            return false;
-        }
-
-        output = Encoding.UTF8.GetBytes(text.GetString()!);
-        return true;
     }
 
     private sealed record CommandUnderWay(string Prefix, long Started);

@@ -93,6 +93,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
 
         await context.DescribeGate.WaitAsync(cancellationToken);
         var declarations = ModuleDeclarations.None;
+        string? problem = null;
         try
         {
             var start = new RunnerStart(
@@ -103,7 +104,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
             var runtime = context.RuntimeFor(plugin);
             if (runtime.FindObstacle(start) is { } obstacle)
             {
-                return ModuleText.OneLine(obstacle);
+                return problem = ModuleText.OneLine(obstacle);
             }
 
             await using var runner = await runtime.StartAsync(start, cancellationToken);
@@ -116,7 +117,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
             try
             {
                 declarations = await InitializeAsync(runner, start, RunPurpose.Describe, cancellationToken);
-                return declarations.CanRun ? null : declarations.Reason;
+                return problem = declarations.CanRun ? null : declarations.Reason;
             }
             finally
             {
@@ -131,7 +132,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
                 declarations = declarations with { CanRun = false, Reason = error.Message };
             }
 
-            return ModuleText.OneLine(error.Message);
+            return problem = ModuleText.OneLine(error.Message);
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
@@ -140,7 +141,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
         }
         finally
         {
-            agent.Remember(plugin, declarations); // Whatever it was: nobody looks twice.
+            agent.Remember(plugin, declarations, problem ?? ""); // Whatever it was: nobody looks twice.
             context.DescribeGate.Release();
         }
     }
@@ -215,6 +216,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
                 }
 
                 runner = await runtime.StartAsync(start, cancel.Token);
+                var options = context.Secrets.Options;
                 context.AddCandidate(agent.Name, runner);
                 var declarations = await InitializeAsync(runner, start, isStandby ? RunPurpose.Standby : RunPurpose.Active, cancel.Token);
                 if (!declarations.CanRun && !declarations.RunsAnyway)
@@ -228,12 +230,15 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
                     agent.Log.Write(LogLevel.Warning, "host", warning);
                 }
 
+                calls.Metrics.Declare(declarations.Metrics);
                 var run = new ModuleRun(
                     number, plugin, runner, declarations, agent.Account, agent.Log, context.Time, () =>
                         agent.LimitsOf(plugin, declarations))
                 {
                     IsAttached = attach,
-                    Crashed = (caller, traceback) => context.Crashes.Add(agent.Name, caller, traceback),
+                    Crashed = (caller, traceback) => context.Crashes.Add(agent.Name, caller, agent.Secrets.Apply(traceback)),
+                    Metrics = calls.Metrics,
+                    OptionsAtLoad = options,
                 };
                 cancel.Token.ThrowIfCancellationRequested();
                 _runs[number] = run;
@@ -314,7 +319,14 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
                 call = runner.Begin("initialize", writer => context.WriteInitialize(writer, start.Plugin, entry, purpose));
             }
 
-            return ModuleDeclarations.Read(await call.WaitAsync(deadline.Token));
+            var declarations = ModuleDeclarations.Read(await call.WaitAsync(deadline.Token));
+            if (purpose != RunPurpose.Standby && declarations.CanRun
+                && PagesReader.FindMismatch(start.Plugin.Manifest?.Pages ?? [], declarations.Commands) is { } mismatch)
+            {
+                throw new RunnerStartException(mismatch, isPermanent: true);
+            }
+
+            return declarations with { Reason = agent.Secrets.Apply(declarations.Reason) };
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -328,11 +340,11 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
                 agent.Log.Write(purpose == RunPurpose.Describe ? LogLevel.Debug : LogLevel.Error, "host", traceback);
                 if (purpose == RunPurpose.Active && agent is { Current: null, IsStandby: false })
                 {
-                    context.Crashes.Add(agent.Name, "load", traceback);
+                    context.Crashes.Add(agent.Name, "load", agent.Secrets.Apply(traceback));
                 }
             }
 
-            throw new RunnerStartException(error.Message, isPermanent: true);
+            throw new RunnerStartException(agent.Secrets.Apply(error.Message), isPermanent: true);
         }
         catch (FormatException error)
         {
@@ -340,7 +352,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
         }
         catch (RpcException)
         {
-            var reason = await runner.Ended;
+            var reason = agent.Secrets.Apply(await runner.Ended);
             throw new RunnerStartException($"it exited while loading: {reason}");
         }
     }
@@ -351,6 +363,8 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
         {
             await run.StateImported;
             await run.Runner.Begin("start", static _ => { }).Answer;
+            run.HasStarted = true;
+            context.OnRunStarted();
         }
         catch (ModuleCallException error)
         {
@@ -365,7 +379,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
     /// <summary>Sees a run's end, removes all that is left of it, and only then says that it has ended.</summary>
     private async Task WatchAsync(ModuleRun run)
     {
-        var reason = ModuleText.OneLine(await run.Runner.Ended);
+        var reason = ModuleText.OneLine(agent.Secrets.Apply(await run.Runner.Ended));
         try
         {
             await run.Runner.DisposeAsync();

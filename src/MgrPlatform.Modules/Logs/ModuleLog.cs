@@ -43,13 +43,16 @@ public sealed class ModuleLog(string module, ILogger logger, TimeProvider time)
     /// <summary>Called with each kept line, on the writer's thread: must be quick.</summary>
     public Action<ModuleLogLine>? OnLine { get; set; }
 
+    /// <summary>Replaces the module's secrets in a text.</summary>
+    public Func<string, string> Mask { get; init; } = static text => text;
+
     /// <summary>How the lines from one source of a module begin in the manager's log.</summary>
     public static string PrefixOf(string module, string source) => $"{module}: {source}: ";
 
     public void Write(LogLevel level, string source, string text)
     {
         var line = new ModuleLogLine(
-            time.GetUtcNow(), level, ModuleText.OneLine(source[..Math.Min(source.Length, SourceLength)]), Clean(text));
+            time.GetUtcNow(), level, ModuleText.OneLine(source[..Math.Min(source.Length, SourceLength)]), Clean(Mask(text)));
         ModuleLogLine? loss = null;
         lock (_lock)
         {

@@ -20,4 +20,8 @@ public sealed record OptionDeclaration(
     ImmutableArray<string> EnumAllowed,
     ImmutableArray<string> Tags,
     ImmutableArray<string> SeeAlso,
-    bool Runtime);
+    bool Runtime)
+{
+    /// <summary>Its value is stored outside the configuration database, and is never shown.</summary>
+    public bool IsSecret { get; init; }
+}

@@ -51,7 +51,7 @@ public sealed class OptionTable
         var value = text.Length <= LongestText ? OptionText.Read(option.Type, text) : null;
         if (value is null || !IsWithin(option, value))
         {
-            error = $"option '{name}' of module {_module} cannot be '{Shorten(text)}'; expected {Allowed(option)}";
+            error = $"option '{name}' of module {_module} cannot be '{Shown(option, text)}'; expected {Allowed(option)}";
             return null;
         }
 
@@ -71,7 +71,7 @@ public sealed class OptionTable
             if (option.Default is { } given && Text(given).Length > 0
                 && (OptionText.Read(option.Type, Text(given)) is not { } value || !IsWithin(option, value)))
             {
-                yield return $"option '{option.Name}' has the default '{Shorten(Text(given))}'; expected {Allowed(option)}";
+                yield return $"option '{option.Name}' has the default '{Shown(option, Text(given))}'; expected {Allowed(option)}";
             }
 
             if (OptionTypes.IsNumber(option.Type) && option.Min is { } min && option.Max is { } max
@@ -124,7 +124,8 @@ public sealed class OptionTable
     private static string Text(JsonNode node) =>
         node.GetValueKind() == JsonValueKind.String ? node.GetValue<string>() : node.ToJsonString();
 
-    private static string Shorten(string text) => text.Length <= 100 ? text : text[..97] + "...";
+    private static string Shown(OptionDeclaration option, string text) =>
+        option.IsSecret ? Commands.SecretArguments.Mask : text.Length <= 100 ? text : text[..97] + "...";
 
     private static OptionDeclaration Builtin(string name, string type, JsonNode value, ImmutableArray<string> allowed, string help) =>
         new(name, type, value, help, "", null, null, allowed, [], [], Runtime: true);

@@ -15,12 +15,13 @@ internal sealed class ModuleSandboxes(ModuleHostOptions options, IModuleBackend 
     private static readonly TimeSpan FileCheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
+    private readonly Secrets.ModuleSecrets _secrets = new(backend); // A grant can name a secret option, such as a webhook's URL.
     private readonly ConditionalWeakTable<ModuleRun, Watched> _watched = [];
     private TimeSpan _nextFileCheck;
 
     public KernelSupport Kernel => KernelSupport.OfThisHost(options.HighestLandlockAbi);
 
-    public SandboxPolicy PolicyOf(Plugin plugin) => SandboxPolicy.Of(plugin, backend.Identity.ManagerId, backend.Options);
+    public SandboxPolicy PolicyOf(Plugin plugin) => SandboxPolicy.Of(plugin, backend.Identity.ManagerId, _secrets.Options);
 
     /// <summary>The sandbox of a new run; null when it is unconfined.</summary>
     /// <exception cref="RunnerStartException">The module must not start.</exception>
@@ -61,7 +62,7 @@ internal sealed class ModuleSandboxes(ModuleHostOptions options, IModuleBackend 
     {
         lock (_lock)
         {
-            var current = backend.Options;
+            var current = _secrets.Options;
             foreach (var (agent, run, watched) in Runs(agents).Where(entry => !ReferenceEquals(entry.Watched.Options, current)))
             {
                 watched.Options = current;

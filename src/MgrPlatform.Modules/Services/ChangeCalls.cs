@@ -21,11 +21,14 @@ internal sealed class ChangeCalls(HostContext context, CapabilityGuard guard, Mo
         var request = ReadRequest(parameters);
         var target = new CommandTarget(OptionalText(parameters, "target") ?? "mon", OptionalText(parameters, "id") ?? "");
         var isChange = ChangeRules.IsChange(context, target, request);
+        var declared = ChangeRules.IsForDaemon(target) ? null : context.Commands.Table.Find(request.Prefix)?.Declaration;
+        ActionText Describe() =>
+            ActionText.Of(target, request, (name, value) => declared?.SecretNames.Contains(name) == true || agent.Secrets.IsIn(value));
         if (!plugin.Capabilities.AllowsCommand(request.Prefix))
         {
             if (isChange)
             {
-                _gate.RecordDenied(ActionText.Of(target, request), parameters, NotInManifest);
+                _gate.RecordDenied(Describe(), parameters, NotInManifest);
             }
 
             throw guard.Deny($"send '{request.Prefix}'", $"\"commands\": [\"{request.Prefix}\"]");
@@ -33,14 +36,16 @@ internal sealed class ChangeCalls(HostContext context, CapabilityGuard guard, Mo
 
         if (isChange && ProtectedState.FindRefusal(request) is { } refusal)
         {
-            _gate.RecordDenied(ActionText.Of(target, request), parameters, refusal);
+            _gate.RecordDenied(Describe(), parameters, refusal);
             throw new ModuleCallException(-Errno.AccessDenied, $"module '{agent.Name}' may not send this '{request.Prefix}': {refusal}");
         }
 
-        Task<CommandResult> SendAsync() => target.Type == "mgr"
+        // Ceph's monitors log the commands that they relay to the manager.
+        var hasSecret = declared is not null && SecretArguments.AreGiven(declared, request.Command);
+        Task<CommandResult> SendAsync() => target.Type == "mgr" || hasSecret
             ? context.ExecuteAsync(request, cancellationToken)
             : context.Backend.SendCommandAsync(target, request.Command, request.Input, cancellationToken);
-        var result = isChange ? await _gate.PassAsync(ActionText.Of(target, request), parameters, SendAsync) : await SendAsync();
+        var result = isChange ? await _gate.PassAsync(Describe(), parameters, SendAsync) : await SendAsync();
         return writer => Write(writer, result);
     }
 

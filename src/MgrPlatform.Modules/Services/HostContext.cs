@@ -10,6 +10,7 @@ using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Options;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Sandbox;
+using MgrPlatform.Modules.Secrets;
 using MgrPlatform.PluginSdk;
 using Microsoft.Extensions.Logging;
 
@@ -43,6 +44,10 @@ internal sealed class HostContext(
 
     public ModuleSandboxes Sandboxes { get; } = new(options, backend, new DocumentLinks(documents.Folder, time));
 
+    public ModuleSecrets Secrets { get; } = new(backend);
+
+    public HostDocuments OwnDocuments => LazyInitializer.EnsureInitialized(ref field, () => new HostDocuments(this));
+
     public DocumentHistory History { get; } = new();
 
     public CallerSessions Sessions { get; } = new();
@@ -68,6 +73,11 @@ internal sealed class HostContext(
     public ModuleLogFiles LogFiles { get; } = new(options.LogDirectory, backend.Identity.ManagerId);
 
     public required Func<string, ModuleAgent?> FindModule { get; init; }
+
+    public Func<IEnumerable<ModuleAgent>> Modules { get; init; } = static () => [];
+
+    /// <summary>Called when a run has responded to <c>start</c>.</summary>
+    public Action OnRunStarted { get; init; } = static () => { };
 
     public required Func<CommandRequest, CancellationToken, Task<CommandResult>> ExecuteAsync { get; init; }
 
@@ -133,8 +143,10 @@ internal sealed class HostContext(
             }
         }
 
-        var prefix = localized ? $"mgr/{module}/{Backend.Identity.ManagerId}/" : $"mgr/{module}/";
-        await Backend.SetOptionAsync(prefix + name, value, cancellationToken);
+        var option = localized ? $"{Backend.Identity.ManagerId}/{name}" : name;
+        await (Secrets.IsSecret(module, FindModule(module)?.Declarations, option)
+            ? Secrets.SetAsync(module, option, value, Time.GetUtcNow(), cancellationToken)
+            : Backend.SetOptionAsync($"mgr/{module}/{option}", value, cancellationToken));
         return value;
     }
 
@@ -154,7 +166,7 @@ internal sealed class HostContext(
         writer.WriteString("ceph_version", identity.CephVersion);
         writer.WriteString("release", identity.Release);
         writer.WritePropertyName("options");
-        var stored = Backend.Options;
+        var stored = Secrets.Options;
         WritePairs(writer, stored, $"mgr/{plugin.Name}/");
         NormalizedOptions.Write(writer, Below(stored, $"mgr/{plugin.Name}/"));
         WriteStore(writer, plugin);
@@ -163,6 +175,7 @@ internal sealed class HostContext(
         writer.WriteNumber("message_bytes", Options.Connection.MessageBytes);
         writer.WriteNumber("reply_bytes", Options.Connection.MessageBytes - (64 * 1024));
         writer.WriteNumber("concurrency", plugin.Limits.Concurrency);
+        writer.WriteNumber("metric_series", plugin.Limits.MetricSeries);
         writer.WriteEndObject();
         writer.WriteString("data_dir", PrivateFolder.Ensure(DataFolderOf(plugin.Name)));
     }

@@ -5,7 +5,9 @@ using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Metrics;
 using MgrPlatform.Modules.Options;
+using MgrPlatform.Modules.Routes;
 using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.PluginSdk;
 using Microsoft.Extensions.Logging;
@@ -26,7 +28,7 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
 
     private PerfQueryCalls Queries => field ??= new(context, _guard, agent.Name, run);
 
-    private ReportCalls Reports => field ??= new(context, _guard, plugin, run);
+    private ReportCalls Reports => field ??= new(context, _guard, plugin, run, agent.Secrets);
 
     private ChangeCalls Changes => field ??= new(context, _guard, agent, plugin, run);
 
@@ -34,6 +36,9 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
 
     /// <summary>It changes nothing to its end, which comes after the manager has become active.</summary>
     public bool IsStandbyRun { get; init; }
+
+    public RunMetrics Metrics { get; } =
+        new(plugin.Limits.MetricSeries, warning => agent.Log.Write(LogLevel.Warning, ModuleLog.HostSource, warning));
 
     private IModuleBackend Backend => context.Backend;
 
@@ -72,6 +77,8 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
             "cluster_log" => Reports.WriteClusterLog(parameters),
             "send_command" => await Changes.SendCommandAsync(parameters, cancellationToken),
             "remote" => await Changes.RemoteAsync(parameters, cancellationToken),
+            "call_route" when !Capabilities.CallRoutes => throw _guard.Deny("call the routes of modules", "\"call_routes\": true"),
+            "call_route" => await RouteCalls.CallAsync(context, agent.Name, parameters, cancellationToken),
             "set_uri" => SetUri(parameters),
             "is_authorized" => IsAuthorized(parameters),
             "get_placement" => await Placement.GetPlacementAsync(parameters, cancellationToken),
@@ -119,6 +126,9 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
             case "log":
                 WriteLog(parameters);
                 break;
+            case "metrics":
+                Metrics.Update(parameters);
+                break;
             case "serve_ended":
                 OnServeEnded(parameters);
                 break;
@@ -136,7 +146,9 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
             throw _guard.Deny($"read options of module '{module}'", $"\"options\": [\"{module}\"]");
         }
 
-        var value = Backend.Options.GetValueOrDefault($"mgr/{module}/{name}");
+        var isHidden = module != agent.Name && context.Secrets.IsSecret(module, context.FindModule(module)?.Declarations, name);
+        var options = module == agent.Name ? context.Secrets.Options : Backend.Options;
+        var value = isHidden ? null : options.GetValueOrDefault($"mgr/{module}/{name}");
         var type = context.FindModule(module)?.Options?.Find(name)?.Type;
         return writer =>
         {
@@ -208,7 +220,7 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
                 -Errno.Invalid, "a service name must be lowercase letters, digits and _, and not another module's name");
         }
 
-        context.Told.SetUri(agent.Name, run, name, uri is null ? null : Line(uri));
+        context.Told.SetUri(agent.Name, run, name, uri is null ? null : Line(agent.Secrets.Apply(uri)));
         return null;
     }
 
@@ -230,10 +242,13 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
         {
             foreach (var line in lines.EnumerateArray().Where(line => line.ValueKind == JsonValueKind.Object))
             {
-                agent.Log.Write(
-                    ModuleLogLine.Parse(OptionalText(line, "level")),
-                    OptionalText(line, "name") ?? agent.Name,
-                    OptionalText(line, "message") ?? "");
+                var (level, source, text) = (OptionalText(line, "level"), OptionalText(line, "name"), OptionalText(line, "message") ?? "");
+                if (plugin.IsCephPlugin && CephLogPrefix.Split(agent.Name, text) is { } parts)
+                {
+                    (level, source, text) = parts;
+                }
+
+                agent.Log.Write(ModuleLogLine.Parse(level), source ?? agent.Name, text);
             }
         }
 
@@ -253,7 +268,7 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
             agent.Log.Write(LogLevel.Error, "serve", traceback);
             if (!IsStandbyRun)
             {
-                context.Crashes.Add(agent.Name, "serve", traceback);
+                context.Crashes.Add(agent.Name, "serve", agent.Secrets.Apply(traceback));
             }
         }
 

@@ -71,11 +71,11 @@ internal sealed partial class ModuleCommandTable(TimeProvider time, ILogger logg
             Join();
         }
 
-        foreach (var entry in hidden)
+        foreach (var entries in hidden.GroupBy(static entry => entry.Owner))
         {
-            if (findModule(entry.Owner) is { } agent)
+            if (findModule(entries.Key) is { } agent)
             {
-                Refuse(agent, TakenByCluster(entry.Prefix));
+                Refuse(agent, [.. entries.Select(static entry => TakenByCluster(entry.Prefix))]);
             }
         }
     }
@@ -105,10 +105,7 @@ internal sealed partial class ModuleCommandTable(TimeProvider time, ILogger logg
             Join();
         }
 
-        foreach (var reason in change.Refusals.Select(static refusal => refusal.Reason).Concat(hidden.Select(TakenByCluster)))
-        {
-            Refuse(agent, reason);
-        }
+        Refuse(agent, [.. change.Refusals.Select(static refusal => refusal.Reason), .. hidden.Select(TakenByCluster)]);
     }
 
     public void WithdrawCommands(ModuleAgent agent)
@@ -163,11 +160,19 @@ internal sealed partial class ModuleCommandTable(TimeProvider time, ILogger logg
         }
     }
 
-    private void Refuse(ModuleAgent agent, string reason)
+    private void Refuse(ModuleAgent agent, string[] reasons)
     {
-        agent.Log.Write(LogLevel.Error, "host", reason);
-        agent.Account.SetLastError(reason, time.GetUtcNow());
-        CommandRefused(logger, agent.Name, reason);
+        foreach (var reason in reasons)
+        {
+            agent.Log.Write(LogLevel.Error, "host", reason);
+            CommandRefused(logger, agent.Name, reason);
+        }
+
+        if (reasons.Length > 0)
+        {
+            var count = reasons.Length > 1 ? $"{reasons.Length} commands were refused (see 'module logs'), first: " : "";
+            agent.Account.SetLastError(count + reasons[0], time.GetUtcNow());
+        }
     }
 
     private void Join()

@@ -29,7 +29,9 @@ internal sealed class ReadCalls(HostContext context, CapabilityGuard guard)
         var isSlow = name is "pg_stats" or "pg_dump" or "pg_progress" or "active_clean_pgs" or "osd_stats";
         return isSlow ? await Task.Run(Get, cancellationToken) : Get();
 
-        Action<Utf8JsonWriter> Get() => Backend.FindDocument(name) is { } document ? WriteDocument(document, have, changes) : WriteNothing;
+        Action<Utf8JsonWriter> Get() => (context.OwnDocuments.Find(name) ?? Backend.FindDocument(name)) is { } document
+            ? WriteDocument(document, have, changes)
+            : WriteNothing;
     }
 
     public Action<Utf8JsonWriter> GetCounters(JsonElement parameters)

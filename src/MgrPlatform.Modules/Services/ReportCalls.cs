@@ -3,13 +3,14 @@ using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Secrets;
 using MgrPlatform.PluginSdk;
 using static MgrPlatform.Modules.Services.CallParameters;
 
 namespace MgrPlatform.Modules.Services;
 
 /// <summary>The calls by which a run reports to operators: health checks, progress and the cluster log.</summary>
-internal sealed class ReportCalls(HostContext context, CapabilityGuard guard, Plugin plugin, int run)
+internal sealed class ReportCalls(HostContext context, CapabilityGuard guard, Plugin plugin, int run, SecretMask secrets)
 {
     private const int MostChecks = 100;
     private const int MostDetails = 1000;
@@ -22,6 +23,7 @@ internal sealed class ReportCalls(HostContext context, CapabilityGuard guard, Pl
         }
 
         var checks = ImmutableSortedDictionary.CreateBuilder<string, HealthCheck>(StringComparer.Ordinal);
+        var advice = ImmutableSortedDictionary.CreateBuilder<string, HealthAdvice>(StringComparer.Ordinal);
         foreach (var check in parameters.GetProperty("checks").EnumerateObject().Take(MostChecks))
         {
             if (check.Name.Length is 0 or > LongestName)
@@ -32,7 +34,7 @@ internal sealed class ReportCalls(HostContext context, CapabilityGuard guard, Pl
             var body = check.Value;
             var details = body.TryGetProperty("detail", out var given) && given.ValueKind == JsonValueKind.Array
                 ? given.EnumerateArray().Where(line => line.ValueKind == JsonValueKind.String).Take(MostDetails)
-                    .Select(line => Lines(line.GetString()!)).ToImmutableArray()
+                    .Select(line => Lines(secrets.Apply(line.GetString()!))).ToImmutableArray()
                 : [];
             var severity = OptionalText(body, "severity") switch
             {
@@ -42,13 +44,21 @@ internal sealed class ReportCalls(HostContext context, CapabilityGuard guard, Pl
                     -Errno.Invalid, $"{check.Name}: severity '{other}' is not one of warning, error"),
             };
             var count = Number(body, "count");
-            checks[Line(check.Name)] = new HealthCheck(
-                severity, Line(OptionalText(body, "summary") ?? check.Name), count > 0 ? count : Math.Max(1, details.Length), details);
+            var summary = Line(secrets.Apply(OptionalText(body, "summary") ?? check.Name));
+            checks[Line(check.Name)] = new HealthCheck(severity, summary, count > 0 ? count : Math.Max(1, details.Length), details);
+            var (explanation, remedy) = (Advice(body, "explanation"), Advice(body, "remedy"));
+            if (explanation.Length > 0 || remedy.Length > 0)
+            {
+                advice[Line(check.Name)] = new HealthAdvice(explanation, remedy);
+            }
         }
 
-        context.Told.SetHealthChecks(plugin.Name, run, checks.ToImmutable());
+        context.Told.SetHealthChecks(plugin.Name, run, checks.ToImmutable(), advice.ToImmutable());
         return null;
     }
+
+    private string Advice(JsonElement check, string name) =>
+        ControlCharacters.ReplaceKeepingLines(Cut(secrets.Apply(OptionalText(check, name) ?? ""))).Trim();
 
     public Action<Utf8JsonWriter>? UpdateProgress(JsonElement parameters)
     {
@@ -57,7 +67,7 @@ internal sealed class ReportCalls(HostContext context, CapabilityGuard guard, Pl
             ? value.GetDouble()
             : 0;
         var id = Line(Text(parameters, "id"));
-        var message = Line(OptionalText(parameters, "message") ?? "");
+        var message = Line(secrets.Apply(OptionalText(parameters, "message") ?? ""));
         context.Told.UpdateProgress(
             run, new ProgressEvent(plugin.Name, id, message, Math.Clamp(fraction, 0, 1), Flag(parameters, "add_to_ceph_s")));
         return null;
@@ -106,7 +116,7 @@ internal sealed class ReportCalls(HostContext context, CapabilityGuard guard, Pl
 
         // The name keeps a line from passing as another sender's. A module without a manifest has the manager's key and could send
         // any line itself, and Ceph's tests expect its lines unchanged.
-        var message = Lines(Text(parameters, "message"));
+        var message = Lines(secrets.Apply(Text(parameters, "message")));
         var name = $"{plugin.Name}: ";
         if (!plugin.IsCephPlugin && !message.StartsWith(name, StringComparison.Ordinal))
         {

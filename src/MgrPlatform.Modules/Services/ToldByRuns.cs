@@ -17,17 +17,29 @@ internal sealed class ToldByRuns(IModuleBackend backend)
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, int> _checks = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, IReadOnlyDictionary<string, HealthAdvice>> _advice = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (string Module, int Run)> _uris = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (string Module, int Run)> _progress = new(StringComparer.Ordinal);
     private ImmutableArray<(string Module, int Run, ModuleClient Client)> _clients = [];
 
     public QueriesOfRuns Queries { get; } = new(backend);
 
-    public void SetHealthChecks(string module, int run, ImmutableSortedDictionary<string, HealthCheck> checks)
+    /// <summary>By the codes of the checks that the module currently raises.</summary>
+    public IReadOnlyDictionary<string, HealthAdvice> AdviceOf(string module)
+    {
+        lock (_lock)
+        {
+            return _advice.GetValueOrDefault(module) ?? ImmutableDictionary<string, HealthAdvice>.Empty;
+        }
+    }
+
+    public void SetHealthChecks(
+        string module, int run, ImmutableSortedDictionary<string, HealthCheck> checks, IReadOnlyDictionary<string, HealthAdvice> advice)
     {
         lock (_lock)
         {
             _checks[module] = run;
+            _advice[module] = advice;
             backend.SetHealthChecks(module, checks);
         }
     }
@@ -131,6 +143,7 @@ internal sealed class ToldByRuns(IModuleBackend backend)
             Complete(teller => teller == (module, run));
             if (_checks.GetValueOrDefault(module) == run && _checks.Remove(module))
             {
+                _advice.Remove(module);
                 backend.SetHealthChecks(module, ImmutableSortedDictionary<string, HealthCheck>.Empty);
             }
 

@@ -132,7 +132,8 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
     {
         if (verdict.Command.Permission.AsSpan().ContainsAny('w', 'x'))
         {
-            Audit(operation, verdict.Command, $"cmd={Text(message)}: dispatch");
+            var hasSecrets = verdict.Command.Flags.HasFlag(CommandFlags.SecretArguments);
+            Audit(operation, verdict.Command, $"cmd={(hasSecrets ? $"'{verdict.Command.Prefix}'" : Text(message))}: dispatch");
         }
     }
 

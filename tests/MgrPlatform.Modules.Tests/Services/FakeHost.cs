@@ -35,6 +35,7 @@ internal sealed class FakeHost : IRuntime, IAsyncDisposable
         {
             FindModule = name => _agents.GetValueOrDefault(name),
             ExecuteAsync = (request, _) => Task.FromResult(CommandResult.Success($"host: {request.Prefix} for {request.Caller.Entity}")),
+            Modules = () => _agents.Values,
             Notify = Notified.Add,
             OnModuleChanged = _ =>
                 Interlocked.Exchange(ref _changed, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously))

@@ -36,6 +36,9 @@ public sealed class MemoryBackend : IModuleBackend
     /// <summary>In the place of <see cref="Answer"/>, for commands with an input.</summary>
     public Func<JsonObject, ReadOnlyMemory<byte>, CommandResult>? Monitors { get; set; }
 
+    /// <summary>The epoch of the manager map; null when another manager has become active.</summary>
+    public uint? ActiveEpoch { get; set; } = 1;
+
     public Dictionary<DaemonKey, DaemonState> DaemonStates { get; } = [];
 
     public ClusterIdentity Identity { get; } = new(
@@ -56,7 +59,8 @@ public sealed class MemoryBackend : IModuleBackend
 
     public ImmutableSortedDictionary<string, string> Options { get; private set; } = ImmutableSortedDictionary<string, string>.Empty;
 
-    public ImmutableSortedDictionary<string, string> Store { get; private set; } = ImmutableSortedDictionary<string, string>.Empty;
+    public ImmutableSortedDictionary<string, string> Store { get; private set; } =
+        ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
 
     /// <summary>All checks, whoever raised them.</summary>
     public IReadOnlyDictionary<string, HealthCheck> Checks =>
@@ -125,6 +129,12 @@ public sealed class MemoryBackend : IModuleBackend
         Raise(new BackendEvent.StoreChanged([key]));
         return Task.CompletedTask;
     }
+
+    public Task<IReadOnlyDictionary<string, string>> ReadStoreAsync(string prefix, CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyDictionary<string, string>>(
+            Store.Where(pair => pair.Key.StartsWith(prefix, StringComparison.Ordinal)).ToDictionary());
+
+    public Task<uint?> ConfirmActiveAsync(CancellationToken cancellationToken) => Task.FromResult(ActiveEpoch);
 
     public Task<CommandResult> SendCommandAsync(
         CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)

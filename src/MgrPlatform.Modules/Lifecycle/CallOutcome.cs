@@ -1,0 +1,13 @@
+using System.Text.Json;
+using MgrPlatform.Commands;
+
+namespace MgrPlatform.Modules.Lifecycle;
+
+/// <summary>The module's response to a <see cref="QueuedCall"/>, or why there is none.</summary>
+internal readonly record struct CallOutcome(JsonElement Response, CommandResult? Failure = null)
+{
+    /// <summary>The module's handler threw an exception, and the failure's status is its stack trace.</summary>
+    public bool HasThrown { get; init; }
+
+    public static CallOutcome Failed(int errno, string status) => new(default, CommandResult.Failure(errno, status));
+}

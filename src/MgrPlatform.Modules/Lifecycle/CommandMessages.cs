@@ -1,0 +1,79 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Unicode;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Tables;
+
+namespace MgrPlatform.Modules.Lifecycle;
+
+/// <summary>The parameters and the result of the runner protocol's <c>command</c>.</summary>
+internal static class CommandMessages
+{
+    public static void Write(Utf8JsonWriter writer, CommandRequest request, long session)
+    {
+        var command = request.Command;
+        if (request.Format == TableFormats.ForConsole)
+        {
+            command = command.DeepClone().AsObject();
+            command["format"] = "json";
+        }
+
+        writer.WritePropertyName("cmd");
+        command.WriteTo(writer);
+        if (Utf8.IsValid(request.Input.Span))
+        {
+            writer.WriteString("inbuf", request.Input.Span);
+        }
+        else
+        {
+            writer.WriteString("inbuf", "");
+            writer.WriteBase64String("inbuf_base64", request.Input.Span);
+        }
+
+        writer.WriteNumber("session", session);
+    }
+
+    /// <returns>Null when the response does not have the members of a result.</returns>
+    /// <exception cref="FormatException">Its table is invalid.</exception>
+    public static CommandResult? Read(JsonElement response, string format, bool isCephPlugin)
+    {
+        if (response.ValueKind != JsonValueKind.Object
+            || !response.TryGetProperty("retval", out var value) || value.ValueKind != JsonValueKind.Number
+            || !value.TryGetInt32(out var code)
+            || !response.TryGetProperty("stderr", out var status) || status.ValueKind != JsonValueKind.String
+            || !TryReadOutput(response, out var output))
+        {
+            return null;
+        }
+
+        if (response.TryGetProperty("table", out var table) && table.ValueKind != JsonValueKind.Null)
+        {
+            output = TableFormats.Render(ResultTable.Read(table), format);
+        }
+        else if (isCephPlugin)
+        {
+            output = CephOutput.Normalize(output);
+        }
+
+        return new CommandResult(code, output, status.GetString()!);
+    }
+
+    private static bool TryReadOutput(JsonElement response, out ReadOnlyMemory<byte> output)
+    {
+        output = default;
+        if (response.TryGetProperty("stdout_base64", out var encoded) && encoded.ValueKind == JsonValueKind.String)
+        {
+            var valid = encoded.TryGetBytesFromBase64(out var bytes);
+            output = bytes;
+            return valid;
+        }
+
+        if (!response.TryGetProperty("stdout", out var text) || text.ValueKind != JsonValueKind.String)
+        {
+            return false;
+        }
+
+        output = Encoding.UTF8.GetBytes(text.GetString()!);
+        return true;
+    }
+}

@@ -1,0 +1,100 @@
+using System.Text.Json;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.PluginSdk;
+
+namespace MgrPlatform.Modules.Lifecycle;
+
+/// <content>Calls into the module. They go straight to its current run.</content>
+internal sealed partial class ModuleAgent
+{
+    /// <summary>Takes a place in the current run, which the caller must give back with <see cref="ModuleRun.Leave"/>.</summary>
+    /// <returns>Null when there is no run; see <see cref="WhyUnavailable"/>.</returns>
+    public async ValueTask<ModuleRun?> EnterAsync()
+    {
+        while (Current is { } run)
+        {
+            if (run.TryEnter())
+            {
+                return run;
+            }
+
+            await Task.Yield(); // It is being retired: the route to its successor is set already, or about to be.
+        }
+
+        return null;
+    }
+
+    public string WhyUnavailable() => Unavailable(Volatile.Read(ref _route).Reason);
+
+    public async Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken)
+    {
+        if (await EnterAsync() is not { } run)
+        {
+            return !_context.Backend.EnabledModules.Contains(Name)
+                ? CommandResult.Failure(Errno.NotSupported, NotEnabled(request.Prefix))
+                : CommandResult.Failure(AbsenceCode(), WhyUnavailable());
+        }
+
+        var session = _context.Sessions.Open(request);
+        try
+        {
+            return await run.ExecuteAsync(request, session, cancellationToken);
+        }
+        finally
+        {
+            _context.Sessions.Close(session);
+            run.Leave();
+        }
+    }
+
+    /// <summary>Calls a method of the module for another module.</summary>
+    public async Task<JsonElement> RemoteAsync(Action<Utf8JsonWriter> writeParameters, CancellationToken cancellationToken)
+    {
+        var run = await EnterAsync() ?? throw new ModuleCallException(-Errno.TryAgain, WhyUnavailable());
+        try
+        {
+            using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            deadline.CancelAfter(run.Limits.CommandDeadline);
+            await run.StateImported.WaitAsync(deadline.Token);
+            return await run.Runner.Begin("remote", writeParameters).WaitAsync(deadline.Token);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new ModuleCallException(
+                -Errno.TimedOut, $"module '{Name}' did not respond within {run.Limits.CommandDeadline.TotalSeconds:0.#} s");
+        }
+        catch (RpcException error)
+        {
+            throw new ModuleCallException(-Errno.InputOutput, $"module '{Name}' exited during the call: {error.Message}");
+        }
+        finally
+        {
+            run.Leave();
+        }
+    }
+
+    private int AbsenceCode() => State switch
+    {
+        ModuleState.Unsupported => Errno.NotSupported,
+
+        // What tools that were written for ceph-mgr take for a failed module.
+        ModuleState.Backoff or ModuleState.Failed when Plugin is { IsCephPlugin: true } => Errno.InputOutput,
+        _ => Errno.TryAgain,
+    };
+
+    private string Unavailable(string reason) => State switch
+    {
+        ModuleState.Starting when IsAttaching =>
+            $"module '{Name}' is waiting for a runner to be started by hand; to start it normally, run 'ceph module detach {Name}'",
+        ModuleState.Starting or ModuleState.Discovered => $"module '{Name}' is starting; try again in a moment{Because(reason)}",
+        ModuleState.Warm => $"module '{Name}' is waiting for this manager to become active",
+        ModuleState.Backoff => $"module '{Name}' is being restarted; try again in a moment{Because(reason)}",
+        ModuleState.Failed => $"module '{Name}' has failed{Because(reason)}",
+        _ => $"module '{Name}' is not running{Because(reason)}",
+    };
+
+    /// <summary>What Ceph's manager says.</summary>
+    private string NotEnabled(string command) =>
+        $"Module '{Name}' is not enabled/loaded (required by command '{command}'): use `ceph mgr module enable {Name}` to enable it";
+}

@@ -1,0 +1,74 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using static MgrPlatform.Modules.Lifecycle.DeclarationFields;
+
+namespace MgrPlatform.Modules.Metrics;
+
+/// <summary>A metric as its module declares it.</summary>
+/// <param name="Type"><c>counter</c>, <c>gauge</c> or <c>histogram</c>.</param>
+/// <param name="Buckets">The upper bounds of a histogram's buckets, without +Inf.</param>
+internal sealed partial record MetricDeclaration(
+    string Name, string Type, string Help, string? Unit, ImmutableArray<string> Labels, ImmutableArray<double> Buckets)
+{
+    private const int MostMetrics = 500;
+    private const int MostLabels = 16;
+    private const int MostBuckets = 64;
+    private const int LongestHelp = 1000;
+    private const string NameRule = "use up to 100 letters, digits and underscores, and do not begin with a digit or with '__'";
+
+    public bool IsHistogram => Type == "histogram";
+
+    /// <summary>The lines that Prometheus gets for one series. A histogram adds +Inf, its sum and its count to its buckets.</summary>
+    public int SeriesCost => IsHistogram ? Buckets.Length + 3 : 1;
+
+    private string[] ExportedNames => IsHistogram ? [Name, $"{Name}_bucket", $"{Name}_sum", $"{Name}_count"] : [Name];
+
+    /// <exception cref="FormatException">The message names the member that is wrong.</exception>
+    public static ImmutableArray<MetricDeclaration> ReadAll(JsonElement declarations)
+    {
+        var metrics = Objects(declarations, "metrics", MostMetrics).Select(Read).ToImmutableArray();
+        RefuseDuplicates(metrics.SelectMany(static metric => metric.ExportedNames), "metric");
+        return metrics;
+    }
+
+    private static MetricDeclaration Read(JsonElement metric, int index)
+    {
+        var name = Text(metric, "name", $"metrics[{index}].");
+        if (!NamePattern().IsMatch(name))
+        {
+            throw new FormatException($"'metrics[{index}].name' is '{name}'; {NameRule}");
+        }
+
+        var where = $"metrics[{index}] ('{name}').";
+        var type = Choice(metric, "type", where, ["counter", "gauge", "histogram"]);
+        var labels = Texts(metric, "labels", where, MostLabels);
+        if (labels.FirstOrDefault(static label => !NamePattern().IsMatch(label)) is { } wrong)
+        {
+            throw new FormatException($"'{where}labels' has '{wrong}'; {NameRule}");
+        }
+
+        if (type == "histogram" && labels.Contains("le"))
+        {
+            throw new FormatException($"'{where}labels' has 'le', which Prometheus reserves for a histogram's buckets");
+        }
+
+        RefuseDuplicates(labels, $"metric '{name}': the label");
+        var help = Text(metric, "help", where, "");
+        var unit = TryGet(metric, "unit", out _) ? Choice(metric, "unit", where, ["bytes", "seconds", "ratio"]) : null;
+        return new MetricDeclaration(
+            name, type, Actions.ActionText.Cut(help, LongestHelp), unit, labels, type == "histogram" ? ReadBuckets(metric, where) : []);
+    }
+
+    private static ImmutableArray<double> ReadBuckets(JsonElement metric, string where)
+    {
+        var bounds = List(metric, "buckets", where, MostBuckets).Select(static bound => Finite(bound) ?? double.NaN).ToImmutableArray();
+        var isIncreasing = bounds.Prepend(double.NegativeInfinity).Zip(bounds).All(static pair => pair.First < pair.Second);
+        return isIncreasing && !bounds.IsEmpty
+            ? bounds
+            : throw new FormatException($"'{where}buckets' must be 1 to {MostBuckets} finite numbers in increasing order");
+    }
+
+    [GeneratedRegex(@"^(?!__)[A-Za-z_][A-Za-z0-9_]{0,99}\z")]
+    private static partial Regex NamePattern();
+}

@@ -1,0 +1,107 @@
+using System.Text.Json;
+using System.Text.Unicode;
+using MgrPlatform.Commands;
+using static MgrPlatform.Modules.Services.CallParameters;
+using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
+
+namespace MgrPlatform.Modules.Routes;
+
+/// <summary>An HTTP request that a module such as <c>rest</c> forwards to another module: the parameters of <c>call_route</c>.</summary>
+internal sealed class ForwardedRequest
+{
+    public const int LargestBody = 8 << 20;
+
+    private const int LongestPath = 8192;
+
+    /// <summary>A module must not learn the keys of its callers.</summary>
+    private static readonly string[] Credentials = ["authorization", "proxy-authorization", "cookie", "x-api-key"];
+
+    private readonly Dictionary<string, string[]> _query = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _headers = new(StringComparer.Ordinal);
+    private readonly byte[] _body;
+
+    /// <exception cref="InvalidOperationException">A member has the wrong type.</exception>
+    public ForwardedRequest(JsonElement parameters)
+    {
+        Module = Text(parameters, "module");
+        Method = Text(parameters, "method").ToUpperInvariant();
+        Path = Text(parameters, "path");
+        Caller = Line(OptionalText(parameters, "caller") ?? "");
+        MayWrite = Flag(parameters, "may_write");
+        _body = Convert.FromBase64String(OptionalText(parameters, "body_base64") ?? "");
+        if (_body.Length > LargestBody || Path.Length > LongestPath)
+        {
+            throw new ModuleCallException(
+                -Errno.TooLong, $"a request's body may have {LargestBody >> 20} MiB, and its path {LongestPath} characters");
+        }
+
+        foreach (var member in Members(parameters, "query"))
+        {
+            _query[member.Name] = [.. member.Value.EnumerateArray().Select(static value => value.GetString() ?? "")];
+        }
+
+        foreach (var header in Members(parameters, "headers"))
+        {
+            _headers[header.Name.ToLowerInvariant()] = header.Value.GetString() ?? "";
+        }
+
+        Array.ForEach(Credentials, name => _headers.Remove(name));
+    }
+
+    public string Module { get; }
+
+    public string Method { get; }
+
+    /// <summary>Percent-encoded.</summary>
+    public string Path { get; }
+
+    /// <summary>The name of the client's API key.</summary>
+    public string Caller { get; }
+
+    public bool MayWrite { get; }
+
+    /// <summary>Writes the parameters of <c>route</c>.</summary>
+    public void Write(Utf8JsonWriter writer, RouteMatch match)
+    {
+        writer.WriteString("method", match.Route.Method);
+        writer.WriteString("route", match.Route.Path);
+        writer.WriteString("path", "/" + string.Join('/', match.Segments));
+        writer.WriteString("caller", Caller);
+        WriteTexts(writer, "params", match.Parameters);
+        WriteTexts(writer, "headers", _headers.Select(static header => (header.Key, header.Value)));
+        writer.WriteStartObject("query");
+        foreach (var (name, values) in _query)
+        {
+            writer.WriteStartArray(name);
+            Array.ForEach(values, writer.WriteStringValue);
+            writer.WriteEndArray();
+        }
+
+        writer.WriteEndObject();
+
+        // Escapes can make a text six times as long, which a large body has no room for.
+        if (_body.Length <= LargestBody / 4 && Utf8.IsValid(_body))
+        {
+            writer.WriteString("body", _body);
+        }
+        else
+        {
+            writer.WriteString("body", "");
+            writer.WriteBase64String("body_base64", _body);
+        }
+    }
+
+    private static List<JsonProperty> Members(JsonElement parameters, string name) =>
+        parameters.TryGetProperty(name, out var value) && value.ValueKind != JsonValueKind.Null ? [.. value.EnumerateObject()] : [];
+
+    private static void WriteTexts(Utf8JsonWriter writer, string name, IEnumerable<(string Name, string Value)> members)
+    {
+        writer.WriteStartObject(name);
+        foreach (var member in members)
+        {
+            writer.WriteString(member.Name, member.Value);
+        }
+
+        writer.WriteEndObject();
+    }
+}

@@ -1,0 +1,61 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using static MgrPlatform.Modules.Lifecycle.DeclarationFields;
+
+namespace MgrPlatform.Modules.Routes;
+
+/// <summary>An HTTP route as its module declares it.</summary>
+/// <param name="Path">Literal segments and parameters, such as <c>/osds/{id}</c>.</param>
+/// <param name="Permission"><c>r</c> or <c>rw</c>.</param>
+internal sealed partial record RouteDeclaration(string Method, string Path, string Description, string Permission)
+{
+    private const int MostRoutes = 200;
+    private const int LongestPath = 256;
+
+    public ImmutableArray<string> Segments { get; } = [.. Split(Path)];
+
+    public string Name => $"{Method} {Path}";
+
+    /// <summary>Two routes with the same shape would match the same requests.</summary>
+    private string Shape => $"{Method} /{string.Join('/', Segments.Select(static segment => IsParameter(segment) ? "{}" : segment))}";
+
+    public static bool IsParameter(string segment) => segment.StartsWith('{');
+
+    /// <summary>The segments of a path. A trailing slash makes no difference.</summary>
+    public static string[] Split(string path)
+    {
+        var inner = path.StartsWith('/') ? path[1..] : path;
+        return inner.Length == 0 ? [] : (inner.EndsWith('/') ? inner[..^1] : inner).Split('/');
+    }
+
+    /// <exception cref="FormatException">The message names the member that is wrong.</exception>
+    public static ImmutableArray<RouteDeclaration> ReadAll(JsonElement declarations)
+    {
+        var routes = Objects(declarations, "routes", MostRoutes).Select(Read).ToImmutableArray();
+        RefuseDuplicates(routes.Select(static route => route.Shape), "route");
+        return routes;
+    }
+
+    private static RouteDeclaration Read(JsonElement json, int index)
+    {
+        var path = Text(json, "path", $"routes[{index}].");
+        if (path.Length > LongestPath || !path.StartsWith('/') || !Array.TrueForAll(Split(path), SegmentPattern().IsMatch))
+        {
+            throw new FormatException(
+                $"'routes[{index}].path' is '{path}'; write it like /osds/{{id}}, with up to {LongestPath} characters. "
+                    + "A segment is either {name} or made of letters, digits and ._~-");
+        }
+
+        var where = $"routes[{index}] ('{path}').";
+        var method = Choice(json, "method", where, ["GET", "POST", "PUT", "PATCH", "DELETE"]);
+        var permission = Choice(json, "perm", where, ["r", "rw"], method == "GET" ? "r" : "rw");
+        var route = new RouteDeclaration(method, path, Text(json, "desc", where, ""), permission);
+        RefuseDuplicates(route.Segments.Where(IsParameter), $"route '{route.Name}': the parameter");
+        return route;
+    }
+
+    // Clients remove the segments . and .. from a URL.
+    [GeneratedRegex(@"^(?:(?!\.\.?\z)[A-Za-z0-9._~-]+|\{[A-Za-z_][A-Za-z0-9_]*\})\z")]
+    private static partial Regex SegmentPattern();
+}

@@ -1,0 +1,40 @@
+using MgrPlatform.Commands;
+using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
+
+namespace MgrPlatform.Modules.Routes;
+
+/// <summary>The route that handles a request, and the decoded segments of the request's path.</summary>
+internal sealed record RouteMatch(RouteDeclaration Route, string[] Segments)
+{
+    public IEnumerable<(string Name, string Value)> Parameters => Route.Segments.Zip(Segments)
+        .Where(static pair => RouteDeclaration.IsParameter(pair.First))
+        .Select(static pair => (pair.First[1..^1], pair.Second));
+
+    /// <summary>A literal segment takes precedence over a parameter, from left to right.</summary>
+    /// <param name="path">Percent-encoded. It is decoded after it is split, so a parameter can contain a slash.</param>
+    /// <exception cref="ModuleCallException">No route has this path (ENOENT), or none with this method (EOPNOTSUPP).</exception>
+    public static RouteMatch Find(string module, IEnumerable<RouteDeclaration> routes, string method, string path)
+    {
+        var segments = Array.ConvertAll(RouteDeclaration.Split(path), Uri.UnescapeDataString);
+        var fitting = routes.Where(route => Fits(route, segments)).OrderBy(Precedence, StringComparer.Ordinal).ToList();
+        if (fitting.Count == 0)
+        {
+            throw new ModuleCallException(-Errno.NotFound, $"module '{module}' has no route '{ModuleText.OneLine(path)}'");
+        }
+
+        if (fitting.Find(route => route.Method == (method == "HEAD" ? "GET" : method)) is { } found)
+        {
+            return new RouteMatch(found, segments);
+        }
+
+        var methods = string.Join(", ", fitting.Select(static route => route.Method).Distinct());
+        throw new ModuleCallException(-Errno.NotSupported, $"the route '{fitting[0].Path}' of module '{module}' allows only {methods}");
+    }
+
+    private static bool Fits(RouteDeclaration route, string[] segments) => route.Segments.Length == segments.Length
+        && route.Segments.Zip(segments).All(
+            static pair => RouteDeclaration.IsParameter(pair.First) ? pair.Second.Length > 0 : pair.First == pair.Second);
+
+    private static string Precedence(RouteDeclaration route) =>
+        string.Concat(route.Segments.Select(static segment => RouteDeclaration.IsParameter(segment) ? '1' : '0'));
+}

@@ -1,0 +1,106 @@
+using System.Runtime.InteropServices;
+using System.Text;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using static MgrPlatform.Modules.Lifecycle.DeclarationFields;
+
+namespace MgrPlatform.Modules.Routes;
+
+/// <summary>A route's response, checked so that it cannot break the HTTP message that carries it.</summary>
+/// <param name="Headers">With lowercase names, and always with <c>content-type</c>.</param>
+internal sealed partial record RouteReply(int Status, Dictionary<string, string> Headers, byte[] Body)
+{
+    private const int MostHeaders = 64;
+    private const int LongestHeader = 4096;
+
+    /// <exception cref="FormatException">The message names the member that is wrong.</exception>
+    public static RouteReply Read(JsonElement response)
+    {
+        if (response.ValueKind != JsonValueKind.Object)
+        {
+            throw new FormatException("it is not an object");
+        }
+
+        var status = TryGet(response, "status", out var given) ? Finite(given) : 200;
+        if (status is not (>= 200 and <= 599) || !double.IsInteger(status.Value))
+        {
+            throw new FormatException("'status' must be a whole number from 200 to 599");
+        }
+
+        var (body, contentType) = ReadBody(response);
+        if (body.Length > ForwardedRequest.LargestBody)
+        {
+            throw new FormatException($"its body has {body.Length} bytes; at most {ForwardedRequest.LargestBody >> 20} MiB are allowed");
+        }
+
+        var headers = ReadHeaders(response);
+        headers.TryAdd("content-type", contentType);
+        return new RouteReply((int)status.Value, headers, body);
+    }
+
+    /// <summary>Writes the result of <c>call_route</c>.</summary>
+    public void Write(Utf8JsonWriter writer)
+    {
+        writer.WriteNumber("status", Status);
+        writer.WriteStartObject("headers");
+        foreach (var (name, value) in Headers)
+        {
+            writer.WriteString(name, value);
+        }
+
+        writer.WriteEndObject();
+        writer.WriteBase64String("body_base64", Body);
+    }
+
+    private static (byte[] Body, string ContentType) ReadBody(JsonElement response)
+    {
+        if (response.TryGetProperty("json", out var json))
+        {
+            return (JsonMarshal.GetRawUtf8Value(json).ToArray(), "application/json");
+        }
+
+        if (TryGet(response, "body_base64", out var encoded))
+        {
+            return encoded.ValueKind == JsonValueKind.String && encoded.TryGetBytesFromBase64(out var bytes)
+                ? (bytes, "application/octet-stream")
+                : throw new FormatException("'body_base64' is not base64");
+        }
+
+        var text = !TryGet(response, "body", out var body) ? ""
+            : body.ValueKind == JsonValueKind.String ? body.GetString()!
+            : throw new FormatException("'body' is not a string");
+        return (Encoding.UTF8.GetBytes(text), "text/plain; charset=utf-8");
+    }
+
+    private static Dictionary<string, string> ReadHeaders(JsonElement response)
+    {
+        var headers = new Dictionary<string, string>(StringComparer.Ordinal);
+        if (!TryGet(response, "headers", out var given))
+        {
+            return headers;
+        }
+
+        if (given.ValueKind != JsonValueKind.Object || given.GetPropertyCount() > MostHeaders)
+        {
+            throw new FormatException($"'headers' must be an object with at most {MostHeaders} members");
+        }
+
+        foreach (var header in given.EnumerateObject())
+        {
+            if (!HeaderName().IsMatch(header.Name) || header.Value.ValueKind != JsonValueKind.String
+                || header.Value.GetString() is not { Length: <= LongestHeader } value || value.AsSpan().ContainsAnyExceptInRange(' ', '~'))
+            {
+                throw new FormatException(
+                    $"the header '{Services.CallParameters.Line(header.Name)}' is invalid: a name has letters, digits and dashes, "
+                        + $"and a value is a string of up to {LongestHeader} printable ASCII characters");
+            }
+
+            headers[header.Name.ToLowerInvariant()] = value;
+        }
+
+        return headers;
+    }
+
+    [GeneratedRegex(@"^[A-Za-z0-9_-]{1,100}\z")]
+    private static partial Regex HeaderName();
+}

@@ -1,0 +1,129 @@
+using System.Text.Json;
+using MgrPlatform.Modules.Actions;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Services;
+using Microsoft.Extensions.Logging;
+using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
+
+namespace MgrPlatform.Modules.Schedules;
+
+/// <summary>One <c>schedule</c> request. It lasts until the handler has returned or its process is gone, so runs never overlap.</summary>
+internal sealed class ScheduleCall(HostContext context, ModuleAgent agent, ModuleRun run, ScheduleDeclaration schedule)
+{
+    private const int LongestError = 500;
+
+    /// <summary>A response that was sent just before the process exited may still be on its way.</summary>
+    private static readonly TimeSpan LastResponseTimeout = TimeSpan.FromSeconds(1);
+
+    private TimeSpan Limit => run.IsAttached ? Timeout.InfiniteTimeSpan : schedule.Timeout;
+
+    /// <returns><see cref="ScheduleInput.Finished"/> or <see cref="ScheduleInput.NotStarted"/>.</returns>
+    public async Task<ScheduleInput> RunAsync(ScheduleEffect.Start start)
+    {
+        if (run.Runner.Ended.IsCompleted || !run.TryEnter())
+        {
+            return new ScheduleInput.NotStarted();
+        }
+
+        using var trigger = context.Triggers.Begin(agent.Name, "schedule", schedule.Name, start.IsManual ? " (manual)" : "");
+        RunnerCall call;
+        Task ended;
+        string? timeout;
+        try
+        {
+            call = run.Runner.Begin("schedule", writer => Write(writer, start));
+            if (call.Answer.Exception?.InnerException is RpcException)
+            {
+                return new ScheduleInput.NotStarted();
+            }
+
+            ended = Task.WhenAny(call.Answer, run.Runner.Ended);
+            timeout = await SuperviseAsync(call, ended);
+        }
+        finally
+        {
+            run.Leave(); // From here on, a reload shuts the run down without waiting for the handler.
+        }
+
+        await ended;
+        var (error, details) = await ReadErrorAsync(call);
+        if ((timeout ?? error) is not { } failure)
+        {
+            return new ScheduleInput.Finished("");
+        }
+
+        agent.Log.Write(LogLevel.Error, ModuleLog.HostSource, $"the schedule '{schedule.Name}' failed: {timeout ?? details ?? failure}");
+        agent.Account.SetLastError($"schedule '{schedule.Name}': {failure}", context.Time.GetUtcNow());
+        return new ScheduleInput.Finished(ActionText.Cut(agent.Secrets.Apply(failure), LongestError));
+    }
+
+    /// <summary>Cancels the call at its timeout, or when it holds up a reload for too long.</summary>
+    /// <returns>The error, if it has timed out.</returns>
+    private async Task<string?> SuperviseAsync(RunnerCall call, Task ended)
+    {
+        var deadline = Task.WhenAny(ended, run.Closed).WaitAsync(Limit, context.Time);
+        if (await CompletesAsync(deadline))
+        {
+            if (!await CompletesAsync(ended.WaitAsync(context.Options.ScheduleDrain, context.Time)))
+            {
+                call.Cancel();
+            }
+
+            return null;
+        }
+
+        var error = $"it did not finish within its timeout of {schedule.Timeout.TotalSeconds:0.###} s";
+        call.Cancel();
+        run.Runner.DumpStacks();
+        if (!await CompletesAsync(ended.WaitAsync(context.Options.StuckGrace, context.Time)))
+        {
+            agent.Fault(run.Number, $"schedule '{schedule.Name}': {error}, and did not stop when it was cancelled");
+        }
+
+        return error;
+    }
+
+    private static async Task<bool> CompletesAsync(Task limited)
+    {
+        await limited.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return limited.IsCompletedSuccessfully;
+    }
+
+    private async Task<(string? Error, string? Details)> ReadErrorAsync(RunnerCall call)
+    {
+        try
+        {
+            await call.Answer.WaitAsync(LastResponseTimeout, context.Time);
+            return (null, null);
+        }
+        catch (ModuleCallException error)
+        {
+            return (error.Message is { Length: > 0 } message ? message : "no reason given", error.Traceback);
+        }
+        catch (Exception error) when (error is RpcException or TimeoutException or OperationCanceledException)
+        {
+            var cause = run.Closed.IsCompleted ? "the module was stopped or reloaded" : "the module exited";
+            return ($"it was interrupted, because {cause}", null);
+        }
+    }
+
+    private void Write(Utf8JsonWriter writer, ScheduleEffect.Start start)
+    {
+        writer.WriteString("name", schedule.Name);
+        writer.WriteNumber("due", start.Due.ToUnixTimeMilliseconds() / 1000.0);
+        if (start.Previous is { } previous)
+        {
+            writer.WriteNumber("previous", previous.ToUnixTimeMilliseconds() / 1000.0);
+        }
+        else
+        {
+            writer.WriteNull("previous");
+        }
+
+        writer.WriteString("trigger", start.IsManual ? "manual" : "timer");
+        writer.WriteNumber("deadline_ms", run.IsAttached ? int.MaxValue : (long)Math.Max(1, schedule.Timeout.TotalMilliseconds));
+    }
+}

@@ -1,0 +1,11 @@
+using System.Text.Json.Serialization;
+
+namespace MgrPlatform.Modules.Schedules;
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(ScheduleRecord))]
+[JsonSerializable(typeof(PauseRecord))]
+internal sealed partial class ScheduleJson : JsonSerializerContext;

@@ -1,0 +1,10 @@
+namespace MgrPlatform.Modules.Schedules;
+
+/// <summary>What the module and the operator currently want of a schedule.</summary>
+/// <param name="Timing">Null when the timer is disabled.</param>
+/// <param name="IsReady">The module has started and can take a run.</param>
+/// <param name="ResumedAt">Occurrences up to this time fell into a pause, and are skipped.</param>
+internal sealed record ScheduleSettings(ScheduleTiming? Timing, bool IsReady, bool IsPaused = false, DateTimeOffset ResumedAt = default)
+{
+    public DateTimeOffset? NextAfter(ScheduleRecord? record) => IsPaused || record is null ? null : Timing?.Next(record.Cursor, ResumedAt);
+}

@@ -1,0 +1,26 @@
+namespace MgrPlatform.Modules.Schedules;
+
+/// <summary>A schedule at a moment: its settings, and what <c>module schedule ls</c> and the health check show.</summary>
+/// <param name="Problem">Why the interval's option cannot be used; empty when it can.</param>
+internal sealed record ScheduleStatus(
+    string Module, ScheduleDeclaration Declaration, ScheduleSettings Settings, ScheduleRecord? Record, bool IsEnabled, string Problem)
+{
+    public string Error => Problem.Length > 0 ? Problem : ModuleText.OneLine(Record?.Error ?? "");
+
+    /// <summary>Also while the next run is in progress, so that the health check does not flap.</summary>
+    public bool IsFailing => Error.Length > 0 && !Settings.IsPaused && !IsDisabled;
+
+    public string State => IsEnabled && Record is { IsRunning: true } ? "running"
+        : Settings.IsPaused ? "paused"
+        : IsDisabled ? "disabled"
+        : IsFailing ? "failing"
+        : "waiting";
+
+    public DateTimeOffset? NextRun => IsEnabled ? Settings.NextAfter(Record) : null;
+
+    public string Timing => Declaration.IntervalOption is { } option
+        ? $"{Settings.Timing?.ToString() ?? "never"} (option {option.Name})"
+        : $"{Settings.Timing}";
+
+    private bool IsDisabled => !IsEnabled || (Settings.Timing is null && Problem.Length == 0);
+}

@@ -1,0 +1,260 @@
+using System.Collections.Immutable;
+using System.Threading.Channels;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Services;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Modules.Schedules;
+
+/// <summary>Drives the schedules of all modules. One loop owns their machines; the methods are safe from any thread.</summary>
+internal sealed partial class Scheduler : IAsyncDisposable
+{
+    /// <summary>Timers do not follow a step of the wall clock.</summary>
+    private static readonly TimeSpan LongestSleep = TimeSpan.FromSeconds(30);
+
+    /// <summary>How long a stopping manager waits for the monitors to store the last results.</summary>
+    private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(5);
+
+    // Bounded by its writers: one wake-up, one input for each schedule, and the commands that the manager has admitted.
+    private readonly Channel<Action> _inbox = Channel.CreateUnbounded<Action>(new UnboundedChannelOptions { SingleReader = true });
+    private readonly Dictionary<(string Module, string Name), Entry> _entries = [];
+    private readonly TaskCompletionSource _flushed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly CancellationTokenSource _disposed = new();
+    private readonly HostContext _context;
+    private readonly RunningTasks _work;
+    private readonly ITimer _timer;
+    private readonly Task _loop;
+    private volatile ImmutableList<ScheduleStatus> _failing = [];
+    private volatile bool _isStopping;
+    private bool _isWaking;
+
+    public Scheduler(HostContext context)
+    {
+        _context = context;
+        _work = new RunningTasks(error => Failed(context.Logger, error));
+        _timer = context.Time.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _loop = Task.Run(RunAsync);
+    }
+
+    public IReadOnlyList<ScheduleStatus> Failing => _failing;
+
+    /// <summary>Whole milliseconds, so that a module gets the same time as <c>due</c> and later as <c>previous</c>.</summary>
+    private DateTimeOffset Now => DateTimeOffset.FromUnixTimeMilliseconds(_context.Time.GetUtcNow().ToUnixTimeMilliseconds());
+
+    /// <summary>A module, an option or a pause has changed.</summary>
+    public void Wake()
+    {
+        if (!Interlocked.Exchange(ref _isWaking, true))
+        {
+            _inbox.Writer.TryWrite(() => Volatile.Write(ref _isWaking, false));
+        }
+    }
+
+    /// <summary>No run starts from now on. Those in progress end with their modules.</summary>
+    public void Stop() => _isStopping = true;
+
+    public Task<List<ScheduleStatus>> ListAsync(IEnumerable<ModuleAgent> agents, CancellationToken cancellationToken) =>
+        AskAsync(() => agents.SelectMany(agent => agent.Declarations.Schedules.Select(one => Listed(agent, one))).ToList())
+            .WaitAsync(cancellationToken);
+
+    /// <returns>The run's error when it has ended, empty for a success. Null if a run is already requested or in progress.</returns>
+    public Task<Task<string>?> RequestAsync(string module, string name) => AskAsync(() =>
+    {
+        var entry = EntryFor(module, name);
+        if (entry.Machine.IsBusy)
+        {
+            return null;
+        }
+
+        entry.Request = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        Step(entry, new ScheduleInput.Requested());
+        return entry.Request.Task;
+    });
+
+    /// <returns>False when it is too late, because the run has started.</returns>
+    public Task<bool> WithdrawAsync(string module, string name, Task<string> request) => AskAsync(() =>
+    {
+        var entry = EntryFor(module, name);
+        if (entry.Request?.Task != request)
+        {
+            return false;
+        }
+
+        entry.Request = null;
+        Step(entry, new ScheduleInput.Withdrawn());
+        return entry.Current is not { IsManual: true };
+    });
+
+    public async ValueTask DisposeAsync()
+    {
+        Stop();
+        _inbox.Writer.TryWrite(static () => { });
+        await _flushed.Task.WaitAsync(FlushTimeout, _context.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _inbox.Writer.TryComplete();
+        await _loop;
+        await _timer.DisposeAsync();
+        await _disposed.CancelAsync();
+        _disposed.Dispose();
+    }
+
+    private Task<T> AskAsync<T>(Func<T> question)
+    {
+        var task = new Task<T>(question, TaskCreationOptions.RunContinuationsAsynchronously);
+        return _inbox.Writer.TryWrite(() => task.RunSynchronously(TaskScheduler.Default))
+            ? task
+            : Task.FromCanceled<T>(new CancellationToken(canceled: true));
+    }
+
+    private async Task RunAsync()
+    {
+        await foreach (var action in _inbox.Reader.ReadAllAsync())
+        {
+            try
+            {
+                action();
+                TickAll();
+            }
+#pragma warning disable CA1031 // A mistake of ours must not end all schedules.
+            catch (Exception error)
+#pragma warning restore CA1031
+            {
+                Failed(_context.Logger, error);
+            }
+        }
+    }
+
+    private void TickAll()
+    {
+        foreach (var agent in _context.Modules())
+        {
+            foreach (var schedule in agent.Current?.Declarations.Schedules ?? [])
+            {
+                _ = EntryFor(agent.Name, schedule.Name);
+            }
+        }
+
+        List<ScheduleStatus> failing = [];
+        foreach (var (key, entry) in _entries)
+        {
+            var status = Step(entry, new ScheduleInput.Tick());
+            if (status is not { IsEnabled: true } && entry.Machine.IsSettled)
+            {
+                _entries.Remove(key);
+            }
+            else if (status is { IsFailing: true })
+            {
+                failing.Add(status with { Record = entry.Machine.Record });
+            }
+        }
+
+        _failing = [.. failing.OrderBy(static status => $"{status.Module} {status.Declaration.Name}", StringComparer.Ordinal)];
+        var wait = _entries.Values.Min(static entry => entry.Machine.WakeAt) - Now;
+        var sleep = wait is { } time ? TimeSpan.FromTicks(Math.Clamp(time.Ticks, TimeSpan.TicksPerMillisecond, LongestSleep.Ticks))
+            : Timeout.InfiniteTimeSpan;
+        _timer.Change(sleep, Timeout.InfiniteTimeSpan);
+        if (_isStopping && _entries.Values.All(static entry => entry.Machine.IsSettled))
+        {
+            _flushed.TrySetResult();
+        }
+    }
+
+    private Entry EntryFor(string module, string name) => _entries.GetValueOrDefault((module, name))
+        ?? (_entries[(module, name)] = new Entry(module, name, new ScheduleStore(_context.Backend, module, name)));
+
+    private ScheduleStatus Listed(ModuleAgent agent, ScheduleDeclaration schedule)
+    {
+        var store = new ScheduleStore(_context.Backend, agent.Name, schedule.Name);
+        return StatusOf(agent, schedule, store, _entries.GetValueOrDefault((agent.Name, schedule.Name))?.Machine.Record ?? store.Peek());
+    }
+
+    private ScheduleStatus StatusOf(ModuleAgent agent, ScheduleDeclaration schedule, ScheduleStore store, ScheduleRecord? record)
+    {
+        var timing = schedule.Resolve(agent.Name, _context.Backend.Options, out var problem);
+        var isEnabled = _context.Backend.EnabledModules.Contains(agent.Name);
+        var isReady = isEnabled && !_isStopping && agent.Current is { HasStarted: true };
+        var pause = store.Pause;
+        var settings = new ScheduleSettings(timing, isReady, pause is { IsPaused: true }, pause?.Since ?? default);
+        return new ScheduleStatus(agent.Name, schedule, settings, record, isEnabled, problem);
+    }
+
+    /// <returns>Null when the module no longer declares the schedule.</returns>
+    private ScheduleStatus? Step(Entry entry, ScheduleInput input)
+    {
+        var agent = _context.FindModule(entry.Module);
+        var status = Find(agent?.Declarations, entry.Name) is { } declared
+            ? StatusOf(agent!, declared, entry.Store, entry.Machine.Record)
+            : null;
+        List<ScheduleEffect> effects = [];
+        entry.Machine.Step(input, status?.Settings ?? new ScheduleSettings(null, IsReady: false), Now, effects);
+        foreach (var effect in effects)
+        {
+            entry.Current = effect as ScheduleEffect.Start;
+            _work.Add(ExecuteAsync(entry, effect, _disposed.Token));
+        }
+
+        return status;
+    }
+
+    private static ScheduleDeclaration? Find(ModuleDeclarations? declarations, string name) =>
+        declarations?.Schedules.FirstOrDefault(schedule => schedule.Name == name);
+
+    private async Task ExecuteAsync(Entry entry, ScheduleEffect effect, CancellationToken disposed)
+    {
+        ScheduleInput result;
+        try
+        {
+            result = effect switch
+            {
+                ScheduleEffect.Start start => await StartAsync(entry, start),
+                ScheduleEffect.Save save => new ScheduleInput.Saved(IsReplaced: !await entry.Store.SaveAsync(save.Record, disposed)),
+                _ => new ScheduleInput.Loaded(await entry.Store.LoadAsync(disposed)),
+            };
+        }
+#pragma warning disable CA1031 // Whatever has failed, the machine needs its input.
+        catch (Exception error)
+#pragma warning restore CA1031
+        {
+            result = effect is ScheduleEffect.Start ? new ScheduleInput.Finished(error.Message) : new ScheduleInput.StoreFailed();
+            if (!_isStopping)
+            {
+                Delayed(_context.Logger, entry.Module, entry.Name, error.Message);
+            }
+        }
+
+        _inbox.Writer.TryWrite(() => Complete(entry, result));
+    }
+
+    private async Task<ScheduleInput> StartAsync(Entry entry, ScheduleEffect.Start start) =>
+        _context.FindModule(entry.Module) is { Current: { HasStarted: true } run } agent && Find(run.Declarations, entry.Name) is { } found
+            ? await new ScheduleCall(_context, agent, run, found).RunAsync(start)
+            : new ScheduleInput.NotStarted();
+
+    private void Complete(Entry entry, ScheduleInput result)
+    {
+        if (result is ScheduleInput.Finished finished && entry.Current is { IsManual: true })
+        {
+            entry.Request?.TrySetResult(finished.Error);
+            entry.Request = null;
+        }
+
+        entry.Current = null;
+        Step(entry, result);
+    }
+
+    [LoggerMessage(EventId = 4080, Level = LogLevel.Error, Message = "Internal error in the scheduler of modules")]
+    private static partial void Failed(ILogger logger, Exception error);
+
+    [LoggerMessage(EventId = 4081, Level = LogLevel.Warning, Message = "Module {Module}: schedule {Schedule} is delayed: {Reason}")]
+    private static partial void Delayed(ILogger logger, string module, string schedule, string reason);
+
+    private sealed record Entry(string Module, string Name, ScheduleStore Store)
+    {
+        public ScheduleMachine Machine { get; } = new();
+
+        /// <summary>The run that the module is handling.</summary>
+        public ScheduleEffect.Start? Current { get; set; }
+
+        /// <summary>The operator who waits for a manual run.</summary>
+        public TaskCompletionSource<string>? Request { get; set; }
+    }
+}

@@ -1,0 +1,95 @@
+using System.Collections.Immutable;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Services;
+
+namespace MgrPlatform.Modules.Secrets;
+
+/// <summary>
+/// The values of secret options. They are in the monitors' key-value store, which <c>mon 'allow r'</c> cannot read, and not in the
+/// configuration database. Safe from any thread.
+/// </summary>
+internal sealed class ModuleSecrets(IModuleBackend backend)
+{
+    public const string Prefix = "mgr/.secrets/";
+
+    private volatile View? _view;
+
+    /// <summary>The backend's options with the secrets on top, for the modules that own them. Never show or log these.</summary>
+    public ImmutableSortedDictionary<string, string> Options => Current.Merged;
+
+    private View Current
+    {
+        get
+        {
+            var (store, plain) = (backend.Store, backend.Options);
+            return _view is { } view && view.Store == store && view.Plain == plain ? view : _view = new View(store, plain);
+        }
+    }
+
+    /// <summary>The key of the option that a key of the store holds; null for any other key.</summary>
+    public static string? OptionKeyOf(string storeKey) =>
+        storeKey.StartsWith(Prefix, StringComparison.Ordinal) ? $"mgr/{storeKey[Prefix.Length..]}" : null;
+
+    public StoredSecret? Find(string module, string option) => Current.Secrets.GetValueOrDefault($"mgr/{module}/{option}");
+
+    /// <summary>A stored secret stays one after a rollback to a version that did not mark the option.</summary>
+    /// <param name="option">It may begin with a manager's name and a slash.</param>
+    public bool IsSecret(string module, ModuleDeclarations? declarations, string option)
+    {
+        var name = option[(option.LastIndexOf('/') + 1)..];
+        return Find(module, option) is not null || Find(module, name) is not null
+            || (declarations?.Options.Any(declared => declared.IsSecret && declared.Name == name) ?? false);
+    }
+
+    /// <summary>The keys under which the configuration database has a value for a secret option, for all managers or for one.</summary>
+    public IEnumerable<string> ExposedKeys(string module, string option) => HostContext.Below(backend.Options, $"mgr/{module}/")
+        .Where(pair => pair.Key == option || pair.Key.EndsWith($"/{option}", StringComparison.Ordinal))
+        .Select(pair => $"mgr/{module}/{pair.Key}");
+
+    /// <summary>Every value that must not appear in the module's logs.</summary>
+    public IEnumerable<string> ValuesOf(string module, ModuleDeclarations declarations)
+    {
+        var view = Current;
+        var stored = view.Secrets.Where(secret => secret.Key.StartsWith($"mgr/{module}/", StringComparison.Ordinal));
+        var exposed = declarations.Options.Where(static option => option.IsSecret)
+            .Select(option => view.Plain.GetValueOrDefault($"mgr/{module}/{option.Name}"));
+        return stored.Select(static secret => secret.Value.Value).Concat(exposed.OfType<string>());
+    }
+
+    /// <summary>Stores or (null) removes a secret, and then removes the option's value from the configuration database.</summary>
+    public async Task SetAsync(string module, string option, string? value, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        await backend.SetStoreAsync($"{Prefix}{module}/{option}", value is null ? null : StoredSecret.Write(value, now), cancellationToken);
+        foreach (var key in ExposedKeys(module, option).ToList())
+        {
+            await backend.SetOptionAsync(key, null, cancellationToken);
+        }
+    }
+
+    private sealed class View
+    {
+        public View(ImmutableSortedDictionary<string, string> store, ImmutableSortedDictionary<string, string> plain)
+        {
+            (Store, Plain, Merged) = (store, plain, plain);
+
+            // The managers' own keys sort before those of modules, of which there can be very many.
+            foreach (var (key, json) in store.TakeWhile(static pair => string.CompareOrdinal(pair.Key, "mgr/0") < 0))
+            {
+                if (OptionKeyOf(key) is { } option && StoredSecret.Read(json) is { } secret)
+                {
+                    Secrets[option] = secret;
+                    Merged = Merged.SetItem(option, secret.Value);
+                }
+            }
+        }
+
+        public ImmutableSortedDictionary<string, string> Store { get; }
+
+        public ImmutableSortedDictionary<string, string> Plain { get; }
+
+        public ImmutableSortedDictionary<string, string> Merged { get; }
+
+        public Dictionary<string, StoredSecret> Secrets { get; } = new(StringComparer.Ordinal);
+    }
+}
