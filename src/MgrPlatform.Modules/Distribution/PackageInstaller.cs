@@ -94,10 +94,8 @@ internal sealed class PackageInstaller(
             }
             catch (CommandException error) when (error.Errno == Errno.PermissionDenied && records.RequiresSignature)
             {
-                throw new CommandException(
-                    error.Errno,
-                    $"cannot roll back to {module} {previous.Version}: it is not signed with a trusted key, and this cluster accepts "
-                        + "signed packages only; to allow it, run 'ceph module trust require off'");
+                var remedy = "To allow unsigned packages, run 'ceph module trust require off'";
+                throw new CommandException(error.Errno, $"cannot roll back to {module} {previous.Version}: {error.Message}. {remedy}");
             }
 
             var review = _reviewer.Review(records, module, previous.Sha256, old.Current);
