@@ -97,7 +97,8 @@ test('A request that cannot be served gets the status that says why', async () =
 });
 
 test('A table has the same rows in a command and in a route', async () => {
-  const handler = () => new Table({ pool: 'text', full: 'percent', seen: 'time' }, [{ pool: 'a', full: 0 / 0, seen: new Date(1500), x: 1 }]);
+  const row = { pool: 'a', full: 0 / 0, seen: new Date(1500), other: 1 };
+  const handler = () => new Table({ pool: 'text', full: 'percent', seen: 'time' }, [row]);
   const host = await load({ commands: { pools: { handler } }, routes: { 'GET /pools': { handler } } });
   const rows = [{ pool: 'a', full: null, seen: 1.5 }];
 

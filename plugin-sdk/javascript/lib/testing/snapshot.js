@@ -16,7 +16,7 @@ const DOCUMENT = /^documents\/(.+)\.json$/;
 const FOREIGN = 'it is not a snapshot; create one with "mgrp snapshot"';
 const TRUNCATED = 'the file is truncated or corrupt; copy it again';
 
-/** @typedef {{kind: string, format: number, created: string, fsid: string, ceph_version: string, entries: Record<string, number>}} Header */
+/** @typedef {{format: number, created: string, fsid: string, ceph_version: string, entries: Record<string, number>}} Header */
 /** @typedef {{header: Header, documents: Record<string, unknown>, metadata: Record<string, Record<string, string>>}} Snapshot */
 
 /** Reads exact numbers of bytes from a stream. */
@@ -117,7 +117,8 @@ async function readArchive(reader) {
 async function readEntryHead(reader) {
   const block = await reader.read(BLOCK);
   const field = (/** @type {number} */ start, /** @type {number} */ length) => block.toString('utf8', start, start + length).split('\0')[0];
-  return block[0] === 0 ? undefined : { name: field(0, 100), size: /^ *[0-7]+ *$/.test(field(124, 12)) ? parseInt(field(124, 12), 8) : NaN };
+  const octal = field(124, 12).trim();
+  return block[0] === 0 ? undefined : { name: field(0, 100), size: /^[0-7]+$/.test(octal) ? parseInt(octal, 8) : NaN };
 }
 
 /** @param {ByteReader} reader @param {number} size @param {boolean} keep */
