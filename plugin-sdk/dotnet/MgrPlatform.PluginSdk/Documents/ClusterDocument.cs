@@ -1,0 +1,16 @@
+using System.Text.Json;
+
+namespace MgrPlatform.PluginSdk.Documents;
+
+/// <summary>Converts documents to their types.</summary>
+public static class ClusterDocument
+{
+    /// <summary>Ignores unknown keys. The property of a missing key is zero, empty or null.</summary>
+    /// <typeparam name="T">The document's type.</typeparam>
+    /// <param name="root">The document's content.</param>
+    /// <returns>A new object on each call.</returns>
+    /// <exception cref="JsonException">A value has the wrong type.</exception>
+    public static T Read<T>(JsonElement root)
+        where T : class, IClusterDocument =>
+        root.Deserialize<T>() ?? throw new JsonException($"the document {T.DocumentName} is null");
+}
