@@ -105,7 +105,8 @@ internal sealed class SourceCluster : IAsyncDisposable
 
     private async Task BuildAsync()
     {
-        await Cluster.UntilDoneAsync("balancer off", _token);
+        // Not 'balancer off': Debian's ceph-mgr 18.2.7 loads no modules.
+        await RunAsync("config set mgr mgr/balancer/active false --force");
         await BuildCrushAsync();
         await BuildPoolsAsync();
         await BuildFileSystemAsync();
@@ -120,8 +121,9 @@ internal sealed class SourceCluster : IAsyncDisposable
         await Cluster.KillAsync($"osd.{DownOsd}", _token);
         await RunAsync($"osd down {DownOsd}");
         await Eventually.SeeAsync(
-            () => Cluster.AskAsync($"pg ls-by-osd {DownOsd} -f json", _token),
-            static pgs => !pgs.Contains("pgid", StringComparison.Ordinal),
+            () => Cluster.AskAsync("pg dump pgs -f json", _token),
+            static dump => !JsonElement.Parse(dump).GetProperty("pg_stats").EnumerateArray()
+                .SelectMany(static pg => pg.GetProperty("acting").EnumerateArray()).Any(static osd => osd.GetInt32() == DownOsd),
             "no PG reports the OSD that is down",
             _token);
         await UntilSettledAsync();
