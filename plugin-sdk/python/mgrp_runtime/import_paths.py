@@ -35,7 +35,7 @@ def pth_directories(libraries: str) -> list[str]:
 
 def find_ceph_modules(folder: str) -> str | None:
     """The directory of Ceph's modules, if the plugin imports something that only it has, such as `orchestrator`."""
-    candidates = [*os.environ.get("MGRP_CEPH_MODULES", "").split(os.pathsep), _INSTALLED_CEPH_MODULES]
+    candidates = [os.environ.get("MGRP_CEPH_MODULES"), _INSTALLED_CEPH_MODULES]
     directory = next((path for path in candidates if path and os.path.exists(os.path.join(path, "mgr_module.py"))), None)
     if directory is None or directory == os.path.dirname(folder):
         return None

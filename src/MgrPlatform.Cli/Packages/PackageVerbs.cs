@@ -1,5 +1,4 @@
 using System.CommandLine;
-using MgrPlatform.Cli.Plugins;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Packages;
 
@@ -8,36 +7,7 @@ namespace MgrPlatform.Cli.Packages;
 /// <summary><c>mgrp module pack</c>, <c>sign</c> and <c>index</c>.</summary>
 internal static class PackageVerbs
 {
-    public static Command Pack()
-    {
-        var path = new Argument<string>("path") { Description = "The plugin directory, which contains plugin.json" };
-        var folder = new Option<string>("--out", "-o")
-        {
-            Description = "Directory to write the package to", HelpName = "dir", DefaultValueFactory = static _ => ".",
-        };
-        var python = new Option<string>("--python")
-        {
-            Description = "Python interpreter whose pip installs requirements.txt; use the version that the managers run",
-            HelpName = "path",
-            DefaultValueFactory = static _ => "python3",
-        };
-        var allowed = new Option<string[]>("--allow-key")
-        {
-            Description = "Pack this file although it contains a key; relative to the plugin directory, and may be repeated",
-            HelpName = "file",
-        };
-        return Verb(
-            new Command("pack", "Package a plugin and its dependencies for 'ceph module install'") { path, folder, python, allowed },
-            async (parsed, cancellationToken) =>
-            {
-                var plugin = SinglePlugin.Read(parsed.GetRequiredValue(path));
-                using var files = new PluginFiles(plugin);
-                var found = await files.CollectAsync(parsed.GetRequiredValue(python), cancellationToken);
-                files.RefuseSecrets(parsed.GetValue(allowed) ?? []);
-                Directory.CreateDirectory(parsed.GetRequiredValue(folder));
-                return Describe(PackageWriter.Write(plugin, found, parsed.GetRequiredValue(folder)), $"{found.Count} files");
-            });
-    }
+    public static Command Pack() => new PackVerb().Create();
 
     public static Command Sign()
     {
@@ -70,7 +40,7 @@ internal static class PackageVerbs
             });
     }
 
-    private static string Describe(string package, string what)
+    public static string Describe(string package, string what)
     {
         var (size, checksum) = (new FileInfo(package).Length, Checksum.OfFile(package));
         var source = size > PackageContents.MostStoredBytes

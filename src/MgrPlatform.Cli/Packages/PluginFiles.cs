@@ -1,8 +1,4 @@
-using System.ComponentModel;
-using System.Diagnostics;
-using System.Text.Json;
 using System.Text.Json.Nodes;
-using MgrPlatform.Cli.Plugins;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Packages;
 
@@ -11,49 +7,51 @@ namespace MgrPlatform.Cli.Packages;
 /// <summary>What of a plugin goes into its package: its code and what that needs to run, brought by its language's own tool.</summary>
 internal sealed class PluginFiles(Plugin plugin) : IDisposable
 {
-    private const string PythonLibraries = "site-packages";
-    private const string NodeLibraries = "node_modules";
-    private const int Deepest = 32;
+    private readonly DirectoryInfo _scratch = Directory.CreateTempSubdirectory("mgrp-pack-");
+    private readonly FileSet _files = new();
 
-    private static readonly TimeSpan ToolPatience = TimeSpan.FromMinutes(30);
+    /// <summary>Whether pip and the build script of package.json are run.</summary>
+    public bool Builds { get; init; } = true;
 
-    private readonly DirectoryInfo _built = Directory.CreateTempSubdirectory("mgrp-pack-");
-    private readonly Dictionary<string, string> _files = new(StringComparer.Ordinal);
+    /// <summary>The version of a module that has no manifest.</summary>
+    public string? Version { get; init; }
+
+    /// <summary>The plugin with the manifest that the package has.</summary>
+    public Plugin Packed { get => field ?? plugin; private set; }
+
+    /// <summary>A directory that exists until this is disposed.</summary>
+    public string Scratch => _scratch.FullName;
 
     /// <returns>By its path in the package, where each file is until this is disposed.</returns>
     /// <exception cref="CommandLineException">Something is missing; the message says how to get it.</exception>
     public async Task<IReadOnlyDictionary<string, string>> CollectAsync(string python, CancellationToken cancellationToken)
     {
-        if (plugin.Manifest is null)
-        {
-            throw Failure(plugin.Problem ?? $"a package needs a {PluginManifest.FileName} with name, version, language and capabilities");
-        }
-
+        var manifest = FindManifest();
+        var ignored = IgnoreFile.Read(plugin.Folder);
         if (plugin.Language == PluginLanguage.DotNet && Directory.GetFiles(plugin.Folder, "*.csproj") is [var first, ..])
         {
             var project = File.Exists(In($"{plugin.Name}.csproj")) ? In($"{plugin.Name}.csproj") : first;
-            await RunAsync("dotnet", ["publish", project, "--nologo", "-v", "q", "-o", _built.FullName], cancellationToken);
-            Add(_built, "", static (_, _) => false);
-            _files[PluginManifest.FileName] = In(PluginManifest.FileName);
-            return _files;
+            var published = Path.Combine(Scratch, "published");
+            await BuildTools.RunAsync(plugin, "dotnet", ["publish", project, "--nologo", "-v", "q", "-o", published], cancellationToken);
+            _files.Add(published, "", (path, entry) => ignored.Excludes(path, entry is DirectoryInfo));
         }
-
-        Add(new DirectoryInfo(plugin.Folder), "", IsLocal);
-        var libraries = new DirectoryInfo(In(PythonLibraries));
-        if (plugin.Language == PluginLanguage.Python && File.Exists(In("requirements.txt")))
+        else
         {
-            libraries = _built;
-            await RunAsync(
-                python,
-                ["-m", "pip", "install", "--disable-pip-version-check", "--no-compile", "-t", _built.FullName, "-r", "requirements.txt"],
-                cancellationToken);
+            await RunBuildScriptAsync(cancellationToken);
+            _files.Add(plugin.Folder, "", (path, entry) =>
+                path is PythonLibraries.Folder or NodePackage.Modules || IsLocal(entry) || ignored.Excludes(path, entry is DirectoryInfo));
+            await AddPythonLibrariesAsync(python, ignored, cancellationToken);
+            new NodeLibraries(plugin.Folder, _files, ignored).Add();
         }
 
-        // The scripts in bin name this machine's interpreter.
-        Add(libraries, PythonLibraries, static (path, entry) => path == $"{PythonLibraries}/bin" || entry.Name == "__pycache__");
-        AddNodeLibraries();
-        return _files;
+        _files.Sources[PluginManifest.FileName] = manifest;
+        return _files.Sources;
     }
+
+    /// <summary>Of the author's machine only: <c>.git</c>, <c>.env</c>, caches, virtual environments, earlier packages.</summary>
+    public static bool IsLocal(FileSystemInfo entry) =>
+        entry.Name is ['.', ..] or [.., '~'] or "__pycache__" || entry.Extension == PackageContents.Extension
+        || File.Exists(Path.Combine(entry.FullName, "pyvenv.cfg"));
 
     /// <summary>Checks the collected files.</summary>
     /// <param name="allowed">Paths in the package that the author has declared harmless.</param>
@@ -61,9 +59,10 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
     public void RefuseSecrets(IEnumerable<string> allowed)
     {
         List<string> found = [];
-        foreach (var path in _files.Keys.Except(allowed).Order(StringComparer.Ordinal))
+        foreach (var path in _files.Sources.Keys.Except(allowed).Order(StringComparer.Ordinal))
         {
-            if ((IsLibrary(path) ? SecretScanner.FindInLibrary(_files[path]) : SecretScanner.Find(_files[path])) is { } secret)
+            var source = _files.Sources[path];
+            if ((IsLibrary(path) ? SecretScanner.FindInLibrary(source) : SecretScanner.Find(source)) is { } secret)
             {
                 found.Add($"  {path} contains {secret}");
             }
@@ -77,105 +76,71 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
         }
     }
 
-    public void Dispose() => _built.Delete(recursive: true);
+    public void Dispose() => _scratch.Delete(recursive: true);
 
     private static CommandLineException Failure(string message) => new(message, ExitCode.Failure);
 
-    /// <summary>Of the author's machine only: <c>.git</c>, <c>.env</c>, caches, virtual environments, earlier packages.</summary>
-    private static bool IsLocal(string path, FileSystemInfo entry) =>
-        path is PythonLibraries or NodeLibraries || entry.Name is ['.', ..] or [.., '~'] or "__pycache__"
-        || entry.Extension == PackageContents.Extension || File.Exists(Path.Combine(entry.FullName, "pyvenv.cfg"));
-
     private bool IsLibrary(string path) =>
-        path.Split('/') is [PythonLibraries or NodeLibraries, _, ..] || (Path.GetExtension(path) == ".dll" && path != $"{plugin.Name}.dll");
+        path.Split('/') is [PythonLibraries.Folder or NodePackage.Modules, _, ..]
+        || (Path.GetExtension(path) == ".dll" && path != $"{plugin.Name}.dll");
 
-    private void AddNodeLibraries()
+    /// <returns>The plugin's own, or one written for a module of ceph-mgr.</returns>
+    private string FindManifest()
     {
-        // The runner has the SDK.
-        var optional = Members($"{NodeLibraries}/.package-lock.json", "packages")
-            .Where(static package => package.Value is JsonObject facts && facts.ContainsKey("dev"))
-            .Select(static package => package.Key).Append($"{NodeLibraries}/mgrp").ToHashSet();
-        if (Members("package.json", "dependencies").Select(static needed => needed.Key)
-            .FirstOrDefault(name => name != "mgrp" && !Directory.Exists(In($"{NodeLibraries}/{name}"))) is { } missing)
+        if (plugin.Problem is { } problem)
         {
-            throw Failure($"package.json needs {missing}, which is not in {NodeLibraries}; run 'npm install' in {plugin.Folder}");
+            throw Failure(problem);
         }
 
-        Add(new DirectoryInfo(In(NodeLibraries)), NodeLibraries, (path, entry) =>
-            optional.Contains(path) || entry.Name is ".bin" or ".cache" or ".git" or ".env" or ".npmrc" or ".package-lock.json");
+        if (plugin.Manifest is not null)
+        {
+            return Version is null || Version == plugin.Version
+                ? In(PluginManifest.FileName)
+                : throw Failure($"--version is only for a module without a {PluginManifest.FileName}; change the version in that file");
+        }
+
+        if (!File.Exists(In("module.py")) && !File.Exists(In("__init__.py")))
+        {
+            throw Failure($"a package needs a {PluginManifest.FileName} with name, version, language and capabilities");
+        }
+
+        var json = new JsonObject
+        {
+            ["name"] = plugin.Name,
+            ["version"] = Version ?? throw Failure(
+                $"{plugin.Name} has no {PluginManifest.FileName}; to pack it as a ceph-mgr module, give it a version: --version 1.0.0"),
+            ["language"] = "python",
+            [CephCompatibility.Field] = CephCompatibility.Value,
+            ["standby"] = plugin.ServesStandby ? "serve" : "cold",
+        };
+        var file = Path.Combine(Scratch, PluginManifest.FileName);
+        File.WriteAllText(file, json.ToJsonString() + "\n");
+        var (manifest, problems) = ManifestReader.ReadFile(file);
+        Packed = plugin with { Manifest = manifest ?? throw Failure($"cannot pack {plugin.Folder}: {string.Join("; ", problems)}") };
+        return file;
     }
 
-    private JsonObject Members(string file, string name)
+    private async Task RunBuildScriptAsync(CancellationToken cancellationToken)
     {
-        try
+        if (Builds && plugin.Language == PluginLanguage.JavaScript && new NodePackage(plugin.Folder) is { HasBuildScript: true } package)
         {
-            return (File.Exists(In(file)) ? JsonNode.Parse(File.ReadAllText(In(file))) as JsonObject : null)?[name] as JsonObject ?? [];
-        }
-        catch (Exception error) when (error is JsonException or ArgumentException)
-        {
-            throw Failure($"cannot read {In(file)}: {error.Message}");
+            var tool = BuildTools.IsInstalled(package.Installer) ? package.Installer : "npm";
+            await BuildTools.RunAsync(plugin, tool, ["run", "build"], cancellationToken);
         }
     }
 
-    /// <summary>A package has no links: what one leads to is packed in its place.</summary>
-    private void Add(DirectoryInfo folder, string below, Func<string, FileSystemInfo, bool> isLeftOut)
+    private async Task AddPythonLibrariesAsync(string python, IgnoreFile ignored, CancellationToken cancellationToken)
     {
-        foreach (var entry in folder.Exists ? folder.GetFileSystemInfos() : [])
-        {
-            var path = Path.Combine(below, entry.Name);
-            if (isLeftOut(path, entry))
-            {
-                continue;
-            }
+        var installed = Builds && plugin.Language == PluginLanguage.Python
+            ? await new PythonLibraries(plugin, python, Scratch).InstallAsync(cancellationToken)
+            : null;
 
-            if (_files.Count >= PackageContents.MostFiles || path.AsSpan().Count('/') >= Deepest)
-            {
-                throw Failure($"cannot add {path}: a package is limited to {PackageContents.MostFiles} files and {Deepest} folder levels");
-            }
-
-            var target = entry.ResolveLinkTarget(returnFinalTarget: true) ?? entry;
-            if (!target.Exists)
-            {
-                throw Failure($"{entry.FullName} is a symbolic link to {entry.LinkTarget}, which does not exist; fix or remove the link");
-            }
-
-            if (target is DirectoryInfo inner)
-            {
-                Add(inner, path, isLeftOut);
-            }
-            else
-            {
-                _files[path] = target.FullName;
-            }
-        }
+        // The scripts in bin name this machine's interpreter.
+        _files.Add(installed ?? In(PythonLibraries.Folder), PythonLibraries.Folder, (path, entry) =>
+            path == $"{PythonLibraries.Folder}/bin" || entry.Name == "__pycache__"
+            || ignored.ExcludesFromLibrary(path, entry is DirectoryInfo));
+        PythonLibraries.RefuseEditable(_files);
     }
 
     private string In(string file) => Path.Combine(plugin.Folder, file);
-
-    /// <summary>What it prints is the progress.</summary>
-    private async Task RunAsync(string program, string[] arguments, CancellationToken cancellationToken)
-    {
-        var info = new ProcessStartInfo(program.Contains('/', StringComparison.Ordinal) ? Path.GetFullPath(program) : program, arguments)
-        {
-            WorkingDirectory = plugin.Folder,
-            Environment = { ["MGRP_SDK"] = SdkDirectory.Of("dotnet"), ["MSBUILDDISABLENODEREUSE"] = "1" },
-        };
-        await Console.Error.WriteLineAsync($"{program} {string.Join(' ', arguments)}");
-        try
-        {
-            using var process = Process.Start(info)!;
-            await process.WaitForExitAsync(cancellationToken).WaitAsync(ToolPatience, cancellationToken)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!process.HasExited || process.ExitCode != 0)
-            {
-                process.Kill(entireProcessTree: true);
-                cancellationToken.ThrowIfCancellationRequested();
-                throw Failure($"{program} failed or timed out (see its output above); no package was written");
-            }
-        }
-        catch (Win32Exception)
-        {
-            throw Failure($"cannot run {program}, which is needed to pack {plugin.Name}; install it or add it to PATH");
-        }
-    }
 }

@@ -58,7 +58,9 @@ internal static class CheckVerb
 
     private static async Task<int> RunAsync(Plugin plugin, DevOptions options, TextWriter output, CancellationToken cancellationToken)
     {
-        var problems = FindProblems(plugin);
+        var names = ManifestNames.Of(plugin);
+        await names.WarnAsync();
+        var problems = plugin.Problem is null ? names.Errors : FindProblems(plugin, plugin.Problem);
         if (problems.Count == 0)
         {
             await SinglePlugin.WithClusterAsync(
@@ -78,21 +80,16 @@ internal static class CheckVerb
     }
 
     /// <summary>What can be seen without running it, every problem by itself.</summary>
-    private static List<string> FindProblems(Plugin plugin)
+    private static List<string> FindProblems(Plugin plugin, string summary)
     {
-        if (plugin.Problem is null)
-        {
-            return [.. DocumentNames.FindUnknown(plugin.Capabilities).Select(static problem => $"{PluginManifest.FileName}: {problem}")];
-        }
-
         var file = Path.Combine(plugin.Folder, PluginManifest.FileName);
         if (!File.Exists(file))
         {
-            return [plugin.Problem];
+            return [summary];
         }
 
         var problems = ManifestReader.ReadFile(file).Problems;
-        return problems.IsEmpty ? [plugin.Problem] : [.. problems.Select(static problem => $"{PluginManifest.FileName}: {problem}")];
+        return problems.IsEmpty ? [summary] : [.. problems.Select(static problem => $"{PluginManifest.FileName}: {problem}")];
     }
 
     /// <summary>Runs it for a moment, and prints what it declares.</summary>

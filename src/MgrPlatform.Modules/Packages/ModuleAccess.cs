@@ -41,6 +41,7 @@ public sealed record ModuleAccess(string Version, PluginCapabilities Capabilitie
             Progress = Flag("progress"),
             ClusterLog = Flag("cluster_log"),
             Rados = Flag("rados"),
+            CallRoutes = Flag("call_routes"),
         };
         var declared = Member(Member(info, "sandbox") ?? default, "declared");
         return new ModuleAccess(version, capabilities, declared is { } sandbox ? new SandboxReader([]).Read(sandbox) : null);
@@ -67,6 +68,7 @@ public sealed record ModuleAccess(string Version, PluginCapabilities Capabilitie
             .. Beyond("progress", own.Progress, known.Progress),
             .. Beyond("cluster_log", own.ClusterLog, known.ClusterLog),
             .. Beyond("rados", own.Rados, known.Rados),
+            .. Beyond("call_routes", own.CallRoutes, known.CallRoutes),
         ];
         return [.. lines.Distinct().Select(ModuleText.OneLine)];
     }

@@ -19,6 +19,7 @@ internal sealed partial record PackagePlatform(Architecture Processor, Version D
     {
         var buffer = new byte[HeadLength];
         List<(string File, string Processor)> programs = [];
+        List<(string File, Version? Python)> extensions = [];
         foreach (var file in files)
         {
             using var stream = File.OpenRead(Path.Combine(folder, file));
@@ -29,15 +30,27 @@ internal sealed partial record PackagePlatform(Architecture Processor, Version D
                 programs.Add((file, NameOf(head[ElfMachine] | head[ElfMachine + 1])));
             }
 
+            if (file.EndsWith(".so", StringComparison.Ordinal))
+            {
+                extensions.Add((file, Find(Extension(), file)));
+            }
+
             if (FindWrongVersion(file, head) is { } wrong)
             {
                 return $"'{file}' {wrong}";
             }
         }
 
-        // Libraries of npm and NuGet bring one file for each processor: one of a kind must fit.
+        // A wheel may have an extension once for each of several Pythons. A file without a tag suits all.
+        if (Python is not null && extensions.GroupBy(static extension => ExtensionSuffix().Replace(extension.File, ""))
+            .FirstOrDefault(builds => builds.All(build => build.Python is { } exact && !IsOwnPython(exact)))?.First() is { } other)
+        {
+            return $"'{other.File}' is built for Python {other.Python}, but this host has {Python}";
+        }
+
+        // A library may bring programs for many platforms, named in any way. It is refused only if none of them fits.
         var own = Processor.ToString().ToLowerInvariant();
-        return programs.GroupBy(static program => PlatformWord().Replace(program.File, ""))
+        return programs.GroupBy(static program => LibraryOf(program.File))
             .FirstOrDefault(kind => kind.All(program => program.Processor != own))?.First() is { } foreign
             ? $"'{foreign.File}' is built for {foreign.Processor}, but this host's CPU is {own}"
             : null;
@@ -55,8 +68,15 @@ internal sealed partial record PackagePlatform(Architecture Processor, Version D
         _ => "an unknown CPU",
     };
 
+    /// <summary>The lowest version that the pattern finds.</summary>
     private static Version? Find(Regex pattern, string text) =>
-        pattern.Match(text) is { Success: true } found ? Version.Parse($"{found.Groups[1]}.{found.Groups[2]}") : null;
+        pattern.Matches(text).Min(static found => Version.Parse($"{found.Groups[1]}.{found.Groups[2]}"));
+
+    /// <summary>The npm or Python package, or else the file itself. Names that differ only in a platform are the same.</summary>
+    private static string LibraryOf(string file) =>
+        PlatformWord().Replace(Library().Match(file) is { Success: true } library ? library.Value : file, "");
+
+    private bool IsOwnPython(Version version) => (version.Major, version.Minor) == (Python?.Major, Python?.Minor);
 
     private string? FindWrongVersion(string file, ReadOnlySpan<byte> head)
     {
@@ -72,18 +92,27 @@ internal sealed partial record PackagePlatform(Architecture Processor, Version D
             return null;
         }
 
-        if (Find(Extension(), file) is { } exact && (exact.Major, exact.Minor) != (Python.Major, Python.Minor))
-        {
-            return $"is built for Python {exact}, but this host has {Python}";
-        }
-
         return file.Contains(".dist-info/", StringComparison.Ordinal) && Path.GetFileName(file) is "METADATA" or "WHEEL"
             && Find(OldestPython(), Encoding.UTF8.GetString(head)) is { } oldest && oldest > Python
             ? $"needs Python {oldest} or later, but this host has {Python}"
             : null;
     }
 
-    [GeneratedRegex(@"(?<=(^|/)runtimes/)[^/]+|(?<=(^|/)prebuilds/).*|x86_64|x64|amd64|aarch64|arm64")]
+    [GeneratedRegex(@"^((.*/)?node_modules/(@[^/]+/)?|site-packages/)[^/]+/")]
+    private static partial Regex Library();
+
+    [GeneratedRegex(@"(\.cpython-[^/]*|\.abi3)?\.so$")]
+    private static partial Regex ExtensionSuffix();
+
+    [GeneratedRegex(
+        """
+        (?<=(^|/)runtimes/)[^/]+ | (?<=(^|/)prebuilds/).*
+        | [-_.]? (x86[-_]64 | x64 | amd64 | aarch64 | arm64)
+        | [-_.]? (?<![a-z]) (x86 | ia32 | i[3-6]86 | arm(v[5-8]l?|hf|el)? | riscv64d? | ppc64(le|el)? | powerpc64(le)? | s390x
+            | loong(arch)?64 | mips(64)?(el)? | linux(musl)? | musl(eabihf)? | gnu(eabihf)? | glibc | android(eabi)? | eabi
+            | (free|open|net)bsd | sunos) (?![a-z])
+        """,
+        RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex PlatformWord();
 
     [GeneratedRegex(@"\.NETCoreApp,Version=v([0-9]{1,3})\.([0-9]{1,3})")]

@@ -21,7 +21,7 @@ internal sealed class PythonPlanner(ModuleHostOptions options) : ILaunchPlanner
         Task.FromResult(new LaunchPlan(
             Interpreter.Untrusted(start) ?? Interpreter.Find(Program(start.Plugin), Question)?.Path ?? Program(start.Plugin),
             [Runner],
-            ImmutableDictionary<string, string>.Empty.Add("PYTHONUNBUFFERED", "1").Add("PYTHONDONTWRITEBYTECODE", "1"),
+            Variables(),
             start.Plugin.Manifest?.Entry,
             CanDumpStacks: true) { Engine = "python" });
 
@@ -32,6 +32,15 @@ internal sealed class PythonPlanner(ModuleHostOptions options) : ILaunchPlanner
             || (Path.GetFullPath(own) is var path && SandboxPaths.IsWithin(path, "/usr")
                 && Path.GetFileName(path).StartsWith("python", StringComparison.Ordinal));
         return isTrusted ? Interpreter.Find(Program(plugin), Question)?.Version : null;
+    }
+
+    /// <summary>With MGRP_CEPH_MODULES a module can import one of Ceph's, such as orchestrator, from another plugin path.</summary>
+    private ImmutableDictionary<string, string> Variables()
+    {
+        var variables = ImmutableDictionary<string, string>.Empty.Add("PYTHONUNBUFFERED", "1").Add("PYTHONDONTWRITEBYTECODE", "1");
+        return options.PluginPaths.FirstOrDefault(static path => File.Exists(Path.Combine(path, "mgr_module.py"))) is { } ceph
+            ? variables.Add("MGRP_CEPH_MODULES", Path.TrimEndingDirectorySeparator(Path.GetFullPath(ceph)))
+            : variables;
     }
 
     private string Program(Plugin plugin) => plugin.Manifest?.Interpreter ?? options.Python;

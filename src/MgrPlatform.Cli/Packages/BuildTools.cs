@@ -1,0 +1,44 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using MgrPlatform.Cli.Plugins;
+using MgrPlatform.Modules.Catalog;
+
+namespace MgrPlatform.Cli.Packages;
+
+/// <summary>Runs a language's own tools in the plugin's directory. Their output is the progress that the author sees.</summary>
+internal static class BuildTools
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(30);
+
+    public static bool IsInstalled(string program) =>
+        (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Any(folder => File.Exists(Path.Combine(folder, program)));
+
+    /// <exception cref="CommandLineException">The program is missing, fails or times out.</exception>
+    public static async Task RunAsync(Plugin plugin, string program, string[] arguments, CancellationToken cancellationToken)
+    {
+        var info = new ProcessStartInfo(program.Contains('/', StringComparison.Ordinal) ? Path.GetFullPath(program) : program, arguments)
+        {
+            WorkingDirectory = plugin.Folder,
+            Environment = { ["MGRP_SDK"] = SdkDirectory.Of("dotnet"), ["MSBUILDDISABLENODEREUSE"] = "1" },
+        };
+        await Console.Error.WriteLineAsync($"{program} {string.Join(' ', arguments)}");
+        try
+        {
+            using var process = Process.Start(info)!;
+            await process.WaitForExitAsync(cancellationToken).WaitAsync(Timeout, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!process.HasExited || process.ExitCode != 0)
+            {
+                process.Kill(entireProcessTree: true);
+                cancellationToken.ThrowIfCancellationRequested();
+                throw new CommandLineException(
+                    $"{program} failed or timed out (see its output above); no package was written", ExitCode.Failure);
+            }
+        }
+        catch (Win32Exception)
+        {
+            throw new CommandLineException(
+                $"cannot run {program}, which is needed to pack {plugin.Name}; install it or add it to PATH", ExitCode.Failure);
+        }
+    }
+}

@@ -1,0 +1,107 @@
+using System.Text;
+using System.Text.RegularExpressions;
+
+namespace MgrPlatform.Cli.Packages;
+
+/// <summary>The patterns of a plugin's <c>.mgrpignore</c>, in the syntax of <c>.gitignore</c>.</summary>
+internal sealed class IgnoreFile
+{
+    public const string Name = ".mgrpignore";
+
+    private const int MaximumLength = 64 << 10;
+
+    private readonly List<Rule> _rules = [];
+
+    /// <exception cref="CommandLineException">A pattern is invalid.</exception>
+    public IgnoreFile(string text)
+    {
+        foreach (var (index, line) in text.Split('\n').Index())
+        {
+            try
+            {
+                _rules.AddRange(Parse(line.TrimEnd('\r')) is { } rule ? [rule] : []);
+            }
+            catch (Exception error) when (error is ArgumentException or NotSupportedException)
+            {
+                throw new CommandLineException($"{Name}, line {index + 1}: the pattern is invalid or too long", ExitCode.Failure);
+            }
+        }
+    }
+
+    /// <exception cref="CommandLineException">The file is too long, or a pattern is invalid.</exception>
+    public static IgnoreFile Read(string folder)
+    {
+        var file = new FileInfo(Path.Combine(folder, Name));
+        return file is { Exists: true, Length: > MaximumLength }
+            ? throw new CommandLineException($"{file.FullName} is longer than {MaximumLength} bytes", ExitCode.Failure)
+            : new IgnoreFile(file.Exists ? File.ReadAllText(file.FullName) : "");
+    }
+
+    /// <summary>The last matching pattern decides. The caller does not enter a directory that is excluded.</summary>
+    public bool Excludes(string path, bool isDirectory) => Excludes(_rules, path, isDirectory);
+
+    /// <summary>
+    /// For a file of a dependency, only a pattern that spells out its directory counts. The author's <c>src/</c> or <c>node_modules/</c>
+    /// must not break a library.
+    /// </summary>
+    public bool ExcludesFromLibrary(string path, bool isDirectory)
+    {
+        var libraries = path[..(path.IndexOf('/', StringComparison.Ordinal) + 1)];
+        return Excludes(_rules.Where(rule => rule.Pattern.StartsWith(libraries, StringComparison.Ordinal)), path, isDirectory);
+    }
+
+    private static bool Excludes(IEnumerable<Rule> rules, string path, bool isDirectory) =>
+        rules.LastOrDefault(rule => (isDirectory || !rule.IsForDirectories) && rule.Expression.IsMatch(path)) is { IsNegated: false };
+
+    private static Rule? Parse(string line)
+    {
+        var trimmed = line.TrimEnd(' ');
+        line = trimmed.EndsWith('\\') && trimmed.Length < line.Length ? trimmed + ' ' : trimmed;
+        if (line is "" or ['#', ..])
+        {
+            return null;
+        }
+
+        var isNegated = line[0] == '!';
+        var pattern = line[(isNegated ? 1 : 0)..].TrimEnd('/');
+        var expression = new StringBuilder(pattern.Contains('/', StringComparison.Ordinal) ? @"\A" : @"\A(.*/)?");
+        pattern = pattern.TrimStart('/');
+        var segments = pattern.Split('/');
+        foreach (var (index, segment) in segments.Index())
+        {
+            var isLast = index == segments.Length - 1;
+            expression.Append(segment == "**" ? (isLast ? ".+" : "(.*/)?") : Translate(segment) + (isLast ? "" : "/"));
+        }
+
+        var regex = new Regex(expression.Append(@"\z").ToString(), RegexOptions.NonBacktracking | RegexOptions.Singleline);
+        return new Rule(pattern, regex, isNegated, IsForDirectories: line.EndsWith('/'));
+    }
+
+    private static string Translate(string segment)
+    {
+        var expression = new StringBuilder();
+        for (var index = 0; index < segment.Length; index++)
+        {
+            var classEnd = segment[index] == '[' && index + 2 < segment.Length ? segment.IndexOf(']', index + 2) : -1;
+            if (classEnd > 0)
+            {
+                var members = segment[(index + 1)..classEnd].Replace("[", @"\[", StringComparison.Ordinal);
+                expression.Append(members[0] is '!' or '^' ? $"[^{members[1..]}/]" : $"[{members}]");
+                index = classEnd;
+                continue;
+            }
+
+            expression.Append(segment[index] switch
+            {
+                '*' => "[^/]*",
+                '?' => "[^/]",
+                '\\' when index + 1 < segment.Length => Regex.Escape(segment[++index].ToString()),
+                var literal => Regex.Escape(literal.ToString()),
+            });
+        }
+
+        return expression.ToString();
+    }
+
+    private sealed record Rule(string Pattern, Regex Expression, bool IsNegated, bool IsForDirectories);
+}

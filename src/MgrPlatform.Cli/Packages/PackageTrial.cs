@@ -1,0 +1,65 @@
+using MgrPlatform.Cli.Dev;
+using MgrPlatform.Cli.Plugins;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Packages;
+
+namespace MgrPlatform.Cli.Packages;
+
+/// <summary>Loads a new package on a temporary cluster, as <c>ceph module install</c> will. The module is not started.</summary>
+internal static class PackageTrial
+{
+    /// <exception cref="CommandLineException">The package does not load.</exception>
+    public static async Task RunAsync(string package, DevOptions options, CancellationToken cancellationToken)
+    {
+        var scratch = Directory.CreateTempSubdirectory("mgrp-trial-");
+        try
+        {
+            using var reader = PackageReader.Open(package);
+            var folder = Path.Combine(scratch.FullName, reader.Contents.Name);
+            reader.Unpack(folder, cancellationToken);
+            var plugin = PluginCatalog.Read(folder);
+            var result = new LoadResult(plugin.Problem, IsHostAtFault: false);
+            if (plugin.Problem is null)
+            {
+                await SinglePlugin.WithClusterAsync(
+                    plugin,
+                    options with { PluginPaths = [] },
+                    static (_, _) => { },
+                    async cluster => result = await cluster.Managers.Active!.TryLoadAsync(plugin, cancellationToken),
+                    cancellationToken);
+            }
+
+            await ReportAsync(plugin, result);
+        }
+        finally
+        {
+            scratch.Delete(recursive: true);
+        }
+    }
+
+    private static async Task ReportAsync(Plugin plugin, LoadResult result)
+    {
+        var problem = result.Problem?.Replace(plugin.Folder, plugin.Name, StringComparison.Ordinal);
+        if (problem is null)
+        {
+            return;
+        }
+
+        if (!result.IsHostAtFault)
+        {
+            throw new CommandLineException(
+                $"the package of {plugin.Name} does not load, so it was not written: {problem}\n{Advice(plugin)}\n"
+                    + "If only the managers have what it needs, pass --no-check.",
+                ExitCode.Failure);
+        }
+
+        await Console.Error.WriteLineAsync($"mgrp: {plugin.Name}: warning: the module cannot run on this machine: {problem}");
+    }
+
+    private static string Advice(Plugin plugin) => plugin.Language switch
+    {
+        PluginLanguage.Python => "A package has the libraries in requirements.txt, or else those in pyproject.toml. ",
+        PluginLanguage.JavaScript => "A package has the \"dependencies\" of package.json, but not its \"devDependencies\". ",
+        _ => "",
+    } + $"Hidden files and those in {IgnoreFile.Name} are left out.";
+}

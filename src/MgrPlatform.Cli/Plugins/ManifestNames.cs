@@ -1,0 +1,41 @@
+using MgrPlatform.Modules.Catalog;
+
+namespace MgrPlatform.Cli.Plugins;
+
+/// <summary>The names under <c>capabilities</c> that grant nothing. A manager accepts them, and denies the call that was meant.</summary>
+internal sealed class ManifestNames
+{
+    private readonly List<string> _warnings = [];
+
+    public List<string> Errors { get; } = [];
+
+    public static ManifestNames Of(Plugin plugin)
+    {
+        var names = new ManifestNames();
+        names.Errors.AddRange(DocumentNames.FindUnknown(plugin.Capabilities).Select(InManifest));
+        foreach (var unknown in plugin.Capabilities.Commands.Select(CommandNames.FindUnknown).OfType<UnknownCommand>())
+        {
+            // A module that it requires may have any command.
+            if (unknown.IsMisspelled && plugin.Manifest?.Requires.Modules is not [_, ..])
+            {
+                names.Errors.Add(InManifest(unknown.Message));
+            }
+            else
+            {
+                names._warnings.Add($"mgrp: {plugin.Name}: warning: {InManifest(unknown.Message)}");
+            }
+        }
+
+        return names;
+    }
+
+    public async Task WarnAsync()
+    {
+        foreach (var warning in _warnings)
+        {
+            await Console.Error.WriteLineAsync(warning);
+        }
+    }
+
+    private static string InManifest(string problem) => $"{PluginManifest.FileName}: {problem}";
+}

@@ -1,0 +1,76 @@
+using MgrPlatform.Commands;
+
+namespace MgrPlatform.Modules.Catalog;
+
+/// <summary>The prefixes that a manifest can list under <c>capabilities.commands</c>.</summary>
+public static class CommandNames
+{
+    private const int LongestCompared = 100;
+    private const int ShortestCorrected = 4;
+
+    /// <summary>
+    /// How the commands begin that mgrp's tables lack: those of Ceph's modules, OSDs and metadata servers, and some of ceph-mon's.
+    /// Any words may follow.
+    /// </summary>
+    private const string OtherCommands = """
+        alerts, balancer, bench, bluestore, cache, cephadm, client, cluster, cluster_log, compact, connection, counter dump
+        counter schema, cpu_profiler, crash, damage, dashboard, debug, deep-scrub, deep_scrub, device check-health
+        device get-health-metrics, device light, device ls-lights, device monitoring, device predict-life-expectancy
+        device query-daemon-health-metrics, device scrape-daemon-health-metrics, device scrape-health-metrics, dirfrag
+        diskprediction_local, dump, dump_blocked_ops, dump_blocked_ops_count, dump_historic_ops, dump_historic_ops_by_duration
+        dump_historic_slow_ops, dump_mempools, dump_ops_in_flight, dump_osd_network, dump_pool_statfs, export, flush, flush_journal
+        flush_path, flush_pg_stats, fs clone, fs lsflags, fs perf, fs quiesce, fs rename, fs snap-schedule, fs snapshot, fs status
+        fs subvolume, fs subvolumegroup, fs swap, fs volume, get subtrees, get_heap_property, healthcheck, heap, influx, injectargs
+        insights, iostat, k8sevents, list_devices, list_unfound, lock, mark_unfound_lost, mds freeze, mds last-seen, messenger
+        mgr module force, mgr self-test, mgr set, mon disable_stretch_mode, mon enable_stretch_mode, mon scrub, mon set-rank
+        mon set_location, mon set_new_tiebreaker, nfs, nvme-gw, objecter_requests, op, ops, orch, osd force_healthy_stretch_mode
+        osd force_recovery_stretch_mode, osd perf counters, osd perf query, osd pool autoscale-status
+        osd pool clear-availability-status, osd pool force-remove-snap, osd pool get noautoscale, osd pool get threshold
+        osd pool set noautoscale, osd pool set threshold, osd pool stretch, osd pool unset, osd rm-primary-temp, osd set-allow-crimson
+        osd status, osdmap, perf histogram, perf reset, progress, prometheus, query, quiesce, rbd, restful, rgw, schedule-deep-scrub
+        schedule-scrub, scrub, scrub-abort, scrub_path, session, set_heap_property, smart, smb, tag, telegraf, telemetry, tell
+        test_orchestrator, trim, zabbix
+        """;
+
+    private static readonly string[] Others = OtherCommands.Split([',', '\n'], StringSplitOptions.TrimEntries);
+
+    /// <summary>Each known command, and each of its beginnings.</summary>
+    private static readonly SortedSet<string> Known = new(
+        ((CommandCatalog[])[CommandCatalog.Monitor, CommandCatalog.MonitorTell, CommandCatalog.Manager, CommandCatalog.ManagerTell,
+            CommandCatalog.ModuleHost, CommandCatalog.Socket])
+        .SelectMany(static catalog => catalog.Table.Entries.Select(static entry => entry.Prefix))
+        .Concat(Others)
+        .SelectMany(Beginnings),
+        StringComparer.Ordinal);
+
+    /// <returns>Null if the entry allows at least one known command.</returns>
+    public static UnknownCommand? FindUnknown(string entry)
+    {
+        if (entry == PluginCapabilities.Everything || Known.Contains(entry) || Beginnings(entry).Intersect(Others).Any())
+        {
+            return null;
+        }
+
+        var problem = $"capabilities.commands: unknown command '{ModuleText.OneLine(entry)}'";
+        var typed = Plain(entry[..Math.Min(entry.Length, LongestCompared)]);
+        var nearest = Known.MinBy(known => EditDistance.Between(Plain(known), typed))!;
+        var distance = EditDistance.Between(Plain(nearest), typed);
+        if (distance <= 2 && typed.Length >= ShortestCorrected)
+        {
+            return new UnknownCommand($"{problem}; did you mean '{nearest}'?", IsMisspelled: distance <= 1);
+        }
+
+        // Such as "osd set noout" or "osd pool *".
+        var command = Beginnings(entry).LastOrDefault(Known.Contains);
+        var advice = command is null ? "" : $"; arguments and wildcards are not part of an entry such as '{command}'";
+        return new UnknownCommand($"{problem}, unless another module provides it{advice}", IsMisspelled: false);
+    }
+
+    private static IEnumerable<string> Beginnings(string prefix)
+    {
+        var words = prefix.Split(' ', count: 10);
+        return Enumerable.Range(1, words.Length).Select(count => string.Join(' ', words[..count]));
+    }
+
+    private static string Plain(string prefix) => prefix.ToLowerInvariant().Replace('_', ' ').Replace('-', ' ');
+}

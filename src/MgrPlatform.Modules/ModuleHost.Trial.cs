@@ -1,0 +1,27 @@
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Modules.Services;
+
+namespace MgrPlatform.Modules;
+
+/// <content>Loading a plugin that is not in the catalog.</content>
+public sealed partial class ModuleHost
+{
+    /// <summary>Loads the plugin as an installation does, and unloads it.</summary>
+    public async Task<LoadResult> TryLoadAsync(Plugin plugin, CancellationToken cancellationToken)
+    {
+        await using var trial = new ModuleAgent(plugin.Name, _context);
+        trial.SetPlugin(plugin);
+        var calls = new ModuleCalls(_context, trial, plugin, ModuleAgent.DescribingRun);
+        if (_context.RuntimeFor(plugin).FindObstacle(new RunnerStart(plugin, ModuleAgent.DescribingRun, calls, trial.Log)) is { } obstacle)
+        {
+            return new LoadResult(ModuleText.OneLine(obstacle), IsHostAtFault: true);
+        }
+
+        var problem = await trial.Runs.DescribeAsync(isUrgent: true, cancellationToken);
+        var hasLoaded = !trial.Declarations.Commands.IsEmpty || !trial.Declarations.Options.IsEmpty;
+        return new LoadResult(problem, IsHostAtFault: hasLoaded && !trial.Declarations.CanRun);
+    }
+}
