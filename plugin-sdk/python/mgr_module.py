@@ -21,7 +21,7 @@ import logging
 import socket
 import threading  # noqa: F401
 from enum import IntEnum
-from typing import Any, ClassVar, Dict, List, Mapping, Optional, Sequence, Tuple, Type, Union, cast
+from typing import TYPE_CHECKING, Any, ClassVar, Dict, List, Mapping, Optional, Sequence, Tuple, Type, Union, cast, overload
 
 import ceph_module
 from mgrp_runtime.command_result import CommandResult  # noqa: F401
@@ -35,6 +35,11 @@ from mgrp_runtime.names import (API, CephReleases, CLIRequiresDB, MgrDBNotAllowe
                                 MonCommandFailed, NFS_GANESHA_SUPPORTED_FSALS, NFS_POOL_NAME, NotifyType, OptionLevel, PG_STATES)
 from mgrp_runtime.options import Option, OptionValue, to_text, with_common
 from mgrp_runtime.osdmap import CRUSHMap, OSDMap, OSDMapIncremental  # noqa: F401
+
+if TYPE_CHECKING:
+    from typing import Literal
+
+    from mgrp_runtime import document_types as _types
 
 HealthChecksT = Mapping[str, Mapping[str, Union[int, str, Sequence[str]]]]
 ServiceInfoT = Dict[str, str]
@@ -65,6 +70,21 @@ class _Common:
     def get_mgr_id(self) -> str:
         """The name of the manager that this module runs in, such as "x"."""
         return current().mgr_id
+
+    @overload
+    def get(self, data_name: Literal["osd_map"], mutable: bool = ...) -> _types.OsdMap: ...
+    @overload
+    def get(self, data_name: Literal["df"], mutable: bool = ...) -> _types.Df: ...
+    @overload
+    def get(self, data_name: Literal["health"], mutable: bool = ...) -> _types.Health: ...
+    @overload
+    def get(self, data_name: Literal["pg_summary"], mutable: bool = ...) -> _types.PgSummary: ...
+    @overload
+    def get(self, data_name: Literal["fs_map"], mutable: bool = ...) -> _types.FsMap: ...
+    @overload
+    def get(self, data_name: Literal["osd_stats"], mutable: bool = ...) -> _types.OsdStats: ...
+    @overload
+    def get(self, data_name: str, mutable: bool = ...) -> Any: ...
 
     def get(self, data_name: str, mutable: bool = False) -> Any:
         """A document of the cluster's state by name, such as "osd_map"; None when there is none of that name.
@@ -419,7 +439,10 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
     # -- what the module says
 
     def set_health_checks(self, checks: HealthChecksT) -> None:
-        """Replace the module's health checks: `{"CODE": {"severity": "warning", "summary": …, "count": 1, "detail": […]}}`."""
+        """Replace the module's health checks: `{"CODE": {"severity": "warning", "summary": …, "count": 1, "detail": […]}}`.
+
+        A check can also have an "explanation" and a "remedy", which the console shows.
+        """
         current().set_health_checks(checks)
 
     def update_progress_event(self, evid: str, desc: str, progress: float, add_to_ceph_s: bool = True) -> None:

@@ -1,4 +1,4 @@
-"""What mgrp offers a module beyond the interface of ceph-mgr: schedules, metrics, HTTP routes and tables.
+"""What mgrp offers a module beyond the interface of ceph-mgr: schedules, metrics, HTTP routes, tables and document types.
 
     from mgr_module import MgrModule
     from mgrp import Gauge, every
@@ -13,6 +13,7 @@
 These names are not in `mgr_module` or on `MgrModule`, so they cannot collide with those of a module written for ceph-mgr.
 """
 
+from mgrp_runtime.document_types import Df, FsMap, Health, OsdMap, OsdStats, PgSummary
 from mgrp_runtime.durations import parse_duration
 from mgrp_runtime.metrics import Counter, Gauge, Histogram
 from mgrp_runtime.routes import Request, Response, call_route, route
@@ -21,5 +22,6 @@ from mgrp_runtime.tables import Column, Table
 
 __all__ = [
     "Column", "Counter", "Gauge", "Histogram", "Request", "Response", "ScheduleRun", "Table",
+    "Df", "FsMap", "Health", "OsdMap", "OsdStats", "PgSummary",
     "call_route", "cron", "every", "now", "parse_duration", "route",
 ]

@@ -10,7 +10,7 @@ import threading
 from typing import Any
 
 from mgr_module import CLIReadCommand, CLIWriteCommand, HandleCommandResult, MgrModule, Option
-from mgrp import Column, Gauge, Table, every, now, route
+from mgrp import Column, Gauge, OsdMap, Table, every, now, route
 
 from .windows import Period, Window
 
@@ -159,5 +159,5 @@ class Module(MgrModule):
         }} if opened else {})
 
 
-def flags_of(osd_map: Any) -> set[str]:
+def flags_of(osd_map: OsdMap) -> set[str]:
     return set(osd_map["flags"].split(","))

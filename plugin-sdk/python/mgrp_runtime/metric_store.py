@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import bisect
 import logging
 import math
 import threading
@@ -125,7 +124,8 @@ class MetricStore:
             raise OverflowError("the metric '%s' has overflowed" % series["name"])
         series[field] = total
         if "counts" in series:
-            series["counts"][bisect.bisect_left(self._declared[series["name"]]["buckets"], value)] += 1
+            bucket = sum(1 for bound in self._declared[series["name"]]["buckets"] if bound < value)
+            series["counts"][bucket] += 1
 
     # -- sending
 

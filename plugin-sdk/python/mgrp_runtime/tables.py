@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import math
-import numbers
 from collections.abc import Mapping
 
 TYPE_CHECKING = False
@@ -41,9 +40,9 @@ class Column:
             value = value.timestamp()
         elif self.kind == "duration" and hasattr(value, "total_seconds"):
             value = value.total_seconds()
-        if isinstance(value, bool) or not isinstance(value, numbers.Real):
+        if isinstance(value, bool) or not hasattr(value, "__float__"):
             raise TypeError("the column '%s' has the kind '%s' and needs numbers, not %.60r" % (self.key, self.kind, value))
-        if isinstance(value, numbers.Integral):
+        if hasattr(value, "__index__"):
             return int(value)
         return float(value) if math.isfinite(value) else None  # JSON has no NaN
 

@@ -47,11 +47,13 @@ class Snapshot:
             raise self._error("has format %d, but this SDK reads only format %d; upgrade mgrp and run 'mgrp module sdk'"
                               % (header["format"], _FORMAT))
         self.header = header
-        missing = set(header.get("entries") or ())
+        missing = set(header["entries"]) if isinstance(header.get("entries"), dict) else set()
         for name, data in entries:
             missing.discard(name)
             if name == "metadata.json":
                 self.metadata = json.loads(data)
+                if not isinstance(self.metadata, dict) or not all(isinstance(values, dict) for values in self.metadata.values()):
+                    raise self._error("is damaged: metadata.json is not an object of objects")
             elif _is_document(name):
                 self.documents[name[len("documents/"):-len(".json")]] = data
         if missing:
