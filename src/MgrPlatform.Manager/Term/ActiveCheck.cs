@@ -10,7 +10,7 @@ internal sealed class ActiveCheck(MonitorClient monitors, TimeProvider time)
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
-    /// <inheritdoc cref="Modules.Backend.IModuleBackend.ConfirmActiveAsync"/>
+    /// <inheritdoc cref="Modules.Backend.IClusterStore.ConfirmActiveAsync"/>
     public async Task<uint?> ConfirmAsync(CancellationToken cancellationToken)
     {
         var reply = await monitors.CommandAsync("""{"prefix":"mgr stat","format":"json"}""", default, Timeout, cancellationToken);

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Secrets;
 
 namespace MgrPlatform.Modules.Actions;
 
@@ -25,5 +26,29 @@ internal static class ProtectedState
         return isOrdinary
             ? null
             : "the 'key' must be a string that does not begin with 'mgr/.' or 'mgrp/'; those keys belong to the managers";
+    }
+
+    /// <summary>Keeps the secret options of all modules out of what <c>config-key get</c> and <c>dump</c> return to a module.</summary>
+    public static CommandResult HideSecrets(CommandRequest request, CommandResult result)
+    {
+        static bool IsSecret(string key) => key.StartsWith(ModuleSecrets.Prefix, StringComparison.Ordinal);
+        var prefix = request.Prefix.Trim();
+        if (prefix == "config-key get" && $"{request.Command["key"]}".Contains(ModuleSecrets.Prefix, StringComparison.Ordinal))
+        {
+            return CommandResult.Failure(Errno.AccessDenied, $"a module cannot read the keys below '{ModuleSecrets.Prefix}'");
+        }
+
+        if (prefix != "config-key dump" || !result.IsSuccess || result.Output.Span.IndexOf(".secrets"u8) < 0)
+        {
+            return result;
+        }
+
+        var keys = JsonNode.Parse(result.Output.Span)!.AsObject();
+        foreach (var key in keys.Select(static pair => pair.Key).Where(IsSecret).ToList())
+        {
+            keys[key] = SecretArguments.Mask;
+        }
+
+        return result with { Output = JsonBytes.Write(writer => keys.WriteTo(writer), isPretty: true, endsLine: true) };
     }
 }

@@ -8,7 +8,7 @@ namespace MgrPlatform.Modules.Backend;
 /// All that the module host knows of a cluster. The manager daemon implements it.
 /// Reads are snapshots, safe from any thread and cheap; writes complete when they are durable.
 /// </summary>
-public interface IModuleBackend
+public interface IModuleBackend : IClusterStore
 {
     ClusterIdentity Identity { get; }
 
@@ -40,9 +40,6 @@ public interface IModuleBackend
     /// <summary>Stored module options, full keys: <c>mgr/&lt;module&gt;/&lt;name&gt;</c>.</summary>
     ImmutableSortedDictionary<string, string> Options { get; }
 
-    /// <summary>The modules' key-value pairs, full keys: <c>mgr/&lt;module&gt;/&lt;key&gt;</c>.</summary>
-    ImmutableSortedDictionary<string, string> Store { get; }
-
     /// <summary>A configuration option of Ceph itself as this manager sees it, or null when there is none of that name.</summary>
     JsonNode? FindCephOption(string name);
 
@@ -51,20 +48,6 @@ public interface IModuleBackend
     /// <see cref="BackendEvent.OptionsChanged"/>.
     /// </summary>
     Task SetOptionAsync(string key, string? value, CancellationToken cancellationToken);
-
-    /// <summary>
-    /// Stores or (null) removes a key. Completes when it is durable; the change comes back as <see cref="BackendEvent.StoreChanged"/>.
-    /// </summary>
-    Task SetStoreAsync(string key, string? value, CancellationToken cancellationToken);
-
-    /// <summary>The keys that begin with a prefix, as the monitors have them now. <see cref="Store"/> may be a moment behind.</summary>
-    Task<IReadOnlyDictionary<string, string>> ReadStoreAsync(string prefix, CancellationToken cancellationToken);
-
-    /// <summary>
-    /// Asks the monitors whether this manager is active. If it is, its successor will see everything that it has stored so far.
-    /// </summary>
-    /// <returns>The current epoch of the manager map, or null when this manager is not active in it.</returns>
-    Task<uint?> ConfirmActiveAsync(CancellationToken cancellationToken);
 
     /// <summary>Sends a command to a monitor, a daemon or a manager of the cluster.</summary>
     Task<CommandResult> SendCommandAsync(

@@ -14,6 +14,7 @@ namespace MgrPlatform.Modules.Schedules;
 internal sealed class ScheduleCall(HostContext context, ModuleAgent agent, ModuleRun run, ScheduleDeclaration schedule)
 {
     private const int LongestError = 500;
+    private const string Stopped = "it was interrupted, because the module was stopped or reloaded";
 
     /// <summary>A response that was sent just before the process exited may still be on its way.</summary>
     private static readonly TimeSpan LastResponseTimeout = TimeSpan.FromSeconds(1);
@@ -31,7 +32,7 @@ internal sealed class ScheduleCall(HostContext context, ModuleAgent agent, Modul
         using var trigger = context.Triggers.Begin(agent.Name, "schedule", schedule.Name, start.IsManual ? " (manual)" : "");
         RunnerCall call;
         Task ended;
-        string? timeout;
+        string? cancelled;
         try
         {
             call = run.Runner.Begin("schedule", writer => Write(writer, start));
@@ -41,7 +42,7 @@ internal sealed class ScheduleCall(HostContext context, ModuleAgent agent, Modul
             }
 
             ended = Task.WhenAny(call.Answer, run.Runner.Ended);
-            timeout = await SuperviseAsync(call, ended);
+            cancelled = await SuperviseAsync(call, ended);
         }
         finally
         {
@@ -50,29 +51,30 @@ internal sealed class ScheduleCall(HostContext context, ModuleAgent agent, Modul
 
         await ended;
         var (error, details) = await ReadErrorAsync(call);
-        if ((timeout ?? error) is not { } failure)
+        if ((cancelled ?? error) is not { } failure)
         {
             return new ScheduleInput.Finished("");
         }
 
-        agent.Log.Write(LogLevel.Error, ModuleLog.HostSource, $"the schedule '{schedule.Name}' failed: {timeout ?? details ?? failure}");
+        agent.Log.Write(LogLevel.Error, ModuleLog.HostSource, $"the schedule '{schedule.Name}' failed: {cancelled ?? details ?? error}");
         agent.Account.SetLastError($"schedule '{schedule.Name}': {failure}", context.Time.GetUtcNow());
         return new ScheduleInput.Finished(ActionText.Cut(agent.Secrets.Apply(failure), LongestError));
     }
 
     /// <summary>Cancels the call at its timeout, or when it holds up a reload for too long.</summary>
-    /// <returns>The error, if it has timed out.</returns>
+    /// <returns>Why it was cancelled, or null. A handler that then returns early has not done its work either.</returns>
     private async Task<string?> SuperviseAsync(RunnerCall call, Task ended)
     {
         var deadline = Task.WhenAny(ended, run.Closed).WaitAsync(Limit, context.Time);
         if (await CompletesAsync(deadline))
         {
-            if (!await CompletesAsync(ended.WaitAsync(context.Options.ScheduleDrain, context.Time)))
+            if (await CompletesAsync(ended.WaitAsync(context.Options.ScheduleDrain, context.Time)))
             {
-                call.Cancel();
+                return null;
             }
 
-            return null;
+            call.Cancel();
+            return Stopped;
         }
 
         var error = $"it did not finish within its timeout of {schedule.Timeout.TotalSeconds:0.###} s";
@@ -105,8 +107,7 @@ internal sealed class ScheduleCall(HostContext context, ModuleAgent agent, Modul
         }
         catch (Exception error) when (error is RpcException or TimeoutException or OperationCanceledException)
         {
-            var cause = run.Closed.IsCompleted ? "the module was stopped or reloaded" : "the module exited";
-            return ($"it was interrupted, because {cause}", null);
+            return (run.Closed.IsCompleted ? Stopped : "it was interrupted, because the module exited", null);
         }
     }
 

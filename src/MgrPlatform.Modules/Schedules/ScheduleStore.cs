@@ -11,7 +11,7 @@ namespace MgrPlatform.Modules.Schedules;
 /// One schedule's keys in the monitors' store. The store has no compare-and-swap, so each manager writes a key of its own, named after an
 /// epoch of the manager map in which it was active. The highest one counts: a late write of a replaced manager overwrites nothing.
 /// </summary>
-internal sealed class ScheduleStore(IModuleBackend backend, string module, string schedule)
+internal sealed class ScheduleStore(IClusterStore backend, string module, string schedule)
 {
     public const string Prefix = "mgr/.schedules/";
 

@@ -80,8 +80,8 @@ internal sealed class SecretCommands(HostContext context)
 
     private async Task<OptionDeclaration> FindDeclarationAsync(ModuleAgent agent, string name, CancellationToken cancellationToken)
     {
-        // A disabled .NET module has not been loaded yet, and it may need its secret before it can start.
-        if (agent is { State: ModuleState.Disabled, Plugin.Problem: null } && !agent.Declarations.Options.Any(option => option.Name == name)
+        // A module that has never run may need its secret in order to start.
+        if (agent is { Loaded: null, Plugin.Problem: null } && !agent.Declarations.Options.Any(option => option.Name == name)
             && await agent.Runs.DescribeAsync(isUrgent: true, cancellationToken) is { } problem && agent.Declarations.Options.IsEmpty)
         {
             throw new CommandException(Errno.Invalid, $"the options of module '{agent.Name}' are not known: {problem}");

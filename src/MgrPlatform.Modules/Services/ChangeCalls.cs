@@ -46,6 +46,7 @@ internal sealed class ChangeCalls(HostContext context, CapabilityGuard guard, Mo
             ? context.ExecuteAsync(request, cancellationToken)
             : context.Backend.SendCommandAsync(target, request.Command, request.Input, cancellationToken);
         var result = isChange ? await _gate.PassAsync(Describe(), parameters, SendAsync) : await SendAsync();
+        result = ProtectedState.HideSecrets(request, result);
         return writer => Write(writer, result);
     }
 

@@ -149,7 +149,7 @@ public sealed class ObserveModeTests : IAsyncDisposable
     public async Task A_module_with_librados_is_refused_and_an_observed_one_gets_no_connection()
     {
         const string Client = """{"addresses": "10.0.0.1:0/1"}""";
-        var declared = _host.Add("declared", PluginCapabilities.Unrestricted);
+        var declared = _host.Add("declared", new PluginCapabilities { Rados = true });
         var refusal = await Assert.ThrowsAsync<CommandException>(() => _host.Context.Modes.ObserveAsync(declared.Plugin!, Token));
         Assert.Contains("its own librados connection (its manifest has \"rados\": true)", refusal.Message, StringComparison.Ordinal);
 

@@ -81,7 +81,7 @@ public sealed class ManifestReaderTests
     [InlineData(
         "\"capabilities\": {\"documets\": []}",
         "capabilities.documets: unknown field; valid fields are documents, commands, store, remote, options, "
-        + "health, progress, cluster_log, rados")]
+        + "health, progress, cluster_log, rados, call_routes")]
     [InlineData("\"limits\": 5", "limits: must be an object")]
     [InlineData("\"limits\": {\"memory_mib\": 8}", "limits.memory_mib: must be a whole number from 16 to 1048576")]
     [InlineData("\"limits\": {\"concurrency\": 1.5}", "limits.concurrency: must be a whole number from 1 to 1024")]
@@ -94,7 +94,7 @@ public sealed class ManifestReaderTests
     [InlineData(
         "\"lenguage\": \"x\"",
         "lenguage: unknown field; valid fields are name, version, description, language, command, entry, "
-        + "interpreter, isolation, engine, standby, requires, capabilities, sandbox, limits")]
+        + "interpreter, isolation, engine, standby, requires, capabilities, sandbox, limits, pages, compatibility")]
     public void Each_error_names_its_field(string field, string problem)
     {
         var json = JsonNode.Parse("""{"name": "a", "language": "python"}""")!.AsObject();

@@ -93,8 +93,9 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
         return launch.Start.Plugin.Language switch
         {
             PluginLanguage.DotNet => call, // Answers what was cancelled, too.
+            _ when method == "schedule" => call, // Every runner responds when the handler has ended, and the next run waits for that.
             // A command in Python cannot be stopped. Only its answer, however late, tells that the module is free again.
-            PluginLanguage.Python when method == "command" => call with { Cancel = static () => { } },
+            PluginLanguage.Python when method is "command" or "route" => call with { Cancel = static () => { } },
             _ => call with { Cancel = () => _ = CancelAsync(call) },
         };
     }

@@ -1,0 +1,46 @@
+using MgrPlatform.TestKit.Hosting;
+
+namespace MgrPlatform.Modules.Tests.Host;
+
+public sealed class ModuleListTextTests
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_disabled_module_that_would_not_load_is_listed_with_the_reason()
+    {
+        await using var test = await TestModuleHost.StartAsync(
+            static (plugins, _) =>
+            {
+                TestModuleHost.WriteFile(plugins, "broken", "module.py", "raise ValueError('no good')");
+                TestModuleHost.WriteFile(plugins, "typo", "plugin.json", """{"name": "typo", "language": "pyhton"}""");
+            },
+            static options => options with { DescribesDisabled = true });
+
+        await test.UntilAsync("broken", static status => status.Reason.Length > 0, "described");
+
+        var list = (await test.CallAsync("module ls")).OutputText;
+        Assert.Matches("broken .* disabled .* would not run: .*no good", list);
+        Assert.Matches("typo .* disabled .* would not run: .*'pyhton'", list);
+    }
+
+    [Fact]
+    public async Task A_new_version_is_logged_and_inherits_neither_the_last_error_nor_the_need_for_a_reload()
+    {
+        await using var host = await PlannerHost.StartAsync();
+        await host.SetAsync("behavior", "fail");
+        await host.SetAsync("port", "2");
+        await host.SayAsync("module schedule run planner job");
+        var before = host.Test.Module("planner");
+        Assert.NotEmpty(before.LastError);
+        Assert.Contains("old value of port, ", (await host.SayAsync("module options planner")).Status, StringComparison.Ordinal);
+
+        host.Test.WriteFile("planner", "plugin.json", """{"name": "planner", "language": "python", "version": "2.0.0"}""");
+        Assert.Null(await host.Test.Host.ReloadAsync("planner", Token));
+
+        var after = host.Test.Module("planner");
+        Assert.Equal(("", true), (after.LastError, after.Since > before.Since));
+        Assert.Contains("has version '2.0.0', which replaces '0.0.0'", host.Test.Logs("planner"), StringComparison.Ordinal);
+        Assert.Equal("", (await host.SayAsync("module options planner")).Status);
+    }
+}

@@ -1,0 +1,144 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Actions;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Tests.Lifecycle;
+using MgrPlatform.Modules.Tests.Services;
+using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
+
+namespace MgrPlatform.Modules.Tests.Routes;
+
+public sealed class RouteCallsTests : IAsyncLifetime
+{
+    private const string Declarations = """
+        {"routes": [{"method": "GET", "path": "/osds/{id}"}, {"method": "GET", "path": "/osds/down"}, {"method": "GET", "path": "/"},
+                    {"method": "DELETE", "path": "/osds/{id}"}]}
+        """;
+
+    private readonly FakeHost _host = new();
+    private ModuleAgent _rest = null!;
+    private ModuleAgent _flaps = null!;
+    private Action<FakeRunner.Call> _handler = static call => call.Answer($$"""{"json": {{call.Parameters}}}""");
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    public async ValueTask InitializeAsync()
+    {
+        _host.Backend.Enable("flaps", "idle");
+        _host.Add("idle");
+        _rest = _host.Add("rest", new() { CallRoutes = true });
+        _flaps = await _host.RunAsync("flaps", Declarations, call => _handler(call));
+    }
+
+    public ValueTask DisposeAsync() => _host.DisposeAsync();
+
+    [Theory]
+    [InlineData("GET", "/osds/down", "/osds/down", "{}")]
+    [InlineData("HEAD", "/osds/3/", "/osds/{id}", """{"id":"3"}""")]
+    [InlineData("GET", "/osds/a%2Fb%2520", "/osds/{id}", """{"id":"a/b%20"}""")]
+    [InlineData("DELETE", "/osds/down", "/osds/{id}", """{"id":"down"}""")]
+    [InlineData("GET", "", "/", "{}")]
+    public async Task A_request_reaches_its_route_without_the_callers_credentials(string method, string path, string route, string values)
+    {
+        var reply = await CallAsync(method, path);
+
+        var seen = JsonNode.Parse(Body(reply))!;
+        Assert.Equal((route, values), ($"{seen["route"]}", seen["params"]!.ToJsonString()));
+        Assert.Equal("""{"accept":"a"}""", seen["headers"]!.ToJsonString());
+        Assert.Equal((200, "application/json"), ((int)reply["status"]!, $"{reply["headers"]!["content-type"]}"));
+    }
+
+    [Theory]
+    [InlineData("nobody", "GET", "/", Errno.NotFound)]
+    [InlineData("flaps", "GET", "/osds//", Errno.NotFound)]
+    [InlineData("flaps", "PUT", "/osds/1", Errno.NotSupported)]
+    [InlineData("flaps", "DELETE", "/osds/1", Errno.AccessDenied)]
+    [InlineData("idle", "GET", "/", Errno.TryAgain)]
+    public async Task A_refusal_has_its_errno(string module, string method, string path, int errno) =>
+        Assert.Equal(-errno, (await RefusalAsync(() => CallAsync(method, path, module, mayWrite: false))).Errno);
+
+    [Fact]
+    public async Task The_sender_needs_the_capability_and_cannot_write_in_observe_mode()
+    {
+        await _host.Backend.SetStoreAsync(ModuleModes.Prefix + "rest", ModuleModes.Observe, Token);
+
+        await CallAsync("GET", "/");
+        Assert.Equal(-Errno.PermissionDenied, (await RefusalAsync(() => CallAsync("DELETE", "/osds/1"))).Errno);
+        var denied = await RefusalAsync(() => _host.CallAsync(_flaps, "call_route", "{}"));
+        Assert.Contains("\"call_routes\": true", denied.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(null, "a stack trace")]
+    [InlineData("""{"status": 101}""", "from 200 to 599")]
+    [InlineData("""{"headers": {"a": "b\r\nset-cookie: c"}}""", "the header 'a' is invalid")]
+    [InlineData("""{"body_base64": "?"}""", "not base64")]
+    public async Task The_details_of_a_failure_go_only_to_the_modules_log(string? response, string logged)
+    {
+        _handler = response is null
+            ? static call => call.Fail(new ModuleCallException(-Errno.NotFound, "private", "a stack trace"))
+            : call => call.Answer(response);
+
+        var error = await RefusalAsync(() => CallAsync("GET", "/"));
+
+        Assert.Equal((-Errno.InputOutput, null), (error.Errno, error.Traceback));
+        Assert.Equal("the route 'GET /' of module 'flaps' failed; see 'ceph module logs flaps'", error.Message);
+        Assert.Contains(_flaps.Log.Tail(9), line => line.Text.Contains(logged, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_request_that_passes_its_deadline_times_out()
+    {
+        _handler = static _ => { };
+        var call = RefusalAsync(() => CallAsync("GET", "/"));
+
+        _host.Time.Advance(TimeSpan.FromSeconds(30));
+
+        Assert.Equal(-Errno.TimedOut, (await call).Errno);
+    }
+
+    [Fact]
+    public async Task In_a_reload_the_old_run_finishes_its_request_and_the_new_one_takes_the_next()
+    {
+        FakeRunner.Call? held = null;
+        _handler = call => held = call;
+        var old = (FakeRunner)_flaps.Current!.Runner;
+        var first = CallAsync("GET", "/");
+        _handler = static call => call.Answer("""{"body": "new"}""");
+
+        Assert.Null(await _flaps.ReloadAsync(Token));
+        Assert.Equal("new", Body(await CallAsync("GET", "/")));
+        Assert.DoesNotContain(old.Calls, static call => call.Method == "shutdown");
+        held!.Answer("""{"body": "old"}""");
+
+        Assert.Equal("old", Body(await first));
+        old.Kill("it has exited");
+    }
+
+    [Theory]
+    [InlineData("""{"method": "GET", "path": "osds"}""", "write it like /osds/{id}")]
+    [InlineData("""{"method": "GET", "path": "/a/../b"}""", "write it like /osds/{id}")]
+    [InlineData("""{"method": "TRACE", "path": "/"}""", "use GET, POST")]
+    [InlineData("""{"method": "GET", "path": "/{a}/{a}"}""", "the parameter '{a}' is declared twice")]
+    [InlineData("""{"method": "GET", "path": "/{a}"}, {"method": "GET", "path": "/{b}/"}""", "'GET /{}' is declared twice")]
+    public void A_bad_declaration_fails_the_load(string routes, string problem) => Assert.Contains(
+        problem,
+        Assert.Throws<FormatException>(() => ModuleDeclarations.Read(JsonElement.Parse($$"""{"routes": [{{routes}}]}"""))).Message,
+        StringComparison.Ordinal);
+
+    private static string Body(JsonNode reply) => Encoding.UTF8.GetString(Convert.FromBase64String($"{reply["body_base64"]}"));
+
+    private static Task<ModuleCallException> RefusalAsync(Func<Task> call) => Assert.ThrowsAsync<ModuleCallException>(call);
+
+    private Task<JsonNode> CallAsync(string method, string path, string module = "flaps", bool mayWrite = true)
+    {
+        var parameters = new JsonObject
+        {
+            ["module"] = module, ["method"] = method, ["path"] = path, ["may_write"] = mayWrite, ["caller"] = "ops",
+            ["headers"] = new JsonObject { ["Accept"] = "a", ["Authorization"] = "Bearer b", ["cookie"] = "c" },
+        };
+        return _host.CallAsync(_rest, "call_route", parameters.ToJsonString());
+    }
+}

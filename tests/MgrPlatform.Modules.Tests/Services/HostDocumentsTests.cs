@@ -1,0 +1,71 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Services;
+
+namespace MgrPlatform.Modules.Tests.Services;
+
+public sealed class HostDocumentsTests : IAsyncDisposable
+{
+    private readonly FakeHost _host = new();
+
+    public ValueTask DisposeAsync() => _host.DisposeAsync();
+
+    [Fact]
+    public async Task The_metrics_document_changes_with_an_update_and_starts_empty_in_a_new_run()
+    {
+        var agent = await _host.RunAsync("a", """{"metrics": [{"name": "m", "type": "gauge", "unit": "ratio"}]}""", static _ => { });
+        var empty = _host.Context.OwnDocuments.Find("module_metrics")!;
+        Assert.Same(empty, _host.Context.OwnDocuments.Find("module_metrics"));
+
+        agent.Current!.Metrics!.Update(JsonElement.Parse("""{"series": [{"name": "m", "value": 0.5}]}"""));
+        Assert.Equal(
+            """[{"name":"m","type":"gauge","help":"","unit":"ratio","labels":[],"buckets":[],"series":[{"labels":[],"value":0.5}]}]""",
+            Read("module_metrics")["a"]!.ToJsonString());
+
+        var old = agent.Current.Runner;
+        await agent.ReloadAsync(TestContext.Current.CancellationToken);
+        old.Kill("it has exited");
+        Assert.Empty(Read("module_metrics")["a"]![0]!["series"]!.AsArray());
+    }
+
+    [Fact]
+    public async Task The_features_document_has_routes_secret_arguments_and_the_advice_of_raised_checks()
+    {
+        _host.Backend.Enable("a");
+        var agent = await _host.RunAsync(
+            "a",
+            """{"routes": [{"method": "PUT", "path": "/x"}], "commands": [{"cmd": "a b name=c,type=CephString", "secret_args": ["c"]}]}""",
+            static _ => { },
+            new() { Health = true });
+        await _host.CallAsync(agent, "set_health_checks", """{"checks": {"A": {"remedy": "Do this."}, "B": {}}}""");
+
+        var expected = JsonNode.Parse("""
+            {"description": "", "routes": [{"method": "PUT", "path": "/x", "desc": "", "perm": "rw"}], "pages": [],
+             "secret_args": {"a b": ["c"]}, "health": {"A": {"explanation": "", "remedy": "Do this."}}}
+            """)!;
+        Assert.Equal(expected.ToJsonString(), Read("module_features")["a"]!.ToJsonString());
+
+        _host.Context.Told.Forget("a", 1);
+        Assert.Empty(Read("module_features")["a"]!["health"]!.AsObject());
+    }
+
+    [Fact]
+    public async Task A_line_that_Ceph_20_has_formatted_reaches_the_cluster_log_with_its_level_and_without_the_prefix()
+    {
+        var agent = _host.Add("cephadm", PluginCapabilities.Unrestricted);
+        await _host.Backend.SetOptionAsync("mgr/cephadm/log_to_cluster", "true", TestContext.Current.CancellationToken);
+
+        new ModuleCalls(_host.Context, agent, agent.Plugin!, 1).Notify("log", JsonElement.Parse("""
+            {"lines": [{"level": "info", "message": "[cephadm DEBUG cephadm.serve] Refreshing"},
+                       {"level": "info", "message": "[cephadm ERROR cephadm.serve] [host1] failed"},
+                       {"level": "info", "message": "[other INFO x] kept"}]}
+            """));
+
+        Assert.Equal(
+            [("error", "[host1] failed"), ("info", "[other INFO x] kept")],
+            _host.Backend.ClusterLog.Select(static entry => (entry.Level, entry.Message)));
+    }
+
+    private JsonNode Read(string name) => JsonNode.Parse(_host.Context.OwnDocuments.Find(name)!.Json.Span)!;
+}

@@ -1,0 +1,116 @@
+using System.Text.Json;
+using System.Xml.Linq;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Tables;
+using MgrPlatform.Modules.Tests.Services;
+
+namespace MgrPlatform.Modules.Tests.Tables;
+
+public sealed class TableFormatsTests
+{
+    private const string Pools = """
+        {"columns": [{"key": "name"}, {"key": "used", "title": "SPACE", "kind": "bytes"}, {"key": "full", "kind": "percent"}],
+         "rows": [["a<b", 1536, 1.0], ["no", 0, null]]}
+        """;
+
+    [Theory]
+    [InlineData("", "NAME    SPACE    FULL\na<b   1.5 KiB  100.0%\nno        0 B       -\n")]
+    [InlineData("json", """[{"name":"a<b","used":1536,"full":1},{"name":"no","used":0,"full":null}]""" + "\n")]
+    [InlineData("yaml", "- name: a<b\n  used: 1536\n  full: 1\n- name: \"no\"\n  used: 0\n  full: null\n")]
+    [InlineData(
+        "xml",
+        "<rows><row><name>a&lt;b</name><used>1536</used><full>1</full></row><row><name>no</name><used>0</used><full /></row></rows>\n")]
+    public void A_table_is_rendered_in_the_requested_format(string format, string expected) =>
+        Assert.Equal(expected, Render(Pools, format));
+
+    [Theory]
+    [InlineData("plain", "A\n")]
+    [InlineData("json-pretty", "[]\n")]
+    [InlineData("yaml", "[]\n")]
+    [InlineData("xml-pretty", "<rows />\n")]
+    public void A_table_without_rows_is_valid_in_every_format(string format, string expected) =>
+        Assert.Equal(expected, Render("""{"columns": [{"key": "a"}], "rows": []}""", format));
+
+    [Theory]
+    [InlineData("bytes", "1023", "1023 B")]
+    [InlineData("bytes", "1048575", "1.0 MiB")]
+    [InlineData("bytes", "-1610612736", "-1.5 GiB")]
+    [InlineData("bytes", "\"n/a\"", "n/a")]
+    [InlineData("number", "18446744073709551615", "18446744073709551615")]
+    [InlineData("number", "0.30000000000000004", "0.3")]
+    [InlineData("number", "1e999", "1e999")]
+    [InlineData("percent", "0.12345", "12.3%")]
+    [InlineData("duration", "0", "0s")]
+    [InlineData("duration", "0.25", "250ms")]
+    [InlineData("duration", "59.99", "1m")]
+    [InlineData("duration", "5415", "1h 30m")]
+    [InlineData("duration", "-90", "-1m 30s")]
+    [InlineData("duration", "1e300", "1.0E+300")]
+    [InlineData("time", "1732000000.9", "2024-11-19T07:06:40Z")]
+    [InlineData("time", "1732000000000", "1732000000000")]
+    [InlineData("text", "\"a\\u001b[2J\\nb\"", "a?[2J b")]
+    [InlineData("text", "true", "true")]
+    public void A_cell_is_printed_by_its_kind(string kind, string cell, string expected) =>
+        Assert.Equal(expected, Render(OneCell(kind, cell), "plain").Split('\n')[1].Trim());
+
+    [Theory]
+    [InlineData("1.0", "1")]
+    [InlineData("1e-07", "1e-7")]
+    [InlineData("1e+16", "10000000000000000")]
+    [InlineData("-0.0", "0")]
+    public void Python_and_JavaScript_spellings_of_a_number_give_the_same_output(string python, string javaScript) =>
+        Assert.Equal(Render(OneCell("number", python), "json-pretty"), Render(OneCell("number", javaScript), "json-pretty"));
+
+    [Fact]
+    public void Any_key_and_any_text_give_well_formed_XML()
+    {
+        var xml = XElement.Parse(Render("""{"columns": [{"key": "1 <a>"}], "rows": [["\u0000\uffff]]>\ud83d\ude00"]]}""", "xml"));
+
+        Assert.Equal("??]]>\U0001F600", xml.Value);
+    }
+
+    [Theory]
+    [InlineData("[]", "'table' is not an object")]
+    [InlineData("""{"columns": []}""", "no columns")]
+    [InlineData("""{"columns": [{"key": "a"}, {"key": "a"}]}""", "column 'a' is declared twice")]
+    [InlineData("""{"columns": [{"key": "a", "kind": "money"}]}""", "'columns[0].kind' is 'money'")]
+    [InlineData("""{"columns": [{"key": "a"}], "rows": [[1], [1, 2]]}""", "'rows[1]' is not a list of 1 cells")]
+    public async Task An_invalid_table_fails_its_command_with_the_reason(string table, string problem)
+    {
+        var (result, _) = await ExecuteAsync(table, "");
+
+        Assert.Equal(-Errno.Invalid, result.Code);
+        Assert.Contains(problem, result.Status, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_console_gets_the_columns_and_the_module_sees_the_format_json()
+    {
+        var (result, seen) = await ExecuteAsync(OneCell("bytes", "5"), TableFormats.ForConsole);
+
+        Assert.Equal("""{"columns":[{"key":"a","title":"A","kind":"bytes"}],"rows":[[5]]}""", result.OutputText);
+        Assert.Equal("json", seen);
+    }
+
+    private static string OneCell(string kind, string cell) =>
+        $$"""{"columns": [{"key": "a", "kind": "{{kind}}"}], "rows": [[{{cell}}]]}""";
+
+    private static string Response(string table) => $$"""{"retval": 0, "stdout": "", "stderr": "", "table": {{table}}}""";
+
+    private static string Render(string table, string format) =>
+        CommandMessages.Read(JsonElement.Parse(Response(table)), format, isCephPlugin: false)!.OutputText;
+
+    private static async Task<(CommandResult Result, string? SeenFormat)> ExecuteAsync(string table, string format)
+    {
+        await using var host = new FakeHost();
+        string? seen = null;
+        var agent = await host.RunAsync("a", "{}", call =>
+        {
+            seen = call.Parameters.GetProperty("cmd").GetProperty("format").GetString();
+            call.Answer(Response(table));
+        });
+        var request = new CommandRequest(new() { ["prefix"] = "a", ["format"] = format }, default, CommandCaller.Local);
+        return (await agent.ExecuteAsync(request, TestContext.Current.CancellationToken), seen);
+    }
+}
