@@ -2,11 +2,13 @@
 
 /// <reference types="node" />
 
+import type { Documents } from './documents.js';
 import type { MetricTable, Metrics } from './types/metrics.js';
 import type { Route, RouteCall, RouteCallResult } from './types/routes.js';
 import type { Schedule, ScheduleTiming } from './types/schedules.js';
 import type { Table } from './types/tables.js';
 
+export * from './documents.js';
 export * from './types/metrics.js';
 export * from './types/routes.js';
 export * from './types/schedules.js';
@@ -230,6 +232,9 @@ export type DocumentName =
   | 'osd_map' | 'osd_map_tree' | 'osd_map_crush' | 'fs_map' | 'mon_map' | 'mgr_map' | 'service_map' | 'config' | 'osd_metadata'
   | 'mds_metadata' | 'pg_summary' | 'pg_status' | 'pg_dump' | 'df' | 'osd_stats' | 'pool_stats' | 'health' | 'mon_status' | 'devices';
 
+/** `get<any>(name)` stays untyped. */
+type DocumentOf<K extends keyof Documents> = 0 extends 1 & K ? any : Documents[K];
+
 /** The cluster and the manager, as one module sees them. Calls that the manifest does not allow throw a `HostError` with errno -13. */
 export interface Mgr<O extends OptionTable = any, X extends MetricTable = any> {
   /** The module's name. */
@@ -265,8 +270,11 @@ export interface Mgr<O extends OptionTable = any, X extends MetricTable = any> {
   /** One of Ceph's own settings, typed. */
   cephOption(name: string): Promise<any>;
 
+  /** A document of the cluster's state. One object per version for all readers: do not change it. */
+  get<K extends keyof Documents>(name: K): Promise<DocumentOf<K>>;
   /** A document of the cluster's state; null when there is none of that name. One object per version for all readers: do not change it. */
   get<T = any>(name: DocumentName | (string & {})): Promise<T>;
+  getVersioned<K extends keyof Documents>(name: K): Promise<{ version: number; value: DocumentOf<K> }>;
   getVersioned<T = any>(name: DocumentName | (string & {})): Promise<{ version: number; value: T }>;
   /** Every daemon's latest counters, by `osd.0`. One object per version for all readers: do not change it. */
   counters(filter?: { services?: string[]; prioLimit?: number }): Promise<Record<string, DaemonCounters>>;

@@ -151,7 +151,8 @@ class Runner {
       };
     } catch (error) {
       const place = await placeOf(error, params.path);
-      const source = error instanceof SyntaxError ? sourceAt(place) : '';
+      const showsSource = /^(file:\/\/)?\//.test(error?.stack);
+      const source = error instanceof SyntaxError && !showsSource ? sourceAt(place) : '';
       throw moduleFault(error, source ? { ...place, traceback: `${source}\n${traceback(error)}` } : place);
     }
   }

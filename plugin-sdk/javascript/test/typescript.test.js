@@ -34,7 +34,7 @@ test('A syntax error in an imported TypeScript file is reported with its positio
   await assert.rejects(host.initialize(), ({ message, data }) => {
     assert.equal(message, 'SyntaxError: Unexpected token');
     assert.deepEqual([data.file, data.line, data.column], [path.join(host.folder, 'b.ts'), 3, 14]);
-    assert.match(data.traceback, /^3 \| const b: A = = 1;/);
+    assert.match(data.traceback, /^\S*b\.ts:3\nconst b: A = = 1;\n {13}\^\n/);
     return true;
   });
 });

@@ -20,7 +20,7 @@ const FLAG_OF_CALL = {
   progress_clear: ['progress', 'report progress'],
   cluster_log: ['cluster_log', 'write to the cluster log'],
   get_rados: ['rados', 'connect to the cluster with librados'],
-  call_route: ['call_routes', 'call the routes of other modules'],
+  call_route: ['call_routes', 'call the routes of modules'],
 };
 
 /** @typedef {{name?: string, entry?: string, capabilities?: Record<string, any>, limits?: Record<string, number>}} Manifest */

@@ -1,5 +1,5 @@
 // Schedules, metrics, routes, tables, secrets and documents: what must compile, and, marked, what must not.
-import { MgrModule, RouteResponse, Table, defineModule, type Mgr } from 'mgrp';
+import { MgrModule, RouteResponse, Table, defineModule, type Mgr, type OsdMap } from 'mgrp';
 
 const anyManager = (mgr: Mgr): Date => mgr.now();
 
@@ -62,6 +62,14 @@ export default defineModule({
     'logout name=token,type=CephString': { secretArgs: ['tokn'], handler() {} },
   },
 });
+
+export async function readDocuments(mgr: Mgr) {
+  const map: OsdMap = await mgr.get('osd_map');
+  const bytes: number = (await mgr.getVersioned('df')).value.stats.total_bytes;
+  // @ts-expect-error the field is misspelled
+  (await mgr.get('osd_map')).osd;
+  return [map, bytes, (await mgr.get('mon_map')).mons, (await mgr.get<any>('df')).other, (await mgr.get<{ own: 1 }>('df')).own];
+}
 
 // @ts-expect-error a histogram needs buckets
 defineModule({ metrics: { wait_seconds: { type: 'histogram' } } });
