@@ -19,12 +19,17 @@ public sealed class OwnTests
                 foreach (var folder in Directory.EnumerateDirectories(
                     Path.Combine(Repository.Root, top), "test*", SearchOption.AllDirectories))
                 {
+                    if (Path.GetRelativePath(Repository.Root, folder).Split('/').Any(static part => part is "node_modules" or ".sdk"))
+                    {
+                        continue;
+                    }
+
                     if (Files(folder, "test_*.py").Length > 0)
                     {
                         folders.Add("python", Path.GetRelativePath(Repository.Root, folder));
                     }
 
-                    if (Files(folder, "*.test.*js").Length > 0)
+                    if (Files(folder, "*.test.*js").Length + Files(folder, "*.test.ts").Length > 0)
                     {
                         folders.Add("javascript", Path.GetRelativePath(Repository.Root, folder));
                     }
@@ -43,7 +48,7 @@ public sealed class OwnTests
         var whole = Path.Combine(Repository.Root, folder);
         string[] arguments = language == "python"
             ? ["-m", "unittest", "discover", "-s", whole]
-            : ["--test", .. Files(whole, "*.test.*js")];
+            : NodeArguments(whole);
         var start = new ProcessStartInfo(interpreter, arguments)
         {
             RedirectStandardOutput = true,
@@ -68,6 +73,13 @@ public sealed class OwnTests
                 tests.Kill(entireProcessTree: true);
             }
         }
+    }
+
+    private static string[] NodeArguments(string folder)
+    {
+        var typeScript = Files(folder, "*.test.ts");
+        string[] loader = typeScript.Length > 0 ? ["--import", Path.Combine(Repository.Root, "plugin-sdk/javascript/register.mjs")] : [];
+        return [.. loader, "--test", .. Files(folder, "*.test.*js"), .. typeScript];
     }
 
     private static string[] Files(string folder, string pattern) =>

@@ -1,28 +1,49 @@
+using MgrPlatform.PluginSdk.Documents;
 using MgrPlatform.PluginSdk.Testing;
 
 namespace MgrPlatform.PluginSdk.Tests;
 
-/// <summary>The first examples of docs/module-authors/dotnet.md, word for word.</summary>
-public sealed class GuideTests
+/// <summary>The first module and the test of docs/module-authors/dotnet.md.</summary>
+public sealed class GuideTests : IDisposable
 {
-    [Fact]
-    public async Task It_counts_the_OSDs()
-    {
-        await using var host = await TestHost.StartAsync<OsdCount>(
-            setup => setup.Documents["osd_map"] = """{"osds": [{}, {}]}""");
+    private readonly string _manifest = Path.GetTempFileName();
 
-        Assert.Equal("2\n", (await host.CommandAsync("osd count")).Output);
+    public GuideTests() => File.WriteAllText(
+        _manifest, File.ReadAllText(TestFiles.Find("docs/module-authors/dotnet.md")).Split("```json")[1].Split("```")[0]);
+
+    public void Dispose() => File.Delete(_manifest);
+
+    [Fact]
+    public async Task It_exports_the_size_of_the_largest_pool()
+    {
+        await using var host = await TestHost.StartAsync<PoolSizes>(setup =>
+        {
+            setup.Manifest = _manifest;
+            setup.Documents["df"] = """{"pools": [{"name": "rbd", "stats": {"stored": 4096}}]}""";
+        });
+
+        await host.AdvanceAsync(TimeSpan.FromMinutes(5));
+
+        Assert.Equal(4096, host.Metric("largest_bytes"));
+        Assert.Equal("rbd", (string?)(await host.TableAsync("pool sizes"))[0]["pool"]);
     }
 
-    private sealed class OsdCount : MgrModule
+    private sealed class PoolSizes : MgrModule
     {
-        [ModuleCommand("osd count", Permission = "r", Description = "Count the OSDs")]
-        public async Task<string> CountAsync(CancellationToken cancellationToken)
+        private readonly GaugeMetric _largest = new("largest_bytes", "Size of the largest pool");
+
+        [ModuleCommand("pool sizes", Permission = "r", Description = "List the sizes of the pools")]
+        [ModuleRoute("GET", "/pools")]
+        public async Task<ResultTable> ListAsync(CancellationToken ct) =>
+            ResultTable.Of((await Host.GetAsync<DfDocument>(ct)).Pools)
+                .Text("pool", pool => pool.Name)
+                .Bytes("stored", pool => pool.Stats.Stored);
+
+        [Schedule(Every = "5m")]
+        public async Task SampleAsync(CancellationToken ct)
         {
-            var map = await Host.GetAsync("osd_map", cancellationToken)
-                ?? throw new CommandException(ErrorCode.NotFound, "there is no OSD map yet");
-            var count = map.Root.GetProperty("osds").GetArrayLength();
-            return $"{count}\n";
+            var df = await Host.GetAsync<DfDocument>(ct);
+            _largest.Set(df.Pools.Select(pool => pool.Stats.Stored).DefaultIfEmpty().Max());
         }
     }
 }

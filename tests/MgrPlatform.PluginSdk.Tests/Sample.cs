@@ -35,6 +35,19 @@ public sealed class Sample : MgrModule
 
     public bool ShutDown { get; private set; }
 
+    public CounterMetric KeptCount { get; } = new("kept_total", "Values that were stored");
+
+    [Schedule(Every = "1d")]
+    public Task KeepAsync(CancellationToken cancellationToken)
+    {
+        KeptCount.Increment();
+        return Host.Store.SetJsonAsync("kept", new Kept("stored"), cancellationToken);
+    }
+
+    [ModuleRoute("POST", "/kept")]
+    public ResultTable ListKept(RouteRequest request) =>
+        ResultTable.Of(request.ReadJson<List<Kept>>().Append(Host.Store.GetJson<Kept>("kept"))).Text("name", kept => kept?.Name);
+
     [ModuleCommand("hello", Permission = "r", Description = "Say hello")]
     public string Hello(string? person = null, [Argument(Range = "1|3", Description = "how often")] int times = 1) =>
         string.Join(' ', Enumerable.Repeat($"Hello, {person ?? Place}!", times));
@@ -146,4 +159,6 @@ public sealed class Sample : MgrModule
         ShutDown = true;
         return Task.CompletedTask;
     }
+
+    private sealed record Kept(string Name);
 }

@@ -46,6 +46,9 @@ public sealed class UnloadTests
             await AskAsync(instance, "command", """{"cmd": {"prefix": "crash"}}""");
             await AskAsync(instance, "command", """{"cmd": {"prefix": "osd count"}}""");
             await AskAsync(instance, "remote", """{"method": "echo", "args": [{"a": 1}, 2], "kwargs": {}}""");
+            await AskAsync(instance, "schedule", """{"name": "keep", "due": 1, "trigger": "timer"}""");
+            var routed = await AskAsync(instance, "route", """{"method": "POST", "route": "/kept", "body": "[{\"name\": \"a\"}]"}""");
+            Assert.Equal("""[{"name":"a"},{"name":"stored"}]""", routed["json"]!.ToJsonString());
             await AskAsync(instance, "notify", """{"type": "osd_map", "id": "", "version": 1}""");
             instance.HandleNotification("options", JsonElement.Parse("""{"set": {"place": "moon"}, "removed": []}"""));
             await AskAsync(instance, "command", """{"cmd": {"prefix": "when changed"}}""");

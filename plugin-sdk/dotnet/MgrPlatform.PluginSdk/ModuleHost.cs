@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MgrPlatform.PluginSdk.Documents;
 using MgrPlatform.PluginSdk.Hosting;
 
 namespace MgrPlatform.PluginSdk;
@@ -53,6 +54,16 @@ public sealed class ModuleHost
     /// <returns>The newest version, or null when there is no such document.</returns>
     public ValueTask<ModuleDocument?> GetAsync(string name, CancellationToken cancellationToken) =>
         _documents.GetAsync("get", name, new JsonObject { ["name"] = name }, cancellationToken);
+
+    /// <summary>Reads a document as records: <c>GetAsync&lt;OsdMapDocument&gt;</c>. Each version is converted only once.</summary>
+    /// <typeparam name="TDocument">The document's type, from <c>MgrPlatform.PluginSdk.Documents</c>.</typeparam>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <returns>The newest version.</returns>
+    /// <exception cref="ModuleCallException">The manifest does not allow the document (-13), or it does not exist (-2).</exception>
+    public async ValueTask<TDocument> GetAsync<TDocument>(CancellationToken cancellationToken)
+        where TDocument : class, IClusterDocument =>
+        _documents.Convert<TDocument>(await GetAsync(TDocument.DocumentName, cancellationToken).ConfigureAwait(false)
+            ?? throw new ModuleCallException(-ErrorCode.NotFound, $"the manager has no document '{TDocument.DocumentName}'"));
 
     /// <summary>Reads every daemon's latest counters and their meaning at once: <c>{"osd.0": {"service": …, "counters": …}}</c>.</summary>
     /// <param name="minPriority">Leaves out counters below this priority; 5 is what Ceph's own exporters use.</param>

@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MgrPlatform.PluginSdk.Documents;
 
 namespace MgrPlatform.PluginSdk.Hosting;
 
@@ -10,6 +12,12 @@ internal sealed class DocumentCache(IHostChannel channel)
     private const int MaxDocuments = 64; // More names than Ceph has documents; "device <id>" would otherwise grow without end.
 
     private readonly ConcurrentDictionary<string, ModuleDocument> _held = new(StringComparer.Ordinal);
+    private readonly ConditionalWeakTable<ModuleDocument, object> _converted = [];
+
+    public T Convert<T>(ModuleDocument document)
+        where T : class, IClusterDocument =>
+        _converted.GetValue(document, static version => ClusterDocument.Read<T>(version.Root)) as T
+            ?? ClusterDocument.Read<T>(document.Root);
 
     public async ValueTask<ModuleDocument?> GetAsync(string method, string key, JsonObject parameters, CancellationToken cancellationToken)
     {
