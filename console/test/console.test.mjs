@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { after, afterEach, before, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { go, launch, logIn, open, press, see, startDev } from './kit.mjs';
@@ -144,6 +146,92 @@ test('what users write stays text, in the page and in the line for the shell', a
   assert.equal(await page.locator('main img').count(), 0);
 });
 
+test("a module's page plots its metrics, shows its table live and runs its schedule", async () => {
+  await go(page, 'modules/greeter');
+  const table = page.getByRole('table', { name: 'Guest book' });
+  await see(table, MARKUP);
+  await dev.ceph('greet', 'ada');
+  await dev.ceph('greet', 'ada');
+  await see(table, '3 KiB');
+  await press(page, 'TIMES');
+  await press(page, 'TIMES ▲');
+  assert.deepEqual(await table.getByRole('row').nth(1).getByRole('cell').allInnerTexts(), ['ada', '2', '3 KiB', '66.7 %']);
+  const plot = page.getByLabel('Metric greetings_total');
+  await plot.locator('canvas').waitFor();
+  await see(plot, '3 in total');
+  await plot.locator('.u-series').filter({ hasText: 'whom=ada' }).getByText(/\d\/s$/).waitFor();
+  assert.equal(await page.locator('main img').count(), 0);
+  await see(page.getByLabel('Interfaces'), 'GET /api/v2/module/greeter/routes/files/{name}');
+  await see(page.getByLabel('Schedules'), 'every 1h');
+  for (const [action, sign] of [['Run', 'The table has no rows.'], ['Pause', /^paused$/], ['Resume', /^waiting$/]]) {
+    await press(page, `${action} tidy`);
+    await press(page, `Run module schedule ${action.toLowerCase()}`);
+    await see(page, sign);
+  }
+});
+
+test("a secret is never shown, and a module's check comes first, with its own advice", async () => {
+  const seen = [];
+  const note = (request) => seen.push(request.url());
+  page.on('request', note);
+  writeFileSync(join(dev.cwd, 'pin'), 'hush-4711');
+  await dev.ceph('module', 'secret', 'set', 'greeter', 'pin', '-i', 'pin');
+  await dev.ceph('osd', 'set', 'noout');
+  await see(page, 'secret, set');
+  seen.push(await page.content());
+  await fillCommand('knock', { word: 'hush-0815' });
+  await see(page.getByRole('dialog'), "ceph knock '***'");
+  assert.equal(await page.locator('[name=word]').getAttribute('type'), 'password');
+  seen.push(await page.locator('body').innerText());
+  await press(page, 'Run knock');
+  await see(page.getByLabel('Output'), '9 letters');
+
+  await go(page, 'cluster');
+  await see(page, 'ceph osd unset noout');
+  await see(page, 'A guest knocked with the <b>wrong</b> word.');
+  const first = await page.locator('.check').first().innerText();
+  assert.match(first, /VISITOR[^]*Remedy: Knock again\./);
+  assert.equal(first.match(/at the door/g).length, 1);
+  await page.getByLabel('Throughput').locator('canvas').waitFor();
+
+  await go(page, 'logs');
+  await see(page.getByLabel('Cluster log'), 'noout flag(s) set');
+  await press(page, 'Audit log');
+  await page.getByLabel('Filter').fill('knock');
+  await see(page.getByLabel('Audit log'), "sends 'knock'");
+  seen.push(await page.content());
+  page.off('request', note);
+  assert.doesNotMatch(seen.join(), /hush-/);
+  await dev.ceph('knock', 'welcome');
+  await dev.ceph('osd', 'unset', 'noout');
+});
+
+test("a module's response runs no script in the console's origin and sets no cookie", async () => {
+  const file = (name) => new URL(`../api/v2/module/greeter/routes/files/${name}`, dev.address).href;
+  const traces = async () => [await page.evaluate(() => sessionStorage.getItem('ran')), (await page.context().cookies()).length];
+  // As behind a proxy that adds the key, and in the tab whose storage holds it.
+  await page.setExtraHTTPHeaders({ Authorization: `Bearer ${dev.key}` });
+  const bodies = {};
+  for (const name of ['page', 'image']) {
+    bodies[name] = await (await page.goto(file(name))).text();
+    await see(page, 'From the module');
+    assert.equal(await page.evaluate(() => origin), 'null');
+  }
+  await page.goto(dev.address);
+  const outcome = await page.evaluate((src) => new Promise((resolve) => document.head.append(
+    Object.assign(document.createElement('script'), { src, onload: () => resolve('ran'), onerror: () => resolve('refused') }),
+  )), file('script'));
+  assert.equal(outcome, 'refused');
+  assert.deepEqual(await traces(), [null, 0]);
+
+  // The same page does both when it is served without the protection.
+  await page.route(file('page'), (route) => route.fulfill({ contentType: 'text/html', body: bodies.page }), { times: 1 });
+  await page.goto(file('page'));
+  assert.deepEqual(await traces(), ['yes', 1]);
+  await page.setExtraHTTPHeaders({});
+  await page.goto(dev.address);
+});
+
 test('a change that is confirmed is sent, however soon the page is left', async () => {
   await fillCommand('osd pool create', { pool: 'hasty', pg_num: '1' });
   await page.getByRole('button', { name: 'Run osd pool create' }).evaluate((button) => {
@@ -193,6 +281,7 @@ test('a read-only key sees all pages, on a phone and in the dark, until it is de
   await logIn(page, `guest:${await dev.ceph('auth_key_create', 'guest', '--read-only')}`);
   for (const [hash, sign] of Object.entries({
     cluster: 'placement groups', osds: /^2$/, pools: 'fsdata', modules: 'greeter',
+    logs: 'The logs require a full API key.',
     'commands/osd+out': 'This command requires a full API key.', 'modules/greeter': 'How often to greet',
   })) {
     await go(page, hash);

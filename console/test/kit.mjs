@@ -14,18 +14,60 @@ const PATIENCE_MS = Number(process.env.PATIENCE_MS ?? 120_000);
 const GREETER = `
 import time
 from mgr_module import CLIReadCommand, CLIWriteCommand, MgrModule, Option
+from mgrp import Column, Counter, Histogram, Response, Table, every, route
+
+SCRIPT = 'sessionStorage.setItem("ran", "yes"); document.cookie = "by=script"'
+FILES = {
+    'page': ('text/html', f'<p>From the module</p><script>{SCRIPT}</script>'),
+    'image': ('image/svg+xml',
+              f'<svg xmlns="http://www.w3.org/2000/svg"><text y="20">From the module</text><script>{SCRIPT}</script></svg>'),
+    'script': ('text/javascript', SCRIPT),
+}
 
 class Module(MgrModule):
+    greetings = Counter('greetings_total', 'Greetings', labels=['whom'])
+    sizes = Histogram('name_bytes', 'Length of names', buckets=[4, 16], unit='bytes')
+    greeted = {}
+
     MODULE_OPTIONS = [
         Option(name='times', type='int', default=1, min=1, max=5, desc='How often to greet', runtime=True),
         Option(name='word', type='str', default='hello', desc='What to say', runtime=True),
+        Option(name='pin', type='str', desc='Opens the guest book', secret=True),
     ]
 
     @CLIReadCommand('greet')
     def greet(self, whom: str):
         'Greet somebody, in the log too'
         self.log.warning('greeting %s', whom)
+        self.greetings.labels(whom=whom).inc()
+        self.sizes.observe(len(whom))
+        self.greeted[whom] = self.greeted.get(whom, 0) + 1
         return 0, ' '.join([self.get_module_option('word')] * self.get_module_option('times') + [whom]), ''
+
+    @CLIReadCommand('guests')
+    def guests(self):
+        'List who was greeted'
+        columns = [Column('guest'), Column('times', kind='number'), Column('cake', kind='bytes'), Column('share', kind='percent')]
+        return Table(columns, [[whom, n, 1536 * n, n / sum(self.greeted.values())] for whom, n in self.greeted.items()])
+
+    @CLIWriteCommand('knock', secret_args=['word'])
+    def knock(self, word: str):
+        'Raise a health check, or clear it with a word of seven letters'
+        check = {'severity': 'error', 'summary': 'Somebody is at the door', 'count': 1, 'detail': ['Somebody is at the door'],
+                 'explanation': 'A guest knocked with the <b>wrong</b> word.', 'remedy': 'Knock again.'}
+        self.set_health_checks({} if len(word) == 7 else {'VISITOR': check})
+        return 0, f'{len(word)} letters', ''
+
+    @every('1h')
+    def tidy(self):
+        'Forget the guests'
+        self.greeted.clear()
+
+    @route('GET', '/files/{name}')
+    def file(self, request):
+        'A file with a script in it'
+        kind, body = FILES[request.params['name']]
+        return Response(body=body, headers={'content-type': kind, 'set-cookie': 'by=header; Path=/', 'content-security-policy': ''})
 
     @CLIWriteCommand('announce')
     def announce(self, text: str):
@@ -62,14 +104,16 @@ export async function startDev(...options) {
     address,
     key,
     ceph: (...words) => mgrp('ceph', ...words),
+    cwd,
     type: (line) => child.stdin.write(`${line}\n`),
-    /** A module with two options and three commands, as a package. */
+    /** A module with one of everything that the console shows, as a package. */
     async packGreeter(version) {
       mkdirSync(join(cwd, 'greeter'), { recursive: true });
       writeFileSync(join(cwd, 'greeter/module.py'), GREETER);
       const manifest = {
         name: 'greeter', version, description: 'Greets.', language: 'python',
-        capabilities: { commands: ['log'] }, sandbox: { network: { connect: [443] } },
+        capabilities: { commands: ['log'], health: true }, sandbox: { network: { connect: [443] } },
+        pages: [{ title: 'Guest book', command: 'guests', refresh_s: 1 }],
       };
       writeFileSync(join(cwd, 'greeter/plugin.json'), JSON.stringify(manifest));
       await mgrp('module', 'pack', 'greeter');

@@ -2,11 +2,12 @@
 import { join } from 'node:path';
 import { go, launch, logIn, open, press, see, startDev } from './kit.mjs';
 
+const folder = process.argv[2] ?? join(import.meta.dirname, '../../docs/operators/console');
 const dev = await startDev('--osds', '48');
 const browser = await launch();
 try {
   const page = await open(browser, dev.address);
-  const shoot = (name) => page.screenshot({ path: join(import.meta.dirname, `../../docs/operators/console/${name}.png`), fullPage: true });
+  const shoot = (name) => page.screenshot({ path: join(folder, `${name}.png`), fullPage: true });
   await dev.ceph('module', 'install', '-i', await dev.packGreeter('1.0.0'));
   for (let osd = 0; osd < 48; osd++) {
     const [rack, host] = [osd < 24 ? 'a' : 'b', Math.floor(osd / 8)];
@@ -21,7 +22,8 @@ try {
   }
   await shoot('login');
   await logIn(page, dev.key);
-  for (const [round, whom] of ['world', 'rack-a', 'rack-b', 'night shift', 'store-3', 'day shift', 'everybody'].entries()) {
+  await page.getByLabel('Time range').selectOption('300');
+  for (const [round, whom] of ['world', 'rack-a', 'rack-a', 'night shift', 'world', 'rack-a', 'everybody'].entries()) {
     await dev.ceph('greet', whom);
     await page.waitForResponse(/pg_history/);
     if (round === 3) dev.type('stop osd.2');
@@ -29,11 +31,13 @@ try {
   await dev.ceph('announce', 'maintenance begins');
   await dev.ceph('module', 'mode', 'greeter', 'observe');
   await dev.ceph('announce', 'maintenance ends');
+  await dev.ceph('osd', 'set', 'noout');
   await see(page, 'ceph-osd@2');
+  await see(page, 'unset noout');
   await shoot('cluster');
   for (const [name, hash, buttons, sign] of [
     ['osds', 'osds', ['Latency', '29'], '.osd.bad'], ['pools', 'pools', [], 'canvas'], ['modules', 'modules', [], '[points*=" "]'],
-    ['module', 'modules/greeter', [], '.option'], ['commands', 'commands/osd+df', ['Table', 'Run'], '[role=cell]'],
+    ['module', 'modules/greeter', [], 'canvas'], ['commands', 'commands/osd+df', ['Table', 'Run'], '[role=cell]'],
   ]) {
     await page.emulateMedia({ colorScheme: name.startsWith('module') ? 'dark' : 'light' });
     await go(page, hash);

@@ -17,6 +17,10 @@ internal sealed class RouteProxy(ModuleHost host)
     private const int MaxInTotal = 128;
     private const int MaxAuditedPath = 200;
 
+    // A response stays in memory until its client has read it.
+    private const int MaxBytesBeingSent = 128 << 20;
+    private const int SmallBody = 64 << 10;
+
     // "", "api", "v2", "module", NAME and "routes".
     private const int RootSegments = 6;
 
@@ -24,6 +28,7 @@ internal sealed class RouteProxy(ModuleHost host)
 
     private readonly Lock _gate = new();
     private readonly List<string> _running = [];
+    private long _bytesBeingSent;
 
     public IEnumerable<RestRoute> Routes =>
         Methods.Select(method => new RestRoute(method, Pattern, "Call a route that a module declares", ForwardAsync));
@@ -47,15 +52,20 @@ internal sealed class RouteProxy(ModuleHost host)
     private static int StatusOf(int errno) =>
         Math.Abs(errno) == ErrorCode.NotSupported ? StatusCodes.Status405MethodNotAllowed : HttpStatus.OfErrno(errno);
 
+    private static ProblemException Overloaded(HttpContext context, string reason)
+    {
+        context.Response.Headers.RetryAfter = "1";
+        return new ProblemException(StatusCodes.Status503ServiceUnavailable, $"{reason}; retry later");
+    }
+
     private async Task ForwardAsync(HttpContext context)
     {
         var module = RouteScope.NameOf(context, "name");
         RouteHeaders.Confine(context.Response);
         Enter(context, module);
-        RouteCallResult result;
         try
         {
-            result = await CallAsync(context, await ReadAsync(context, module));
+            await SendAsync(context, module, await CallAsync(context, await ReadAsync(context, module)));
         }
         catch (ModuleCallException failed)
         {
@@ -74,16 +84,38 @@ internal sealed class RouteProxy(ModuleHost host)
                 _running.Remove(module);
             }
         }
+    }
 
-        RouteHeaders.CopyResponse(result, module, context.Response);
-        if (result.Status is not (StatusCodes.Status204NoContent or StatusCodes.Status205ResetContent or StatusCodes.Status304NotModified))
+    private async Task SendAsync(HttpContext context, string module, RouteCallResult result)
+    {
+        var length = result.Body.Length;
+        try
         {
-            context.Response.ContentLength = result.Body.Length;
-            await context.Response.Body.WriteAsync(result.Body, context.RequestAborted);
-        }
+            if (Interlocked.Add(ref _bytesBeingSent, length) > MaxBytesBeingSent && length > SmallBody)
+            {
+                throw Overloaded(context, $"more than {MaxBytesBeingSent >> 20} MiB of responses are waiting for their clients");
+            }
 
-        // A module's own 404 without a body must not be taken for an unknown path.
-        await context.Response.StartAsync(context.RequestAborted);
+            RouteHeaders.CopyResponse(result, module, context.Response);
+            if (result.Status is not (204 or 205 or 304))
+            {
+                context.Response.ContentLength = length;
+
+                // In pieces, or the server would copy all of it into its own buffers.
+                for (var start = 0; start < length; start += SmallBody)
+                {
+                    await context.Response.Body.WriteAsync(
+                        result.Body.AsMemory(start, Math.Min(SmallBody, length - start)), context.RequestAborted);
+                }
+            }
+
+            // A module's own 404 without a body must not be taken for an unknown path.
+            await context.Response.StartAsync(context.RequestAborted);
+        }
+        finally
+        {
+            Interlocked.Add(ref _bytesBeingSent, -length);
+        }
     }
 
     private void Enter(HttpContext context, string module)
@@ -92,11 +124,8 @@ internal sealed class RouteProxy(ModuleHost host)
         {
             if (_running.Count >= MaxInTotal || _running.Count(running => running == module) >= MaxPerModule)
             {
-                context.Response.Headers.RetryAfter = "1";
-                throw new ProblemException(
-                    StatusCodes.Status503ServiceUnavailable,
-                    $"too many requests to module routes are in progress (the limit is {MaxPerModule} per module and {MaxInTotal} "
-                    + "in total); retry later");
+                throw Overloaded(
+                    context, $"too many requests to routes are in progress (at most {MaxPerModule} per module and {MaxInTotal} in total)");
             }
 
             _running.Add(module);
