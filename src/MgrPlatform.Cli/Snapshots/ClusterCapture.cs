@@ -177,7 +177,10 @@ internal sealed class ClusterCapture(ClusterClient client, TimeSpan timeout, Act
         }
 
         var received = client.Monitors.Maps;
-        if (received.ServiceMap?.Services.Values.Sum(static service => service.Daemons.Count) is > 0 and var daemons)
+
+        // ceph-mgr also lists OSDs and metadata servers as services.
+        var services = received.ServiceMap?.Services.Where(static service => !DaemonTypes.Contains(service.Key));
+        if (services?.Sum(static service => service.Value.Daemons.Count) is > 0 and var daemons)
         {
             _omissions.Add($"Daemons of services such as rgw and rbd-mirror were left out: {daemons}.");
         }

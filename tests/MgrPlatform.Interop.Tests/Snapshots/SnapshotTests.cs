@@ -73,7 +73,7 @@ public sealed class SnapshotTests
             "osd set-group noout zebrarack1",
             "osd blocklist add 127.77.66.55:0/1",
             "fs mirror enable zebrafs",
-            "fs mirror peer_add zebrafs client.zebrapeer@zebrasite zebraremote");
+            "fs mirror peer_add zebrafs 0c5e5d3e-7a55-4a0b-9d0e-3f6f4b1f2a10 client.zebrapeer@zebrasite zebraremote");
         await source.UntilSettledAsync();
     }
 
