@@ -182,7 +182,8 @@ class FakeCluster:
         handler = getattr(self, "_do_" + method, None)
         if handler is None:
             raise HostError("unknown method " + method, errno.ENOSYS, -32601)
-        return handler(**{name: value for name, value in params.items() if name != "trigger"})  # only for the action log
+        for_action_log = ("trigger", "schedule")
+        return handler(**{name: value for name, value in params.items() if name not in for_action_log})
 
     def _do_get(self, name: str, have: int = 0, changes: bool = False) -> Any:
         self.documents_read.append(name)

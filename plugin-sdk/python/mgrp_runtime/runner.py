@@ -319,7 +319,7 @@ class Runner:
         if self._module is None or self._host is None:
             raise ProtocolFailure("there is no module yet", errno=-errno.EAGAIN)
         self._host.batches.clear()
-        with triggered_by(kind):
+        with triggered_by(trigger=kind, schedule=key) if kind == "schedule" else triggered_by(trigger=kind):
             return self._handlers.call(self._module, kind, key, params)
 
     def _on_notify(self, number: int, params: "Any") -> None:

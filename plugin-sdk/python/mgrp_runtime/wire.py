@@ -35,13 +35,13 @@ def encode(value: "Any") -> bytes:
 
 
 @contextlib.contextmanager
-def triggered_by(trigger: str) -> "Iterator[None]":
+def triggered_by(**fields: str) -> "Iterator[None]":
     """For work whose kind the name of its thread does not show."""
-    _handling.trigger = trigger
+    _handling.fields = fields
     try:
         yield
     finally:
-        _handling.trigger = None
+        _handling.fields = {}
 
 
 class _Call:
@@ -107,8 +107,8 @@ class Connection:
     def _start(self, call: _Call, params: "Any") -> int:
         number = next(self._ids)
         if call.method in _TRIGGERED_CALLS:
-            trigger = getattr(_handling, "trigger", None) or _TRIGGERS.get(threading.current_thread().name, "serve")
-            params = dict(params, trigger=trigger)
+            params = dict(params, trigger=_TRIGGERS.get(threading.current_thread().name, "serve"))
+            params.update(getattr(_handling, "fields", ()))
         line = encode({"jsonrpc": "2.0", "id": number, "method": call.method, "params": params})
         if len(line) >= self.message_bytes:
             raise HostError("%s would send %d bytes; the limit for one message is %d"
