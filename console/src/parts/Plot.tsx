@@ -53,7 +53,7 @@ function optionsOf({ lines, format, ticks = 'decimal', range }: Props, width: nu
       y: { range: (_plot, least, most) => [Math.min(0, 1.1 * least), most > 0 ? 1.15 * most : least < 0 ? 0 : emptyTop] },
     },
     axes: [
-      { ...AXIS, size: 30, space: 90, values: TIME_MARKS },
+      { ...AXIS, size: 30, space: 70, values: TIME_MARKS },
       { ...AXIS, size: 84, incrs: TICKS[ticks], values: (_plot, marks) => marks.map((mark) => format(mark)) },
     ],
     // While the pointer is elsewhere, the legend shows the latest values.
@@ -105,6 +105,9 @@ interface SparkProps {
 
 /** A small plot, labelled with the top of its scale. */
 export function Spark({ time = [], values = [], range, floor = 1, format }: SparkProps) {
+  if (values.length < 2) {
+    return <span class="spark" />;
+  }
   const top = Math.max(floor, ...values);
   const start = (time.at(-1) ?? 0) - range;
   const points = values.map((value, index) => `${(100 * (time[index] - start) / range).toFixed(2)},${(19 - 18 * value / top).toFixed(1)}`);

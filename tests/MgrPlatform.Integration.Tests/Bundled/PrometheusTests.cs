@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using MgrPlatform.Integration.Tests.Kit;
 using MgrPlatform.TestKit;
@@ -50,10 +51,29 @@ public sealed class PrometheusTests
         Assert.Contains("# TYPE ceph_osd_op_w unknown", open);
         Assert.Distinct(open[..^1].Select(static line => line[..line.LastIndexOf(' ')]));
 
+        await AssertSecureStackGetsTlsAsync(cluster);
+
         async Task<string> ScrapeAsync()
         {
             using var response = await client.GetAsync(metrics, Cancelled);
             return await response.Content.ReadAsStringAsync(Cancelled);
         }
+    }
+
+    /// <summary>cephadm 18.2 makes Prometheus trust the CA that it finds under the module's key.</summary>
+    private static async Task AssertSecureStackGetsTlsAsync(TestCluster cluster)
+    {
+        await cluster.AskAsync("config set mgr mgr/cephadm/secure_monitoring_stack true --force");
+        var services = JsonNode.Parse((await cluster.UntilTextAsync("mgr services", "https://127")).OutputText)!;
+        using var root = X509Certificate2.CreateFromPem(await cluster.AskAsync("config-key get mgr/prometheus/root/cert"));
+        var policy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust, CustomTrustStore = { root }, RevocationMode = X509RevocationMode.NoCheck,
+        };
+        using var client = new HttpClient(new SocketsHttpHandler { SslOptions = { CertificateChainPolicy = policy } });
+
+        var page = await client.GetStringAsync(new Uri($"{services["prometheus"]}metrics"), Cancelled);
+
+        Assert.Contains("\nceph_health_status ", page, StringComparison.Ordinal);
     }
 }
