@@ -37,16 +37,20 @@ example() {
   block "$2" "$3" > "$work/examples/$1/$4"
 }
 
+# Only the tracked files, without what a build or 'mgrp module sdk' has left there.
+copy_examples() {
+  mkdir -p "$1"
+  git -C plugin-sdk/examples ls-files -z | tar -C plugin-sdk/examples --null -T - -c | tar -C "$1" -x
+}
+
 index() {
   [ ! -d "$work/index" ] || return 0
-  say "the index of the bundled modules and the guides' examples"
+  say "the index of the bundled modules and the examples"
   net build src/MgrPlatform.Cli
   example counting python python module.py
-  example hello javascript js index.mjs
-  example osd_count dotnet csharp OsdCount.cs
-  example osd_count dotnet xml osd_count.csproj
+  copy_examples "$work/examples"
   cp -r --no-preserve=mode artifacts/packaging/bin/MgrPlatform.Cli/release/plugins/* "$work/examples"
-  for plugin in "$work"/examples/*; do quietly mgrp module pack "$plugin" --out "$work/index"; done
+  for plugin in "$work"/examples/*/; do quietly mgrp module pack "$plugin" --out "$work/index"; done
   quietly mgrp module index "$work/index"
   cp -rT "$work/index" "$out/index"
 }
@@ -76,6 +80,8 @@ END
   net build packaging/Runtime.proj -t:LayOut -p:Machine="${rid[$1]}" -p:Folder="$2/runtime"
   cp -r "$work/index" LICENSE packaging/NOTICE "$2"
   packaging/copy_docs.py "$2/doc"
+  copy_examples "$2/examples"
+  [ -e "$2/sdk/javascript/vendor/sucrase.js" ] || stop "TypeScript support is missing"
   [ -e "$2/plugins/rest/console/console.js" ] || stop "the console is missing"
   rm -f "$2"/*.xml "$2"/sdk/shared/*.{xml,Runner}
   find "$2" -name __pycache__ -prune -exec rm -r {} +
@@ -104,6 +110,7 @@ sdks() {
   net pack plugin-sdk/dotnet/MgrPlatform.PluginSdk -o "$out"
   net pack plugin-sdk/dotnet/MgrPlatform.PluginSdk.Testing -o "$out"
 
+  quietly plugin-sdk/javascript/vendor/build.sh
   cp -r plugin-sdk/javascript "$work/npm"
   cp LICENSE "$work/npm"
   (cd "$work/npm" && quietly npm pkg set version="$version" && quietly npm pack --pack-destination "$out")
@@ -112,7 +119,7 @@ sdks() {
   local wheel=$work/wheel python
   mkdir -p "$wheel/src"
   cp -r plugin-sdk/python/mgrp_runtime "$wheel/src"
-  for module in plugin-sdk/python/{ceph_*,mgr_*,object_format}.py; do
+  for module in plugin-sdk/python/{ceph_*,mgr_*,mgrp,object_format}.py; do
     install -D -m 644 "$module" "$wheel/src/$(basename "$module" .py)/__init__.py"
   done
   cp -r plugin-sdk/python/standins "$wheel/src/mgr_testing"

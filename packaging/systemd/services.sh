@@ -54,8 +54,8 @@ restore_ceph_mgr() {
   for unit in $(units_in active,activating,failed ceph-mgr); do
     if systemctl --quiet is-active "$unit" && ! runs_mgrp "$unit"; then continue; fi
     if systemctl --quiet is-failed "$unit" && ! systemctl --quiet is-enabled "$unit"; then continue; fi
-    # Before the reload, the removed drop-in still applies, so modules shut down in order.
-    control stop "$unit"
+    # Until the reload, the removed drop-in applies, so modules shut down in order. The warning about that is noise.
+    control stop "$unit" 2>&1 | grep -v "changed on disk" >&2 || true
     systemctl --quiet is-active "$unit" || stopped="$stopped $unit"
   done
   reload_units

@@ -39,8 +39,8 @@ serves() {
   soon ceph crash ls
   soon ceph fs subvolume create cephfs "volume$!"
   soon ceph osd pool autoscale-status
-  says 'installed.* and runs' ceph module install osd_count
-  says '^3$' ceph osd count
+  says 'installed.* and runs' ceph module install pool_growth
+  ceph pool growth
   soon says '^$' troubles
   kill $!
   wait $!
@@ -53,7 +53,7 @@ serves /usr/bin/ceph-mgr -n mgr.x -f --setuser ceph --setgroup ceph \
 [ ! -e /var/log/ceph/ceph-mgr.x.log ]
 
 step "Ceph's is back"
-ceph mgr module disable osd_count
+ceph mgr module disable pool_growth
 dpkg -r mgrp-as-ceph-mgr
 [ "$(ceph-mgr --version)" = "$theirs" ]
 ceph mgr fail x
