@@ -516,9 +516,9 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
         return current().render(template, values)
 
     def tool_exec(self, args: List[str], timeout: int = 10, stdin: Optional[bytes] = None) -> Tuple[int, str, str]:
-        """Run a program on this host: (exit code, stdout, stderr)."""
-        from mgrp_runtime.tools import run_tool
-        return run_tool(args, timeout, stdin)
+        """Run a program on this host: (exit code, stdout, stderr). With the capability "rados", Ceph's tools get the manager's key."""
+        from mgrp_runtime.tools import run_tool, with_identity
+        return run_tool(with_identity(args, current().rados_login), timeout, stdin)
 
     @property
     def rados(self) -> Any:

@@ -55,11 +55,8 @@ class Helpers:
         Raises subprocess.TimeoutExpired after 10 seconds.
         """
         import subprocess
-        login = current().rados_login()
-        identity = ["--name", login["name"], "--cluster", login["cluster"]]
-        if login["conf"]:
-            identity += ["--conf", login["conf"]]
-        identity += ["--%s=%s" % option for option in login["options"].items()]
+        from .tools import identity_arguments
+        identity = identity_arguments(current().rados_login())
         done = subprocess.run(["radosgw-admin", *identity, *args], capture_output=True, encoding="utf-8", timeout=10)
         return done.returncode, json.loads(done.stdout) if stdout_as_json and done.stdout else done.stdout, done.stderr
 

@@ -4,8 +4,32 @@ from __future__ import annotations
 
 import errno
 import logging
+import os
 import subprocess
-from typing import List, Optional, Tuple
+from typing import Any, Callable, Dict, List, Optional, Tuple
+
+from .errors import HostError
+
+_CEPH_TOOLS = ("ceph", "rados", "rbd", "radosgw-admin", "cephfs-data-scan", "cephfs-journal-tool", "cephfs-table-tool")
+_IDENTITY_OPTIONS = ("-n", "--name", "--id", "--user", "-k", "--keyring", "--key", "--keyfile")
+
+
+def identity_arguments(login: Dict[str, Any]) -> List[str]:
+    """The options with which one of Ceph's tools authenticates as the manager."""
+    identity = ["--name", login["name"], "--cluster", login["cluster"]]
+    if login["conf"]:
+        identity += ["--conf", login["conf"]]
+    return identity + ["--%s=%s" % option for option in login["options"].items()]
+
+
+def with_identity(args: List[str], login: Callable[[], Dict[str, Any]]) -> List[str]:
+    """As in ceph-mgr, Ceph's tools get the manager's key, unless the module names another one or lacks the capability "rados"."""
+    if os.path.basename(args[0]) not in _CEPH_TOOLS or any(str(word).partition("=")[0] in _IDENTITY_OPTIONS for word in args):
+        return args
+    try:
+        return [args[0], *identity_arguments(login()), *args[1:]]
+    except HostError:
+        return args
 
 
 def run_tool(args: List[str], timeout: float, stdin: Optional[bytes]) -> Tuple[int, str, str]:
