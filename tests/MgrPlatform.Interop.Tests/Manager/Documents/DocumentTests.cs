@@ -49,6 +49,8 @@ public sealed class DocumentTests
         await cluster.UntilCleanAsync(Token);
         var mine = await AskAllAsync(cluster);
 
+        Assert.Empty(StrictDocuments.Names.SelectMany(name => StrictDocuments.FindMismatch(name, theirs[name])));
+        Assert.Empty(StrictDocuments.Names.SelectMany(name => StrictDocuments.FindMismatch(name, mine[name])));
         var differences = Names
             .SelectMany(name => FlatDocument.Differences(theirs[name], mine[name])
                 .Select(found => (Name: name, found.Place, found.Example)))
