@@ -35,6 +35,15 @@ public sealed class OperatorSceneTests
         await ShellScript.RunAsync("tests/assets/manager/metrics.sh", ShellScript.Mgrp, CephInstallation.Of(release).Root);
     }
 
+    [Theory]
+    [InlineData(CephRelease.Reef)]
+    [InlineData(CephRelease.Tentacle)]
+    public async Task Metrics_are_served_over_TLS_when_cephadm_expects_it(CephRelease release)
+    {
+        ClusterFixture.Need(release);
+        await ShellScript.RunAsync("tests/assets/manager/metrics-tls.sh", ShellScript.Mgrp, CephInstallation.Of(release).Root);
+    }
+
     [Fact]
     public async Task Cephadm_manages_two_hosts()
     {
