@@ -23,6 +23,7 @@ internal static class Differences
         if (source.MonMap.Ranks.Count > 0)
         {
             yield return $"The monitors ({source.MonMap.Ranks.Count} in the source), managers, keys and addresses are the replica's own.";
+            yield return "Gateways such as RGW do not run, and daemons raise no health checks of their own, such as slow ops.";
         }
 
         if (source.Modules.Count > 0)

@@ -105,14 +105,16 @@ internal sealed class DevAdmin : IAsyncDisposable
     /// Makes sure that an entity has a key, and that its folder has it too. Capabilities that somebody has changed stay as they are.
     /// </summary>
     /// <param name="caps">A JSON array, as the command takes it.</param>
-    public async Task MakeKeyAsync(string entity, string caps, CancellationToken cancellationToken)
+    public async Task MakeKeyAsync(string entity, string caps, CancellationToken cancellationToken) =>
+        _directory.WriteDaemonKey(entity, await GetKeyringAsync(entity, caps, cancellationToken));
+
+    /// <summary>The keyring of an entity, which is created with these capabilities if it does not exist.</summary>
+    public async Task<string> GetKeyringAsync(string entity, string caps, CancellationToken cancellationToken)
     {
         var known = await TryAsync($$"""{"prefix":"auth get","entity":"{{entity}}"}""", default, cancellationToken);
-        _directory.WriteDaemonKey(
-            entity,
-            known.IsSuccess
-                ? known.OutputText
-                : await AskAsync($$"""{"prefix":"auth get-or-create","entity":"{{entity}}","caps":{{caps}}}""", cancellationToken));
+        return known.IsSuccess
+            ? known.OutputText
+            : await AskAsync($$"""{"prefix":"auth get-or-create","entity":"{{entity}}","caps":{{caps}}}""", cancellationToken);
     }
 
     public ValueTask DisposeAsync() => _client.DisposeAsync();

@@ -93,13 +93,12 @@ internal sealed class ReplicaStorage(
         var id = name[(name.IndexOf('.', StringComparison.Ordinal) + 1)..];
         if (name.StartsWith("osd.", StringComparison.Ordinal))
         {
-            if (!_startKeys.ContainsKey(name))
+            if (!_startKeys.TryRemove(name, out var key))
             {
-                await FetchKeysAsync([name], cancellationToken);
+                key = AuthKeyring.Parse(await admin.GetKeyringAsync(name, OsdCaps, cancellationToken))[0].Value.Key;
             }
 
-            _startKeys.TryRemove(name, out var key);
-            return await Fleet.StartOsdAsync(int.Parse(id, CultureInfo.InvariantCulture), key!, cancellationToken);
+            return await Fleet.StartOsdAsync(int.Parse(id, CultureInfo.InvariantCulture), key, cancellationToken);
         }
 
         var options = new RecordedDaemonOptions
