@@ -35,7 +35,7 @@ IBenchmark[] all =
     new ManagerRoundTrip(), new WholeProcess(), new RealStatus(), new OsdMapDump(), new CrushMapping(), new PgReports(),
     new MessengerThroughput(), new ConnectionSetUp(),
     new QuorumWrites(), new LeaderLoss(), new ManagerLoss(), new MonthOfEpochs(),
-    ScaleComparison.OfMonitors, ScaleComparison.OfManager, new ScaleGrowth(),
+    ScaleComparison.OfMonitors, ScaleComparison.OfManager, new ScaleGrowth(), new ReplicaStart(),
     new DaemonLoad(), new ScrapeCost(), new ConsoleSpeed(), new HundredModules(), new LongRun(), .. SandboxCost.All,
 ];
 if (arguments.IsHelp)

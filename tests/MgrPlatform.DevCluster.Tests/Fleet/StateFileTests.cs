@@ -1,0 +1,67 @@
+using System.IO.Compression;
+using MgrPlatform.DevCluster.Fleet;
+using MgrPlatform.DevCluster.Tests.Model;
+
+namespace MgrPlatform.DevCluster.Tests.Fleet;
+
+public sealed class StateFileTests : IDisposable
+{
+    /// <summary>The cluster of <see cref="ModelScene"/>, ten seconds after osd.0 went out at 64 GiB/s.</summary>
+    private static readonly string Sample = Path.Combine(AppContext.BaseDirectory, "replica", "format-1.state");
+
+    private readonly string _path = Path.GetTempFileName();
+
+    public void Dispose() => File.Delete(_path);
+
+    [Fact]
+    public void A_model_continues_from_its_file_where_it_was_saved()
+    {
+        var scene = new ModelScene();
+        scene.Model.BackfillSpeed = 1L << 36;
+        scene.SetWeight(0, 0);
+        scene.Pass(10);
+
+        StateFile.Write(_path, scene.Model.Save());
+        var resumed = new ModelScene(StateFile.Read(_path));
+
+        Assert.Equal(scene.Model.BackfillSpeed, resumed.Model.BackfillSpeed);
+        Assert.Equal(scene.Model.Pgs.Select(static pg => pg.Copies), resumed.Model.Pgs.Select(static pg => pg.Copies));
+        Assert.Equal(scene.Stats.Select(static pg => pg.Stats), resumed.Stats.Select(static pg => pg.Stats));
+        Assert.Equal(scene.TotalUsed(), resumed.TotalUsed());
+    }
+
+    [Fact]
+    public void A_stored_file_of_format_1_finishes_its_backfill()
+    {
+        var scene = new ModelScene(StateFile.Read(Sample));
+        Assert.Equal(1L << 36, scene.Model.BackfillSpeed);
+        Assert.Contains(scene.Model.Pgs.SelectMany(static pg => pg.Copies), static copy => copy.Share is > 0 and < 1);
+
+        scene.Finish();
+
+        Assert.Equal(256, scene.Stats.Count(static pg => pg.State == ModelScene.Clean));
+        Assert.Equal(0, scene.Used(0));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(5)]
+    [InlineData(4000)]
+    public void A_truncated_file_is_refused_with_advice(int length)
+    {
+        File.WriteAllBytes(_path, File.ReadAllBytes(Sample)[..length]);
+
+        Assert.Contains("delete it", Assert.Throws<IOException>(() => StateFile.Read(_path)).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_newer_format_is_refused_by_its_number()
+    {
+        using (var file = new GZipStream(File.Create(_path), CompressionLevel.Fastest))
+        {
+            file.Write("\x12\0\0\0mgrp-replica-state\x02\0\0\0"u8);
+        }
+
+        Assert.Contains("has format 2", Assert.Throws<IOException>(() => StateFile.Read(_path)).Message, StringComparison.Ordinal);
+    }
+}
