@@ -267,6 +267,7 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
             map?.ActiveName ?? "",
             _time.GetElapsedTime(_started))
         {
+            ReadyEpoch = _readyEpoch.Value,
             Loading = [.. Modules.Where(static module => module.State == ModuleState.Starting).Select(static module => module.Name)],
         };
     }
@@ -339,6 +340,8 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
             {
                 await ExecuteAsync(effect);
             }
+
+            FollowReadiness(input, effects);
         }
     }
 

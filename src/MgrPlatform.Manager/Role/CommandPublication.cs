@@ -33,6 +33,8 @@ internal sealed class CommandPublication(RoleOptions options)
         _ => _repeats > 0 ? _published : [],
     };
 
+    public bool HasPublished(IReadOnlyList<MonCommand> commands) => Phase == CommandPhase.Published && Same(commands, _published);
+
     /// <summary>A term begins, or ends.</summary>
     public void Withhold()
     {

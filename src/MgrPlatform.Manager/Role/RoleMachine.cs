@@ -35,6 +35,11 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
     /// <summary>The map says that clients may come to us.</summary>
     public bool IsAvailable => Role == ManagerRole.Active && _commands.Phase == CommandPhase.Published;
 
+    public uint MapEpoch => _map?.Epoch ?? 0;
+
+    /// <summary>Whether the monitors have been given exactly these commands.</summary>
+    public bool HasPublished(IReadOnlyList<MonCommand> commands) => _commands.HasPublished(commands);
+
     /// <param name="now">From any beginning; never smaller than before.</param>
     public void Step(RoleInput input, TimeSpan now, ICollection<RoleEffect> effects)
     {

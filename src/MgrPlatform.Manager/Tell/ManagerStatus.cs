@@ -12,6 +12,9 @@ namespace MgrPlatform.Manager.Tell;
 /// <param name="Active">Who is active by that map; empty for nobody.</param>
 internal sealed record ManagerStatus(string Name, string State, uint MapEpoch, string Active, TimeSpan Uptime)
 {
+    /// <summary>Lags behind <see cref="MapEpoch"/> while a module that was just enabled does not take commands yet.</summary>
+    public uint? ReadyEpoch { get; init; }
+
     /// <summary>The modules that are still coming up.</summary>
     public IReadOnlyList<string> Loading { get; init; } = [];
 
@@ -30,7 +33,7 @@ internal sealed record ManagerStatus(string Name, string State, uint MapEpoch, s
     public CommandResult AnswerAsCeph(CommandCall call) => new(0, call.JsonAnyway(json =>
     {
         json.WriteStartObject();
-        json.WriteNumber("mgrmap_epoch", MapEpoch);
+        json.WriteNumber("mgrmap_epoch", ReadyEpoch ?? MapEpoch);
         json.WriteBoolean("initialized", State == "active");
         json.WriteStrings("pending_modules", Loading);
         json.WriteEndObject();

@@ -40,6 +40,13 @@ public sealed class CephxMonitorVerifier(
         }
 
         _challenge = null;
+
+        // Ceph's clients send only the request type when their keyring lacks the key. Without a refusal, they retry silently.
+        if (payload.Length <= sizeof(ushort))
+        {
+            return _choice.Deny($"the client has no key for {login.Name}");
+        }
+
         var reader = new WireReader(payload);
         var authenticate = reader.Read<Authenticate>();
         if (keys.Find(login.Name) is not { } credentials)

@@ -19,8 +19,7 @@ internal sealed class MonitorAuthenticator(
     {
         if (request.Payload is [Authorizer.Version, ..])
         {
-            _inner = new CephxServiceVerifier(EntityType.Monitor, id => peers.FindKey(EntityType.Monitor, id), modes, now(), random);
-            return _inner.Begin(request);
+            return BeginWithMonitor(request);
         }
 
         var current = keys();
@@ -37,4 +36,21 @@ internal sealed class MonitorAuthenticator(
         _inner?.Continue(payload) ?? new ServerAuthAnswer.NotNow("the peer continued an authentication that it had not started");
 
     public ulong ReserveGlobalId() => _inner?.ReserveGlobalId() ?? 0;
+
+    // A ticket does not say which of the monitors' keys has sealed it.
+    private ServerAuthAnswer BeginWithMonitor(AuthRequest request)
+    {
+        ServerAuthAnswer? answer = null;
+        foreach (var key in peers.Accepted)
+        {
+            _inner = new CephxServiceVerifier(EntityType.Monitor, id => id == PeerKeys.KeyId ? key : null, modes, now(), random);
+            answer = _inner.Begin(request);
+            if (answer is ServerAuthAnswer.Send)
+            {
+                break;
+            }
+        }
+
+        return answer!;
+    }
 }

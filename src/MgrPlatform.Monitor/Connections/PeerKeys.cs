@@ -10,17 +10,28 @@ namespace MgrPlatform.Monitor.Connections;
 /// How monitors prove to each other that they are monitors: each makes itself a ticket for the monitors' service, sealed with the key that
 /// all of them share. That key has no number of its own in the rotating ones, so tickets carry the highest there is, as Ceph's do.
 /// </summary>
-internal sealed class PeerKeys(CephxKey key) : IKeyServer
+/// <param name="fileKey">From the monitor's keyring file.</param>
+/// <param name="database">The committed keys. After <c>auth rotate mon.</c> they have a newer key than the file.</param>
+internal sealed class PeerKeys(CephxKey fileKey, Func<KeyServer>? database = null) : IKeyServer
 {
     public const ulong KeyId = ulong.MaxValue;
     private static readonly TimeSpan TicketLifetime = TimeSpan.FromHours(1);
     private static readonly EntityName Monitors = new(EntityType.Monitor, "");
 
+    /// <summary>
+    /// The keys that a peer may use. The file's key stays valid until the file is replaced, so that a monitor that missed the rotation can
+    /// come back and learn of it.
+    /// </summary>
+    public IReadOnlyList<CephxKey> Accepted => Newest is var newest && ReferenceEquals(newest, fileKey) ? [fileKey] : [newest, fileKey];
+
+    private CephxKey Newest =>
+        database?.Invoke().Entities.GetValueOrDefault(Monitors)?.Key is { } stored && stored.Created > fileKey.Created ? stored : fileKey;
+
     public EntityCredentials? Find(EntityName name) => name == Monitors ? Credentials : null;
 
-    public (ulong Id, CephxKey Key) CurrentKey(EntityType service) => (KeyId, key);
+    public (ulong Id, CephxKey Key) CurrentKey(EntityType service) => (KeyId, Newest);
 
-    public CephxKey? FindKey(EntityType service, ulong id) => id == KeyId ? key : null;
+    public CephxKey? FindKey(EntityType service, ulong id) => id == KeyId ? Newest : null;
 
     public TimeSpan Lifetime(EntityType service) => TicketLifetime;
 
@@ -40,5 +51,5 @@ internal sealed class PeerKeys(CephxKey key) : IKeyServer
                 0, new TicketIssuer(keys, now, random).Issue(EntityType.Manager, Monitors, 0, Credentials), random)
             : null;
 
-    private EntityCredentials Credentials => new(key, ReadOnlyDictionary<EntityType, string>.Empty);
+    private EntityCredentials Credentials => new(Newest, ReadOnlyDictionary<EntityType, string>.Empty);
 }

@@ -79,8 +79,8 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
         // Whoever brings something to an idle loop runs it: a write waits for three monitors in turn, and for no thread of theirs to wake.
         _inputs = Channel.CreateBounded<MonitorInput>(
             new BoundedChannelOptions(options.QueueLength) { SingleReader = true, AllowSynchronousContinuations = true });
-        _peers = new PeerKeys(key);
         _core = new MonitorCore(identity, options.Monitor, options.Quorum, store, RandomNumberGenerator.Fill) { Pressure = this };
+        _peers = new PeerKeys(key, () => _core.Keys);
         _inbox = new ClientInbox(
             options.QueueLength, options.ClientBytes, options.PerClient, () => _inputs.Writer.TryWrite(new MonitorInput.Tick()));
         _connections = new MonitorConnections(_inputs.Writer, _inbox, _peers, Now);

@@ -59,6 +59,9 @@ import subprocess
 from mgr_module import MgrModule
 
 
+subprocess.run(["sleep", "3"], check=True)  # Ceph's larger modules take this long to import.
+
+
 class Module(MgrModule):
     COMMANDS = [{"cmd": "tools fsid", "desc": "Run Ceph's CLI", "perm": "r"}]
 
@@ -70,10 +73,37 @@ END
 POD_NAME=pod-x NODE_NAME=node-x.example.org ./ceph-mgr -d -i x --keyring mgr/keyring --mgr-data "$PWD/mgr" --run-dir "$PWD" \
   --mgr-module-path "$PWD/modules" --public-addr "$net.1" > mgr.x.log 2>&1 &
 daemons[x]=$!
+soon says '"initialized": true' ./ceph tell mgr mgr_status
 soon ./ceph mgr module enable tools
-soon says "pod-x $fsid" ./ceph tools fsid
+# cephadm's bootstrap uses a module's commands as soon as the manager reports the epoch that enabled it.
+epoch_of() { ./ceph "$@" | grep -o 'epoch": [0-9]*' | tr -dc 0-9; }
+enabled=$(epoch_of mgr stat)
+has_caught_up() { [ "$(epoch_of tell mgr mgr_status)" -ge "$enabled" ]; }
+soon has_caught_up
+says "pod-x $fsid" ./ceph tools fsid
 says '"node-x.example.org": \[[^]]*"x"' ./ceph node ls mgr
 stop x
+
+step "after a rotation of the mon. key, monitors with the old and the new file form a quorum"
+cp mon.a/keyring old-keyring
+stop c
+soon says 'quorum 0,1 a,b' ./ceph mon stat
+says 'are in the quorum' fails ./ceph auth rotate mon.
+monitor c "${third[@]}"
+soon says 'quorum 0,1,2 a,b,c' ./ceph mon stat
+./ceph auth rotate mon. > /dev/null
+./ceph auth get mon. -o mon.a/keyring
+fails cmp -s old-keyring mon.a/keyring
+stop a
+monitor a "${first[@]}"
+soon says 'quorum 0,1,2 a,b,c' ./ceph mon stat
+stop b
+monitor b "${second[@]}"
+soon says 'quorum 0,1,2 a,b,c' ./ceph mon stat
+says 'ermission denied' fails ./ceph -n mon. -k old-keyring status
+
+step "a client without its key is refused, and does not retry"
+says 'ermission denied|not permitted' fails timeout 20 ceph -n client.nobody status
 
 step "min_mon_release follows an upgrade once the last monitor has restarted"
 image 21.2.0 umbrella

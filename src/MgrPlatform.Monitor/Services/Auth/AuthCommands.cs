@@ -223,14 +223,14 @@ internal static class AuthCommands
     {
         var name = Name(call);
         var entity = auth.FindPending(name) ?? throw new CommandException(Errno.NotFound, $"entity {name} does not exist");
-        if (name.Type == EntityType.Monitor)
-        {
-            throw new CommandException(Errno.Invalid, "the mon. key is stored in the monitors' keyring files and cannot be rotated");
-        }
-
-        var rotated = entity with { Key = auth.NewKey(WantedType(call)), PendingKey = null };
+        var key = auth.NewKey(WantedType(call));
+        var isMonitors = name.Type == EntityType.Monitor;
+        var rotated = entity with { Key = isMonitors ? auth.PrepareMonitorKey(key, entity.Key) : key, PendingKey = null };
         auth.Set(name, rotated);
-        return CommandOutcome.AfterCommit(Show(auth, call, [new(name, rotated)], ""));
+        var advice = isMonitors
+            ? "on each monitor, run 'ceph auth get mon. -o DATA/keyring' and restart it; until then it accepts the old key"
+            : "";
+        return CommandOutcome.AfterCommit(Show(auth, call, [new(name, rotated)], advice));
     }
 
     private static CommandOutcome Remove(AuthService auth, CommandCall call)

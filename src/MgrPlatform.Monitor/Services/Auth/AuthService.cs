@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services.Fs;
 using MgrPlatform.Monitor.Services.Monmap;
 using MgrPlatform.Monitor.Sessions;
@@ -59,6 +60,18 @@ public sealed class AuthService(MonitorContext monitor) : PaxosService(monitor, 
         }
 
         return CephxKey.Create(wanted, Monitor.Now, Monitor.Random);
+    }
+
+    /// <summary>Checks that every monitor will follow a new <c>mon.</c> key, and dates it so that they prefer it to the old one.</summary>
+    internal CephxKey PrepareMonitorKey(CephxKey key, CephxKey old)
+    {
+        var metadata = Monitor.Service<MonmapService>().Metadata;
+        var following = Monitor.Quorum.Count(rank => metadata.GetValueOrDefault(rank)?.ContainsKey(MonitorMetadata.ProductVersion) == true);
+        Refuse.If(
+            following < Monitor.MonMap.Ranks.Count,
+            Errno.Busy,
+            "the mon. key can be rotated only while all monitors run mgrp 0.3 or later and are in the quorum; see 'ceph mon stat'");
+        return key.Created > old.Created ? key : key with { Created = old.Created with { Seconds = old.Created.Seconds + 1 } };
     }
 
     /// <summary>The file systems that caps may name.</summary>

@@ -59,7 +59,7 @@ internal sealed class PendingKeys(AuthService auth, MonitorContext monitor)
     {
         var name = AuthCommands.Name(call);
         Refuse.If(
-            name.Type == EntityType.Monitor, Errno.Invalid, "the mon. key is stored in the monitors' keyring files and cannot be rotated");
+            name.Type == EntityType.Monitor, Errno.Invalid, "mon. cannot have a pending key; use 'ceph auth rotate mon.'");
         Change(call, entity => entity with { PendingKey = entity.PendingKey ?? auth.NewKey(entity.Key.Type) });
         return CommandOutcome.AfterCommit(AuthCommands.Created(call, name, auth.FindPending(name)!, keyOnly: false));
     }
