@@ -8,7 +8,7 @@ step() { echo "== $SECONDS s: $*"; }
 # says PATTERN COMMAND...: it succeeds, and prints that.
 says() {
   local said
-  said=$("${@:2}" 2>&1) && [[ $said =~ $1 ]] && return
+  said=$("${@:2}" 2>&1) && [[ $said =~ $1 ]] && return 0
   printf '%s does not say /%s/ but:\n%s\n' "${*:2}" "$1" "$said" >&2
   return 1
 }
@@ -19,7 +19,7 @@ fails() { ! "$@"; }
 soon() {
   local end=$((SECONDS + ${patience:-120}))
   while [ $SECONDS -lt $end ]; do
-    "$@" > /dev/null 2>&1 && return
+    "$@" > /dev/null 2>&1 && return 0
     sleep 0.5
   done
   "$@"

@@ -1,0 +1,62 @@
+using System.Diagnostics;
+using MgrPlatform.TestKit;
+using MgrPlatform.TestKit.Processes;
+
+namespace MgrPlatform.Interop.Tests.Packaging;
+
+/// <summary>The packages and the image under systemd, cephadm and Rook's command lines; see <c>tests/assets/deployment</c>.</summary>
+public sealed class DeploymentTests
+{
+    private const string Host = "tests/assets/deployment/host.sh";
+    private const int CannotBoot = 77;
+
+    [Fact]
+    public async Task The_build_refuses_a_binary_that_enterprise_linux_9_cannot_run()
+    {
+        Need("cc");
+        await ShellScript.RunAsync("tests/assets/packaging/symbols.sh");
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task The_payload_of_the_rpm_runs_a_dev_cluster()
+    {
+        Need("rpmbuild");
+        await ShellScript.RunAsync("tests/assets/packaging/rpm.sh", await BuiltPackages.Folder);
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public Task The_debian_packages_run_under_systemd_and_leave_a_manager_when_removed() => RunOnHostAsync("systemd.sh", "deb");
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public Task The_rpms_run_under_systemd_and_leave_a_manager_when_removed()
+    {
+        Need("rpmbuild");
+        return RunOnHostAsync("systemd.sh", "rpm");
+    }
+
+    [Theory]
+    [Trait("matrix", "full")]
+    [InlineData("ceph")]
+    [InlineData("mgrp")]
+    public Task Cephadm_bootstraps_from_the_image_and_switches_managers(string monitor) => RunOnHostAsync("cephadm.sh", monitor);
+
+    [Theory]
+    [Trait("matrix", "full")]
+    [InlineData("ceph")]
+    [InlineData("mgrp")]
+    public Task The_daemons_start_twice_as_rook_starts_them(string monitor) => RunOnHostAsync("rook.sh", monitor);
+
+    private static void Need(string program) => Assert.SkipUnless(File.Exists($"/usr/bin/{program}"), $"{program} is not installed");
+
+    private static async Task RunOnHostAsync(string script, string argument)
+    {
+        var check = await ToolRun.RunAsync(
+            new ProcessStartInfo(RepositoryFolder.File(Host), ["check"]), TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
+        Assert.SkipWhen(check.ExitCode == CannotBoot, check.Output.Trim());
+
+        await ShellScript.RunAsync(Host, await BuiltPackages.Folder, script, argument);
+    }
+}
