@@ -100,7 +100,7 @@ soon says 'quorum 0,1,2 a,b,c' ./ceph mon stat
 stop b
 monitor b "${second[@]}"
 soon says 'quorum 0,1,2 a,b,c' ./ceph mon stat
-says 'ermission denied' fails ./ceph -n mon. -k old-keyring status
+says 'error -13' fails ./ceph -n mon. -k old-keyring status
 
 step "a client without its key is refused, and does not retry"
 says 'ermission denied|not permitted' fails timeout 20 ceph -n client.nobody status
