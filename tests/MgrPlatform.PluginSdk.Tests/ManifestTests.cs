@@ -66,6 +66,18 @@ public sealed class ManifestTests : IDisposable
     }
 
     [Fact]
+    public async Task A_value_that_the_monitors_would_refuse_is_not_stored()
+    {
+        await using var host = await StartAsync(Everything);
+        var (store, ct) = (host.Module.Host.Store, TestContext.Current.CancellationToken);
+
+        await store.SetAsync("seen/1", new string('é', 32 * 1024), ct);
+        await Assert.ThrowsAsync<ModuleCallException>(() => store.SetAsync("seen/2", new string('é', (32 * 1024) + 1), ct));
+
+        Assert.Equal(["seen/1"], host.Store.Keys);
+    }
+
+    [Fact]
     public async Task A_page_must_name_a_read_only_command_without_required_arguments()
     {
         await File.WriteAllTextAsync(

@@ -76,7 +76,8 @@ public sealed class RouteTests
             osdId == 99 ? throw new CommandException(ErrorCode.NotFound, "there is no osd.99") : new { osdId, tag, full };
 
         [ModuleRoute("GET", "/osds/all")]
-        public static ResultTable All() => ResultTable.Of([1, 2]).Number("osd", id => id).Bytes("used", id => id == 1 ? 2e15 : double.NaN);
+        public static ResultTable<int> All() =>
+            ResultTable.Of([1, 2]).Number("osd", id => id).Bytes("used", id => id == 1 ? 2e15 : double.NaN);
 
         [ModuleRoute("delete", "/osds/{id}")]
         public static Task DeleteAsync() => Task.CompletedTask;

@@ -63,7 +63,7 @@ public sealed class StoredJsonTests
         public List<Entry> Entries { get; } = [];
 
         [JsonPropertyName("osds")]
-        public IReadOnlyDictionary<int, double[]> ByOsd { get; init; } = new Dictionary<int, double[]>();
+        public IReadOnlyDictionary<int, double[]> ByOsd { get; init; } = new SortedDictionary<int, double[]>();
 
         public Queue<(int, string)> Recent { get; init; } = [];
 

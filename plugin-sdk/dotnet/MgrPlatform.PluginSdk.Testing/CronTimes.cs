@@ -24,6 +24,10 @@ internal sealed class CronTimes
         _zone = zone is null or "UTC" ? TimeZoneInfo.Utc
             : TimeZoneInfo.TryFindSystemTimeZoneById(zone, out var found) ? found
             : throw new FormatException($"unknown time zone '{zone}'");
+        if (Next(DateTimeOffset.UnixEpoch) is null)
+        {
+            throw new FormatException($"the cron expression '{cron}' is never due");
+        }
     }
 
     public DateTimeOffset? Next(DateTimeOffset after) =>

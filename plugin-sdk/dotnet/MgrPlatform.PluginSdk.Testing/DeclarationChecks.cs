@@ -7,7 +7,8 @@ internal sealed class DeclarationChecks
 {
     private static readonly string[] HostOptions =
     [
-        "log_level", "log_to_file", "log_to_cluster", "log_to_cluster_level", "memory_mib", "processes", "data_mib", "command_deadline_s",
+        "log_level", "log_to_file", "log_to_cluster", "log_to_cluster_level",
+        "sandbox", "memory_mib", "processes", "data_mib", "command_deadline_s",
     ];
 
     private readonly List<DeclaredArguments> _commands;

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk.Hosting;
@@ -7,6 +8,9 @@ namespace MgrPlatform.PluginSdk.Testing;
 /// <summary>Denies the calls that the manager would deny with this plugin.json.</summary>
 internal sealed class ManifestRules
 {
+    private const int LargestStoredBytes = 64 * 1024; // The default of mon_config_key_max_entry_size.
+    private const int FileTooLarge = 27;
+
     private readonly JsonElement _capabilities;
 
     private ManifestRules(JsonElement manifest, string path)
@@ -69,6 +73,7 @@ internal sealed class ManifestRules
                 break;
             case "set_store":
                 RequireStoreKey((string)parameters["key"]!);
+                RequireStorable(parameters);
                 break;
             case "send_command":
                 var prefix = (string?)parameters["cmd"]!["prefix"] ?? "";
@@ -95,6 +100,15 @@ internal sealed class ManifestRules
                 break;
             default:
                 break;
+        }
+    }
+
+    private static void RequireStorable(JsonObject write)
+    {
+        if (Encoding.UTF8.GetByteCount((string?)write["value"] ?? "") > LargestStoredBytes)
+        {
+            throw new ModuleCallException(
+                -FileTooLarge, $"the value of '{write["key"]}' is larger than the {LargestStoredBytes} bytes that the monitors accept");
         }
     }
 
