@@ -57,6 +57,6 @@ internal static class AttachCommands
 
         return await agent.ReloadAsync(cancellationToken) is { } problem
             ? CommandResult.Failure(Errno.Invalid, $"module '{agent.Name}' stays attached, because it failed to load: {problem}")
-            : CommandResult.Success($"module '{agent.Name}' is detached and runs normally again");
+            : CommandResult.Success($"module '{agent.Name}' is detached and runs normally again\n");
     }
 }

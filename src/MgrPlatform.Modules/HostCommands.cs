@@ -256,6 +256,6 @@ internal sealed class HostCommands(ModuleHost host, HostContext context, Schedul
             return CommandResult.Failure(Errno.Invalid, $"module '{module}' was not reloaded: {problem}{answering}");
         }
 
-        return CommandResult.Success($"module '{module}' reloaded in {(context.Clock() - started).TotalMilliseconds:0} ms");
+        return CommandResult.Success($"module '{module}' reloaded in {(context.Clock() - started).TotalMilliseconds:0} ms\n");
     }
 }

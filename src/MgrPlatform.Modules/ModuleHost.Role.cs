@@ -111,7 +111,7 @@ public sealed partial class ModuleHost
     private void Begin()
     {
         _runFolder.RemoveAbandoned((folder, killed) => Log.LeftoversRemoved(_context.Logger, folder, killed));
-        _subscription = _context.Backend.Subscribe(OnBackendEvent);
+        _subscription = _context.Backend.Subscribe(_events.Forward);
         _registry.Scan(isFirst: true);
         _loop = Task.Run(RunAsync, CancellationToken.None);
     }

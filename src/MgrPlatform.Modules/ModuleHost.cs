@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using System.Threading.Channels;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Actions;
@@ -14,7 +13,6 @@ using MgrPlatform.Modules.Runtimes.JavaScript;
 using MgrPlatform.Modules.Runtimes.Python;
 using MgrPlatform.Modules.Runtimes.Sharing;
 using MgrPlatform.Modules.Schedules;
-using MgrPlatform.Modules.Secrets;
 using MgrPlatform.Modules.Services;
 using Microsoft.Extensions.Logging;
 
@@ -38,6 +36,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
     private readonly ModuleRegistry _registry;
     private readonly HostHealth _health;
     private readonly Scheduler _scheduler;
+    private readonly EventForwarder _events;
     private readonly RunFolder _runFolder;
     private readonly ModuleRuntimes _runtimes;
     private readonly ConcurrentDictionary<string, ModuleAgent> _agents = new(StringComparer.Ordinal);
@@ -59,7 +58,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
             Modules = () => _agents.Values,
             OnRunStarted = () => _scheduler!.Wake(),
             ExecuteAsync = ExecuteForModuleAsync,
-            Notify = Notify,
+            Notify = notified => _events!.Notify(notified),
             OnModuleChanged = OnModuleChanged,
             RuntimeFor = plugin => _runtimes!.For(plugin),
         };
@@ -72,6 +71,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
         _versions = new VersionWatch(_context, _stopping.Token);
         var group = new SharedGroup(_context, _runFolder.FullName);
         _scheduler = new Scheduler(_context);
+        _events = new EventForwarder(_context, _scheduler, () => _wake.Writer.TryWrite(true));
         _health = new HostHealth(_context, _versions, group, _mirror, _scheduler);
         _registry = new ModuleRegistry(_context, _agents, _mirror, _health);
         _runtimes = new ModuleRuntimes(_context, _runFolder.FullName, group, _health.AddLeak);
@@ -230,69 +230,6 @@ public sealed partial class ModuleHost : IAsyncDisposable
             {
                 await Task.WhenAny(changed, patience);
             }
-        }
-    }
-
-    private void OnBackendEvent(BackendEvent happened)
-    {
-        switch (happened)
-        {
-            case BackendEvent.Notified notified:
-                Notify(notified);
-                break;
-            case BackendEvent.OptionsChanged options:
-                PushOptions(options.Keys);
-                break;
-            case BackendEvent.StoreChanged store:
-                Push("store", store.Keys, _context.Backend.Store);
-                PushOptions([.. store.Keys.Select(ModuleSecrets.OptionKeyOf).OfType<string>()]);
-                if (store.Keys.Any(ScheduleStore.IsPauseKey))
-                {
-                    _scheduler.Wake();
-                }
-
-                break;
-            case BackendEvent.ModulesChanged:
-                _wake.Writer.TryWrite(true);
-                break;
-            default:
-                break;
-        }
-    }
-
-    private void Notify(BackendEvent.Notified notified)
-    {
-        foreach (var agent in _agents.Values)
-        {
-            agent.Notify(notified);
-        }
-    }
-
-    private void PushOptions(ImmutableArray<string> keys)
-    {
-        if (!keys.IsEmpty)
-        {
-            _context.Sandboxes.FollowOptions(_agents.Values);
-            Push("options", keys, _context.Secrets.Options);
-            _scheduler.Wake();
-        }
-    }
-
-    private void Push(string method, ImmutableArray<string> keys, ImmutableSortedDictionary<string, string> pairs)
-    {
-        foreach (var module in keys.Where(key => key.StartsWith("mgr/", StringComparison.Ordinal)).GroupBy(key => key.Split('/')[1]))
-        {
-            if (!_agents.TryGetValue(module.Key, out var agent))
-            {
-                continue;
-            }
-
-            if (method == "options" && agent.State is ModuleState.Failed or ModuleState.Unsupported)
-            {
-                agent.Post(new ModuleInput.Reload()); // The old value may have been the reason.
-            }
-
-            agent.Runs.Push(method, writer => PairChanges.Write(writer, method, module, pairs));
         }
     }
 

@@ -60,7 +60,7 @@ internal static class StoredSettings
 
         await context.Actions.PurgeAsync(module, cancellationToken);
         await context.Modes.ActAsync(module, cancellationToken);
-        return CommandResult.Success($"deleted {what}");
+        return CommandResult.Success($"deleted {what}\n");
     }
 
     private static string[] Row(HostContext context, ModuleAgent agent, OptionDeclaration option, bool isForPerson)
@@ -76,7 +76,7 @@ internal static class StoredSettings
         return [option.Name, option.Type, value, fallback, allowed, option.Description];
     }
 
-    private static JsonNode? ToJson(HostContext context, ModuleAgent agent, OptionDeclaration option)
+    private static JsonObject ToJson(HostContext context, ModuleAgent agent, OptionDeclaration option)
     {
         var cells = Row(context, agent, option, isForPerson: false);
         var json = new JsonObject(Columns.Zip(cells, static (column, cell) => KeyValuePair.Create(column, (JsonNode?)cell)));

@@ -84,7 +84,7 @@ internal static class ActionCommands
         await context.Modes.ObserveAsync(plugin, cancellationToken);
         var isConfined = OperatorSandbox.Of(agent.Name, context.Backend.Options).ApplyTo(plugin.Manifest?.Sandbox) is not null;
         return CommandResult.Success(
-            $"module '{agent.Name}' is in observe mode: its changes are recorded and not sent; see 'ceph module actions {agent.Name}'",
+            $"module '{agent.Name}' is in observe mode: its changes are recorded and not sent; see 'ceph module actions {agent.Name}'\n",
             isConfined ? "" : UnconfinedNote);
     }
 
@@ -97,7 +97,7 @@ internal static class ActionCommands
             agent.Post(new ModuleInput.Reload()); // The mode may have been the reason.
         }
 
-        return CommandResult.Success($"module '{agent.Name}' is in act mode: its changes are sent from now on");
+        return CommandResult.Success($"module '{agent.Name}' is in act mode: its changes are sent from now on\n");
     }
 
     private static string[] Row(ModuleAction action)

@@ -2,6 +2,7 @@ using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.Modules.Services;
 using Microsoft.Extensions.Logging;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
@@ -12,7 +13,7 @@ namespace MgrPlatform.Modules.Routes;
 internal static class RouteCalls
 {
     /// <param name="sender">The module that forwards the request.</param>
-    public static async Task<Action<Utf8JsonWriter>> CallAsync(
+    public static async Task<RpcAnswer> CallAsync(
         HostContext context, string sender, JsonElement parameters, CancellationToken cancellationToken)
     {
         var request = new ForwardedRequest(parameters);
@@ -30,7 +31,8 @@ internal static class RouteCalls
             Authorize(context, sender, request, match.Route);
             using var trigger = context.Triggers.Begin(agent.Name, "route", match.Route.Name, $" by {request.Caller}");
             var call = new QueuedCall("route", match.Route.Name, writer => request.Write(writer, match));
-            return Read(context, agent, match.Route, await run.CallAsync(call, cancellationToken)).Write;
+            var reply = Read(context, agent, match.Route, await run.CallAsync(call, cancellationToken));
+            return new RpcAnswer(reply.Write) { WaitsForRoom = true };
         }
         finally
         {

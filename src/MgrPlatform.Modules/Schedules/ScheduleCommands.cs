@@ -51,7 +51,7 @@ internal sealed class ScheduleCommands(HostContext context, Scheduler scheduler)
         ]));
     }
 
-    private static JsonNode? ToJson(ScheduleStatus status) => new JsonObject
+    private static JsonObject ToJson(ScheduleStatus status) => new()
     {
         ["module"] = status.Module,
         ["name"] = status.Declaration.Name,

@@ -319,6 +319,25 @@ public sealed class RpcConnectionTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Large_results_wait_for_a_slow_reader_and_do_not_end_its_connection()
+    {
+        var connection = Start(new RpcLimits { OutboxBytes = 300_000 });
+        await SendAsync([.. Enumerable.Range(1, 20).Select(static id => $$"""{"id":{{id}},"method":"bulk"}"""), """{"method":"heard"}"""]);
+        while (_handler.Notified.IsEmpty && !connection.Ended.IsCompleted)
+        {
+            await Task.Yield();
+        }
+
+        List<int> responses = [];
+        while (responses.Count < 20 && !connection.Ended.IsCompleted)
+        {
+            responses.Add((int)(await ReadAsync())["id"]!);
+        }
+
+        Assert.Equal(Enumerable.Range(1, 20), responses.Order());
+    }
+
+    [Fact]
     public async Task A_message_of_ours_above_the_limit_fails_alone()
     {
         var connection = Start(new RpcLimits { MessageBytes = 1000 });

@@ -6,7 +6,7 @@ using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Modules.Tests.Runtimes;
 
-/// <summary>Answers a few words: echo, refuse, shape (wants a number), break, and hold, which waits for the test.</summary>
+/// <summary>Answers a few words: echo, bulk, refuse, shape (wants a number), break, and hold, which waits for the test.</summary>
 internal sealed class ScriptedHandler : IRpcHandler
 {
     public TaskCompletionSource Release { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -24,6 +24,8 @@ internal sealed class ScriptedHandler : IRpcHandler
             case "echo":
                 var text = parameters.GetProperty("text").GetString();
                 return new RpcAnswer(writer => writer.WriteString("text", text));
+            case "bulk":
+                return new RpcAnswer(static writer => writer.WriteString("text", new string('x', 100_000))) { WaitsForRoom = true };
             case "shape":
                 var number = parameters.GetProperty("number").GetInt32();
                 return new RpcAnswer(writer => writer.WriteNumber("number", number));

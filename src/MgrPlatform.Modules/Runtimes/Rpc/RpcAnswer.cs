@@ -7,6 +7,9 @@ namespace MgrPlatform.Modules.Runtimes.Rpc;
 /// </summary>
 public readonly record struct RpcAnswer(Action<Utf8JsonWriter>? Write, bool IsWhole = false)
 {
+    /// <summary>Another module has chosen its size, so it waits for room in the outbox and never overflows it.</summary>
+    public bool WaitsForRoom { get; init; }
+
     public static implicit operator RpcAnswer(Action<Utf8JsonWriter>? write) => new(write);
 
     /// <summary>Writes the result as the writer's next value.</summary>

@@ -26,12 +26,12 @@ public sealed class RpcConnection : IAsyncDisposable
     private readonly Stream _stream;
     private readonly IRpcHandler _handler;
     private readonly RpcLimits _limits;
+    private readonly OutboxRoom _room;
     private readonly Channel<ReadOnlyMemory<byte>> _outbox;
     private readonly ConcurrentDictionary<long, TaskCompletionSource<JsonElement>> _calls = new();
     private readonly CancellationTokenSource _ended = new();
     private readonly TaskCompletionSource<string> _reason = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _nextId;
-    private long _outboxBytes;
     private int _requestsUnderWay;
     private Task _loops = Task.CompletedTask;
     private Task _writing = Task.CompletedTask;
@@ -42,6 +42,7 @@ public sealed class RpcConnection : IAsyncDisposable
         _stream = stream;
         _handler = handler;
         _limits = limits;
+        _room = new OutboxRoom(limits.OutboxBytes);
         _outbox = Channel.CreateBounded<ReadOnlyMemory<byte>>(
             new BoundedChannelOptions(limits.OutboxMessages) { SingleReader = true, FullMode = BoundedChannelFullMode.Wait });
     }
@@ -208,7 +209,7 @@ public sealed class RpcConnection : IAsyncDisposable
             throw new ModuleCallException(-7, $"a message of {line.Length} bytes is above the limit of {_limits.MessageBytes}");
         }
 
-        if (Interlocked.Add(ref _outboxBytes, line.Length) > _limits.OutboxBytes || !_outbox.Writer.TryWrite(line))
+        if (!_room.Take(line.Length) || !_outbox.Writer.TryWrite(line))
         {
             End(_lastWord ?? "it stopped reading the manager's messages");
         }
@@ -221,7 +222,7 @@ public sealed class RpcConnection : IAsyncDisposable
             await foreach (var line in _outbox.Reader.ReadAllAsync(_ended.Token))
             {
                 await _stream.WriteAsync(line, _ended.Token);
-                Interlocked.Add(ref _outboxBytes, -line.Length);
+                _room.Release(line.Length);
             }
         }
         catch (Exception error) when (error is IOException or OperationCanceledException or ObjectDisposedException)
@@ -445,7 +446,14 @@ public sealed class RpcConnection : IAsyncDisposable
         try
         {
             var result = await _handler.CallAsync(method, parameters, _ended.Token);
-            Enqueue(Result(id, result));
+            var line = Result(id, result);
+            if (result.WaitsForRoom)
+            {
+                await _room.WhenFitsAsync(line.Length, () => Enqueue(line), _ended.Token);
+                return;
+            }
+
+            Enqueue(line);
         }
         catch (OperationCanceledException)
         {
