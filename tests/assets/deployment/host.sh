@@ -63,6 +63,8 @@ make_image() {
   rm -f "$root/var/lib/dpkg/info/ceph-mon.postinst"
   install_in "$root" ceph-mgr-cephadm ceph-mgr-dashboard python3-asyncssh openssh-client
   chroot "$root" dpkg --configure -a
+  # With Python 3.14's new default, forkserver, Ceph's own manager often fails to load cephadm. Ceph's images have an older Python.
+  sed -i "/_default_context = /s/'forkserver'/'fork'/" "$root"/usr/lib/python3.*/multiprocessing/context.py
   chroot "$root" python3 -m compileall -q /usr/share/ceph/mgr
   cp "$root/usr/sbin/cephadm" "$cache/images"
   # Without apt, dpkg and tar, the image proves that the Containerfile needs none of them.
