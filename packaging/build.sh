@@ -79,7 +79,7 @@ END
   cp "$work/Script-$1/mgrp-js" "$2/sdk/jint"
   net build packaging/Runtime.proj -t:LayOut -p:Machine="${rid[$1]}" -p:Folder="$2/runtime"
   cp -r "$work/index" LICENSE packaging/NOTICE "$2"
-  packaging/copy_docs.py "$2/doc"
+  cp -r "$work/doc" "$2"
   copy_examples "$2/examples"
   [ -e "$2/sdk/javascript/vendor/sucrase.js" ] || stop "TypeScript support is missing"
   [ -e "$2/plugins/rest/console/console.js" ] || stop "the console is missing"
@@ -93,6 +93,7 @@ END
 }
 
 machine() {
+  packaging/copy_docs.py "$work/doc" # First, so that a dead link stops the build before it compiles.
   index
   say "mgrp for $1"
   tree "$1" "$work/tree-$1"
