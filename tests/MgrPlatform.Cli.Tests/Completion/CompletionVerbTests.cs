@@ -10,7 +10,7 @@ public sealed class CompletionVerbTests
     [InlineData("", "ceph completion dev help mgr module mon snapshot")]
     [InlineData("mod", "module")]
     [InlineData("module ", "check dev index new pack sdk show sign")]
-    [InlineData("module new x --lang ", "dotnet javascript python")]
+    [InlineData("module new x --lang ", "csharp dotnet javascript python typescript")]
     [InlineData("completion ", "bash fish zsh")]
     [InlineData("module new x --d", "--dir")]
     public async Task Verbs_options_and_their_values_are_offered(string typed, string offered)
