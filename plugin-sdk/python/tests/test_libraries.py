@@ -8,6 +8,7 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 
 from fake_host import CallFailed, Plugins, RunnerProcess  # noqa: E402
 from mgrp_runtime.import_hints import explain_missing  # noqa: E402
+from mgrp_runtime.import_paths import pth_directories  # noqa: E402
 
 MODULE = """
 from mgr_module import CLIReadCommand, MgrModule
@@ -37,6 +38,8 @@ class Libraries(unittest.TestCase):
         self.plugins.write("sample/site-packages", {"a.pth": "# note\r\ninner\r\nimport hook\r\n", "hook.py": "import os; os.hooked = 2"})
         self.plugins.write("sample/site-packages/inner", {"word.py": "TEXT = 'ahoy'"})
         self.assertEqual("ahoyahoy", self.show("import os, word", "word.TEXT * os.hooked"))
+        libraries = os.path.join(self.plugins.root, "sample", "site-packages")
+        self.assertEqual([os.path.join(libraries, "inner")], pth_directories(libraries))  # what a shared interpreter takes
 
     def test_a_module_that_imports_one_of_cephs_gets_it_with_cephs_mgr_module(self):
         with open(os.path.join(os.path.dirname(__file__), "..", "mgr_module.py"), encoding="utf-8") as file:

@@ -15,11 +15,11 @@ internal sealed class IgnoreFile
     /// <exception cref="CommandLineException">A pattern is invalid.</exception>
     public IgnoreFile(string text)
     {
-        foreach (var (index, line) in text.Split('\n').Index())
+        foreach (var (index, line) in text.ReplaceLineEndings("\n").Split('\n').Index())
         {
             try
             {
-                _rules.AddRange(Parse(line.TrimEnd('\r')) is { } rule ? [rule] : []);
+                _rules.AddRange(Parse(line) is { } rule ? [rule] : []);
             }
             catch (Exception error) when (error is ArgumentException or NotSupportedException)
             {

@@ -37,6 +37,9 @@ public sealed class IgnoreFileTests
     }
 
     [Fact]
+    public void A_carriage_return_alone_ends_a_line() => Assert.True(new IgnoreFile("tests/\r*.log\r").Excludes("a.log", false));
+
+    [Fact]
     public void An_invalid_pattern_is_named_by_its_line() => Assert.Contains(
         ".mgrpignore, line 2", Assert.Throws<CommandLineException>(() => new IgnoreFile("a\n[z-a]")).Message, StringComparison.Ordinal);
 }
