@@ -67,7 +67,7 @@ switch "$first" ceph
 step "switch one standby, fail over, switch the rest"
 switch "$first" mgrp
 fail_over_to "$first"
-ceph mgr module enable witness
+ceph mgr module enable witness --force # The standby is still Ceph's, and does not have it.
 soon ceph witness pid
 ceph config set mgr container_image localhost/mgrp:20
 switch "$second" mgrp
