@@ -1,4 +1,3 @@
-using System.IO.Compression;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk.Documents;
@@ -23,11 +22,7 @@ public sealed class DocumentTypeTests
     [InlineData("two_down")]
     public void The_statistics_that_ceph_mgr_gave_a_module_have_their_types(string scene)
     {
-        var path = RepositoryFolder.File($"tests/assets/pg-scenes/{scene}/commands.json.gz");
-        using var packed = new GZipStream(File.OpenRead(path), CompressionMode.Decompress);
-        var dump = JsonNode.Parse(packed)!.AsArray()
-            .Single(static command => command!["cmd"]!.ToString().Contains("snapdump", StringComparison.Ordinal));
-        var documents = JsonNode.Parse(dump!["out"]!.ToString())!;
+        var documents = new RecordedScene(scene).ReadDocuments();
 
         string[] names = ["df", "pg_summary", "osd_stats"];
         Assert.Empty(names.SelectMany(name => StrictDocuments.FindMismatch(name, documents[name]!.ToJsonString())));
