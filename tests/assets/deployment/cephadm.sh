@@ -75,7 +75,7 @@ soon says '^localhost/mgrp:20$' image_of "mgr.$second"
 
 step "a manager is switched without the orchestrator"
 fsid=$(ceph fsid)
-sed -i s,localhost/mgrp:20,localhost/ceph:20, "/var/lib/ceph/$fsid/mgr.$second/unit.run"
+sed -i s,localhost/mgrp:20,localhost/ceph:20,g "/var/lib/ceph/$fsid/mgr.$second/unit.run"
 systemctl reset-failed "ceph-$fsid@mgr.$second"
 systemctl restart "ceph-$fsid@mgr.$second"
 soon manager_runs "$second" ceph
