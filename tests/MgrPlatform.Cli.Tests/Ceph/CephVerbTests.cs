@@ -41,7 +41,8 @@ public sealed class CephVerbTests
     [InlineData("mgrp: unexpected argument 'fly'; see 'mgrp --help'\n", "fly")]
     [InlineData("mgrp: Option '--lang' is required; see 'mgrp module new --help'\n", "module", "new", "x")]
     [InlineData(
-        "mgrp: Argument 'js' not recognized. Must be one of: 'dotnet', 'python', 'javascript'; see 'mgrp module new --help'\n",
+        "mgrp: Argument 'js' not recognized. Must be one of: 'python', 'javascript', 'typescript', 'dotnet', 'csharp'; "
+            + "see 'mgrp module new --help'\n",
         "module", "new", "x", "--lang", "js")]
     [InlineData("mgrp: ceph: no command given; try 'mgrp ceph status', or see 'mgrp ceph --help'\n", "ceph")]
     [InlineData(
