@@ -17,6 +17,7 @@ public sealed class KilledStartTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task A_start_that_is_killed_at_any_of_its_steps_goes_on_at_the_next()
     {
         foreach (var step in Steps)

@@ -103,6 +103,7 @@ public sealed class DisturbanceTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task Tickets_that_expire_after_a_minute_are_renewed_before_and_cost_no_command()
     {
         ClusterFixture.Need(CephRelease.Pacific);

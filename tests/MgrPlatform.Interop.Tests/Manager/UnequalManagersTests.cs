@@ -33,6 +33,7 @@ public sealed class UnequalManagersTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task Nothing_that_one_of_them_lacks_goes_unsaid()
     {
         ClusterFixture.Need(CephRelease.Pacific);
