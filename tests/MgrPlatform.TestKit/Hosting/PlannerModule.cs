@@ -35,7 +35,8 @@ public static class PlannerModule
             @every(option='interval')
             def tick(self, run):
                 note('start', ms(run.due), ms(run.previous))
-                run.cancelled.wait(self.get_module_option('work'))
+                if run.cancelled.wait(self.get_module_option('work')):
+                    threading.Event().wait(0.3)  # Cleaning up takes longer than a process needs to exit.
                 note('end', ms(run.due))
 
             @cron('0 2 29 2 *', timezone='Europe/Berlin', timeout_s=1)
