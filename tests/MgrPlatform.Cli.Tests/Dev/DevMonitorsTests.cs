@@ -37,6 +37,7 @@ public sealed class DevMonitorsTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task Three_monitors_and_two_managers_answer_clients_and_keep_what_they_know_over_a_restart()
     {
         var printed = await StartAsync();

@@ -74,6 +74,7 @@ public sealed class SnapshotsOnOurMonitorsTests
         """;
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task A_real_osd_boots_when_old_epochs_are_gone_and_frees_a_snapshot_that_is_removed_three_times()
     {
         ClusterFixture.Need(CephRelease.Pacific);
