@@ -46,6 +46,19 @@ public sealed class LogBatchTests
     }
 
     [Fact]
+    public async Task The_test_host_shows_a_line_as_soon_as_it_is_logged()
+    {
+        await using var host = await TestHost.StartAsync<Talkative>();
+
+        for (var count = 1; count <= 100; count++)
+        {
+            host.Module.Say();
+
+            Assert.Equal(count, host.Log.Count);
+        }
+    }
+
+    [Fact]
     public async Task A_burst_of_long_lines_is_sent_in_messages_that_the_host_reads()
     {
         const int LargestMessage = 16 * 1024 * 1024;
@@ -64,6 +77,11 @@ public sealed class LogBatchTests
         Assert.All(sent, static batch => Assert.InRange(batch.ToJsonString().Length, 0, LargestMessage));
         Assert.Equal(1000, sent.Sum(static batch => batch["lines"]!.AsArray().Count));
         Assert.Equal(3, sent.Sum(static batch => (long)batch["dropped"]!));
+    }
+
+    private sealed class Talkative : MgrModule
+    {
+        public void Say() => Log.LogInformation("hello");
     }
 
     /// <summary>Every delay is over before it can be awaited.</summary>

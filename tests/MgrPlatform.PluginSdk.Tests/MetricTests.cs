@@ -45,7 +45,6 @@ public sealed class MetricTests
 
         Assert.Equal(1, host.Metric("events_total", "k998"));
         Assert.Null(host.Metric("events_total", "k999")); // The gauge has the thousandth series.
-        await host.UntilAsync(static h => !h.Log.IsEmpty);
         Assert.Contains("limits.metric_series", Assert.Single(host.Log).Message, StringComparison.Ordinal);
 
         host.Module.Events.Clear();

@@ -42,8 +42,15 @@ public sealed class TestHost<TModule> : IAsyncDisposable
     /// <summary>What the module declared: commands, options, notify types, whether it can run.</summary>
     public JsonObject Declarations { get; }
 
-    /// <summary>What it has logged.</summary>
-    public ImmutableList<TestLogLine> Log => _host.Log;
+    /// <summary>Every line that it has logged so far.</summary>
+    public ImmutableList<TestLogLine> Log
+    {
+        get
+        {
+            _instance.FlushLog(); // The SDK sends lines in batches, some milliseconds later.
+            return _host.Log;
+        }
+    }
 
     /// <summary>What it has written to the cluster log: <c>[warning] text</c>.</summary>
     public ImmutableList<string> ClusterLog => _host.ClusterLog;

@@ -13,6 +13,7 @@ internal sealed class LogBatch(IHostChannel channel, TimeProvider time) : IAsync
     private const int BatchCharacters = 256 * 1024;
     private static readonly TimeSpan Delay = TimeSpan.FromMilliseconds(10);
 
+    private readonly Lock _sending = new(); // A batch must not overtake an earlier one, and Flush must wait for one that is under way.
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _closing = new();
     private Queue<JsonObject> _lines = [];
@@ -59,6 +60,15 @@ internal sealed class LogBatch(IHostChannel channel, TimeProvider time) : IAsync
         _ => LogLevel.Information,
     };
 
+    /// <summary>When it returns, every earlier line is on its way to the host.</summary>
+    public void Flush()
+    {
+        lock (_sending)
+        {
+            SendPending();
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         Task? flushing;
@@ -94,7 +104,6 @@ internal sealed class LogBatch(IHostChannel channel, TimeProvider time) : IAsync
         }
         finally
         {
-            // Only now may the next batch begin, or it could overtake this one.
             lock (_gate)
             {
                 _flushing = _lines.Count > 0 && !_closed ? FlushLaterAsync() : null;
@@ -102,7 +111,7 @@ internal sealed class LogBatch(IHostChannel channel, TimeProvider time) : IAsync
         }
     }
 
-    private void Flush()
+    private void SendPending()
     {
         Queue<JsonObject> lines;
         long dropped;

@@ -114,6 +114,8 @@ public sealed class ModuleInstance : IAsyncDisposable
 
     internal void FlushMetrics() => _metrics?.Flush();
 
+    internal void FlushLog() => _log.Flush();
+
     /// <summary>Takes a notification of the host: <c>options</c> or <c>store</c>; others are ignored. Never waits for the module.</summary>
     /// <param name="method">Its method.</param>
     /// <param name="parameters">Its params.</param>
