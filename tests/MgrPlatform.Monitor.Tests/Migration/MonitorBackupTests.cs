@@ -94,13 +94,12 @@ public sealed class MonitorBackupTests : IDisposable
     {
         _backups.Create(Sample("original"), Archive);
         var bytes = File.ReadAllBytes(Archive);
-        bytes[bytes.Length / 2] ^= (byte)(kind == "flipped" ? 1 : 0);
         File.WriteAllBytes(Archive, kind switch
         {
             "empty" => [],
             "truncated" => bytes[..(bytes.Length / 2)],
             "foreign" => "not an archive"u8.ToArray(),
-            _ => bytes,
+            _ => FlipBitOfContent(bytes),
         });
 
         var error = Assert.Throws<MonitorStoreException>(() => _backups.Restore(Archive, Folder("restored"), "a"));
@@ -119,6 +118,26 @@ public sealed class MonitorBackupTests : IDisposable
         Assert.Contains("no monitor 'z'", Refusal(() => _backups.Restore(Archive, Folder("new"), "z")), StringComparison.Ordinal);
 
         static string Refusal(Func<StoreSummary> action) => Assert.Throws<MonitorStoreException>(action).Message;
+    }
+
+    /// <summary>Flipping a compressed bit is not enough: about one in sixty only selects another copy of the same bytes.</summary>
+    private static byte[] FlipBitOfContent(byte[] archive)
+    {
+        const int ChecksumAndLength = 8;
+        using var content = new MemoryStream();
+        using (var gzip = new GZipStream(new MemoryStream(archive), CompressionMode.Decompress))
+        {
+            gzip.CopyTo(content);
+        }
+
+        content.GetBuffer()[content.Length / 2] ^= 1;
+        using var damaged = new MemoryStream();
+        using (var gzip = new GZipStream(damaged, CompressionLevel.Fastest, leaveOpen: true))
+        {
+            content.WriteTo(gzip);
+        }
+
+        return [.. damaged.ToArray()[..^ChecksumAndLength], .. archive[^ChecksumAndLength..]];
     }
 
     private MonitorDirectory Folder(string name) => new(Path.Combine(_folder.FullName, name));
