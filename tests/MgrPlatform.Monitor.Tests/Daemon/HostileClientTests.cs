@@ -24,7 +24,7 @@ public sealed class HostileClientTests(ITestOutputHelper output)
     [Fact]
     public void No_message_of_a_client_ends_a_monitor_or_keeps_others_from_writing()
     {
-        var seed = Setting("MGRP_SEED") ?? Random.Shared.Next();
+        var seed = TestSeed.Choose();
         output.WriteLine($"MGRP_SEED={seed}");
         var random = new Random(seed);
         var captured = CapturedMessages.Load();
@@ -67,7 +67,7 @@ public sealed class HostileClientTests(ITestOutputHelper output)
     [Fact]
     public void No_arguments_of_any_command_end_a_monitor()
     {
-        var seed = Setting("MGRP_SEED") ?? Random.Shared.Next();
+        var seed = TestSeed.Choose();
         output.WriteLine($"MGRP_SEED={seed}");
         var random = new Random(seed);
         SortedDictionary<string, string> failures = new(StringComparer.Ordinal);

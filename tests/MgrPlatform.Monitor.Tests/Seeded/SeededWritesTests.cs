@@ -1,5 +1,6 @@
 using System.Globalization;
 using MgrPlatform.Monitor.Configuration;
+using MgrPlatform.Monitor.Tests.Harness;
 using MgrPlatform.Simulation.Checkers;
 
 namespace MgrPlatform.Monitor.Tests.Seeded;
@@ -18,7 +19,7 @@ public sealed class SeededWritesTests(ITestOutputHelper output)
     [Fact]
     public void Whatever_breaks_a_write_is_done_once_and_every_key_is_linearizable()
     {
-        var first = Setting("MGRP_SEED") ?? Random.Shared.Next(1, 1_000_000);
+        var first = TestSeed.Choose();
         List<string> broken = [];
         var (operations, faults) = (0, 0);
         for (var seed = first; seed < first + (Setting("MGRP_SEEDS") ?? Seeds); seed++)
