@@ -1,5 +1,6 @@
 using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Tests;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Mgr;
 
@@ -18,10 +19,10 @@ public sealed class SessionCostTests
         for (var osd = 0; osd < 2; osd++)
         {
             var front = MessageCodec.EncodeFront(Reports.Open($"{osd}") with { ConfigDefaults = defaults });
-            var before = GC.GetAllocatedBytesForCurrentThread();
+            var before = Allocations.OfThisThread();
             index.Open(Reports.Osd(osd), (MMgrOpen)MessageCodec.Decode(kind.Type, kind.Version, kind.OldestReader, front), 0);
             Assert.Equal("17", index.DefaultsOf(new DaemonKey("osd", $"{osd}"))["option_17"]);
-            allocated = GC.GetAllocatedBytesForCurrentThread() - before;
+            allocated = Allocations.OfThisThread() - before;
         }
 
         Assert.InRange(allocated, 0, 8192);

@@ -5,6 +5,7 @@ using MgrPlatform.Monitor.Services;
 using MgrPlatform.Monitor.Services.Log;
 using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Monitor.Tests.Harness;
+using MgrPlatform.Tests;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Osd;
@@ -168,9 +169,9 @@ public sealed class OsdStormTests
                 osds.ReportFailure(reporter, size - 2);
             }
 
-            var before = GC.GetAllocatedBytesForCurrentThread();
+            var before = Allocations.OfThisThread();
             osds.Cluster.Settle();
-            return (GC.GetAllocatedBytesForCurrentThread() - before) / 20;
+            return (Allocations.OfThisThread() - before) / 20;
         }
 
         var small = BytesPerReport(80);
