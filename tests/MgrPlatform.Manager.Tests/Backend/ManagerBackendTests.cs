@@ -14,6 +14,7 @@ namespace MgrPlatform.Manager.Tests.Backend;
 public sealed class ManagerBackendTests
 {
     private readonly ScriptedSender _sender = new();
+    private readonly FixedTime _time = new();
     private readonly ManagerBackend _backend;
     private readonly List<BackendEvent> _events = [];
 
@@ -25,7 +26,7 @@ public sealed class ManagerBackendTests
             state,
             new DaemonStateIndex(new ServiceRegistry()),
             _sender,
-            TimeProvider.System);
+            _time);
         _backend.Subscribe(_events.Add);
     }
 
@@ -115,11 +116,10 @@ public sealed class ManagerBackendTests
     [Fact]
     public void Progress_is_drawn_as_ceph_draws_it_and_only_once()
     {
-        var now = DateTimeOffset.UtcNow;
         _backend.UpdateProgress(new ProgressEvent("m", "1", "Moving", 0.5, AddToCephStatus: true));
         _backend.UpdateProgress(new ProgressEvent("m", "2", "Mine\n      [....]", 0.5, AddToCephStatus: true));
 
-        var events = _backend.Progress.ToWire(now + TimeSpan.FromSeconds(10));
+        var events = _backend.Progress.ToWire(_time.GetUtcNow() + TimeSpan.FromSeconds(10));
 
         Assert.StartsWith(
             "Moving (10s)\n      [==============..............] (remaining: 10s)", events["1"].Message, StringComparison.Ordinal);
@@ -148,4 +148,9 @@ public sealed class ManagerBackendTests
             "mgr/",
             incremental,
             keys.ToDictionary(static pair => pair.Key, static pair => pair.Value is null ? null : Encoding.UTF8.GetBytes(pair.Value)))));
+
+    private sealed class FixedTime : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
+    }
 }

@@ -34,26 +34,25 @@ public sealed class NonsenseTests(ITestOutputHelper output)
     public async Task A_flood_of_bytes_before_a_login_is_thrown_away()
     {
         using var transport = new SocketTransport();
-        await WithstandAsync(transport, "from unauthenticated", (scene, flood, stop) => FloodAsync(
+        await WithstandAsync(transport, "from unauthenticated", (scene, flood) => FloodAsync(
             Garbage(flood, flood % 2 == 0 ? Hello() : []),
-            async next =>
+            async (next, stop) =>
             {
                 using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
                 await socket.ConnectAsync(scene.Address, stop);
                 return await TappedTransport.FloodAsync(socket, next, stop);
-            },
-            stop));
+            }));
     }
 
     [Fact]
     public async Task A_flood_of_bytes_after_a_login_is_thrown_away()
     {
         using var transport = new SocketTransport();
-        await WithstandAsync(transport, "Protocol error from", (scene, flood, stop) =>
+        await WithstandAsync(transport, "Protocol error from", (scene, flood) =>
         {
             var tap = new TappedTransport();
             var attacker = scene.Connect(EntityType.Osd, $"{100 + flood}", tap);
-            return FloodAsync(Garbage(flood, []), async next =>
+            return FloodAsync(Garbage(flood, []), async (next, stop) =>
             {
                 attacker.Open().Send(Reports.Open($"{100 + flood}"));
                 await attacker.ReceiveAsync<MMgrConfigure>();
@@ -61,7 +60,7 @@ public sealed class NonsenseTests(ITestOutputHelper output)
                 attacker.Leave();
                 await attacker.UntilClosedAsync();
                 return taken;
-            }, stop);
+            });
         });
     }
 
@@ -74,11 +73,11 @@ public sealed class NonsenseTests(ITestOutputHelper output)
             MMgrReport.KindOf, MPGStats.KindOf, MMgrOpen.KindOf, MMgrUpdate.KindOf, MMgrCommand.KindOf,
             new MessageKind((MessageType)0x7abc, 1),
         ];
-        await WithstandAsync(transport, "Protocol error from", (scene, flood, stop) =>
+        await WithstandAsync(transport, "Protocol error from", (scene, flood) =>
         {
             var attacker = scene.Connect(EntityType.Osd, $"{100 + flood}");
             var turn = flood;
-            return FloodAsync(Garbage(flood, []), async next =>
+            return FloodAsync(Garbage(flood, []), async (next, _) =>
             {
                 attacker.Open().Send(Reports.Open($"{100 + flood}"));
                 await attacker.ReceiveAsync<MMgrConfigure>();
@@ -93,7 +92,7 @@ public sealed class NonsenseTests(ITestOutputHelper output)
                 attacker.Leave();
                 await attacker.UntilClosedAsync();
                 return taken;
-            }, stop);
+            });
         });
     }
 
@@ -126,15 +125,13 @@ public sealed class NonsenseTests(ITestOutputHelper output)
 
     /// <summary>Floods, while an honest OSD reports; all that it said must be there at the end, and nothing of the floods.</summary>
     private async Task WithstandAsync(
-        SocketTransport transport, string line, Func<ServerScene, int, CancellationToken, Task<(long Bytes, int Connections)>> flood)
+        SocketTransport transport, string line, Func<ServerScene, int, Task<(long Bytes, int Connections)>> flood)
     {
         await using var scene = await ServerScene.StartAsync(transport: transport);
         var osd = await scene.OpenOsdAsync(0);
         osd.Send(Reports.Report("0", Types, Types, 0, 0));
         var before = GC.GetTotalMemory(forceFullCollection: true);
-        using var burst = CancellationTokenSource.CreateLinkedTokenSource(Token);
-        burst.CancelAfter(Burst);
-        var floods = Enumerable.Range(0, Floods).Select(attacker => Task.Run(() => flood(scene, attacker, burst.Token), Token)).ToArray();
+        var floods = Enumerable.Range(0, Floods).Select(attacker => Task.Run(() => flood(scene, attacker), Token)).ToArray();
         var flooding = Task.WhenAll(floods);
         ulong sent = 0;
         while (!flooding.IsCompleted || sent == 0)
@@ -167,15 +164,24 @@ public sealed class NonsenseTests(ITestOutputHelper output)
         return (osd, report.Epoch);
     }
 
+    /// <summary>The burst is timed from the first bytes that were taken, because a busy machine can take longer just to connect.</summary>
     private static async Task<(long Bytes, int Connections)> FloodAsync(
-        Func<ReadOnlyMemory<byte>> next, Func<Func<ReadOnlyMemory<byte>>, Task<long>> floodOne, CancellationToken stop)
+        Func<ReadOnlyMemory<byte>> next, Func<Func<ReadOnlyMemory<byte>>, CancellationToken, Task<long>> floodOne)
     {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(Token);
+        stop.CancelAfter(Eventually.Limit);
         var (bytes, connections) = (0L, 0);
         while (!stop.IsCancellationRequested)
         {
             try
             {
-                bytes += await floodOne(next);
+                var taken = await floodOne(next, stop.Token);
+                if (bytes == 0 && taken > 0)
+                {
+                    stop.CancelAfter(Burst);
+                }
+
+                bytes += taken;
                 connections++;
             }
             catch (Exception error) when (error is OperationCanceledException or IOException or SocketException)
