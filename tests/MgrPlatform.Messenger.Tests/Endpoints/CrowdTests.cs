@@ -86,9 +86,11 @@ public sealed class CrowdTests
     [Fact]
     public async Task Who_is_not_ready_in_time_is_closed()
     {
+        var time = new PausedTime();
         await using var ends = await TestEndpoints.StartAsync(
             new SocketTransport(),
-            MessengerOptions.Default with { HandshakeLimit = TimeSpan.FromMilliseconds(200), Tick = TimeSpan.FromMilliseconds(20) });
+            MessengerOptions.Default with { HandshakeLimit = TimeSpan.FromMilliseconds(200), Tick = TimeSpan.FromMilliseconds(20) },
+            time: time);
         using var stranger = await ConnectAsync(ends);
 
         // The banner and the hello that the server says first, then its end.
@@ -99,6 +101,7 @@ public sealed class CrowdTests
         {
             read = await ReadOrResetAsync(stranger, buffer);
             received += read;
+            time.Resume();
         }
         while (read > 0);
 

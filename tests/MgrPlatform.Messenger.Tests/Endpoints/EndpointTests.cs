@@ -10,6 +10,9 @@ namespace MgrPlatform.Messenger.Tests.Endpoints;
 
 public sealed class EndpointTests
 {
+    // A closing connection drops what it has not sent within this limit, and a busy machine can exceed the default.
+    private static readonly MessengerOptions SlowClose = MessengerOptions.Default with { CloseLimit = TimeSpan.FromMinutes(1) };
+
     public static TheoryData<bool, ConnectionMode, bool> Ways => new()
     {
         { false, ConnectionMode.Crc, true },
@@ -94,7 +97,7 @@ public sealed class EndpointTests
     [Fact]
     public async Task What_is_queued_when_a_connection_is_closed_still_goes_out()
     {
-        await using var ends = await TestEndpoints.StartAsync(new SocketTransport());
+        await using var ends = await TestEndpoints.StartAsync(new SocketTransport(), SlowClose);
         var connection = ends.Connect();
         await ends.ClientHandler.NextAsync<RecordingHandler.Ready>();
         for (var number = 1; number <= 50; number++)
@@ -118,7 +121,7 @@ public sealed class EndpointTests
     [Fact]
     public async Task What_is_queued_goes_out_even_when_the_peer_goes_on_sending_to_us()
     {
-        await using var ends = await TestEndpoints.StartAsync(new SocketTransport());
+        await using var ends = await TestEndpoints.StartAsync(new SocketTransport(), SlowClose);
         var connection = ends.Connect();
         var (accepted, _) = await ends.ServerHandler.NextWithConnectionAsync<RecordingHandler.Ready>();
         await ends.ClientHandler.NextAsync<RecordingHandler.Ready>();
@@ -152,7 +155,7 @@ public sealed class EndpointTests
     [Fact]
     public async Task Stopping_an_endpoint_sends_what_is_queued_and_tells_every_owner()
     {
-        await using var ends = await TestEndpoints.StartAsync();
+        await using var ends = await TestEndpoints.StartAsync(options: SlowClose);
         var connection = ends.Connect();
         await ends.ClientHandler.NextAsync<RecordingHandler.Ready>();
         connection.Send(TestCluster.Message(1));
@@ -175,7 +178,7 @@ public sealed class EndpointTests
         var isClosed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var ends = await TestEndpoints.StartAsync(
             isTcp ? new SocketTransport() : null,
-            MessengerOptions.Default with { CloseLimit = TimeSpan.FromMinutes(1) },
+            SlowClose,
             prepare: ends => ends.ServerHandler = new RecordingHandler { OnMessage = AnswerLateAsync });
         var connection = ends.Connect();
         connection.Send(TestCluster.Message(1));

@@ -26,12 +26,18 @@ public sealed class SilenceTests
         var silent = new[] { int.MaxValue, int.MaxValue };
         silent[direction] = 3000;
         var proxy = new FaultyTransport(network, _ => new Fault { SilentAfter = silent });
-        await using var ends = await TestEndpoints.StartAsync(network, Short, clientTransport: proxy);
+        var time = new PausedTime();
+
+        // If the sender timed out first, the receiver would see a reset.
+        var sender = Short with { KeepaliveLimit = TimeSpan.FromMinutes(5) };
+        var (client, server) = direction == 0 ? (sender, Short) : (Short, sender);
+        await using var ends = await TestEndpoints.StartAsync(network, client, server, time, clientTransport: proxy);
         var connection = ends.Connect();
         await ends.ClientHandler.NextAsync<RecordingHandler.Ready>();
         var (accepted, _) = await ends.ServerHandler.NextWithConnectionAsync<RecordingHandler.Ready>();
 
         (direction == 0 ? connection : accepted).Send(TestCluster.Message(1) with { Data = new byte[5000] });
+        time.Resume();
 
         var closed = await (direction == 0 ? ends.ServerHandler : ends.ClientHandler).NextAsync<RecordingHandler.Closed>();
         Assert.Equal(CloseKind.TimedOut, closed.Reason.Kind);
@@ -78,7 +84,7 @@ public sealed class SilenceTests
     public async Task An_owner_that_takes_its_time_holds_back_the_peer_and_memory_stays_bounded()
     {
         var release = new TaskCompletionSource();
-        var entered = new TaskCompletionSource();
+        var entered = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var ends = await TestEndpoints.StartAsync(
             new SocketTransport(),
             MessengerOptions.Default with { Outbox = new SessionLimits(100_000, 4_000_000) },
@@ -92,8 +98,10 @@ public sealed class SilenceTests
             });
         var connection = ends.Connect();
         await ends.ClientHandler.NextAsync<RecordingHandler.Ready>();
-        var sent = 0;
         var bytes = new byte[100_000];
+        Assert.True(connection.Send(TestCluster.Message(1) with { Data = bytes }));
+        var sent = 1;
+        await entered.Task; // That message has left the outbox, which holds 39 more even if the writer stalls from now on.
 
         for (var attempt = 0; attempt < 20_000; attempt++)
         {
@@ -107,7 +115,6 @@ public sealed class SilenceTests
             }
         }
 
-        await entered.Task;
         Assert.InRange(sent, 40, 400);
         release.SetResult();
         await ends.ServerHandler.NextAsync<RecordingHandler.Ready>();
