@@ -178,6 +178,8 @@ public sealed class AccessTests
     {
         var host = await TestHost.StartAsync<RestModule>(options =>
         {
+            // On 127.0.0.1, the dev clusters of other test projects search the same ports, and take one as soon as it is released.
+            options.Options["server_addr"] = "127.0.0.82";
             options.Options["find_port"] = "true";
             options.Options["ssl"] = "false";
             setup(options);

@@ -115,6 +115,8 @@ public sealed class ChangeTests
     {
         await using var rest = await RestFixture.StartAsync();
 
+        // The server closes the connection after its response. A client that is still sending then gets a reset in place of the status.
+        rest.Client.DefaultRequestHeaders.ExpectContinue = true;
         var (status, _) = await rest.SendAsync("POST", "cluster/pool", $$"""{"name": "{{new string('x', 2_000_000)}}"}""");
 
         Assert.Equal(HttpStatusCode.RequestEntityTooLarge, status);

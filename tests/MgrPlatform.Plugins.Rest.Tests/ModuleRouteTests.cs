@@ -175,9 +175,12 @@ public sealed class ModuleRouteTests
             // The server sends '100 Continue' when it begins to read the body, so the request is counted by then.
             unfinished.Add(new TcpClient());
             await unfinished[i].ConnectAsync(IPAddress.Loopback, rest.Client.BaseAddress!.Port, Token);
-            var head = $"PUT {Root}/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\nExpect: 100-continue\r\n\r\n";
+            var head = $"PUT {Root}/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 99999\r\nExpect: 100-continue\r\n\r\n";
             await unfinished[i].Client.SendAsync(Encoding.ASCII.GetBytes(head), Token);
             await unfinished[i].Client.ReceiveAsync(new byte[100], Token);
+
+            // After five seconds, the server ends a request whose body has averaged less than 240 bytes per second.
+            await unfinished[i].Client.SendAsync(new byte[30_000], Token);
         }
 
         Assert.Equal(HttpStatusCode.ServiceUnavailable, await RestFixture.StatusAsync(rest.Client, $"{Root}/a"));

@@ -28,6 +28,8 @@ internal sealed class RestFixture : IAsyncDisposable
     {
         var host = await TestHost.StartAsync<RestModule>(options =>
         {
+            // With a running clock, the module sends 'module ls' every ten seconds, in between the commands that a test expects.
+            options.Time = new ManualTimeProvider(DateTimeOffset.UtcNow);
             options.Options["server_port"] = "0";
             options.Options["ssl"] = "false";
             options.Documents["osd_map"] = SmallCluster.OsdMap;
@@ -45,6 +47,7 @@ internal sealed class RestFixture : IAsyncDisposable
         var client = new HttpClient(new SocketsHttpHandler
         {
             SslOptions = { RemoteCertificateValidationCallback = static (_, certificate, _, _) => certificate is not null },
+            Expect100ContinueTimeout = Limit,
         }) { BaseAddress = new Uri(host.PublishedUri!), Timeout = Limit };
         if (withKey)
         {
