@@ -6,6 +6,7 @@ namespace MgrPlatform.Commands;
 /// <summary>The characters that a text argument may be made of: those printable ASCII characters that the pattern matches.</summary>
 public sealed class GoodCharacters : IEquatable<GoodCharacters>
 {
+    private const int MatchAttempts = 3;
     private static readonly TimeSpan MatchLimit = TimeSpan.FromMilliseconds(100);
     private readonly FrozenSet<char> _allowed;
 
@@ -44,7 +45,7 @@ public sealed class GoodCharacters : IEquatable<GoodCharacters>
         try
         {
             var expression = new Regex($"^(?:{pattern})", RegexOptions.CultureInvariant, MatchLimit);
-            var allowed = Printable().Where(c => expression.IsMatch(c.ToString())).ToFrozenSet();
+            var allowed = Printable().Where(c => Matches(expression, c)).ToFrozenSet();
             if (allowed.Count == 0)
             {
                 return false; // Nothing could ever be passed.
@@ -56,6 +57,22 @@ public sealed class GoodCharacters : IEquatable<GoodCharacters>
         catch (Exception error) when (error is ArgumentException or RegexMatchTimeoutException)
         {
             return false;
+        }
+    }
+
+    /// <summary>The timeout also expires while the thread is paused, so only a pattern that times out repeatedly is refused.</summary>
+    private static bool Matches(Regex expression, char character)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return expression.IsMatch(character.ToString());
+            }
+            catch (RegexMatchTimeoutException) when (attempt < MatchAttempts)
+            {
+                // Try again.
+            }
         }
     }
 
