@@ -27,6 +27,7 @@ class LogSender:
         self._notify = notify
         self._lines: "Deque[Dict[str, str]]" = deque()
         self._lock = threading.Lock()
+        self._send_lock = threading.Lock()
         self._wake = threading.Semaphore(0)
         self._dropped = 0
         self._started = False
@@ -50,8 +51,12 @@ class LogSender:
             self._wake.release()
 
     def flush(self) -> None:
-        """Send what waits, now, on the calling thread."""
-        while True:
+        """Send what waits, now, on the calling thread. It also waits for a batch that another thread is sending."""
+        while self._send_batch():
+            pass
+
+    def _send_batch(self) -> bool:
+        with self._send_lock:
             batch: "List[Dict[str, str]]" = []
             size = 0
             with self._lock:
@@ -61,8 +66,9 @@ class LogSender:
                     batch.append(line)
                 dropped, self._dropped = self._dropped, 0
             if not batch and not dropped:
-                return
+                return False
             self._notify("log", {"lines": batch, "dropped": dropped})
+            return True
 
     def close(self) -> None:
         self._closed = True

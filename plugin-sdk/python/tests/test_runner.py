@@ -533,6 +533,7 @@ class Logs(RunnerTest):
 
     def test_the_signal_for_stacks_prints_every_thread(self):
         runner = self.start()
+        runner.log_line("serving in")
         runner.begin("command", {"cmd": {"prefix": "spin"}})
         runner.call("ping")
         end = time.monotonic() + 60
