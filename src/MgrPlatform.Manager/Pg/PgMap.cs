@@ -122,6 +122,9 @@ public sealed class PgMap
         }
 
         IsReady |= now.ToNanoseconds() - _started.ToNanoseconds() > _options.ReadinessLimit.Ticks * TimeSpan.NanosecondsPerTick;
+
+        // A new cluster has no OSD whose report could end the wait, and its modules' health checks should not wait for the limit.
+        IsReady = IsReady || !Enumerable.Range(0, map.Client.MaxOsd).Any(map.Exists);
         return Step(now, map, isNewMap: false);
     }
 

@@ -210,6 +210,15 @@ public sealed class PgMapTests
     }
 
     [Fact]
+    public void A_cluster_without_OSDs_is_ready_at_the_first_tick()
+    {
+        var map = new PgMap(new PgMapOptions(), At(0));
+        map.Follow(Map(osds: 1, pgs: 2, gone: [0]), At(0));
+
+        Assert.True(map.Advance(At(2)).IsReady);
+    }
+
+    [Fact]
     public void A_snapshot_stays_what_it_was()
     {
         var map = Reported(osds: 2, pgs: 2);
