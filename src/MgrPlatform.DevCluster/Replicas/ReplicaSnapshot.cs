@@ -1,6 +1,4 @@
 using System.Collections.ObjectModel;
-using System.Net;
-using System.Net.Sockets;
 using MgrPlatform.DevCluster.Daemons;
 using MgrPlatform.Messenger;
 using MgrPlatform.Snapshots;
@@ -56,29 +54,16 @@ public static class ReplicaSnapshot
 
     private static EntityAddressVector[] LoopbackAddresses(OsdMap map)
     {
+        using var ports = new LoopbackPorts();
         var addresses = new EntityAddressVector[map.Client.MaxOsd];
-        List<Socket> sockets = [];
-        try
+        for (var osd = 0; osd < addresses.Length; osd++)
         {
-            for (var osd = 0; osd < addresses.Length; osd++)
-            {
-                addresses[osd] = map.IsUp(osd) ? Reserve() : EntityAddressVector.Empty;
-            }
-        }
-        finally
-        {
-            sockets.ForEach(static socket => socket.Dispose());
+            addresses[osd] = map.IsUp(osd)
+                ? new([new EntityAddress(EntityAddressType.Msgr2, MessengerEndpoint.NewNonce(), ports.Take())])
+                : EntityAddressVector.Empty;
         }
 
         return addresses;
-
-        EntityAddressVector Reserve()
-        {
-            var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-            sockets.Add(socket);
-            socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-            return new([new EntityAddress(EntityAddressType.Msgr2, MessengerEndpoint.NewNonce(), (IPEndPoint)socket.LocalEndPoint!)]);
-        }
     }
 
     private static OsdMap Convert(OsdMap map, EntityAddressVector[] addresses)

@@ -32,6 +32,17 @@ public sealed class ReplicaSnapshotTests
     }
 
     [Fact]
+    public void The_OSDs_get_distinct_ports_that_the_kernel_gives_to_no_other_program()
+    {
+        const int FirstEphemeralPort = 32768;
+
+        var ports = ReplicaSnapshot.From(Source()).OsdMap.Client.ClientAddresses.Select(static osd => osd.Msgr2!.EndPoint!.Port).ToList();
+
+        Assert.Distinct(ports);
+        Assert.InRange(ports.Max(), 1024, FirstEphemeralPort - 1);
+    }
+
+    [Fact]
     public void What_is_left_out_is_listed()
     {
         var replica = ReplicaSnapshot.From(Source());
