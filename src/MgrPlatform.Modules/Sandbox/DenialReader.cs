@@ -13,9 +13,9 @@ namespace MgrPlatform.Modules.Sandbox;
 /// </summary>
 internal static partial class DenialReader
 {
+    // The patterns have no timeout, because a stall of the thread would count too. Their cost is linear in the text: keep it so.
     private const int LongestText = 16 * 1024;
     private const RegexOptions Plain = RegexOptions.ExplicitCapture;
-    private const int TimeoutMilliseconds = 200;
     private const string NoGrant = "no sandbox setting allows that";
 
     /// <param name="folder">The module's own directory, which is also its working directory.</param>
@@ -29,8 +29,7 @@ internal static partial class DenialReader
                 ? null
                 : FindProcess(text, sandbox) ?? FindFile(text, sandbox, rules, folder) ?? FindNetwork(text, sandbox);
         }
-        catch (Exception error)
-            when (error is RegexMatchTimeoutException or IOException or UnauthorizedAccessException or ArgumentException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
             return null; // The text comes from the module, and may name anything.
         }
@@ -138,13 +137,13 @@ internal static partial class DenialReader
     private static partial Regex NotPermitted();
 
     [GeneratedRegex(
-        @"spawn\w* (\S+ )?EPERM|trying to start process|subprocess\.py|\b(v?fork|posix_spawnp?)[(:]", Plain, TimeoutMilliseconds)]
+        @"spawn\w{0,10} (\S+ )?EPERM|trying to start process|subprocess\.py|\b(v?fork|posix_spawnp?)[(:]", Plain)]
     private static partial Regex ProgramStart();
 
-    [GeneratedRegex(@"\bkill(pg)?( EPERM|[(:])|Process\.Kill", Plain, TimeoutMilliseconds)]
+    [GeneratedRegex(@"\bkill(pg)?( EPERM|[(:])|Process\.Kill", Plain)]
     private static partial Regex Signal();
 
-    [GeneratedRegex(@"\b[fl]?(chmod|chown|utimes?|copyfile)\b|SetUnixFileMode|SetLastWriteTime", Plain, TimeoutMilliseconds)]
+    [GeneratedRegex(@"\b[fl]?(chmod|chown|utimes?|copyfile)\b|SetUnixFileMode|SetLastWriteTime", Plain)]
     private static partial Regex MetadataChange();
 
     [GeneratedRegex(
@@ -153,10 +152,9 @@ internal static partial class DenialReader
         | EACCES:\ permission\ denied,\ \w+\ '(?<path>[^'\n]{1,1000})'
         | Access\ to\ the\ path\ '(?<path>[^'\n]{1,1000})'\ is\ denied
         | (^|[\s'])(?<path>/[^\s:']{1,1000})'?:\ Permission\ denied
-        | spawn\w*\ (?<path>/\S{1,1000})\ EACCES
+        | spawn\w{0,10}\ (?<path>/\S{1,1000})\ EACCES
         """,
-        Plain | RegexOptions.IgnorePatternWhitespace,
-        TimeoutMilliseconds)]
+        Plain | RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex DeniedPath();
 
     [GeneratedRegex(
@@ -167,30 +165,26 @@ internal static partial class DenialReader
         | Permission\ denied\ \(?\S{1,300}:[0-9]
         | (EACCES|socket|connect|bind|listen):\ Permission\ denied
         """,
-        Plain | RegexOptions.IgnorePatternWhitespace,
-        TimeoutMilliseconds)]
+        Plain | RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex DeniedSocket();
 
     [GeneratedRegex(
         @"failure in name resolution|Name or service not known|getaddrinfo (EAI_AGAIN|ENOTFOUND)|"
             + @"(ENOTFOUND:|SocketException[^\n]{0,30}:) Resource temporarily unavailable",
-        Plain,
-        TimeoutMilliseconds)]
+        Plain)]
     private static partial Regex FailedLookup();
 
-    [GeneratedRegex(@"AF_UNIX|(EACCES|Permission denied) /|\.connect\(['""]/", Plain, TimeoutMilliseconds)]
+    [GeneratedRegex(@"AF_UNIX|(EACCES|Permission denied) /|\.connect\(['""]/", Plain)]
     private static partial Regex UnixAddress();
 
     [GeneratedRegex(
         @"\b(listen|bind)( EACCES|[(:])|\.(Do)?Bind\(|TcpListener|HttpListener|socketserver\.py|create_server",
-        Plain,
-        TimeoutMilliseconds)]
+        Plain)]
     private static partial Regex Listening();
 
     [GeneratedRegex(
         @"(EACCES|[Pp]ermission denied|temporarily unavailable|not known|\nAddress:) \(?\S{0,300}:(?<port>[0-9]{1,5})\b|"
             + @"\.(connect|bind)\(\([^\n]{1,300}, (?<port>[0-9]{1,5})\)\)",
-        Plain,
-        TimeoutMilliseconds)]
+        Plain)]
     private static partial Regex Port();
 }

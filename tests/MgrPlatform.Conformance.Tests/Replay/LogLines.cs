@@ -47,7 +47,7 @@ internal sealed class LogLines(Pattern pattern)
     /// <summary>Whether so many lines like this were sent, or counted as dropped, in not too many messages.</summary>
     public bool TryTakeFlood(JsonObject flood, out string problem)
     {
-        var regex = new Regex(flood["message"]!.GetValue<string>(), RegexOptions.None, TimeSpan.FromSeconds(1));
+        var regex = new Regex(flood["message"]!.GetValue<string>());
         var sent = _lines[_next..].FindAll(one => regex.IsMatch(one.Line["message"]!.GetValue<string>()));
         var messages = sent.Select(one => one.Message).Distinct().Count();
         problem = $"{sent.Count} lines in {messages} messages, and {_dropped} dropped; expected {flood.ToJsonString()}";
