@@ -112,6 +112,9 @@ public sealed record ModuleHostOptions
     /// <summary>How long a reload or a stop waits for a schedule's run before it cancels it.</summary>
     public TimeSpan ScheduleDrain { get; init; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>A schedule's run that notices its cancellation may clean up for this long, before its process is told to exit.</summary>
+    public TimeSpan ScheduleCancelGrace { get; init; } = TimeSpan.FromSeconds(3);
+
     /// <summary>Longest wait for commands under way when a run is retired; a command's own deadline if that is shorter.</summary>
     public TimeSpan DrainPatience { get; init; } = TimeSpan.FromSeconds(30);
 }

@@ -19,9 +19,6 @@ internal sealed class ScheduleCall(HostContext context, ModuleAgent agent, Modul
     /// <summary>A response that was sent just before the process exited may still be on its way.</summary>
     private static readonly TimeSpan LastResponseTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>A handler that notices its cancellation may clean up for this long, before its process is told to exit.</summary>
-    private static readonly TimeSpan CancelGrace = TimeSpan.FromSeconds(3);
-
     private TimeSpan Limit => run.IsAttached ? Timeout.InfiniteTimeSpan : schedule.Timeout;
 
     /// <returns><see cref="ScheduleInput.Finished"/> or <see cref="ScheduleInput.NotStarted"/>.</returns>
@@ -77,7 +74,7 @@ internal sealed class ScheduleCall(HostContext context, ModuleAgent agent, Modul
             }
 
             call.Cancel();
-            await CompletesAsync(ended.WaitAsync(CancelGrace, context.Time));
+            await CompletesAsync(ended.WaitAsync(context.Options.ScheduleCancelGrace, context.Time));
             return Stopped;
         }
 

@@ -109,6 +109,22 @@ internal sealed class TestCluster : IAsyncDisposable
         await Dev.WhenCommandsAreKnownAsync(Cancelled);
     }
 
+    /// <summary>Fails the active manager, and waits until a module runs on another one.</summary>
+    public async Task FailOverAsync(string module)
+    {
+        var first = Dev.Managers.Active;
+        await Eventually.SeeAsync(() => Dev.Admin.MgrMap!.Standbys.Count, static count => count > 0, "there is a standby", Cancelled);
+        await AskAsync("mgr fail");
+
+        // The role is read once: the first manager may lose it between two reads.
+        await Eventually.SeeAsync(
+            () => Dev.Managers.Active is { } active && active != first ? active.Modules.SingleOrDefault(one => one.Name == module) : null,
+            static status => status?.CurrentRun > 0,
+            $"{module} runs on another manager",
+            Cancelled);
+        await Dev.WhenCommandsAreKnownAsync(Cancelled);
+    }
+
     /// <summary>Sets a module's option; the monitors learn of the options of a module a moment after it runs.</summary>
     public Task SetOptionAsync(string module, string name, object value) => UntilAsync(
         $"config set mgr mgr/{module}/{name} {value}", result => result.IsSuccess, $"option {name} of {module} is known and set");

@@ -42,11 +42,7 @@ public sealed class AccountabilityTests
         var before = await cluster.AskAsync("module actions flagger");
         Assert.Matches(@"Z +command 'flagger set' by client\.admin +observed +osd set key=noout\n$", before);
 
-        var first = cluster.Dev.Managers.Active;
-        await cluster.AskAsync("mgr fail");
-        await cluster.UntilAsync(
-            "flagger", status => cluster.Dev.Managers.Active != first && status.CurrentRun > 0, "on the other manager");
-        await cluster.Dev.WhenCommandsAreKnownAsync(TestContext.Current.CancellationToken);
+        await cluster.FailOverAsync("flagger");
 
         Assert.Equal(before, await cluster.AskAsync("module actions flagger"));
         Assert.Contains("running (observe)", await cluster.RowAsync("flagger"), StringComparison.Ordinal);

@@ -27,7 +27,7 @@ public sealed class ScheduleFailoverTests
                 await PlannerModule.UntilNextRunAsync(journal, Token); // So that half of them hit a run in progress.
             }
 
-            await (round % 5 == 0 ? FailOverAsync(cluster) : cluster.AskAsync("module reload planner"));
+            await (round % 5 == 0 ? cluster.FailOverAsync("planner") : cluster.AskAsync("module reload planner"));
         }
 
         await PlannerModule.UntilNextRunAsync(journal, Token);
@@ -47,7 +47,13 @@ public sealed class ScheduleFailoverTests
         await cluster.AskAsync("module schedule run planner job");
         var before = await cluster.AskAsync("module schedule ls");
 
-        await FailOverAsync(cluster);
+        // The result is stored after the reply. Until then, the monitors have the record of the run's start.
+        await cluster.UntilAsync(
+            "config-key dump mgr/.schedules/planner/job/",
+            static result => result.OutputText.Contains("""is_running\":false""", StringComparison.Ordinal),
+            "the result is stored");
+
+        await cluster.FailOverAsync("planner");
 
         Assert.Equal(before, await cluster.AskAsync("module schedule ls"));
         Assert.Equal("s3cr3t-value", await cluster.AskAsync("planner token"));
@@ -72,14 +78,5 @@ public sealed class ScheduleFailoverTests
             static plugins => PlannerModule.Write(plugins, Path.Combine(Path.GetDirectoryName(plugins)!, "journal")));
         await cluster.EnableAsync("planner");
         return cluster;
-    }
-
-    private static async Task FailOverAsync(TestCluster cluster)
-    {
-        var first = cluster.Dev.Managers.Active;
-        await Eventually.SeeAsync(() => cluster.Dev.Admin.MgrMap!.Standbys.Count, static count => count > 0, "there is a standby", Token);
-        await cluster.AskAsync("mgr fail");
-        await cluster.UntilAsync("planner", status => cluster.Dev.Managers.Active != first && status.CurrentRun > 0, "moved");
-        await cluster.Dev.WhenCommandsAreKnownAsync(Token);
     }
 }

@@ -14,7 +14,7 @@ internal sealed class PlannerHost(TestModuleHost test) : IAsyncDisposable
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    public static async Task<PlannerHost> StartAsync()
+    public static async Task<PlannerHost> StartAsync(TimeProvider? time = null)
     {
         var brief = TimeSpan.FromMilliseconds(300);
         var test = await TestModuleHost.StartAsync(
@@ -23,7 +23,11 @@ internal sealed class PlannerHost(TestModuleHost test) : IAsyncDisposable
                 PlannerModule.Write(plugins, Path.Combine(Path.GetDirectoryName(plugins)!, "journal"));
                 backend.Enable(PlannerModule.Name);
             },
-            options => options with { ScanInterval = TimeSpan.Zero, StuckGrace = brief, ScheduleDrain = brief });
+            options => options with
+            {
+                ScanInterval = TimeSpan.Zero, StuckGrace = brief, ScheduleDrain = brief, ScheduleCancelGrace = Eventually.Limit,
+            },
+            time: time);
         await test.UntilRunningAsync(PlannerModule.Name);
         return new PlannerHost(test);
     }

@@ -54,20 +54,30 @@ public sealed class ScheduledModuleTests
         Assert.Empty(host.Test.Backend.Sent);
     }
 
-    [Theory]
-    [InlineData("crash", "it was interrupted, because the module exited")]
-    [InlineData("hang", "it did not finish within its timeout of 1 s")]
-    public async Task A_run_that_crashes_or_hangs_fails_and_the_module_is_restarted(string behavior, string error)
+    [Fact]
+    public async Task A_run_that_crashes_fails_and_the_module_is_restarted()
     {
         await using var host = await PlannerHost.StartAsync();
-        await host.SetAsync("behavior", behavior);
+        await host.SetAsync("behavior", "crash");
 
-        Assert.Contains(error, (await host.SayAsync("module schedule run planner job")).Status, StringComparison.Ordinal);
+        var result = await host.SayAsync("module schedule run planner job");
 
-        await host.Test.UntilAsync("planner", static status => status.CurrentRun == 2, "restarted");
-        var row = await host.RowAsync(List, "job");
-        Assert.Equal(("failing", error), ($"{row["state"]}", $"{row["last_error"]}"));
-        Assert.Equal(1, host.Test.Module("planner").Restarts);
+        await AssertFailedAndRestartedAsync(host, result, "it was interrupted, because the module exited");
+    }
+
+    [Fact]
+    public async Task A_run_that_hangs_fails_at_its_timeout_and_the_module_is_restarted()
+    {
+        var timeout = new EarlyTimeout(PlannerModule.JobTimeout);
+        await using var host = await PlannerHost.StartAsync(timeout);
+        await host.SetAsync("behavior", "hang");
+        var running = host.SayAsync("module schedule run planner job");
+
+        // A run that is cancelled before its handler has started returns at once, and needs no restart.
+        await Eventually.SeeAsync(() => host.Test.Logs("planner"), static log => log.Contains("the job hangs"), "it hangs", Token);
+        await timeout.ExpireAsync(Token);
+
+        await AssertFailedAndRestartedAsync(host, await running, "it did not finish within its timeout of 4321 s");
     }
 
     [Fact]
@@ -104,5 +114,14 @@ public sealed class ScheduledModuleTests
 
         Assert.Empty(PlannerModule.FindViolations(PlannerModule.ReadJournal(host.Journal)));
         await host.UntilCheckAsync(Check, "it was interrupted, because the module was stopped or reloaded");
+    }
+
+    private static async Task AssertFailedAndRestartedAsync(PlannerHost host, CommandResult result, string error)
+    {
+        Assert.Contains(error, result.Status, StringComparison.Ordinal);
+        await host.Test.UntilAsync("planner", static status => status.CurrentRun == 2, "restarted");
+        var row = await host.RowAsync(List, "job");
+        Assert.Equal(("failing", error), ($"{row["state"]}", $"{row["last_error"]}"));
+        Assert.Equal(1, host.Test.Module("planner").Restarts);
     }
 }

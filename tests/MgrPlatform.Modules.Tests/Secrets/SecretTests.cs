@@ -84,6 +84,8 @@ public sealed class SecretTests
         Assert.Equal(Value, (await host.SayAsync("planner token")).OutputText);
 
         await host.SayAsync("module schedule pause planner job");
+        string[] records = ["mgr/.schedules/planner/job/1", "mgr/.schedules/planner/tick/1"];
+        await host.Test.Backend.UntilAsync(backend => records.All(backend.Store.ContainsKey), "the schedules are stored", Eventually.Limit);
         host.Test.Backend.Disable("planner");
         await host.Test.UntilAsync("planner", static status => status.State == ModuleState.Disabled, "disabled");
         Assert.True((await host.SayAsync("module purge planner --yes-i-really-mean-it")).IsSuccess);

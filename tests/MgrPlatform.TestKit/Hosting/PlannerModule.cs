@@ -7,6 +7,9 @@ public static class PlannerModule
 {
     public const string Name = "planner";
 
+    /// <summary>Of the schedule <c>job</c>. No test lasts this long, and no other timer has this length.</summary>
+    public static readonly TimeSpan JobTimeout = TimeSpan.FromSeconds(4321);
+
     private const string Manifest = """
         {"name": "planner", "language": "python", "capabilities": {"commands": ["osd set", "planner login"]}}
         """;
@@ -39,12 +42,13 @@ public static class PlannerModule
                     threading.Event().wait(0.3)  # Cleaning up takes longer than a process needs to exit.
                 note('end', ms(run.due))
 
-            @cron('0 2 29 2 *', timezone='Europe/Berlin', timeout_s=1)
+            @cron('0 2 29 2 *', timezone='Europe/Berlin', timeout_s=4321)
             def job(self):
                 behavior = self.get_module_option('behavior')
                 if behavior == 'fail':
                     raise ValueError('rejected: ' + self.get_module_option('token'))
                 if behavior == 'hang':
+                    self.log.warning('the job hangs')
                     threading.Event().wait()
                 if behavior == 'crash':
                     os._exit(3)

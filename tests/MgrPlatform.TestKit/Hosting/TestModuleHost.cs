@@ -36,9 +36,12 @@ public sealed class TestModuleHost : IAsyncDisposable
     /// <param name="adjust">Changes the options; the defaults restart quickly and look at the disk often.</param>
     /// <param name="prepare">Fills the plugin folder and the backend before the host starts.</param>
     public static async Task<TestModuleHost> StartAsync(
-        Action<string, MemoryBackend> prepare, Func<ModuleHostOptions, ModuleHostOptions>? adjust = null, ILoggerFactory? loggers = null)
+        Action<string, MemoryBackend> prepare,
+        Func<ModuleHostOptions, ModuleHostOptions>? adjust = null,
+        ILoggerFactory? loggers = null,
+        TimeProvider? time = null)
     {
-        var test = Create(prepare, adjust, loggers);
+        var test = Create(prepare, adjust, loggers, time ?? TimeProvider.System);
         await test.Host.StartAsync(CancellationToken.None);
         return test;
     }
@@ -46,13 +49,13 @@ public sealed class TestModuleHost : IAsyncDisposable
     /// <summary>The same on a manager that stands by.</summary>
     public static async Task<TestModuleHost> StandByAsync(Action<string, MemoryBackend> prepare)
     {
-        var test = Create(prepare, null, null);
+        var test = Create(prepare, null, null, TimeProvider.System);
         await test.Host.StandByAsync(CancellationToken.None);
         return test;
     }
 
     private static TestModuleHost Create(
-        Action<string, MemoryBackend> prepare, Func<ModuleHostOptions, ModuleHostOptions>? adjust, ILoggerFactory? loggers)
+        Action<string, MemoryBackend> prepare, Func<ModuleHostOptions, ModuleHostOptions>? adjust, ILoggerFactory? loggers, TimeProvider time)
     {
         var folder = Directory.CreateTempSubdirectory("mgrp-test-").FullName;
         var backend = new MemoryBackend();
@@ -69,8 +72,7 @@ public sealed class TestModuleHost : IAsyncDisposable
         };
         Directory.CreateDirectory(options.PluginPaths[0], UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         prepare(options.PluginPaths[0], backend);
-        var host = new ModuleHost(
-            adjust is null ? options : adjust(options), backend, TimeProvider.System, loggers ?? NullLoggerFactory.Instance);
+        var host = new ModuleHost(adjust is null ? options : adjust(options), backend, time, loggers ?? NullLoggerFactory.Instance);
         return new TestModuleHost(folder, backend, host);
     }
 
