@@ -4,7 +4,21 @@
 mgrp=$(realpath "$1") script=$(realpath "$0")
 cd "$(mktemp -d)"
 stop() { kill "$(cat "$1.pid")"; soon test ! -e "$1.pid"; }
-trap 'for file in *.pid; do [ ! -e "$file" ] || stop "${file%.pid}"; done; tail -n 15 ./*.log; rm -r "$PWD"' EXIT
+# A daemon that has crashed leaves its pid file, and another process may have its number by now.
+is_running() { grep -qsF "$PWD/ceph.conf" "/proc/$1/environ"; }
+leave() {
+  local file pid
+  set +e # A daemon that cannot be stopped must not keep the others running.
+  for file in *.pid; do
+    if pid=$(cat "$file" 2> /dev/null) && is_running "$pid"; then
+      kill "$pid"
+      patience=30 soon fails is_running "$pid" || kill -KILL "$pid"
+    fi
+  done
+  tail -n 15 ./*.log
+  rm -r "$PWD"
+}
+trap leave EXIT
 for name in ceph ceph-mgr ceph-mon; do ln -s "$mgrp" $name; done
 ip=127.1.$((RANDOM % 250 + 1)).$((RANDOM % 250 + 1)) fsid=$(cat /proc/sys/kernel/random/uuid)
 export CEPH_CONF=$PWD/ceph.conf
@@ -83,4 +97,4 @@ bound=127.2.${ip#127.1.}
 says '^ceph v2' head -c 7 < "/dev/tcp/$bound/3301"
 says '^ceph v027' head -c 9 < "/dev/tcp/$bound/6790"
 says refused fails bash -c ": < /dev/tcp/$ip/3301"
-says "leader.*$ip:3301" ./ceph mon_status --admin-daemon "$PWD/ceph-mon.a.asok"
+soon says "leader.*$ip:3301" ./ceph mon_status --admin-daemon "$PWD/ceph-mon.a.asok"

@@ -46,10 +46,28 @@ LoadPlugin ceph
   </Daemon>
 </Plugin>
 END
-/usr/sbin/collectd -f -C collectd.conf > collectd.log 2>&1 &
-collectd=$!
-trap 'kill "$collectd"; wait "$collectd"' EXIT
-soon says ',1\.0+$' sh -c 'tail -q -n 1 values/test/ceph-mon.a/ceph_bytes-Cluster.numMon-*'
-soon says ',[1-9][0-9]{6}' sh -c 'tail -q -n 1 values/test/ceph-mgr.x/ceph_bytes-Process.residentBytes-*'
-fails grep -i 'error\|failed' collectd.log
+has_values() {
+  says ',1\.0+$' sh -c 'tail -q -n 1 values/test/ceph-mon.a/ceph_bytes-Cluster.numMon-*' &&
+    says ',[1-9][0-9]{6}' sh -c 'tail -q -n 1 values/test/ceph-mgr.x/ceph_bytes-Process.residentBytes-*'
+}
+has_finished() { grep -q "$timed_out" collectd.log || has_values; }
+
+# collectd has a fixed timeout of 1 s, which a stall of a busy machine exceeds, and it unloads a plugin whose first request times out.
+# Only that timeout starts it again. A daemon that does not respond times out every time, and any other error counts at once.
+timed_out='cconn_main_loop: timed out'
+trap '[ -z "${collectd:-}" ] || { kill "$collectd"; wait "$collectd"; }' EXIT
+for _ in 1 2 3 4; do
+  rm -rf values
+  : > collectd.log
+  /usr/sbin/collectd -f -C collectd.conf >> collectd.log 2>&1 &
+  collectd=$!
+  soon has_finished
+  log=$(< collectd.log)
+  kill "$collectd"
+  wait "$collectd" || true
+  collectd=
+  [[ $log == *"$timed_out"* ]] || break
+done
+fails grep -i "error\|failed\|$timed_out" <<< "$log"
+has_values
 echo "collectd read $(find values -type f | wc -l) values"

@@ -17,10 +17,14 @@ fails() { ! "$@"; }
 
 # soon COMMAND...: it succeeds within two minutes, or $patience seconds.
 soon() {
-  local end=$((SECONDS + ${patience:-120}))
+  local end=$((SECONDS + ${patience:-120})) began tenths
   while [ $SECONDS -lt $end ]; do
+    began=${EPOCHREALTIME//[.,]/}
     "$@" > /dev/null 2>&1 && return 0
-    sleep 0.5
+    # Twice as long as the command took, from 0.1 to 2 s: what an expensive command waits for needs the CPU too.
+    tenths=$(((${EPOCHREALTIME//[.,]/} - began) / 50000))
+    tenths=$((tenths < 1 ? 1 : tenths > 20 ? 20 : tenths))
+    sleep "$((tenths / 10)).$((tenths % 10))"
   done
   "$@"
 }
