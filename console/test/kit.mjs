@@ -116,7 +116,7 @@ export async function startDev(...options) {
         pages: [{ title: 'Guest book', command: 'guests', refresh_s: 1 }],
       };
       writeFileSync(join(cwd, 'greeter/plugin.json'), JSON.stringify(manifest));
-      await mgrp('module', 'pack', 'greeter');
+      await mgrp('module', 'pack', 'greeter', '--no-check'); // Installing it loads it anyway.
       return `greeter-${version}.mgrp`;
     },
     async stop() {

@@ -45,7 +45,7 @@ public sealed class RefusalTests
     [Fact]
     public async Task A_command_past_its_deadline_answers_ETIMEDOUT()
     {
-        await using var cluster = await StartWithSlowAsync();
+        await using var cluster = await StartWithSlowAsync(hasBundledModules: false);
 
         var result = await cluster.SayAsync("slow wait");
         Assert.Equal(-Errno.TimedOut, result.Code);
@@ -63,7 +63,7 @@ public sealed class RefusalTests
     [Fact]
     public async Task A_command_to_a_restarting_module_answers_EAGAIN_with_the_reason_at_once()
     {
-        await using var cluster = await StartWithSlowAsync();
+        await using var cluster = await StartWithSlowAsync(hasBundledModules: true);
         await cluster.SayAsync("slow quit");
         await cluster.SayAsync("slow quit"); // The more often it fails, the longer it is away.
         await cluster.UntilAsync("slow", status => status.State == ModuleState.Running, "running");
@@ -120,22 +120,29 @@ public sealed class RefusalTests
         Assert.Contains("greeter_py", await cluster.AskAsync("module logs claimant"), StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData("""{"name": "broken", "language": "perl"}""", "language: 'perl' is not one of python, javascript, dotnet")]
-    [InlineData("""{"name": "broken", "language": "python", "limits": {"memory_mib": "a"}}""", "limits.memory_mib: must be a whole number")]
-    [InlineData("""{"name": "broken", "language": "python", "capabilites": {}}""", "capabilites: unknown field")]
-    [InlineData("""{"name": "other", "language": "python"}""", "name: 'other' must be the folder's name")]
-    [InlineData("""{"name": "broken", """, "plugin.json is not JSON: line 1")]
-    public async Task A_broken_manifest_names_the_field(string manifest, string told)
+    [Fact]
+    public async Task A_broken_manifest_names_the_field()
     {
+        (string Module, string Manifest, string Told)[] mistakes =
+        [
+            ("perl", """{"name": "perl", "language": "perl"}""", "language: 'perl' is not one of python, javascript, dotnet"),
+            ("limit", """{"name": "limit", "language": "python", "limits": {"memory_mib": "a"}}""",
+                "limits.memory_mib: must be a whole number"),
+            ("typo", """{"name": "typo", "language": "python", "capabilites": {}}""", "capabilites: unknown field"),
+            ("renamed", """{"name": "other", "language": "python"}""", "name: 'other' must be the folder's name"),
+            ("truncated", """{"name": "truncated", """, "plugin.json is not JSON: line 1"),
+        ];
         await using var cluster = await TestCluster.StartBareAsync(plugins =>
         {
-            TestModules.Copy("greeter_py", plugins);
-            Directory.Move(Path.Combine(plugins, "greeter_py"), Path.Combine(plugins, "broken"));
-            TestModuleHost.WriteFile(plugins, "broken", "plugin.json", manifest);
+            foreach (var (module, manifest, _) in mistakes)
+            {
+                TestModules.Copy("greeter_py", plugins);
+                Directory.Move(Path.Combine(plugins, "greeter_py"), Path.Combine(plugins, module));
+                TestModuleHost.WriteFile(plugins, module, "plugin.json", manifest);
+            }
         });
 
-        await AssertRefusedAsync(cluster, "broken", told);
+        await Task.WhenAll(mistakes.Select(mistake => AssertRefusedAsync(cluster, mistake.Module, mistake.Told)));
     }
 
     [Theory]
@@ -169,15 +176,17 @@ public sealed class RefusalTests
         await cluster.UntilAsync(module, status => status.State == ModuleState.Failed, "refused");
         Assert.Contains("failed", await cluster.RowAsync(module), StringComparison.Ordinal);
         Assert.Contains(told, (await cluster.JsonAsync($"module info {module}"))["reason"]!.ToString(), StringComparison.Ordinal);
-        Assert.Contains("MGR_MODULE_ERROR", (await cluster.UntilTextAsync("health detail", told)).OutputText, StringComparison.Ordinal);
+        await cluster.UntilTextAsync("health detail", told);
+        var details = (await cluster.JsonAsync("health detail"))["checks"]!["MGR_MODULE_ERROR"]!["detail"]!.AsArray();
+        Assert.Contains(details, detail => $"{detail!["message"]}".Contains(told, StringComparison.Ordinal));
         var result = await cluster.SayAsync("module reload " + module);
         Assert.Equal(-Errno.Invalid, result.Code);
         Assert.Contains(told, result.Status, StringComparison.Ordinal);
     }
 
-    private static async Task<TestCluster> StartWithSlowAsync()
+    private static async Task<TestCluster> StartWithSlowAsync(bool hasBundledModules)
     {
-        var cluster = await TestCluster.StartAsync(prepare: plugins =>
+        var cluster = await TestCluster.StartAsync(options => options with { HasBundledModules = hasBundledModules }, plugins =>
         {
             TestModuleHost.WriteFile(plugins, "slow", "module.py", Slow);
             TestModuleHost.WriteFile(

@@ -212,7 +212,9 @@ public sealed class HostileModuleTests
             {
                 StuckGrace = TimeSpan.FromSeconds(1),
                 PingInterval = TimeSpan.FromMilliseconds(200),
-                PingPatience = TimeSpan.FromSeconds(2),
+
+                // Only this one is found by its silence. Elsewhere, a short timeout would restart a module that a busy machine stalls.
+                PingPatience = (language, mode) is ("js", "serve_loop") ? TimeSpan.FromSeconds(2) : options.PingPatience,
                 BusyPatience = TimeSpan.FromSeconds(1),
                 NotificationPatience = TimeSpan.FromSeconds(1),
                 Restarts = new RestartBudget { FirstDelay = TimeSpan.FromMilliseconds(200), Restarts = 3 },
@@ -225,9 +227,11 @@ public sealed class HostileModuleTests
             using var stop = new CancellationTokenSource();
             var bystander = Task.Run(async () =>
             {
+                using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(10)); // Without it, this loop takes a whole CPU.
                 for (var answers = 0; answers < 10 || !stop.IsCancellationRequested; answers++)
                 {
                     Assert.Equal("v1 hello world", (await test.CallAsync("greet py")).OutputText);
+                    await pace.WaitForNextTickAsync();
                 }
             });
             await attack(test, evil);
