@@ -10,6 +10,9 @@ public sealed partial record CephBuild(string Text, Version Number, string Short
 {
     public Release Release => (Release)Math.Min(Number.Major, byte.MaxValue);
 
+    /// <summary>The mgrp monitor has its own name and version where Ceph has the commit.</summary>
+    public bool IsMgrp => Text.Contains(" (MgrPlatform ", StringComparison.Ordinal);
+
     /// <returns>Null if the text is not in that form.</returns>
     public static CephBuild? Parse(string? text)
     {

@@ -42,8 +42,7 @@ internal sealed record ClusterFacts(string Version, string Release, bool TakesTa
             version, release.Length > 0 ? release : ReleaseIn(version), known.All(static metadata => metadata.ContainsKey(OwnMonitorKey)));
     }
 
-    public static Release NumberOf(string version) =>
-        version.Split(' ', '.') is [_, _, var major, ..] && byte.TryParse(major, out var number) ? (Release)number : default;
+    public static Release NumberOf(string version) => CephBuild.Parse(version)?.Release ?? default;
 
     /// <summary>A manager has the version of its modules when that is newer. Managers are upgraded before the monitors.</summary>
     public ClusterFacts With(string? installed) =>

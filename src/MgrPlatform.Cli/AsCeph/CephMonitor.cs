@@ -47,7 +47,7 @@ internal sealed class CephMonitor() : CephDaemon(EntityType.Monitor, MonitorKeys
             ClusterLog = files,
             Name = configuration.Name.Id,
             Directory = new MonitorDirectory(Data(configuration)),
-            Addresses = InitialMonitors.FindOwnAddresses(configuration),
+            FindJoiningAddresses = () => InitialMonitors.FindOwnAddresses(configuration),
             Monitor = new MonitorOptions { InstalledCeph = FindInstalled() },
             BindAddress = MonRunVerb.BindAddress(configuration.Get("public_bind_addr", "")),
             Modes = configuration.Get("ms_mon_service_mode", "").Contains("crc", StringComparison.Ordinal)

@@ -17,11 +17,15 @@ internal static class CephVersion
     /// <param name="version">Null for the release whose formats our monitors have.</param>
     public static int Print(string? version)
     {
-        // Our monitors name themselves in two words where Ceph has its commit.
-        var isCephs = version?.Split(' ') is ["ceph", "version", _, ['(', .., ')'], _, _, ..];
-        Console.WriteLine($"{(isCephs ? version : Own)} {Product.VersionLine}");
+        Console.WriteLine($"{Choose(version)} {Product.VersionLine}");
         return ExitCode.Success;
     }
+
+    /// <summary>An mgrp monitor's version has one word too many. A build of Ceph without a version number is printed as it is.</summary>
+    public static string Choose(string? version) =>
+        version?.StartsWith("ceph version ", StringComparison.Ordinal) == true && CephBuild.Parse(version) is not { IsMgrp: true }
+            ? version
+            : Own;
 
     /// <summary>Of the monitors; where they cannot be asked, as in a new container, of the Ceph that is installed.</summary>
     public static async Task<int> PrintOfClusterAsync(DaemonArguments? arguments, CancellationToken cancellationToken) =>

@@ -3,6 +3,7 @@ using System.Net;
 using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Wire.Primitives;
+using static MgrPlatform.Monitor.Configuration.MonitorAddresses;
 
 namespace MgrPlatform.Cli.AsCeph;
 
@@ -11,8 +12,6 @@ namespace MgrPlatform.Cli.AsCeph;
 /// <param name="CanOnlyJoin">The new monitor is not among them, so it can join a quorum but never form one.</param>
 internal sealed record InitialMonitors(IReadOnlyList<(string Name, EntityAddressVector Addresses)> Members, bool CanOnlyJoin)
 {
-    private const int LegacyPort = 6789;
-
     /// <summary>
     /// A monitor may help to form a new cluster only if it knows the name of every member. Otherwise two of them could start two clusters
     /// with different monmaps.
@@ -102,12 +101,5 @@ internal sealed record InitialMonitors(IReadOnlyList<(string Name, EntityAddress
         var exact = hosts.ToList().FindIndex(host => endPoint.Equals(host.Msgr2?.EndPoint));
         var isOwnByName = rankByName >= 0 && endPoint.Address.Equals(hosts[rankByName].Msgr2?.EndPoint?.Address);
         return exact < 0 && isOwnByName ? rankByName : exact;
-    }
-
-    private static EntityAddressVector AtDefaultPorts(IPAddress address, bool usesLegacy)
-    {
-        var modern = new EntityAddress(EntityAddressType.Msgr2, 0, new IPEndPoint(address, MonitorHosts.DefaultPort));
-        var legacy = new EntityAddress(EntityAddressType.Legacy, 0, new IPEndPoint(address, LegacyPort));
-        return new EntityAddressVector(usesLegacy ? [modern, legacy] : [modern]);
     }
 }

@@ -52,12 +52,13 @@ internal static class MonRunVerb
         };
         command.SetAction((parsed, cancellationToken) =>
         {
+            var joining = parsed.GetValue(address) is { } text ? Address(text) : EntityAddressVector.Empty;
             var options = new MonitorDaemonOptions
             {
                 Name = parsed.GetRequiredValue(id),
                 Directory = new MonitorDirectory(parsed.GetRequiredValue(data)),
                 Hints = [.. (parsed.GetValue(hosts) ?? []).Select(Address)],
-                Addresses = parsed.GetValue(address) is { } text ? Address(text) : EntityAddressVector.Empty,
+                FindJoiningAddresses = () => joining,
                 BindAddress = BindAddress(parsed.GetValue(bind) ?? ""),
                 Modes = parsed.GetValue(secure) ? [ConnectionMode.Secure] : [ConnectionMode.Secure, ConnectionMode.Crc],
             };

@@ -24,14 +24,13 @@ internal static class TermCounters
     /// <summary>Shows them to modules, like any daemon's.</summary>
     public static void Publish(IEnumerable<CounterGroup> groups, DaemonStateIndex daemons, string manager, double now)
     {
-        const int Useful = 5;
         List<CounterSchema> schemas = [];
         List<ulong> values = [];
         foreach (var (path, counter) in groups
             .SelectMany(static group => group.Counters, static (group, counter) => (Path: $"{group.Name}.{counter.Name}", counter))
             .OrderBy(static named => named.Path, StringComparer.Ordinal))
         {
-            schemas.Add(new CounterSchema(path, "", counter.Description, (int)counter.Kind, Useful, counter.IsBytes ? 0 : 1));
+            schemas.Add(new CounterSchema(path, "", counter.Description, (int)counter.Kind, counter.Priority, counter.IsBytes ? 0 : 1));
             values.Add((ulong)(counter.Kind is CounterKind.Time or CounterKind.Latency ? counter.Value * 1e9 : counter.Value));
             if (counter.Kind == CounterKind.Latency)
             {

@@ -123,7 +123,7 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
             }
 
             var map = StoredMonMap.Read(store);
-            var addresses = map.Monitors.TryGetValue(options.Name, out var us) ? us.Addresses : options.Addresses;
+            var addresses = map.Monitors.TryGetValue(options.Name, out var us) ? us.Addresses : options.FindJoiningAddresses();
             if (addresses.Msgr2?.EndPoint is null)
             {
                 throw new MonitorStoreException(

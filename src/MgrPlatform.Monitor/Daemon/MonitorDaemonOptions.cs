@@ -19,8 +19,8 @@ public sealed record MonitorDaemonOptions
 
     public required MonitorDirectory Directory { get; init; }
 
-    /// <summary>Where we listen when the map does not know us yet: a monitor that is to join.</summary>
-    public EntityAddressVector Addresses { get; init; } = EntityAddressVector.Empty;
+    /// <summary>Finds where a joining monitor listens. It is not called for a monitor that is in the monmap.</summary>
+    public Func<EntityAddressVector> FindJoiningAddresses { get; init; } = static () => EntityAddressVector.Empty;
 
     /// <summary>
     /// <c>public_bind_addr</c>: where to listen if the address in the monmap is forwarded to this host. Port 0 keeps the monmap's port.

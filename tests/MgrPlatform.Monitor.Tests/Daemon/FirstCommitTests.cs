@@ -29,6 +29,25 @@ public sealed class FirstCommitTests
         Assert.StartsWith("leader", await changed.Task.WaitAsync(TimeSpan.FromMinutes(1), token), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_monitor_in_the_monmap_does_not_look_for_an_address_to_join_with()
+    {
+        using var folder = new NewMonitorFolder();
+        using var log = new CallbackLogger();
+        var options = new MonitorDaemonOptions
+        {
+            Name = "a",
+            Directory = folder.Directory,
+            Monitor = new() { DataAvailableCritical = 0 },
+            FindJoiningAddresses = static () => throw new InvalidOperationException("public_network is invalid"),
+        };
+
+        await using var monitor = await MonitorDaemon.StartAsync(
+            options, new MemoryTransport(), new WithoutTimers(), log, TestContext.Current.CancellationToken);
+
+        Assert.Equal($"{TestCluster.Address(0)}", $"{monitor.Addresses}");
+    }
+
     private sealed class WithoutTimers : TimeProvider
     {
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>

@@ -29,18 +29,32 @@ internal sealed partial class VersionCheck(MonitorContext monitor)
             : null;
     }
 
-    private static IEnumerable<string> Behind(PaxosService service) => service.DaemonMetadata
-        .GroupBy(daemon => VersionOf(service.DaemonKind, daemon.Value), daemon => $"{service.DaemonKind}.{daemon.Key}")
-        .Where(static daemons => daemons.Key is not null).OrderBy(static daemons => daemons.Key).SkipLast(1)
-        .Select(static daemons => $"{daemons.Count()} running an older version, {daemons.Key}: {string.Join(' ', daemons.Take(20))}");
+    private static IEnumerable<string> Behind(PaxosService service)
+    {
+        var kind = service.DaemonKind;
+        Dictionary<(string Ceph, string? Mgrp), Version?> parsed = []; // Thousands of daemons share a few versions.
+        return service.DaemonMetadata
+            .GroupBy(daemon => Find(daemon.Value), daemon => $"{kind}.{daemon.Key}")
+            .Where(static daemons => daemons.Key is not null).OrderBy(static daemons => daemons.Key).SkipLast(1)
+            .Select(static daemons => $"{daemons.Count()} running an older version, {daemons.Key}: {string.Join(' ', daemons.Take(20))}");
+
+        Version? Find(IReadOnlyDictionary<string, string> metadata)
+        {
+            var ceph = metadata.GetValueOrDefault(DaemonMetadata.Version, "");
+            var mgrp = metadata.GetValueOrDefault(MonitorMetadata.ProductVersion);
+            if (!parsed.TryGetValue((ceph, mgrp), out var version))
+            {
+                version = parsed[(ceph, mgrp)] = VersionOf(kind, ceph, mgrp);
+            }
+
+            return version;
+        }
+    }
 
     /// <summary>Monitors are compared by their mgrp version. Before 0.3, that is only the second number in their Ceph version.</summary>
-    private static Version? VersionOf(string kind, IReadOnlyDictionary<string, string> metadata)
+    private static Version? VersionOf(string kind, string ceph, string? mgrp)
     {
-        var text = metadata.GetValueOrDefault(DaemonMetadata.Version, "");
-        var number = kind == "mon"
-            ? metadata.GetValueOrDefault(MonitorMetadata.ProductVersion) ?? Number().Match(text).NextMatch().Value
-            : Number().Match(text).Value;
+        var number = kind == "mon" ? mgrp ?? Number().Match(ceph).NextMatch().Value : Number().Match(ceph).Value;
         return Version.TryParse(number, out var version) ? version : null;
     }
 

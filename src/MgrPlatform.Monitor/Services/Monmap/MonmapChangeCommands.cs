@@ -10,8 +10,6 @@ namespace MgrPlatform.Monitor.Services.Monmap;
 /// <summary>The commands that change who the monitors are, and what kinds of key may log in.</summary>
 internal static class MonmapChangeCommands
 {
-    private const ushort Msgr2Port = 3300;
-
     public static IReadOnlyList<MonitorCommand> Of(MonmapService monmap) => new CommandHandlers()
         .Write("mon add", call => Add(monmap, call))
         .Write("mon rm", call => Remove(monmap, call))
@@ -213,5 +211,5 @@ internal static class MonmapChangeCommands
     private static EntityAddress WithPort(EntityAddress address) => new(
         EntityAddressType.Msgr2,
         0,
-        address.EndPoint!.Port != 0 ? address.EndPoint : new System.Net.IPEndPoint(address.EndPoint.Address, Msgr2Port));
+        address.EndPoint!.Port != 0 ? address.EndPoint : new System.Net.IPEndPoint(address.EndPoint.Address, MonitorAddresses.Msgr2Port));
 }
