@@ -1,6 +1,6 @@
 namespace MgrPlatform.Snapshots;
 
-/// <summary>The names and limits of the file format, which docs/module-authors/snapshots.md describes.</summary>
+/// <summary>The names and limits of the file format, which docs/operators/snapshots.md describes.</summary>
 public static class SnapshotFormat
 {
     public const string Kind = "mgrp-snapshot";

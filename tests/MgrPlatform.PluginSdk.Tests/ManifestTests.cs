@@ -33,6 +33,17 @@ public sealed class ManifestTests : IDisposable
         Assert.Contains(message, reply.Status, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_limit_is_read_as_the_manager_reads_it()
+    {
+        File.WriteAllText(_manifest, """{"name": "a", "limits": {"metric_series": 20.0}}""");
+        Assert.Equal(20, ManifestRules.Load(_manifest).MetricSeries);
+
+        File.WriteAllText(_manifest, """{"name": "a", "limits": {"metric_series": "20"}}""");
+        var error = Assert.Throws<InvalidDataException>(() => ManifestRules.Load(_manifest));
+        Assert.EndsWith("limits.metric_series must be a whole number, without quotes", error.Message, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("top", """{"count": 5, "order": "up", "osds": [0, "1"]}""", "")]
     [InlineData("top", """{"count": 99}""", "the argument 'count' must be from 1 to 5")]

@@ -64,6 +64,17 @@ public sealed class SnapshotTests : IDisposable
         Assert.Contains(message, await RefusalAsync(), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("version https://git-lfs.github.com/spec/v1\n", "is a Git LFS pointer")]
+    [InlineData("snapshot.json\0", "has been decompressed")]
+    [InlineData("PK\u0003\u0004", "is a zip archive")]
+    public async Task A_file_that_arrived_in_place_of_a_snapshot_is_named(string start, string message)
+    {
+        File.WriteAllText(_file, start);
+
+        Assert.Contains(message, await RefusalAsync(), StringComparison.Ordinal);
+    }
+
     private async Task<string> RefusalAsync() =>
         (await Assert.ThrowsAsync<InvalidDataException>(() => TestHost.StartAsync<Empty>(setup => setup.Snapshot = _file))).Message;
 

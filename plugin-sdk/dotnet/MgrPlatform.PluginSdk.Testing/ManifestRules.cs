@@ -18,7 +18,12 @@ internal sealed class ManifestRules
         Name = Answers.Text(manifest, "name") ?? throw new InvalidDataException($"{path} has no \"name\"");
         _capabilities = Answers.Member(manifest, "capabilities") ?? default;
         var limits = Answers.Member(manifest, "limits") ?? default;
-        MetricSeries = Answers.Member(limits, "metric_series") is null ? null : Answers.Integer(limits, "metric_series");
+        MetricSeries = Answers.Member(limits, "metric_series") switch
+        {
+            null => null,
+            { ValueKind: JsonValueKind.Number } series when double.IsInteger(series.GetDouble()) => (long)series.GetDouble(),
+            _ => throw new InvalidDataException($"{path}: limits.metric_series must be a whole number, without quotes"),
+        };
         PageCommands = Answers.Member(manifest, "pages") is { ValueKind: JsonValueKind.Array } pages
             ? [.. pages.EnumerateArray().Select(static page => Answers.Text(page, "command") ?? "")]
             : [];

@@ -42,6 +42,7 @@ internal sealed class SnapshotFile
     public static SnapshotFile Load(string path)
     {
         using var file = File.OpenRead(path);
+        RefuseKnownMistakes(file, path);
         using var content = new GZipStream(file, CompressionMode.Decompress);
         using var archive = new TarReader(content);
         var snapshot = new SnapshotFile(ReadDescription(archive, path));
@@ -61,6 +62,29 @@ internal sealed class SnapshotFile
 
     /// <summary>Large documents stay bytes until a module reads them.</summary>
     public string? FindDocument(string name) => _documents.TryGetValue(name, out var bytes) ? Encoding.UTF8.GetString(bytes) : null;
+
+    /// <summary>Git, a browser or a ticket system may deliver something else in a snapshot's place.</summary>
+    private static void RefuseKnownMistakes(FileStream file, string path)
+    {
+        if (!file.CanSeek)
+        {
+            return;
+        }
+
+        Span<byte> start = stackalloc byte[32];
+        start = start[..RandomAccess.Read(file.SafeFileHandle, start, fileOffset: 0)];
+        var problem = start switch
+        {
+            _ when start.StartsWith("version https://git-lfs"u8) => "is a Git LFS pointer; run 'git lfs pull'",
+            _ when start.StartsWith("snapshot.json\0"u8) => "has been decompressed; compress it again with gzip",
+            [(byte)'P', (byte)'K', 3, 4, ..] => "is a zip archive; extract the snapshot from it first",
+            _ => null,
+        };
+        if (problem is not null)
+        {
+            throw new InvalidDataException($"{path} {problem}");
+        }
+    }
 
     private static JsonElement ReadDescription(TarReader archive, string path)
     {

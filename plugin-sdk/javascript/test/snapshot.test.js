@@ -52,6 +52,9 @@ test('A file that is not a whole snapshot is refused with the reason', async (t)
   const refusals = [
     ['', /it is not a snapshot/],
     ['{"osds": []}', /it is not a snapshot/],
+    ['version https://git-lfs.github.com/spec/v1\n', /it is a Git LFS pointer/],
+    [gunzipSync(sample), /it has been decompressed/],
+    ['PK\x03\x04 and the rest', /it is a zip archive/],
     [gzipSync('text'), /it is not a snapshot/],
     [gzipSync(entry('plugin.json', '{}')), /it is not a snapshot/],
     [archive({ kind: 'other' }), /it is not a snapshot/],

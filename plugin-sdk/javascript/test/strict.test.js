@@ -44,6 +44,8 @@ test('A manifest is read as the manager reads it, and only by a strict host', as
   await assert.rejects(strict.mgr.get('df'), { message: /^module 'a' may not read 'df'; add "documents": \["df"\]/ });
   assert.equal(await (await createTestHost(folder, { entry: 'main.mjs' })).mgr.get('df'), null);
   await assert.rejects(createTestHost(empty, { manifest: `${folder}/none.json` }), /cannot read the manifest .*none\.json/);
+  const quoted = pluginFolder(t, { 'plugin.json': '{ "limits": { "metric_series": "5" } }' });
+  await assert.rejects(createTestHost(empty, { manifest: quoted }), /limits\.metric_series must be a number, without quotes/);
 });
 
 test('A strict host checks and converts arguments', async () => {

@@ -56,6 +56,7 @@ class Snapshots(test_features.ModuleTest):
         huge.size = 257 << 20
         for data, reason in [
                 (b"", "not a snapshot"), (b"hello", "not a snapshot"), (gzip.compress(b"x" * 600), "not a snapshot"),
+                (b"version https://git-lfs.github.com/spec/v1\n", "Git LFS pointer"), (archive(), "decompressed"), (b"PK\3\4", "zip"),
                 (gzip.compress(archive(kind="other")), "not a snapshot"), (gzip.compress(archive(format=2)), "has format 2"),
                 (gzip.compress(archive({})), "is truncated"), (gzip.compress(archive({})[:1024] + huge.tobuf()), "is too large"),
                 (gzip.compress(archive({**ENTRIES, "metadata.json": b"[]"})), "damaged")]:

@@ -54,6 +54,8 @@ class Strict(test_features.ModuleTest):
         self.assertIsNone(self.load("", manifest, strict=True).module.get("df"))
         self.assertRaisesRegex(ValueError, "capabilities.helth: unknown", self.load, "", '{"capabilities": {"helth": true}}', strict=True)
         self.assertRaisesRegex(ValueError, "plugin.json is not JSON", self.load, "", "{", strict=True)
+        quoted = '{"limits": {"metric_series": "5"}}'
+        self.assertRaisesRegex(ValueError, "limits.metric_series must be a number, without quotes", self.load, "", quoted, strict=True)
 
     def test_arguments_are_checked_and_converted(self):
         module = self.load("""

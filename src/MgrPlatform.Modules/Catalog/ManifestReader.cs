@@ -46,6 +46,10 @@ public static partial class ManifestReader
         {
             return (null, [$"{PluginManifest.FileName} is saved as UTF-16; save it as UTF-8"]);
         }
+        catch (JsonException) when (json.Span.Trim(" \t\r\n"u8).IsEmpty)
+        {
+            return (null, [$"{PluginManifest.FileName} is empty"]);
+        }
         catch (JsonException error)
         {
             return (null, [$"{PluginManifest.FileName} is not JSON: line {error.LineNumber + 1}, column {error.BytePositionInLine + 1}"]);
@@ -341,12 +345,12 @@ public static partial class ManifestReader
                 return otherwise;
             }
 
-            if (value.ValueKind == JsonValueKind.Number && value.TryGetInt32(out var number) && number >= minimum && number <= maximum)
+            if (ManifestNumber.FindWhole(value, minimum, maximum) is { } number)
             {
                 return number;
             }
 
-            _problems.Add($"limits.{name}: must be a whole number from {minimum} to {maximum}");
+            _problems.Add($"limits.{name}: must be a whole number from {minimum} to {maximum}{ManifestNumber.Advice(value)}");
             return otherwise;
         }
 
@@ -362,7 +366,7 @@ public static partial class ManifestReader
                 return TimeSpan.FromSeconds(seconds);
             }
 
-            _problems.Add($"limits.{name}: must be a number of seconds above 0 and at most {maximum}");
+            _problems.Add($"limits.{name}: must be a number of seconds above 0 and at most {maximum}{ManifestNumber.Advice(value)}");
             return otherwise;
         }
     }

@@ -82,12 +82,12 @@ internal sealed class PagesReader(List<string> problems)
             return DefaultRefreshSeconds;
         }
 
-        if (value.ValueKind == JsonValueKind.Number && value.TryGetInt32(out var seconds) && seconds is >= 1 and <= LongestRefreshSeconds)
+        if (ManifestNumber.FindWhole(value, 1, LongestRefreshSeconds) is { } seconds)
         {
             return seconds;
         }
 
-        problems.Add($"{path}refresh_s: must be a whole number from 1 to {LongestRefreshSeconds}");
+        problems.Add($"{path}refresh_s: must be a whole number from 1 to {LongestRefreshSeconds}{ManifestNumber.Advice(value)}");
         return DefaultRefreshSeconds;
     }
 }

@@ -116,13 +116,14 @@ internal sealed partial class SandboxReader(List<string> problems)
             {
                 ports = ports.Union(new SandboxPorts(IsAny: false, [], [option]));
             }
-            else if (entry.ValueKind == JsonValueKind.Number && entry.TryGetUInt16(out var port))
+            else if (ManifestNumber.FindWhole(entry, 0, ushort.MaxValue) is { } port)
             {
                 ports = ports.Union(new SandboxPorts(IsAny: false, [port], []));
             }
             else
             {
-                problems.Add($"{field}: {Shorten(entry)} must be a port number from 0 to 65535, \"option:NAME\" or \"*\"");
+                var advice = ManifestNumber.Advice(entry);
+                problems.Add($"{field}: {Shorten(entry)} must be a port number from 0 to 65535, \"option:NAME\" or \"*\"{advice}");
             }
         }
 

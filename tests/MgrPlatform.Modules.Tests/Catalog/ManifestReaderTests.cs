@@ -85,7 +85,7 @@ public sealed class ManifestReaderTests
     [InlineData("\"limits\": 5", "limits: must be an object")]
     [InlineData("\"limits\": {\"memory_mib\": 8}", "limits.memory_mib: must be a whole number from 16 to 1048576")]
     [InlineData("\"limits\": {\"concurrency\": 1.5}", "limits.concurrency: must be a whole number from 1 to 1024")]
-    [InlineData("\"limits\": {\"queue_length\": \"5\"}", "limits.queue_length: must be a whole number from 1 to 10000")]
+    [InlineData("\"limits\": {\"queue_length\": \"5\"}", "limits.queue_length: must be a whole number from 1 to 10000; remove the quotes")]
     [InlineData(
         "\"limits\": {\"command_deadline_s\": 0}", "limits.command_deadline_s: must be a number of seconds above 0 and at most 86400")]
     [InlineData("\"limits\": {\"start_timeout_s\": 3601}", "limits.start_timeout_s: must be a number of seconds above 0 and at most 3600")]
@@ -120,10 +120,22 @@ public sealed class ManifestReaderTests
 
     [Theory]
     [InlineData("{\n  \"name\": oops\n}", "plugin.json is not JSON: line 2, column 11")]
-    [InlineData("", "plugin.json is not JSON: line 1, column 1")]
+    [InlineData("", "plugin.json is empty")]
     [InlineData("[]", "plugin.json must contain a JSON object")]
     [InlineData("""{"name": "\ud800"}""", "plugin.json contains a string that is not valid Unicode; save it as UTF-8")]
     public void What_is_no_manifest_is_named(string text, string problem) => Assert.Equal([problem], Read(text).Problems);
+
+    [Fact]
+    public void A_whole_number_may_have_a_decimal_point()
+    {
+        var manifest = Read("""
+            {"name": "a", "language": "python", "limits": {"metric_series": 2e3}, "sandbox": {"network": {"connect": [443.0]}},
+             "pages": [{"title": "A", "command": "a", "refresh_s": 60.0}]}
+            """).Manifest!;
+
+        Assert.Equal((2000, 60), (manifest.Limits.MetricSeries, manifest.Pages[0].RefreshSeconds));
+        Assert.Equal(443, Assert.Single(manifest.Sandbox!.Connect.Numbers));
+    }
 
     [Fact]
     public void A_byte_order_mark_does_no_harm() =>

@@ -38,7 +38,13 @@ function readManifest(given, folder) {
   const place = path.resolve(given instanceof URL ? fileURLToPath(given) : given ?? folder ?? findPlugin());
   const file = fs.statSync(place, { throwIfNoEntry: false })?.isDirectory() ? path.join(place, FILE) : place;
   try {
-    return { manifest: JSON.parse(withoutComments(fs.readFileSync(file, 'utf8'))), folder: path.dirname(file) };
+    const manifest = JSON.parse(withoutComments(fs.readFileSync(file, 'utf8')));
+    for (const [name, value] of Object.entries(manifest.limits ?? {})) {
+      if (typeof value !== 'number') {
+        throw new Error(`limits.${name} must be a number, without quotes`);
+      }
+    }
+    return { manifest, folder: path.dirname(file) };
   } catch (error) {
     throw new Error(`cannot read the manifest ${file}: ${error.message}`, { cause: error });
   }

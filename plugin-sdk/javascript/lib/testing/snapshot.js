@@ -16,6 +16,13 @@ const DOCUMENT = /^documents\/(.+)\.json$/;
 const FOREIGN = 'it is not a snapshot; create one with "mgrp snapshot"';
 const TRUNCATED = 'the file is truncated or corrupt; copy it again';
 
+/** What Git, a browser or a ticket system may deliver in a snapshot's place, by its first bytes. */
+const MISTAKES = [
+  ['version https://git-lfs', 'it is a Git LFS pointer; run "git lfs pull"'],
+  ['snapshot.json\0', 'it has been decompressed; compress it again with gzip'],
+  ['PK\x03\x04', 'it is a zip archive; extract the snapshot from it first'],
+];
+
 /** @typedef {{format: number, created: string, fsid: string, ceph_version: string, entries: Record<string, number>}} Header */
 /** @typedef {{header: Header, documents: Record<string, unknown>, metadata: Record<string, Record<string, string>>}} Snapshot */
 
@@ -74,11 +81,16 @@ async function readSnapshot(file) {
   const source = fs.createReadStream(file);
   const stream = pipeline(source, createGunzip(), () => { /* The reader below gets the error. */ });
   const reader = new ByteReader(stream);
+  let start = '';
+  source.once('data', (chunk) => {
+    start = chunk.slice(0, BLOCK).toString();
+  });
   try {
     return await readArchive(reader);
   } catch (error) {
     const isForeign = /incorrect header|unknown compression/.test(error.message) || source.bytesRead < GZIP_HEADER;
-    const reason = !error.code?.startsWith('Z_') ? error.message : isForeign ? FOREIGN : TRUNCATED;
+    const foreign = MISTAKES.find(([bytes]) => start.startsWith(bytes))?.[1] ?? FOREIGN;
+    const reason = !error.code?.startsWith('Z_') ? error.message : isForeign ? foreign : TRUNCATED;
     throw new Error(`cannot load the snapshot ${file}: ${reason}`, { cause: error });
   } finally {
     stream.destroy();

@@ -38,6 +38,9 @@ class Manifest:
         self.entry: str | None = fields.get("entry")
         self.limits: dict[str, Any] = fields.get("limits") or {}
         self._granted: dict[str, Any] = fields.get("capabilities") or {}
+        for name, value in self.limits.items():
+            if type(value) not in (int, float):
+                raise ValueError("%s: limits.%s must be a number, without quotes: %.60r" % (path, name, value))
         for name, value in self._granted.items():
             if name not in _CAPABILITIES:
                 raise ValueError("%s: capabilities.%s: unknown field; valid fields are %s" % (path, name, ", ".join(_CAPABILITIES)))

@@ -17,6 +17,13 @@ _LARGEST_ENTRY = 512 << 20
 _LARGEST_TOTAL = 2 << 30
 _MOST_ENTRIES = 10000
 
+# What Git, a browser or a ticket system may deliver in a snapshot's place, by its first bytes.
+_MISTAKES = {
+    b"version https://git-lfs": "is a Git LFS pointer; run 'git lfs pull'",
+    b"snapshot.json\0": "has been decompressed; compress it again with gzip",
+    b"PK\3\4": "is a zip archive; extract the snapshot from it first",
+}
+
 
 class SnapshotError(ValueError):
     """The file is not a complete snapshot that this SDK can read."""
@@ -31,6 +38,9 @@ class Snapshot:
         self.documents: dict[str, bytes] = {}
         self.metadata: dict[str, dict[str, str]] = {}
         with open(path, "rb") as file:
+            for start, problem in _MISTAKES.items():
+                if file.peek(len(start)).startswith(start):
+                    raise self._error(problem)
             try:
                 self._read(file)
             except (gzip.BadGzipFile, zlib.error, EOFError, tarfile.TarError, json.JSONDecodeError, UnicodeError, RecursionError):
