@@ -48,8 +48,10 @@ public sealed class Confinement
         set => _isOutdated = value;
     }
 
-    /// <summary>Completes the rules for the runner that is about to start; returns the variables to add to its environment.</summary>
-    internal ImmutableDictionary<string, string> Prepare(LaunchPlan plan, string runDirectory)
+    /// <summary>Completes the rules for the runner that is about to start; returns its environment.</summary>
+    /// <param name="environment">What it would get without a sandbox.</param>
+    internal ImmutableDictionary<string, string> Prepare(
+        LaunchPlan plan, string runDirectory, ImmutableDictionary<string, string> environment)
     {
         _runDirectory = runDirectory;
         var data = Path.Combine(Path.GetFullPath(_options.StateDirectory), "data", Plugin.Name);
@@ -60,19 +62,21 @@ public sealed class Confinement
             PrivateFolder.Ensure(temporary);
         }
 
-        var network = Sandbox.Connect.IsEmpty && Sandbox.Listen.IsEmpty ? [] : RuntimePaths.Network;
+        var hasNetwork = !Sandbox.Connect.IsEmpty || !Sandbox.Listen.IsEmpty;
+        var network = hasNetwork ? RuntimePaths.Network : [];
         Files = GrantedFiles.Of([.. Sandbox.Read.Paths, .. Sandbox.Write.Paths, .. network]);
         Rules.AllowReading([.. RuntimePaths.System, .. RuntimePaths.CodeOf(Plugin, plan, _options)], mayExecute: true);
         Rules.AllowReading([.. RuntimePaths.Settings, .. network], mayExecute: false);
         Rules.AllowReading(Sandbox.Read.Paths, Sandbox.Programs);
         Rules.AllowWriting([data, "/dev/null", .. Sandbox.Write.Paths], Sandbox.Programs);
         Rules.AllowConnecting(runDirectory);
-        return ImmutableDictionary<string, string>.Empty
-            .Add("MGRP_SANDBOX", "1")
-            .Add("HOME", data)
-            .Add("TMPDIR", temporary)
-            .Add("DOTNET_EnableDiagnostics", "0") // It would listen on a Unix socket.
-            .Add("UV_USE_IO_URING", "0");
+        return environment
+            .RemoveRange(hasNetwork ? [] : RuntimePaths.CertificateVariables) // Node warns about a file that it cannot read.
+            .SetItem("MGRP_SANDBOX", "1")
+            .SetItem("HOME", data)
+            .SetItem("TMPDIR", temporary)
+            .SetItem("DOTNET_EnableDiagnostics", "0") // It would listen on a Unix socket.
+            .SetItem("UV_USE_IO_URING", "0");
     }
 
     /// <summary>False for a new file at a granted path that the rule of a directory above it covers.</summary>

@@ -6,7 +6,8 @@ namespace MgrPlatform.Modules.Sandbox;
 /// <summary>What every sandboxed module may read, because its runtime needs it.</summary>
 internal static class RuntimePaths
 {
-    private static readonly string[] CertificateVariables = ["SSL_CERT_FILE", "SSL_CERT_DIR", "NODE_EXTRA_CA_CERTS", "REQUESTS_CA_BUNDLE"];
+    /// <summary>They name files that only a module with a network grant may read.</summary>
+    public static string[] CertificateVariables { get; } = ["SSL_CERT_FILE", "SSL_CERT_DIR", "NODE_EXTRA_CA_CERTS", "REQUESTS_CA_BUNDLE"];
 
     /// <summary>Programs and libraries. Most of these are links into /usr.</summary>
     public static string[] System { get; } =
@@ -16,7 +17,7 @@ internal static class RuntimePaths
     public static string[] Settings { get; } = ExistingOutsideUsr(
         "/proc", "/sys/devices/system/cpu", "/sys/fs/cgroup", "/dev/urandom", "/dev/random", "/dev/zero", "/etc/ld.so.cache",
         "/etc/localtime", "/etc/ssl/openssl.cnf", "/etc/pki/tls/openssl.cnf", "/etc/pki/tls/openssl.d", "/etc/crypto-policies",
-        "/etc/mime.types", "/etc/os-release", "/etc/passwd", "/etc/group");
+        "/etc/mime.types", "/etc/os-release", "/etc/passwd", "/etc/group", CustomOpenSslSettings);
 
     /// <summary>For name resolution and TLS. Tools replace these files while a module runs.</summary>
     public static string[] Network { get; } =
@@ -26,6 +27,10 @@ internal static class RuntimePaths
         .. CertificateVariables.SelectMany(static name => Environment.GetEnvironmentVariable(name)?.Split(':') ?? [])
             .Where(Path.IsPathRooted),
     ];
+
+    /// <summary>Node exits if it cannot read this file, and hiding the variable would drop the host's cryptographic policy.</summary>
+    private static string CustomOpenSslSettings =>
+        Environment.GetEnvironmentVariable("OPENSSL_CONF") is { } file && Path.IsPathRooted(file) && File.Exists(file) ? file : "";
 
     /// <summary>The module's code, the SDK, and the installation of an interpreter that is not in /usr.</summary>
     public static IEnumerable<string> CodeOf(Plugin plugin, LaunchPlan plan, ModuleHostOptions options)

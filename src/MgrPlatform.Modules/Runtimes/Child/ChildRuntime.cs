@@ -37,7 +37,7 @@ internal sealed class ChildRuntime(
 
         if (start.Confinement is { } confinement)
         {
-            environment = environment.SetItems(confinement.Prepare(plan, folder));
+            environment = confinement.Prepare(plan, folder, environment);
             start = start with { Calls = new ConfinedCalls(start.Calls, confinement) };
         }
 

@@ -1,0 +1,44 @@
+using MgrPlatform.TestKit.Hosting;
+
+namespace MgrPlatform.Cli.Tests.Plugins;
+
+/// <summary>Variables in the manager's environment that name files, as a sandboxed Node module sees them.</summary>
+[Trait("tier", "slow")]
+public sealed class SandboxEnvironmentTests : IDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("mgrp-").FullName;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public Task A_module_without_a_network_grant_is_not_given_the_CA_file() => CheckAsync("{}", expected: "unset");
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public Task A_module_with_a_network_grant_can_read_the_CA_file() =>
+        CheckAsync("""{"network": {"connect": [443]}}""", expected: "readable");
+
+    private async Task CheckAsync(string sandbox, string expected)
+    {
+        var token = TestContext.Current.CancellationToken;
+        var (certificates, settings) = (Path.Combine(_folder, "ca.pem"), Path.Combine(_folder, "openssl.cnf"));
+        await File.WriteAllTextAsync(certificates, "readable", token);
+        await File.WriteAllTextAsync(settings, "openssl_conf = empty\n[empty]\n", token);
+        TestModuleHost.WriteFile(
+            _folder, "probe", "plugin.json", $$"""{"name": "probe", "language": "javascript", "engine": "node", "sandbox": {{sandbox}}}""");
+        TestModuleHost.WriteFile(_folder, "probe", "index.js", """
+            const file = process.env.NODE_EXTRA_CA_CERTS;
+            const found = file ? require('node:fs').readFileSync(file, 'utf8') : 'unset';
+            module.exports = require('mgrp').defineModule({ options: { ca: { type: 'str', default: found } } });
+            """);
+        var start = MgrpProgram.StartInfo(Path.Combine(AppContext.BaseDirectory, "mgrp.dll"), "module", "check", $"{_folder}/probe");
+        start.Environment["NODE_EXTRA_CA_CERTS"] = certificates;
+        start.Environment["OPENSSL_CONF"] = settings;
+
+        var run = await TestKit.Processes.ToolRun.RunAsync(start, token);
+
+        Assert.True(run.ExitCode == 0, run.Everything);
+        Assert.Contains($"option   ca (str, default {expected})", run.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("Permission denied", run.Everything, StringComparison.Ordinal);
+    }
+}
