@@ -138,6 +138,9 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
     /// <summary>The cluster as its modules see it; null on a standby.</summary>
     public ManagerBackend? Backend => _term?.Backend;
 
+    /// <summary>What a module gets for this name; null if there is no such document, or the manager is not active.</summary>
+    public Document? FindDocument(string name) => _term?.Host.FindDocument(name);
+
     public string? AdminSocketPath => _options.AdminSocket;
 
     public ClusterIdentity Identity => _identity;

@@ -42,7 +42,7 @@ internal static class AttachCommands
             return CommandResult.Failure(Errno.TryAgain, $"cannot attach module '{name}': {problem ?? "it was cancelled"}");
         }
 
-        return CommandResult.Success(line, $"run this command line within 15 minutes, or cancel with 'ceph module detach {name}'");
+        return CommandResult.Success($"{line}\n", $"run this command line within 15 minutes, or cancel with 'ceph module detach {name}'");
     }
 
     public static async Task<CommandResult> DetachAsync(ModuleAgent agent, CancellationToken cancellationToken)
@@ -52,7 +52,7 @@ internal static class AttachCommands
         if (agent.Current is not { IsAttached: true })
         {
             return CommandResult.Success(
-                wasWaiting ? $"module '{agent.Name}' is no longer waiting for a runner" : $"module '{agent.Name}' is not attached");
+                wasWaiting ? $"module '{agent.Name}' is no longer waiting for a runner\n" : $"module '{agent.Name}' is not attached\n");
         }
 
         return await agent.ReloadAsync(cancellationToken) is { } problem

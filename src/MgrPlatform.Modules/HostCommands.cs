@@ -99,8 +99,11 @@ internal sealed class HostCommands(ModuleHost host, HostContext context, Schedul
     public static bool WantsJson(CommandRequest request) =>
         request.Format.StartsWith("json", StringComparison.Ordinal) || request.Format == "yaml";
 
-    public static CommandResult Json(JsonNode json, string format) =>
-        new(0, JsonBytes.Write(writer => json.WriteTo(writer), isPretty: format == "json-pretty"), "");
+    public static CommandResult Json(JsonNode json, string format) => Json(writer => json.WriteTo(writer), format);
+
+    /// <summary>As in Ceph, only the compact format <c>json</c> has no final newline.</summary>
+    public static CommandResult Json(Action<Utf8JsonWriter> write, string format) =>
+        new(0, JsonBytes.Write(write, isPretty: format == "json-pretty", endsLine: format != "json"), "");
 
     private static CommandResult Logs(ModuleAgent agent, CommandRequest request)
     {
@@ -111,7 +114,7 @@ internal sealed class HostCommands(ModuleHost host, HostContext context, Schedul
             return Json(new JsonObject { ["next"] = next, ["lines"] = List([.. news.Select(static line => $"{line}")]) }, request.Format);
         }
 
-        var text = string.Join('\n', agent.Log.Tail(count));
+        var text = string.Concat(agent.Log.Tail(count).Select(static line => $"{line}\n"));
         return CommandResult.Success(
             text, agent.Log.Dropped > 0 ? $"{agent.Log.Dropped} lines were dropped because the module exceeded its log rate limit" : "");
     }

@@ -15,7 +15,8 @@ public sealed partial class ModuleHost
         await using var trial = new ModuleAgent(plugin.Name, _context);
         trial.SetPlugin(plugin);
         var calls = new ModuleCalls(_context, trial, plugin, ModuleAgent.DescribingRun);
-        if (_context.RuntimeFor(plugin).FindObstacle(new RunnerStart(plugin, ModuleAgent.DescribingRun, calls, trial.Log)) is { } obstacle)
+        var start = new RunnerStart(plugin, ModuleAgent.DescribingRun, calls, trial.Log);
+        if (_context.RuntimeFor(start).FindObstacle(start) is { } obstacle)
         {
             return new LoadResult(ModuleText.OneLine(obstacle), IsHostAtFault: true);
         }

@@ -60,7 +60,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
             ExecuteAsync = ExecuteForModuleAsync,
             Notify = notified => _events!.Notify(notified),
             OnModuleChanged = OnModuleChanged,
-            RuntimeFor = plugin => _runtimes!.For(plugin),
+            RuntimeFor = start => _runtimes!.For(start),
         };
         var (store, cache) = (new PackageStore(backend, time), new PackageCache(options));
         _mirror = new PackageMirror(_context, store, cache, () => _wake.Writer.TryWrite(true), _stopping.Token);
@@ -176,6 +176,9 @@ public sealed partial class ModuleHost : IAsyncDisposable
             ? await agent.ReloadAsync(cancellationToken)
             : $"there is no module '{module}'";
     }
+
+    /// <inheritdoc cref="HostContext.FindDocument"/>
+    public Document? FindDocument(string name) => _context.FindDocument(name);
 
     public async ValueTask DisposeAsync()
     {

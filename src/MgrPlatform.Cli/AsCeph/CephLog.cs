@@ -23,7 +23,8 @@ internal sealed class CephLog(string program, TimeProvider time, TextWriter stde
         text.Split('\n').All(part => Datagram.TrySend(socket, Encoding.UTF8.GetBytes($"{fields}\nMESSAGE={part}\n")));
 
     public ILogger CreateLogger(string categoryName) => new LineLogger(
-        categoryName, (level, category, text, error) => Write(level, $"{category}: {text}{(error is null ? "" : $"\n{error}")}"));
+        categoryName,
+        (level, category, text, error) => Write(level, LineLogger.WithCategory(category, error is null ? text : $"{text}\n{error}")));
 
     public void Follow(ConfigSnapshot config)
     {

@@ -21,7 +21,7 @@ internal sealed class DaemonLogProvider(LogFile? file, TimeProvider time, TextWr
     private void Write(LogLevel level, string category, string message, Exception? error)
     {
         var now = time.GetLocalNow().ToString("yyyy-MM-dd'T'HH:mm:ss.fffzz00", CultureInfo.InvariantCulture);
-        var line = $"{now} {level.ToString().ToLowerInvariant()} {category}: {LineLogger.Entry(message, error)}";
+        var line = $"{now} {level.ToString().ToLowerInvariant()} {LineLogger.Entry(LineLogger.WithCategory(category, message), error)}";
         if (file is not null)
         {
             file.Write(line);

@@ -12,6 +12,10 @@ internal sealed class LineLogger(string category, Action<LogLevel, string, strin
     public static string Entry(string message, Exception? error) =>
         ControlCharacters.ReplaceForLog(error is null ? message : $"{message}\n{error}");
 
+    /// <summary>Puts the category before a message. A module's lines already begin with theirs, which is the module's name.</summary>
+    public static string WithCategory(string category, string message) =>
+        message.StartsWith($"{category}: ", StringComparison.Ordinal) ? message : $"{category}: {message}";
+
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;
 

@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using MgrPlatform.Cli.Dev.Cluster;
 using MgrPlatform.Commands;
-using MgrPlatform.Manager.Backend;
+using MgrPlatform.Manager;
 
 namespace MgrPlatform.Cli.Dev;
 
@@ -11,7 +11,7 @@ internal static class DevDocuments
 {
     private const int LongestFile = 64 * 1024 * 1024;
 
-    public static string Show(LocalCluster cluster, string name) => BackendOf(cluster).FindDocument(name) is { } document
+    public static string Show(LocalCluster cluster, string name) => ManagerOf(cluster).FindDocument(name) is { } document
         ? Encoding.UTF8.GetString(JsonBytes.Write(JsonElement.Parse(document.Json.Span).WriteTo, isPretty: true).Span)
         : throw new CommandLineException($"unknown document '{name}'; try osd_map, osd_stats, df, fs_map, pg_summary or health");
 
@@ -26,7 +26,9 @@ internal static class DevDocuments
 
             var json = JsonElement.Parse(
                 File.ReadAllText(file), new JsonDocumentOptions { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip });
-            BackendOf(cluster).PinDocument(name, JsonBytes.Write(json.WriteTo));
+            var manager = ManagerOf(cluster);
+            var backend = manager.Backend ?? throw NoManager();
+            backend.PinDocument(name, JsonBytes.Write(json.WriteTo), manager.FindDocument(name)?.Version ?? 0);
             return $"modules read {file} as '{name}', until 'mgr fail'";
         }
         catch (Exception error) when (error is JsonException or UnauthorizedAccessException or ArgumentException)
@@ -35,6 +37,7 @@ internal static class DevDocuments
         }
     }
 
-    private static ManagerBackend BackendOf(LocalCluster cluster) =>
-        cluster.Managers.Active?.Backend ?? throw new CommandLineException("no manager in this process is active");
+    private static ManagerDaemon ManagerOf(LocalCluster cluster) => cluster.Managers.Active ?? throw NoManager();
+
+    private static CommandLineException NoManager() => new("no manager in this process is active");
 }

@@ -17,7 +17,7 @@ internal sealed class DevLogProvider(LogFile file, TimeProvider time, Action<Log
     private void Write(LogLevel level, string category, string message, Exception? error)
     {
         var now = time.GetLocalNow().ToString("yyyy-MM-dd'T'HH:mm:ss.fffzz00", CultureInfo.InvariantCulture);
-        file.Write($"{now} {Short(level)} {category}: {LineLogger.Entry(message, error)}");
+        file.Write($"{now} {Short(level)} {LineLogger.Entry(LineLogger.WithCategory(category, message), error)}");
         toTerminal(level, category, error is null ? message : $"{message}: {error.Message}");
     }
 

@@ -145,6 +145,11 @@ internal static class CheckVerb
             output.WriteLine($"  option   {option.Name} ({option.Type}{value})  {option.Description}");
         }
 
+        foreach (var (kind, text) in status.Declarations.ListFeatures())
+        {
+            output.WriteLine($"  {kind,-8} {text}");
+        }
+
         foreach (var type in status.NotifyTypes)
         {
             output.WriteLine($"  notify   {type}");

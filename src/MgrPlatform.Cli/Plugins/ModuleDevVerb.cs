@@ -1,4 +1,5 @@
 using System.CommandLine;
+using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Cli.Dev;
 using MgrPlatform.Cli.Dev.Cluster;
 using MgrPlatform.Modules.Catalog;
@@ -73,7 +74,7 @@ internal static class ModuleDevVerb
         var isModules = category == module && line.StartsWith($"{module}: ", StringComparison.Ordinal) && !IsFrom(ModuleLog.HostSource);
         if ((isModules || level >= LogLevel.Warning) && !IsFrom(ModuleLog.ReloadSource))
         {
-            terminal.Say(level, line.StartsWith($"{category}: ", StringComparison.Ordinal) ? line : $"{category}: {line}");
+            terminal.Say(level, LineLogger.WithCategory(category, line));
         }
     }
 

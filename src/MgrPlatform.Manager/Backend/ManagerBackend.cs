@@ -58,9 +58,10 @@ public sealed class ManagerBackend(
         ?? (name == DaemonStateIndex.HealthMetricsName ? daemons.HealthMetricsDocument() : state.FindDocument(name));
 
     /// <summary>From now on modules read this in place of the cluster's own document: for authors who try one on a dev cluster.</summary>
-    public void PinDocument(string name, ReadOnlyMemory<byte> json) => Change(events =>
+    /// <param name="replacedVersion">The version that modules get now, which may be that of a document of the module host.</param>
+    public void PinDocument(string name, ReadOnlyMemory<byte> json, long replacedVersion) => Change(events =>
     {
-        var document = new Document(name, (FindDocument(name)?.Version ?? 0) + 1, () => json);
+        var document = new Document(name, Math.Max(FindDocument(name)?.Version ?? 0, replacedVersion) + 1, () => json);
         Volatile.Write(ref _pinned, _pinned.SetItem(name, document));
         events.Add(new BackendEvent.Notified(name, JsonValue.Create(""), document.Version));
     });

@@ -43,9 +43,7 @@ internal static class ActionCommands
         await context.Actions.FlushAsync(); // What an operator has seen must still be there after a failover.
         if (HostCommands.WantsJson(request))
         {
-            var json = JsonBytes.Write(
-                writer => JsonSerializer.Serialize(writer, actions, ActionJson.Default.Actions), isPretty: request.Format == "json-pretty");
-            return new CommandResult(0, json, "");
+            return HostCommands.Json(writer => JsonSerializer.Serialize(writer, actions, ActionJson.Default.Actions), request.Format);
         }
 
         if (actions.Length == 0)

@@ -21,7 +21,7 @@ internal sealed partial class ModuleAgent
         Loaded?.Options ?? (Declarations.Options is { IsEmpty: false } declared ? new OptionTable(Name, declared) : null);
 
     /// <summary>It is not enabled, and nobody has looked yet at what is on disk now.</summary>
-    public bool IsUnknown => State == ModuleState.Disabled && Plugin is { Problem: null, Language: not PluginLanguage.DotNet } plugin
+    public bool IsUnknown => State == ModuleState.Disabled && Plugin is { Problem: null } plugin
         && Volatile.Read(ref _description)?.Stamp != plugin.Stamp;
 
     /// <summary>Why the code on disk would not run if it were enabled; empty when no reason is known.</summary>

@@ -17,7 +17,6 @@ namespace MgrPlatform.Modules.Lifecycle;
 internal sealed partial class ModuleAgent : IAsyncDisposable
 {
     private readonly HostContext _context;
-    private readonly ILogger _logger;
     private readonly ModuleMachine _machine;
     private readonly ModuleInbox _inbox = new();
     private readonly PendingReplies _replies = new();
@@ -37,10 +36,10 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     {
         Name = name;
         _context = context;
-        _logger = context.Loggers.CreateLogger($"module.{name}");
+        var logger = context.Loggers.CreateLogger($"module.{name}");
         Secrets = new SecretMask(() => context.Secrets.ValuesOf(name, Declarations));
         Account = new ModuleAccount { Mask = Secrets.Apply };
-        Log = new ModuleLog(name, _logger, context.Time) { OnLine = line => context.RouteLogLine(this, line), Mask = Secrets.Apply };
+        Log = new ModuleLog(name, logger, context.Time) { OnLine = line => context.RouteLogLine(this, line), Mask = Secrets.Apply };
         _machine = new ModuleMachine(context.Options.Restarts);
         _since = context.Time.GetUtcNow();
         Runs = new RunSupervisor(this, context);
@@ -156,7 +155,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             run?.Declarations.NotifyTypes ?? [])
         {
             Engine = run?.Runner.Engine ?? "", IsShared = run?.Runner.IsShared ?? false, IsObserved = _context.Modes.IsObserved(Name),
-            DataBytes = Account.DataBytes,
+            DataBytes = Account.DataBytes, Declarations = Declarations,
         };
     }
 
@@ -222,7 +221,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         }
         catch (Exception error)
         {
-            Logs.StepFailed(_logger, error, Name); // A mistake of ours costs this step; the module must still be stoppable.
+            Logs.StepFailed(_context.Logger, error, Name); // A mistake of ours costs this step; the module must still be stoppable.
         }
     }
 
@@ -239,8 +238,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         if (State != former)
         {
             _since = _context.Time.GetUtcNow();
-            Logs.StateChanged(_logger, Name, State, _machine.Reason);
-            Log.Write(LogLevel.Information, "host", $"{State}{(_machine.Reason.Length > 0 ? $": {_machine.Reason}" : "")}");
+            Log.WriteState($"{State}{(_machine.Reason.Length > 0 ? $": {_machine.Reason}" : "")}");
             if (State is ModuleState.Failed or ModuleState.Backoff)
             {
                 // Without what was said of its state then: it outlasts that.
@@ -359,9 +357,6 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
 
     private static partial class Logs
     {
-        [LoggerMessage(EventId = 4001, Level = LogLevel.Information, Message = "Module {Module} is {State} {Reason}")]
-        internal static partial void StateChanged(ILogger logger, string module, ModuleState state, string reason);
-
         [LoggerMessage(
             EventId = 4003,
             Level = LogLevel.Error,

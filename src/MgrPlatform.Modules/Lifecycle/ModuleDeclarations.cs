@@ -39,6 +39,29 @@ public sealed record ModuleDeclarations(
 
     internal ImmutableArray<RouteDeclaration> Routes { get; init; } = [];
 
+    /// <summary>The schedules, routes and metrics, each with its kind and one line of text.</summary>
+    public IEnumerable<(string Kind, string Text)> ListFeatures()
+    {
+        foreach (var schedule in Schedules)
+        {
+            var timing = schedule.IntervalOption is { } option ? $"interval from option {option.Name}" : $"{schedule.Timing}";
+            yield return ("schedule", Line($"{schedule.Name} ({timing})", schedule.Description));
+        }
+
+        foreach (var route in Routes)
+        {
+            yield return ("route", Line($"{route.Name}  [{route.Permission}]", route.Description));
+        }
+
+        foreach (var metric in Metrics)
+        {
+            var labels = metric.Labels.IsEmpty ? "" : $", by {string.Join(", ", metric.Labels)}";
+            yield return ("metric", Line($"{metric.Name} ({metric.Type}{labels})", metric.Help));
+        }
+
+        static string Line(string subject, string description) => ModuleText.OneLine($"{subject}  {description}").TrimEnd();
+    }
+
     /// <exception cref="FormatException">With a sentence that names the member.</exception>
     public static ModuleDeclarations Read(JsonElement json) => DeclarationReader.Read(json);
 

@@ -59,4 +59,7 @@ public sealed record ModuleStatus(
 
     /// <inheritdoc cref="Accounts.ModuleAccount.DataBytes"/>
     public long? DataBytes { get; init; }
+
+    /// <summary>Of the code that is loaded, or else was loaded last.</summary>
+    public ModuleDeclarations Declarations { get; init; } = ModuleDeclarations.None;
 }

@@ -5,6 +5,7 @@ using System.Text.Json;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Runtimes.Child;
+using MgrPlatform.Modules.Runtimes.DotNet;
 using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.Modules.Services;
 using MgrPlatform.PluginSdk;
@@ -96,12 +97,18 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
         string? problem = null;
         try
         {
+            if (!isUrgent && PluginBuilds.FindUnbuiltProject(plugin) is not null)
+            {
+                declarations = agent.Declarations; // A build costs too much for a module that may never be enabled.
+                return null;
+            }
+
             var start = new RunnerStart(
                 plugin, ModuleAgent.DescribingRun, new ModuleCalls(context, agent, plugin, ModuleAgent.DescribingRun), agent.Log)
             {
                 Confinement = context.Sandboxes.Plan(agent, plugin),
             };
-            var runtime = context.RuntimeFor(plugin);
+            var runtime = context.RuntimeFor(start);
             if (runtime.FindObstacle(start) is { } obstacle)
             {
                 return problem = ModuleText.OneLine(obstacle);
@@ -208,7 +215,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
                     IsRestart = isRestart,
                     Confinement = attach ? null : context.Sandboxes.Plan(agent, plugin),
                 };
-                var runtime = context.RuntimeFor(plugin);
+                var runtime = context.RuntimeFor(start);
                 if (runtime.FindObstacle(start) is { } obstacle)
                 {
                     agent.Post(new ModuleInput.RunUnable(number, ModuleText.OneLine(obstacle)));

@@ -49,14 +49,19 @@ public sealed class ModuleLog(string module, ILogger logger, TimeProvider time)
     /// <summary>How the lines from one source of a module begin in the manager's log.</summary>
     public static string PrefixOf(string module, string source) => $"{module}: {source}: ";
 
-    public void Write(LogLevel level, string source, string text)
+    public void Write(LogLevel level, string source, string text) => Write(level, source, text, isRateLimited: true);
+
+    /// <summary>Logs a state change, even while the module exceeds its rate limit.</summary>
+    public void WriteState(string text) => Write(LogLevel.Information, HostSource, text, isRateLimited: false);
+
+    private void Write(LogLevel level, string source, string text, bool isRateLimited)
     {
         var line = new ModuleLogLine(
             time.GetUtcNow(), level, ModuleText.OneLine(source[..Math.Min(source.Length, SourceLength)]), Clean(Mask(text)));
         ModuleLogLine? loss = null;
         lock (_lock)
         {
-            if (!TryPay(line.Text.Length + 64))
+            if (isRateLimited && !TryPay(line.Text.Length + 64))
             {
                 _dropped++;
                 return;

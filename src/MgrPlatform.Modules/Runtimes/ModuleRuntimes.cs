@@ -22,9 +22,11 @@ internal sealed class ModuleRuntimes(HostContext context, string runDirectory, S
     public static RunnerStartException NoLoader() =>
         new("its isolation became 'host' during the check; check it again", isPermanent: true);
 
-    public IRuntime For(Plugin plugin) => plugin.Language switch
+    public IRuntime For(RunnerStart start) => start.Plugin.Language switch
     {
-        PluginLanguage.DotNet when plugin.IsInHost => new HostedRuntime(_builds, reportLeak),
+        // A module that is not enabled must not load its code into the manager.
+        PluginLanguage.DotNet when start.Plugin.IsInHost && start.Run != ModuleAgent.DescribingRun =>
+            new HostedRuntime(_builds, reportLeak),
         PluginLanguage.DotNet => With(new DotNetPlanner(context.Options, _builds)),
         PluginLanguage.JavaScript => With(new ScriptPlanner(context.Options)),
         PluginLanguage.Python => With(new PythonPlanner(context.Options)),

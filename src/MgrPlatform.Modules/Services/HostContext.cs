@@ -48,6 +48,9 @@ internal sealed class HostContext(
 
     public HostDocuments OwnDocuments => LazyInitializer.EnsureInitialized(ref field, () => new HostDocuments(this));
 
+    /// <summary>What a module gets for this name. The backend is asked first, because a dev cluster can replace any document.</summary>
+    public Document? FindDocument(string name) => Backend.FindDocument(name) ?? OwnDocuments.Find(name);
+
     public DocumentHistory History { get; } = new();
 
     public CallerSessions Sessions { get; } = new();
@@ -85,7 +88,7 @@ internal sealed class HostContext(
 
     public required Action<ModuleAgent> OnModuleChanged { get; init; }
 
-    public required Func<Plugin, IRuntime> RuntimeFor { get; init; }
+    public required Func<RunnerStart, IRuntime> RuntimeFor { get; init; }
 
     /// <summary>Time since the host was created; what the machines reckon with.</summary>
     public TimeSpan Clock() => Time.GetElapsedTime(_started);

@@ -29,7 +29,7 @@ internal sealed class ReadCalls(HostContext context, CapabilityGuard guard)
         var isSlow = name is "pg_stats" or "pg_dump" or "pg_progress" or "active_clean_pgs" or "osd_stats";
         return isSlow ? await Task.Run(Get, cancellationToken) : Get();
 
-        Action<Utf8JsonWriter> Get() => (context.OwnDocuments.Find(name) ?? Backend.FindDocument(name)) is { } document
+        Action<Utf8JsonWriter> Get() => context.FindDocument(name) is { } document
             ? WriteDocument(document, have, changes)
             : WriteNothing;
     }

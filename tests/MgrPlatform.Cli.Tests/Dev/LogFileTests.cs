@@ -1,5 +1,7 @@
+using MgrPlatform.Cli.AsCeph;
 using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Cli.Dev;
+using MgrPlatform.Modules.Logs;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Tests.Dev;
@@ -46,6 +48,19 @@ public sealed class LogFileTests : IDisposable
         logger.LogInformation("three");
 
         Assert.Matches(@"\A\(2 lines were dropped .*\)\n.* Manager: three\n\z", full.ToString());
+    }
+
+    [Fact]
+    public async Task A_modules_name_is_printed_once_in_both_formats()
+    {
+        using var text = new StringWriter();
+        using var provider = new DaemonLogProvider(null, TimeProvider.System, text);
+        await using var ceph = new CephLog("ceph-mgr", TimeProvider.System, text);
+
+        new ModuleLog("witness", provider.CreateLogger("module.witness"), TimeProvider.System).Write(LogLevel.Error, "host", "one");
+        new ModuleLog("witness", ceph.CreateLogger("module.witness"), TimeProvider.System).Write(LogLevel.Error, "host", "two");
+
+        Assert.Matches(@"\A\S+ error witness: host: one\n\S+ \S+ -1 witness: host: two\n\z", text.ToString());
     }
 
     private sealed class Complaints : StringWriter

@@ -14,9 +14,30 @@ public sealed class CheckVerbTests
     [Fact]
     public async Task A_plugin_that_runs_is_listed_with_what_it_declares()
     {
+        await File.AppendAllTextAsync(
+            Path.Combine(_folder, "module.py"),
+            """
+
+                import mgrp
+                seen = mgrp.Counter("seen_total", "OSDs seen", labels=["host"])
+
+                @mgrp.every("5m")
+                def sweep(self):
+                    "Look around"
+
+                @mgrp.route("GET", "/osds/{id}")
+                def osd(self, request):
+                    "Show an OSD"
+
+            """,
+            TestContext.Current.CancellationToken);
+
         var run = await CheckAsync();
 
         Assert.True(run.ExitCode == 0, run.Everything);
+        Assert.Contains("  schedule sweep (every 5m)  Look around\n", run.Output, StringComparison.Ordinal);
+        Assert.Contains("  route    GET /osds/{id}  [r]  Show an OSD\n", run.Output, StringComparison.Ordinal);
+        Assert.Contains("  metric   seen_total (counter, by host)  OSDs seen\n", run.Output, StringComparison.Ordinal);
         Assert.Contains("command  hello ", run.Output, StringComparison.Ordinal);
         Assert.Contains("option   greeting (str, default Hello)", run.Output, StringComparison.Ordinal);
         Assert.Contains("notify   osd_map", run.Output, StringComparison.Ordinal);

@@ -67,7 +67,9 @@ public sealed class ModuleDevVerbTests : IDisposable
         await ConverseAsync(
             ("counter osd.1 osd.nothing 1", "has no counter"), ("counter osd.1 osd.op_w 987654321", "until it is stopped"),
             ("tell osd.1 perf dump", "987654321"), ("document nothing", "unknown document"), ("document df", "total_bytes"),
-            ($"document df {file}.gone", "df.json.gone"), ($"document df {file}", "modules read"), ("document df", "\"made\": \"up\""));
+            ($"document df {file}.gone", "df.json.gone"), ($"document df {file}", "modules read"), ("document df", "\"made\": \"up\""),
+            ("document module_features", "secret_args"), ($"document module_metrics {file}", "modules read"),
+            ("document module_metrics", "\"made\": \"up\""));
     }
 
     [Fact]

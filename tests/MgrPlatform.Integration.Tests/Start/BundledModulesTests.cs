@@ -1,5 +1,6 @@
 using MgrPlatform.Integration.Tests.Kit;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Integration.Tests.Start;
@@ -16,6 +17,18 @@ public sealed class BundledModulesTests
             ["fsstatus python Running", "prometheus dotnet Disabled", "rest dotnet Running", "webhook javascript Running"],
             cluster.Dev.Managers.Modules.Select(module => $"{module.Name} {module.Kind} {module.State}"));
         await AssertAnswersAsync(cluster, "fs status", "webhook ls", "auth_key_list", "status", "osd tree");
+
+        // The options of a .NET module are known although it has never been enabled.
+        await cluster.SetOptionAsync("prometheus", "server_port", 9284);
+        Assert.Equal(0, cluster.Module("prometheus").Runs);
+
+        var log = await Eventually.SeeAsync(
+            () => File.ReadAllLines(Path.Combine(cluster.Dev.Directory.FullPath, "mgr.x.log")),
+            static lines => lines.Any(static line => line.EndsWith(" info rest: host: Running", StringComparison.Ordinal)),
+            "the state change is in the manager's log",
+            TestContext.Current.CancellationToken);
+        Assert.Single(log, static line => line.Contains(" rest: ", StringComparison.Ordinal)
+            && line.Contains("Running", StringComparison.Ordinal));
     }
 
     [Fact]

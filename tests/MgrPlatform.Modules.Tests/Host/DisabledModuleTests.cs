@@ -60,6 +60,26 @@ public sealed class DisabledModuleTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
+    public async Task A_built_dotnet_module_is_described_in_a_child_process_and_source_code_is_not_built()
+    {
+        var built = await BuiltGreeter.BuildAsync("greeter_inhost", "v1");
+        await using var test = await StartAsync(plugins =>
+        {
+            BuiltGreeter.Install(built, "greeter_inhost", plugins);
+            TestModules.Copy("greeter_net", plugins);
+        });
+
+        var report = await UntilDescribedAsync(test, "greeter_inhost");
+        await test.Host.WhenDescribedAsync(Token);
+
+        Assert.Contains(report.Options, static option => option.Name == "place");
+        Assert.DoesNotContain(test.Plugins, await File.ReadAllTextAsync("/proc/self/maps", Token), StringComparison.Ordinal);
+        Assert.Equal(("", 0), (test.Module("greeter_net").Reason, test.Module("greeter_net").Options.Length));
+        Assert.False(Directory.Exists(Path.Combine(test.Host.Options.StateDirectory, "plugins")));
+    }
+
+    [Fact]
     public async Task It_is_not_constructed_and_may_say_that_it_cannot_run()
     {
         await using var test = await StartAsync(static plugins => TestModuleHost.WriteFile(plugins, "picky", "module.py", Picky));

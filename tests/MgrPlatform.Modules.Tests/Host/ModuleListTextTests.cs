@@ -25,6 +25,27 @@ public sealed class ModuleListTextTests
     }
 
     [Fact]
+    public async Task Every_output_but_compact_json_ends_with_one_newline()
+    {
+        await using var host = await PlannerHost.StartAsync();
+        string[] readers = ["ls", "info planner", "options planner", "schedule ls", "secret ls"];
+        string[] commands =
+        [
+            .. readers, .. readers.Select(static words => $"{words} --format json-pretty"), "info planner --format plain",
+            "ls --format yaml", "actions planner --format json-pretty", "mode planner observe", "mode planner act", "detach planner",
+            "attach planner", "detach planner", "logs planner",
+        ];
+
+        foreach (var words in commands)
+        {
+            var result = await host.SayAsync($"module {words}");
+            Assert.True(result.OutputText is [.., not '\n', '\n'], $"module {words}: {result.Status}\n{result.OutputText}");
+        }
+
+        Assert.EndsWith("]", (await host.SayAsync("module ls --format json")).OutputText, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_new_version_is_logged_and_inherits_neither_the_last_error_nor_the_need_for_a_reload()
     {
         await using var host = await PlannerHost.StartAsync();

@@ -60,6 +60,16 @@ public sealed class ModuleLogTests
     }
 
     [Fact]
+    public void A_state_change_is_logged_while_the_module_exceeds_its_limit()
+    {
+        WriteUntilDropped();
+
+        _log.WriteState("Failed");
+
+        Assert.Equal(("host", "Failed"), (_log.Tail(1)[0].Source, _log.Tail(1)[0].Text));
+    }
+
+    [Fact]
     public void A_second_gives_back_a_seconds_share_and_no_more_than_the_burst()
     {
         Assert.Equal(ModuleLog.Burst / 8192, WriteUntilDropped());

@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Distribution;
+using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Runtimes.Child;
 using MgrPlatform.Modules.Services;
 using Microsoft.Extensions.Logging;
@@ -23,18 +25,22 @@ internal sealed class PluginBuilds(ModuleHostOptions options) : IDisposable
     public async Task<string> PrepareAsync(RunnerStart start, CancellationToken cancellationToken)
     {
         var plugin = start.Plugin;
-        var assembly = plugin.Manifest?.Entry is { } entry && entry.EndsWith(".dll", StringComparison.Ordinal)
-            ? entry
-            : $"{plugin.Name}.dll";
+        var assembly = AssemblyOf(plugin);
         if (plugin.Folder.StartsWith(PackageCache.RootOf(options) + "/", StringComparison.Ordinal))
         {
             return Path.Combine(plugin.Folder, assembly); // A package's files never change.
         }
 
+        var project = FindUnbuiltProject(plugin);
+        if (project is null && start.Run == ModuleAgent.DescribingRun)
+        {
+            return Locate(plugin, plugin.Folder); // This run is brief, and is repeated if the files change.
+        }
+
         var copies = PrivateFolder.Ensure(Path.Combine(options.StateDirectory, "plugins", plugin.Name));
         RemoveOld(copies);
         var target = Path.Combine(copies, $"{Environment.ProcessId}-{start.Run}");
-        if (FindProject(plugin.Folder) is { } project && !File.Exists(Path.Combine(plugin.Folder, assembly)))
+        if (project is not null)
         {
             if (!options.BuildSources)
             {
@@ -67,15 +73,30 @@ internal sealed class PluginBuilds(ModuleHostOptions options) : IDisposable
             Copy(plugin.Folder, target);
         }
 
-        var path = Path.Combine(target, assembly);
+        return Locate(plugin, target);
+    }
+
+    /// <summary>The project file of a .NET plugin that is source code; null for any other plugin.</summary>
+    public static string? FindUnbuiltProject(Plugin plugin) =>
+        plugin.Language == PluginLanguage.DotNet && !File.Exists(Path.Combine(plugin.Folder, AssemblyOf(plugin)))
+            ? FindProject(plugin.Folder)
+            : null;
+
+    public void Dispose() => _oneBuild.Dispose();
+
+    private static string AssemblyOf(Plugin plugin) =>
+        plugin.Manifest?.Entry is { } entry && entry.EndsWith(".dll", StringComparison.Ordinal) ? entry : $"{plugin.Name}.dll";
+
+    private static string Locate(Plugin plugin, string folder)
+    {
+        var assembly = AssemblyOf(plugin);
+        var path = Path.Combine(folder, assembly);
         return File.Exists(path)
             ? path
             : throw new RunnerStartException(
                 $"there is no {assembly} in {plugin.Folder}; the assembly must be named like the plugin, or 'entry' must name it",
                 isPermanent: true);
     }
-
-    public void Dispose() => _oneBuild.Dispose();
 
     private static string? FindProject(string folder)
     {
@@ -113,7 +134,7 @@ internal sealed class PluginBuilds(ModuleHostOptions options) : IDisposable
     private static void CopyFiles(string from, string to)
     {
         long copied = 0;
-        foreach (var entry in Catalog.FolderFiles.Enumerate(from))
+        foreach (var entry in FolderFiles.Enumerate(from))
         {
             var target = Path.Combine(to, Path.GetRelativePath(from, entry.FullName));
             if (entry is FileInfo file && Posix.TryStat(file.FullName, followLink: true) is { IsFile: true })
