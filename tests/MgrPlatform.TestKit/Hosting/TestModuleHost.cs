@@ -55,7 +55,10 @@ public sealed class TestModuleHost : IAsyncDisposable
     }
 
     private static TestModuleHost Create(
-        Action<string, MemoryBackend> prepare, Func<ModuleHostOptions, ModuleHostOptions>? adjust, ILoggerFactory? loggers, TimeProvider time)
+        Action<string, MemoryBackend> prepare,
+        Func<ModuleHostOptions, ModuleHostOptions>? adjust,
+        ILoggerFactory? loggers,
+        TimeProvider time)
     {
         var folder = Directory.CreateTempSubdirectory("mgrp-test-").FullName;
         var backend = new MemoryBackend();
