@@ -21,7 +21,12 @@ internal sealed class MonitorSteps(ScaleCluster cluster, StepMeter meter)
         await meter.MeasureAsync("all OSDs confirm their CRUSH location", _monitors, ConfirmLocationsAsync);
         await meter.MeasureAsync("all OSDs boot", _monitors, () => BootAsync(cluster.Osds));
         await meter.MeasureAsync("create a pool", _monitors, () => CreatePoolAsync(0));
-        await meter.MeasureAsync("create the other pools and split all", _monitors, CompletePoolsAsync);
+        if (cluster.Size.Pools > 1)
+        {
+            await meter.MeasureAsync("create the other pools", _monitors, CreateOtherPoolsAsync);
+        }
+
+        await meter.MeasureAsync("split all pools", _monitors, SplitPoolsAsync);
     }
 
     public Task FailHostAsync() => FailAndReturnAsync("host", ClusterSize.OsdsPerHost);
@@ -69,10 +74,11 @@ internal sealed class MonitorSteps(ScaleCluster cluster, StepMeter meter)
         await cluster.UntilMapAsync(map => IsCreated(map, pool));
     }
 
+    private Task CreateOtherPoolsAsync() => Task.WhenAll(Enumerable.Range(1, cluster.Size.Pools - 1).Select(CreatePoolAsync));
+
     /// <summary>Monitors start a pool with 1,024 PGs. This does at once what a manager would do in hundreds of steps.</summary>
-    private async Task CompletePoolsAsync()
+    private async Task SplitPoolsAsync()
     {
-        await Task.WhenAll(Enumerable.Range(1, cluster.Size.Pools - 1).Select(CreatePoolAsync));
         foreach (var pool in Enumerable.Range(0, cluster.Size.Pools).Select(PoolName))
         {
             foreach (var name in (string[])["pg_num_actual", "pgp_num_actual"])

@@ -24,8 +24,9 @@ internal sealed class ScaleGrowth : IBenchmark
         var smallResults = await MeasureAsync(small, report);
         var largeResults = await MeasureAsync(large, report);
         var growth = (double)large.Osds / small.Osds;
-        foreach (var (before, after) in smallResults.Zip(largeResults))
+        foreach (var before in smallResults)
         {
+            var after = largeResults.Single(step => step.Name == before.Name); // Only the large cluster creates several pools.
             var cpu = FormattableString.Invariant($"{before.CpuSeconds:0.00} to {after.CpuSeconds:0.00} CPU s");
             var memory = FormattableString.Invariant($"{before.MemoryMib:0} to {after.MemoryMib:0} MiB");
             report.AddFigure(Name, $"{after.Name}, CPU", after.CpuSeconds / before.CpuSeconds, "x", growth, cpu);
