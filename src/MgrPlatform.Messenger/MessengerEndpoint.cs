@@ -199,7 +199,7 @@ public sealed partial class MessengerEndpoint : IAsyncDisposable
         using var timer = new PeriodicTimer(_context.Options.Tick, _context.Time);
         try
         {
-            while (await timer.WaitForNextTickAsync(_stopped.Token))
+            for (var tick = 1L; await timer.WaitForNextTickAsync(_stopped.Token); tick++)
             {
                 foreach (var link in _halfOpen.Snapshot())
                 {
@@ -207,9 +207,13 @@ public sealed partial class MessengerEndpoint : IAsyncDisposable
                 }
 
                 var connections = Connections;
+                var checksLossy = tick % _context.Options.TicksPerLossyCheck == 0;
                 foreach (var connection in connections)
                 {
-                    connection.Tick();
+                    if (checksLossy || !connection.IsLossy)
+                    {
+                        connection.Tick();
+                    }
                 }
 
                 foreach (var greedy in HeldTotal.Greedy(

@@ -34,6 +34,11 @@ public sealed record MessengerOptions
     /// <summary>How often the limits above are looked at.</summary>
     public TimeSpan Tick { get; init; } = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>
+    /// Lossy connections are checked in every so many ticks. They send no acknowledgements, so a server with thousands of them can wait.
+    /// </summary>
+    public int TicksPerLossyCheck { get; init; } = 1;
+
     /// <summary>What a connection holds for its peer; over it, sending says no.</summary>
     public SessionLimits Outbox { get; init; } = SessionLimits.Default;
 

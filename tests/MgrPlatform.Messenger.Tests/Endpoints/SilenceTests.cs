@@ -18,9 +18,10 @@ public sealed class SilenceTests
     };
 
     [Theory]
-    [InlineData(0)]
-    [InlineData(1)]
-    public async Task A_peer_that_falls_silent_is_given_up(int direction)
+    [InlineData(0, 1)]
+    [InlineData(1, 1)]
+    [InlineData(0, 4)]
+    public async Task A_peer_that_falls_silent_is_given_up(int direction, int ticksPerCheck)
     {
         var network = new MemoryTransport();
         var silent = new[] { int.MaxValue, int.MaxValue };
@@ -30,7 +31,8 @@ public sealed class SilenceTests
 
         // If the sender timed out first, the receiver would see a reset.
         var sender = Short with { KeepaliveLimit = TimeSpan.FromMinutes(5) };
-        var (client, server) = direction == 0 ? (sender, Short) : (Short, sender);
+        var receiver = Short with { TicksPerLossyCheck = ticksPerCheck };
+        var (client, server) = direction == 0 ? (sender, receiver) : (receiver, sender);
         await using var ends = await TestEndpoints.StartAsync(network, client, server, time, clientTransport: proxy);
         var connection = ends.Connect();
         await ends.ClientHandler.NextAsync<RecordingHandler.Ready>();
