@@ -71,11 +71,11 @@ for word; do shift; case \$word in --target=*) ;; *) set -- "\$@" "\$word" ;; es
 exec $tools-gcc "\$@"
 END
   chmod +x "$work/$tools-gcc"
-  for program in Cli Check Script; do
+  for program in Cli Check Monitor Script; do
     net publish "src/MgrPlatform.$program.Native" -r "${rid[$1]}" -p:CppCompilerAndLinker="$work/$tools-gcc" \
       -p:ObjCopyName="$tools-objcopy" -o "$work/$program-$1"
   done
-  cp "$work/Cli-$1/mgrp" "$work/Check-$1/mgrp-check" "$2"
+  cp "$work/Cli-$1/mgrp" "$work/Check-$1/mgrp-check" "$work/Monitor-$1/mgrp-mon" "$2"
   cp "$work/Script-$1/mgrp-js" "$2/sdk/jint"
   net build packaging/Runtime.proj -t:LayOut -p:Machine="${rid[$1]}" -p:Folder="$2/runtime"
   cp -r "$work/index" LICENSE packaging/NOTICE "$2"
@@ -86,7 +86,8 @@ END
   rm -f "$2"/*.xml "$2"/sdk/shared/*.{xml,Runner}
   find "$2" -name __pycache__ -prune -exec rm -r {} +
   find "$2" -type f -exec chmod 644 {} +
-  chmod 755 "$2"/{mgrp,mgrp-check,mgrp-host} "$2"/sdk/{dotnet/*.Runner,jint/mgrp-js,shared/mgrp-shared} "$2"/runtime/shared/*/*/createdump
+  chmod 755 "$2"/{mgrp,mgrp-check,mgrp-mon,mgrp-host}
+  chmod 755 "$2"/sdk/{dotnet/*.Runner,jint/mgrp-js,shared/mgrp-shared} "$2"/runtime/shared/*/*/createdump
   "$tools-strip" --strip-unneeded "$2/libe_sqlite3.so"
   mkdir "$2/bin"
   for name in ceph ceph-mgr ceph-mon; do ln -s ../mgrp "$2/bin/$name"; done

@@ -7,9 +7,18 @@ public static partial class SiblingProgram
 {
     public const string Whole = "mgrp-host";
     public const string Check = "mgrp-check";
+    public const string Monitor = "mgrp-mon";
 
     private const int BrokenPipe = 13; // SIGPIPE
     private const nint Default = 0; // SIG_DFL
+
+    /// <summary>The executable that runs a command line, as <see cref="ProgramName.AsVerb"/> returns it.</summary>
+    public static string For(string[] args) => args switch
+    {
+        ["module", "check", ..] => Check,
+        ["mon", "run", ..] or [ProgramName.Monitor, ..] => Monitor,
+        _ => Whole,
+    };
 
     /// <summary>Puts it in the place of this process: same id, same terminal, same open files, and its exit code is the answer.</summary>
     /// <returns>Only when it cannot be started.</returns>

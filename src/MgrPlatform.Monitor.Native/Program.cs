@@ -1,0 +1,6 @@
+using MgrPlatform.CephTool;
+using MgrPlatform.Cli.Monitors;
+
+return MonitorProcess.Parse(ProgramName.AsVerb(args)) is { } monitor
+    ? await monitor.RunAsync()
+    : SiblingProgram.Become(SiblingProgram.Whole, args);
