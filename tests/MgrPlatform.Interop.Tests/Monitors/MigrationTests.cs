@@ -19,6 +19,10 @@ public sealed class MigrationTests
     [InlineData(CephRelease.Tentacle)]
     public Task Three_monitors_move_there_and_back_while_clients_write(CephRelease release) => RunAsync("migrate", release);
 
+    [Fact]
+    [Trait("matrix", "full")]
+    public Task A_rehearsal_shows_the_cluster_state_and_does_not_affect_the_cluster() => RunAsync("rehearsal", CephRelease.Pacific);
+
     private static Task RunAsync(string script, CephRelease release)
     {
         ClusterFixture.Need(release);
