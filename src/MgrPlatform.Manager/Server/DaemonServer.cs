@@ -324,9 +324,18 @@ public sealed partial class DaemonServer(
         var prefix = "";
         try
         {
-            var result = Parse(words) is not { } command
-                ? CommandResult.Failure(Errno.Invalid, "a command must be one JSON object with the key 'prefix'")
-                : await owner.ExecuteAsync(Request(command, peer, input, out prefix), isTell, _stopping.Token);
+            CommandResult result;
+            try
+            {
+                result = Parse(words) is not { } command
+                    ? CommandResult.Failure(Errno.Invalid, "a command must be one JSON object with the key 'prefix'")
+                    : await owner.ExecuteAsync(Request(command, peer, input, out prefix), isTell, _stopping.Token);
+            }
+            finally
+            {
+                End(peer); // Before the reply, because a client at its limit sends the next command as soon as it has one.
+            }
+
             var took = time.GetElapsedTime(started);
             Counters.CountCommand(took, result.IsSuccess);
             Log.Answered(logger, peer.Identity.Name.ToString(), prefix, result.Code, took.TotalMilliseconds);
@@ -346,10 +355,6 @@ public sealed partial class DaemonServer(
             Log.CommandFailed(logger, prefix, peer.Identity.Name.ToString(), error);
             var failure = CommandResult.Failure(Errno.InputOutput, $"internal error in the manager: {error.Message}");
             Reply(connection, transaction, failure, isTell);
-        }
-        finally
-        {
-            End(peer);
         }
     }
 

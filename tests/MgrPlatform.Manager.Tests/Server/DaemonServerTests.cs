@@ -255,6 +255,21 @@ public sealed class DaemonServerTests
     }
 
     [Fact]
+    public async Task A_client_at_its_limit_may_send_the_next_command_as_soon_as_it_has_a_reply()
+    {
+        await using var scene = await ServerScene.StartAsync(new DaemonServerOptions { CommandsPerConnection = 1 });
+        scene.Answer = static (_, _) => Task.Run(static () => CommandResult.Success("done"));
+        var client = scene.Connect(EntityType.Client, "admin").Open();
+
+        for (ulong transaction = 1; transaction <= 200; transaction++)
+        {
+            client.Send(new MMgrCommand(Guid.Empty, ["{\"prefix\":\"x\"}"]), transaction);
+
+            Assert.Equal(0, (await client.ReceiveAsync<MMgrCommandReply>()).Message.Result);
+        }
+    }
+
+    [Fact]
     public async Task A_command_that_throws_is_answered_and_the_server_lives()
     {
         await using var scene = await ServerScene.StartAsync();
