@@ -42,6 +42,7 @@ public sealed record MonitorDaemonOptions
     {
         Outbox = new SessionLimits(Messages: 4096, Bytes: 64 * 1024 * 1024),
         HeldTotal = 512 * 1024 * 1024,
+        TicksPerLossyCheck = 4,
     }).Within(OpenFiles.Limit);
 
     /// <summary>What clients may choose from.</summary>
