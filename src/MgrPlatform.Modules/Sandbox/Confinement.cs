@@ -12,6 +12,9 @@ namespace MgrPlatform.Modules.Sandbox;
 /// <summary>The sandbox of one run. The kernel cannot widen it, so a change of the policy needs a new run.</summary>
 public sealed class Confinement
 {
+    // A proxy's URL can contain a password.
+    private static readonly string[] ProxyVariables = ["http_proxy", "https_proxy", "HTTP_PROXY", "HTTPS_PROXY"];
+
     private const int MostReports = 64;
 
     private readonly ModuleAgent _agent;
@@ -72,6 +75,7 @@ public sealed class Confinement
         Rules.AllowConnecting(runDirectory);
         return environment
             .RemoveRange(hasNetwork ? [] : RuntimePaths.CertificateVariables) // Node warns about a file that it cannot read.
+            .RemoveRange(hasNetwork ? [] : ProxyVariables)
             .SetItem("MGRP_SANDBOX", "1")
             .SetItem("HOME", data)
             .SetItem("TMPDIR", temporary)

@@ -2,7 +2,7 @@ using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Cli.Tests.Plugins;
 
-/// <summary>Variables in the manager's environment that name files, as a sandboxed Node module sees them.</summary>
+/// <summary>Variables in the manager's environment, as a sandboxed Node module sees them.</summary>
 [Trait("tier", "slow")]
 public sealed class SandboxEnvironmentTests : IDisposable
 {
@@ -11,12 +11,12 @@ public sealed class SandboxEnvironmentTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public Task A_module_without_a_network_grant_is_not_given_the_CA_file() => CheckAsync("{}", expected: "unset");
+    public Task A_module_without_a_network_grant_is_not_given_the_CA_file_or_the_proxy() => CheckAsync("{}", expected: "unset,unset");
 
     [Fact]
     [Trait("matrix", "full")]
-    public Task A_module_with_a_network_grant_can_read_the_CA_file() =>
-        CheckAsync("""{"network": {"connect": [443]}}""", expected: "readable");
+    public Task A_module_with_a_network_grant_can_read_the_CA_file_and_knows_the_proxy() =>
+        CheckAsync("""{"network": {"connect": [443]}}""", expected: "readable,http://proxy.invalid");
 
     private async Task CheckAsync(string sandbox, string expected)
     {
@@ -28,12 +28,14 @@ public sealed class SandboxEnvironmentTests : IDisposable
             _folder, "probe", "plugin.json", $$"""{"name": "probe", "language": "javascript", "engine": "node", "sandbox": {{sandbox}}}""");
         TestModuleHost.WriteFile(_folder, "probe", "index.js", """
             const file = process.env.NODE_EXTRA_CA_CERTS;
-            const found = file ? require('node:fs').readFileSync(file, 'utf8') : 'unset';
+            const certificates = file ? require('node:fs').readFileSync(file, 'utf8') : 'unset';
+            const found = `${certificates},${process.env.https_proxy ?? 'unset'}`;
             module.exports = require('mgrp').defineModule({ options: { ca: { type: 'str', default: found } } });
             """);
         var start = MgrpProgram.StartInfo(Path.Combine(AppContext.BaseDirectory, "mgrp.dll"), "module", "check", $"{_folder}/probe");
         start.Environment["NODE_EXTRA_CA_CERTS"] = certificates;
         start.Environment["OPENSSL_CONF"] = settings;
+        start.Environment["https_proxy"] = "http://proxy.invalid";
 
         var run = await TestKit.Processes.ToolRun.RunAsync(start, token);
 
