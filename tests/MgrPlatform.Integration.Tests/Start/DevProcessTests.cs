@@ -65,6 +65,7 @@ public sealed class DevProcessTests : IDisposable
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task Without_node_and_python_it_still_says_READY()
     {
         await using var dev = await DevProcess.StartAsync(_folder, "--node", "/nowhere/node", "--python", "/nowhere/python3");

@@ -32,6 +32,7 @@ public sealed class KilledStartTests : IDisposable
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task A_cluster_whose_pools_were_filled_before_it_had_its_file_system_gets_it_at_the_next_start()
     {
         await using (var dev = await DevProcess.StartAsync(_folder))
@@ -48,6 +49,7 @@ public sealed class KilledStartTests : IDisposable
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task Clusters_that_start_at_the_same_moment_are_healthy_and_say_each_its_port()
     {
         string[] folders = [.. new[] { "a", "b" }.Select(name => Directory.CreateDirectory(Path.Combine(_folder, name)).FullName)];

@@ -13,6 +13,7 @@ public sealed class BalancerTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task The_balancer_gives_the_same_score_as_under_ceph_mgr_and_spreads_groups_evenly()
     {
         ClusterFixture.Need(CephRelease.Pacific);

@@ -82,6 +82,7 @@ public sealed class LifeOnOurMonitorsTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task Managers_keep_their_place_while_their_services_keys_rotate()
     {
         ClusterFixture.Need(CephRelease.Pacific);

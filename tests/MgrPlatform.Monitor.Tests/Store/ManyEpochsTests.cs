@@ -12,6 +12,7 @@ public sealed class ManyEpochsTests
     private const double Growth = 1.2;
 
     [Fact]
+    [Trait("matrix", "full")]
     public void A_store_stops_growing_when_what_is_old_is_trimmed_and_starts_up_as_fast_as_a_young_one()
     {
         var folder = Directory.CreateTempSubdirectory("mgrp-epochs-");
