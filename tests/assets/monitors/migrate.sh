@@ -86,7 +86,7 @@ await_progress
 soon says 'can be imported' "$mgrp" mon import --check -c ceph.conf
 step "to mgrp"
 move import
-says MgrPlatform ceph versions
+says mgrp_version ceph mon metadata
 says 'already runs mgrp' fails "$mgrp" mon import --check -c ceph.conf
 ceph osd pool create made-on-mgrp
 ceph auth get-or-create client.made-on-mgrp mon 'allow r' > /dev/null
@@ -95,7 +95,7 @@ soon fails says creating ceph osd pool ls detail
 
 step "back to ceph-mon"
 move export
-fails says MgrPlatform ceph versions
+fails says mgrp_version ceph mon metadata
 ceph osd pool create made-on-ceph
 timeout 120 rados -p made-on-ceph put object ceph.conf
 

@@ -41,4 +41,4 @@ diff cluster.state rehearsal.state
 step "the cluster is unchanged"
 soon says 'quorum a,b,c' ceph -s
 fails ceph config-key exists rehearsed
-fails says MgrPlatform ceph versions
+fails says mgrp_version ceph mon metadata
