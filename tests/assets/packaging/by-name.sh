@@ -67,7 +67,8 @@ says 'mgr/keyring' fails ./ceph-mgr -i x
 ./ceph-mgr -i x
 soon says "mgr.x is running without Ceph's modules balancer.*ceph-mgr-modules-core" ./ceph health detail
 says "$ip:6800" ./ceph mgr dump
-for name in ceph ceph-mgr ceph-mon; do says '^ceph version 16.2.15 \([0-9a-f]+\) pacific \(stable\) mgrp [0-9]' ./$name --version; done
+installed=$(ceph --version | cut -d ' ' -f 3)
+for name in ceph ceph-mgr ceph-mon; do says "^ceph version $installed \([0-9a-f]+\) [a-z]+ \(stable[^)]*\) mgrp [0-9]" ./$name --version; done
 
 step "monitoring tools read both sockets"
 "$(dirname "$script")/monitoring.sh" "$PWD/ceph-mon.a.asok" "$PWD/ceph-mgr.x.asok"
