@@ -67,6 +67,10 @@ internal static class AdminSocketPath
         {
             throw new IOException($"{path} exists and is not a socket; remove it or choose another path", error);
         }
+        catch (SocketException error) when (error.SocketErrorCode == SocketError.AccessDenied)
+        {
+            throw new IOException($"the admin socket {path} belongs to another user; remove it if that daemon has stopped", error);
+        }
         catch (SocketException error) when (error.SocketErrorCode is not (SocketError.WouldBlock or SocketError.InProgress))
         {
             throw new IOException($"{path} cannot be used as admin socket: {error.Message}", error);

@@ -55,6 +55,7 @@ internal sealed class ScaleManager : IAsyncDisposable
                 "--plugin-path", Path.Combine(Path.GetDirectoryName(Tool.Mgrp)!, "plugins", "prometheus"), // Instead of Ceph's.
                 "--plugin-path", CephModules, "--python", "/usr/bin/python3", "--log-file", Path.Combine(data, "log"),
             ]);
+        start.Environment["CEPH_ARGS"] = $"--admin-socket={data}/asok"; // The manager is killed, so it leaves its socket behind.
         start.RedirectStandardError = true;
         var process = Tool.Start(start);
         process.BeginErrorReadLine();
