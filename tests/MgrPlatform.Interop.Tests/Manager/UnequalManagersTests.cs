@@ -68,7 +68,8 @@ public sealed class UnequalManagersTests
                 "Module 'slowosds' is enabled, but the active manager mgr.y does not have it", StringComparison.Ordinal),
             "health names the module and where it is missing", "health", "detail");
         Assert.Matches(
-            "MGR_CEPH_MODULES_MISSING: mgr.y is running without Ceph's modules balancer, crash.*\n.*package ceph-mgr-modules-core",
+            "MGR_CEPH_MODULES_MISSING: mgr.y is running without Ceph's modules balancer, crash.*\n"
+                + ".*install the package ceph-mgr-modules-core",
             await cluster.AskAsync("health", "detail"));
         var answer = await cluster.CephAsync(["osd", "slow", "ls"]);
         Assert.Equal(95, answer.ExitCode);
