@@ -6,10 +6,6 @@ namespace MgrPlatform.Interop.Tests.Commands;
 /// <summary>Programs of a release: its official tool, called many times one after the other, and Python with its libraries.</summary>
 internal static class ToolBatch
 {
-    // How a process that ended by SIGSEGV is told.
-    private const int Crashed = 139;
-    private const int PingAttempts = 4;
-
     public static string Asset(string name) => Path.Combine(AppContext.BaseDirectory, "commands", name);
 
     public static async Task<IReadOnlyList<CephRun>> RunAsync(
@@ -18,18 +14,7 @@ internal static class ToolBatch
         List<CephRun> runs = [];
         foreach (var words in calls)
         {
-            var run = await CallAsync();
-
-            // One of a hundred `ceph ping` of 16.2.15 crashes after its answer, with Ceph's monitors as with ours.
-            for (var attempt = 1; run.ExitCode == Crashed && words.Contains("ping") && attempt < PingAttempts; attempt++)
-            {
-                run = await CallAsync();
-            }
-
-            runs.Add(run);
-
-            Task<CephRun> CallAsync() =>
-                OfficialTool.RunAsync(tool, conf, ["--connect-timeout", "60", .. words], default, cancellationToken);
+            runs.Add(await OfficialTool.RunAsync(tool, conf, ["--connect-timeout", "60", .. words], default, cancellationToken));
         }
 
         return runs;

@@ -13,6 +13,9 @@ namespace MgrPlatform.TestKit.Ceph;
 public sealed class OfficialTool
 {
     private const int TimedOut = 124;
+    private const int Crashed = 139; // SIGSEGV
+    private const int PingAttempts = 4;
+    private static readonly TimeSpan PingLimit = TimeSpan.FromSeconds(15);
     private static readonly ConcurrentDictionary<string, Lazy<OfficialTool>> Tools = new(StringComparer.Ordinal);
 
     private readonly ConcurrentDictionary<int, TaskCompletionSource<CephRun>> _calls = new();
@@ -45,19 +48,30 @@ public sealed class OfficialTool
         CancellationToken cancellationToken)
     {
         string[] all = [.. words];
-        var run = await Tools.GetOrAdd(installation.Root, _ => new Lazy<OfficialTool>(() => new OfficialTool(installation))).Value
-            .CallAsync(conf, all, input, cancellationToken);
+        var tool = Tools.GetOrAdd(installation.Root, _ => new Lazy<OfficialTool>(() => new OfficialTool(installation))).Value;
+        var isPing = all.Contains("ping");
+        var limit = isPing ? PingLimit : CephRun.Limit;
+        var run = await tool.CallAsync(conf, all, input, limit, cancellationToken);
+
+        // On a busy machine, the `ping` of librados 16.2.15 can crash or hang. It does so with ceph-mon too.
+        for (var attempt = 1; isPing && run.ExitCode is Crashed or TimedOut && attempt < PingAttempts; attempt++)
+        {
+            run = await tool.CallAsync(conf, all, input, limit, cancellationToken);
+        }
+
         return run.ExitCode != TimedOut ? run
-            : throw new TimeoutException($"ceph {string.Join(' ', all)} did not end within {CephRun.Limit.TotalSeconds:0} s");
+            : throw new TimeoutException($"ceph {string.Join(' ', all)} did not end within {limit.TotalSeconds:0} s");
     }
 
-    private async Task<CephRun> CallAsync(string conf, string[] words, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
+    private async Task<CephRun> CallAsync(
+        string conf, string[] words, ReadOnlyMemory<byte> input, TimeSpan limit, CancellationToken cancellationToken)
     {
         var id = Interlocked.Increment(ref _last);
         var call = _calls[id] = new TaskCompletionSource<CephRun>(TaskCreationOptions.RunContinuationsAsynchronously);
         var line = JsonSerializer.Serialize(new
         {
             id, conf, words, input = Convert.ToBase64String(input.Span), account = ProcessorAccount.FindFolder(),
+            limit = (int)limit.TotalSeconds,
         });
         lock (_calls)
         {

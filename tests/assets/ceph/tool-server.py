@@ -1,8 +1,8 @@
 """The official tool of the release that this Python belongs to, many times and at once.
 
 Each call is a process of its own that runs /usr/bin/ceph, forked from this one, which has the tool compiled and its imports loaded. A line
-of JSON asks for one, with id, words, conf, input (base64 or null) and account (a control group or null); another answers when it has ended,
-with id, code, out and err (base64). Ends with its stdin.
+of JSON asks for one, with id, words, conf, input (base64 or null), account (a control group or null) and limit (seconds, after which the
+call exits with 124); another answers when it has ended, with id, code, out and err (base64). Ends with its stdin.
 """
 import base64
 import copy
@@ -17,7 +17,6 @@ import tempfile
 
 import ceph_argparse
 
-LIMIT = 120  # seconds; the call then ends with code 124
 PATH = '/usr/bin/ceph'
 # Not sys.stdout: with PYTHONUNBUFFERED it drops the rest of a long line when a signal interrupts the write.
 ANSWERS = open(1, 'w', closefd=False)
@@ -62,7 +61,7 @@ def child(call, files):
     signal.set_wakeup_fd(-1)
     signal.signal(signal.SIGCHLD, signal.SIG_DFL)
     signal.signal(signal.SIGALRM, lambda *_: os._exit(124))
-    signal.alarm(LIMIT)
+    signal.alarm(call['limit'])
     if call['account']:
         try:
             with open(call['account'] + '/cgroup.procs', 'w') as group:

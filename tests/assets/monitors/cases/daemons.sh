@@ -49,7 +49,7 @@ check 'daemon: tell help'
 steps() {
   fails ceph ping mon.nobody
   for id in a c; do # The leader and a peon.
-    shows mon_status ping "mon.$id"
+    soon shows mon_status ping "mon.$id" # The ping of librados 16.2.15 can crash or hang, with ceph-mon too.
     ceph daemon "mon.$id" quorum exit
     lacks "\"quorum_names\":\\[[^]]*\"$id\"" quorum_status -f json # The first reply, without a retry.
     soon shows MON_DOWN health detail
