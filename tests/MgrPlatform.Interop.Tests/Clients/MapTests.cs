@@ -152,7 +152,11 @@ public sealed class MapTests
         Assert.Equal("1", client.Monitors.Maps.Config!["mon_pg_warn_min_per_osd"]);
     }
 
-    private static async Task SameDigestAsync(RealCluster cluster, ClusterClient client)
+    /// <summary>Health can change between a digest and the CLI's reply, so the next digest is compared if they differ.</summary>
+    private static async Task SameDigestAsync(RealCluster cluster, ClusterClient client) => await Eventually.SeeAsync<string?>(
+        () => CompareNextDigestAsync(cluster, client), static difference => difference is null, "the same digest", Token);
+
+    private static async Task<string?> CompareNextDigestAsync(RealCluster cluster, ClusterClient client)
     {
         var digest = new TaskCompletionSource<MonitorEvent.DigestArrived>(TaskCreationOptions.RunContinuationsAsynchronously);
         using var listening = client.Monitors.Listen(what =>
@@ -172,9 +176,8 @@ public sealed class MapTests
             ourStatus.Remove(moving);
         }
 
-        Assert.Null(JsonDifference.Find(status, ourStatus));
-        Assert.Null(JsonDifference.Find(
-            JsonNode.Parse(await cluster.AskAsync("health detail -f json", Token)), JsonNode.Parse(ours.Health)));
+        var health = JsonNode.Parse(await cluster.AskAsync("health detail -f json", Token));
+        return JsonDifference.Find(status, ourStatus) ?? JsonDifference.Find(health, JsonNode.Parse(ours.Health));
     }
 
     /// <summary>Until we have all that the cluster has.</summary>

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using MgrPlatform.Interop.Tests.Clusters;
 using MgrPlatform.Interop.Tests.Manager;
+using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Ceph;
 
 namespace MgrPlatform.Interop.Tests.Monitors;
@@ -45,6 +46,14 @@ public sealed class HandedOnCommandsTests
 
         await (isOurs ? cluster.StartOwnManagerAsync("x") : cluster.StartManagerAsync("x"));
         await cluster.UntilManagerAsync(static map => map.GetProperty("available").GetBoolean(), "a manager is available");
+
+        // Until the first tick, `pg stat` adds a warning, which only one of two replies might have.
+        await cluster.UntilAsync(
+            static stat => stat.Contains("\"pg_ready\":true", StringComparison.Ordinal), "the PGs are known", "pg", "stat", "-f", "json");
+
+        // A manager is available after a few seconds even if a module is still loading.
+        await Eventually.SeeAsync(
+            () => cluster.CephAsync(commands[^1].Split(' ')), static run => run.ExitCode == 0, "the module's command is known", Token);
         var keyring = Path.Combine(cluster.Folder, "reader");
         await cluster.AskAsync("auth", "get-or-create", "client.reader", "mon", "allow r", "-o", keyring);
 

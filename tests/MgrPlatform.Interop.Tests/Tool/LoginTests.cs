@@ -48,10 +48,11 @@ public abstract class LoginTests(ClusterFixture fixture)
     public async Task Where_no_monitor_listens_patience_ends_with_1()
     {
         var cluster = await fixture.GetAsync();
-        string[] words = ["--connect-timeout", "2", "-m", "127.0.0.1:9", "status"];
+        string[] words = ["--connect-timeout", "5", "-m", "127.0.0.1:9", "status"];
 
-        var theirs = await cluster.CephAsync(words, default, Token);
+        var theirRun = cluster.CephAsync(words, default, Token);
         var ours = await new Mgrp(cluster.Conf).RunAsync(words);
+        var theirs = await theirRun;
 
         Assert.Equal((1, ""), (ours.ExitCode, ours.Text));
         Assert.Equal(theirs.ExitCode, ours.ExitCode);
