@@ -13,6 +13,7 @@ public static class ScribanTemplate
     private const int StackBytes = 64 << 20; // Only reserved. Enough for the deepest expression that fits the longest template.
 
     /// <param name="values">Its members are the variables; as a whole it is <c>data</c>.</param>
+    /// <param name="patience">How much CPU time it may use.</param>
     /// <param name="mostBytes">What it may allocate, garbage included.</param>
     /// <exception cref="CommandException">It does not work; the message has line and column.</exception>
     public static Task<string> RenderAsync(string template, JsonElement values, TimeSpan patience, long mostBytes)
@@ -45,11 +46,9 @@ public static class ScribanTemplate
             throw new FormatException(template.Messages[0].ToString());
         }
 
-        using var limit = new CancellationTokenSource();
         var data = Value(values);
         var context = new BoundedContext(mostBytes)
         {
-            CancellationToken = limit.Token,
             LoopLimit = 1_000_000, // Scriban's own 1000 is fewer than a cluster has OSDs.
             LimitToString = LongestText,
             OutputLimit = LongestText,
@@ -63,7 +62,8 @@ public static class ScribanTemplate
         context.PushGlobal(new ScriptObject { ["data"] = data });
         context.PushGlobal(data as ScriptObject ?? []);
         context.PushGlobal(new ScriptObject());
-        limit.CancelAfter(patience);
+        using var limit = new ThreadCpuLimit(patience);
+        context.CancellationToken = limit.Token;
         return template.Render(context);
     }
 

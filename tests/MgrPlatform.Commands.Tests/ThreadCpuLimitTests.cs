@@ -1,0 +1,21 @@
+using System.Diagnostics;
+
+namespace MgrPlatform.Commands.Tests;
+
+public sealed class ThreadCpuLimitTests
+{
+    [Fact]
+    public void Only_the_time_in_which_the_thread_computes_counts()
+    {
+        var time = TimeSpan.FromMilliseconds(200);
+        using var limit = new ThreadCpuLimit(time);
+
+        Assert.False(limit.Token.WaitHandle.WaitOne(2 * time));
+
+        var watch = Stopwatch.StartNew();
+        while (!limit.Token.IsCancellationRequested)
+        {
+            Assert.True(watch.Elapsed < TimeSpan.FromMinutes(1), "the token was not cancelled");
+        }
+    }
+}
