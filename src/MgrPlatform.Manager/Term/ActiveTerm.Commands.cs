@@ -13,12 +13,23 @@ namespace MgrPlatform.Manager.Term;
 internal sealed partial class ActiveTerm
 {
     private static readonly TimeSpan CommandsPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan CommandsTimeout = TimeSpan.FromMinutes(1);
 
-    /// <summary>Learns which commands the cluster's clients know. Without an answer modules may take words of the monitors.</summary>
+    private Task _readingCommands = Task.CompletedTask;
+
+    /// <summary>Slow monitors delay the manager only briefly. Their response is still used when it arrives.</summary>
     private async Task LearnCommandsAsync(CancellationToken cancellationToken)
     {
+        var reading = ReadCommandsAsync(_stopping.Token);
+        _readingCommands = Task.WhenAll(_readingCommands, reading);
+        await await Task.WhenAny(reading, Task.Delay(CommandsPatience, _time, cancellationToken));
+    }
+
+    /// <summary>Learns which commands the cluster's clients know. Without an answer modules may take words of the monitors.</summary>
+    private async Task ReadCommandsAsync(CancellationToken cancellationToken)
+    {
         var answer = await _monitors.CommandAsync(
-            """{"prefix":"get_command_descriptions"}""", default, CommandsPatience, cancellationToken);
+            """{"prefix":"get_command_descriptions"}""", default, CommandsTimeout, cancellationToken);
         try
         {
             if (answer.IsSuccess)

@@ -69,6 +69,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     private readonly MonitorReporter _reporter;
     private readonly PoolSteering _steering;
     private readonly TaskCompletionSource _hasMaps = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _hasBegun = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly HashSet<string> _missing = [.. StandbySubscriptions];
     private IDisposable? _listening;
     private ITimer? _timer;
@@ -183,6 +184,9 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         Log.Serving(_logger, addresses.ToString());
         _timer = _time.CreateTimer(_ => PostTick(), null, _tick, _tick);
         await WaitForMapsAsync(cancellationToken);
+
+        // Modules must see the keys and options that arrived before the failover, such as their mode, even if the loop was behind.
+        await _hasBegun.Task.WaitAsync(cancellationToken);
         await Host.StartAsync(cancellationToken);
         _metadata.AskAll();
         await commands;
@@ -232,6 +236,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         await Host.DisposeAsync();
         _inputs.Complete();
         await _loop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // Who runs the term has seen it.
+        await _readingCommands.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _metadata.Asking;
         await _learner.Learning;
         await _steering.WhenDoneAsync();
@@ -293,6 +298,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
                     break;
                 case TermInput.Begun:
                     Begin();
+                    _hasBegun.TrySetResult();
                     break;
                 case TermInput.OptionsChanged:
                     _state.PublishConfig();
