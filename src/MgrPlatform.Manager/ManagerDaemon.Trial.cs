@@ -4,11 +4,19 @@ using MgrPlatform.Modules.Packages;
 
 namespace MgrPlatform.Manager;
 
-/// <content>For <c>mgrp module pack</c>.</content>
+/// <content>For the commands of module authors: <c>mgrp dev</c>, <c>mgrp module check</c> and <c>mgrp module pack</c>.</content>
 public sealed partial class ManagerDaemon
 {
     /// <inheritdoc cref="ModuleHost.TryLoadAsync"/>
     /// <exception cref="InvalidOperationException">The manager is not active.</exception>
     public Task<LoadResult> TryLoadAsync(Plugin plugin, CancellationToken cancellationToken) =>
         (_term ?? throw new InvalidOperationException("the manager is not active")).Host.TryLoadAsync(plugin, cancellationToken);
+
+    /// <inheritdoc cref="ModuleHost.WhenIdleAsync"/>
+    public Task WhenIdleAsync(string module, CancellationToken cancellationToken) =>
+        _term?.Host.WhenIdleAsync(module, cancellationToken) ?? Task.CompletedTask;
+
+    /// <inheritdoc cref="ModuleHost.WhenDescribedAsync"/>
+    public Task WhenDescribedAsync(CancellationToken cancellationToken) =>
+        _term?.Host.WhenDescribedAsync(cancellationToken) ?? Task.CompletedTask;
 }

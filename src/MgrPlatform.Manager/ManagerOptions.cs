@@ -5,6 +5,7 @@ using MgrPlatform.Configuration;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.Server;
 using MgrPlatform.Messenger.Transport;
+using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Manager;
@@ -56,6 +57,9 @@ public sealed record ManagerOptions
 
     /// <summary>A command whose module has not loaded yet waits so long.</summary>
     public TimeSpan CommandPatience { get; init; } = TimeSpan.FromSeconds(20);
+
+    /// <summary>How often and how soon a module that fails is restarted.</summary>
+    public RestartBudget Restarts { get; init; } = new();
 
     public RoleOptions Role { get; init; } = new();
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MgrPlatform.Manager;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Dev;
@@ -35,4 +36,7 @@ internal sealed record DevOptions(
 
     /// <summary>The recorded daemons hold their moment from the beginning.</summary>
     public bool IsHeld { get; init; }
+
+    /// <summary>Changes the options of each manager, for tests that must not depend on its timeouts.</summary>
+    public Func<ManagerOptions, ManagerOptions> AdjustManager { get; init; } = static options => options;
 }

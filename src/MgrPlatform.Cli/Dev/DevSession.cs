@@ -39,6 +39,7 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
             await StartManagersAsync(cluster, cancellationToken);
             await SayStorageAsync(cluster, cancellationToken);
             await SayRestAsync(cluster, cancellationToken);
+            await cluster.WhenOptionsAreKnownAsync(cancellationToken);
             await cluster.WhenCommandsAreKnownAsync(cancellationToken);
             profile?.Keep();
             isUp = true;
@@ -81,7 +82,14 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
         var (managers, news) = (cluster.Managers, new StartNews(terminal.CreateProgress()));
         managers.ModuleChanged += news.Show;
         var active = "";
-        await news.RunAsync(async () => active = await cluster.StartManagersAsync(cancellationToken));
+        await news.RunAsync(async () =>
+        {
+            active = await cluster.StartManagersAsync(cancellationToken);
+            foreach (var status in managers.Modules)
+            {
+                news.Show(active, status); // A module has its state before it raises the event. No line is shown twice.
+            }
+        });
         terminal.Say($"{active}: active after {Seconds}{(managers.Names.Contains(active) ? "" : ", in another process")}");
         foreach (var standby in managers.Names.Where(name => name != active))
         {

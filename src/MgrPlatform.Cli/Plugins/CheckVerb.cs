@@ -112,6 +112,7 @@ internal static class CheckVerb
         {
             var moments = watch.Elapsed < FirstMoments ? FirstMoments : watch.Elapsed;
             await Task.Delay(moments < LongestMoments ? moments : LongestMoments, cancellationToken);
+            await WhenIdleAsync(cluster, plugin, cancellationToken);
             status = cluster.Managers.Modules.Single(module => module.Name == plugin.Name);
         }
 
@@ -129,6 +130,21 @@ internal static class CheckVerb
         }
 
         return [.. remarks];
+    }
+
+    /// <summary>On a busy machine, serve may still be waiting for a CPU. A module that keeps computing is not waited for long.</summary>
+    private static async Task WhenIdleAsync(LocalCluster cluster, Plugin plugin, CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(LongestMoments);
+        try
+        {
+            await cluster.Managers.Active!.WhenIdleAsync(plugin.Name, limit.Token);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            // It is busy, and has not failed.
+        }
     }
 
     private static void Print(Plugin plugin, ModuleStatus status, TextWriter output)

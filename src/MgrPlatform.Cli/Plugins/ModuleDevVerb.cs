@@ -60,6 +60,7 @@ internal static class ModuleDevVerb
             cluster.Managers.ModuleChanged += news.Show;
             await news.RunAsync(async () => news.Show(
                 cluster.Managers.Names[0], await SinglePlugin.EnableAsync(cluster, plugin, cancellationToken)));
+            await cluster.WhenOptionsAreKnownAsync(cancellationToken);
             await cluster.WhenCommandsAreKnownAsync(cancellationToken);
             using var signpost = ClusterSignpost.Raise(Environment.CurrentDirectory, cluster.Directory.FullPath);
             SayReady(cluster, plugin, terminal);

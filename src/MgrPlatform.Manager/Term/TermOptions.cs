@@ -24,6 +24,7 @@ internal static class TermOptions
         DotNet = options.DotNet,
         BuildSources = options.BuildSources,
         Rados = RadosLogins.Of(options.Configuration),
+        Restarts = options.Restarts,
         SkipsMissing = true,
         IsMissed = static name => !UsualModules.Contains(name),
         CephModulesAdvice = options.CephModulesAdvice,

@@ -58,4 +58,7 @@ public abstract record ModuleInput
 
     /// <summary>The time of <see cref="ModuleEffect.ArmBackoff"/> of this number is over; an older one counts no more.</summary>
     public sealed record BackoffElapsed(int Number) : ModuleInput;
+
+    /// <summary>Changes nothing. Its reply shows that all earlier inputs have had their effect.</summary>
+    public sealed record Barrier : ModuleInput;
 }

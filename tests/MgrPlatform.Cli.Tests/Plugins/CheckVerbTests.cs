@@ -111,6 +111,30 @@ public sealed class CheckVerbTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
+    public async Task A_serve_that_is_still_running_its_first_lines_is_waited_for()
+    {
+        await File.AppendAllTextAsync(
+            Path.Combine(_folder, "module.py"),
+            """
+
+                def serve(self):
+                    import time
+                    end = time.monotonic() + 3
+                    while time.monotonic() < end:
+                        pass
+                    self.nonsense()
+
+            """,
+            TestContext.Current.CancellationToken);
+
+        var run = await CheckAsync();
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains("serve failed: AttributeError", run.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_new_plugin_is_sandboxed_and_a_denied_operation_names_the_line_to_add()
     {
         var (manifest, token) = (Path.Combine(_folder, "plugin.json"), TestContext.Current.CancellationToken);

@@ -70,7 +70,7 @@ internal sealed class DevManagers(
     {
         var verbosity = _verbosity.GetOrAdd(name, _ => new LogVerbosity(options.LogLevel));
         var daemon = await ManagerDaemon.StartAsync(
-            OptionsOf(name) with { Verbosity = verbosity },
+            options.AdjustManager(OptionsOf(name)) with { Verbosity = verbosity },
             logs.Open(
                 name,
                 file => new DevLogProvider(file, TimeProvider.System, (level, category, line) => Remark(name, level, category, line)),

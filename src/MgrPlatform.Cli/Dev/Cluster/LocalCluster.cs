@@ -2,8 +2,10 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net.Sockets;
 using MgrPlatform.Client;
+using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Snapshots;
+using MgrPlatform.Wire.Maps.Mgr;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
 
@@ -28,6 +30,9 @@ internal sealed class LocalCluster(DevOptions options, Action<LogLevel, string> 
 
     /// <summary>Nobody can have broken a new cluster, but its machine may be busy.</summary>
     private static readonly TimeSpan NewStillness = TimeSpan.FromMinutes(2);
+
+    /// <summary>Disabled modules are loaded one at a time and at low priority, so many of them could delay the start for long.</summary>
+    private static readonly TimeSpan OptionsTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Stack<IAsyncDisposable> _parts = new();
     private IReadOnlyList<string> _monitorNames = [];
@@ -162,6 +167,27 @@ internal sealed class LocalCluster(DevOptions options, Action<LogLevel, string> 
         static () => "the monitors to learn the modules' commands",
         cancellationToken);
 
+    /// <summary>The monitors refuse <c>config set</c> for an option until the manager has loaded its module and reported it.</summary>
+    public async Task WhenOptionsAreKnownAsync(CancellationToken cancellationToken)
+    {
+        if (Managers.Active is not { } manager)
+        {
+            return;
+        }
+
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(OptionsTimeout);
+        try
+        {
+            await manager.WhenDescribedAsync(limit.Token);
+            await Admin.WhenManagersAsync(map => manager.Modules.All(module => HasOptionsOf(module, map)), limit.Token);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            // The cluster is usable, and the remaining options follow.
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         _published?.Dispose();
@@ -169,6 +195,12 @@ internal sealed class LocalCluster(DevOptions options, Action<LogLevel, string> 
         {
             await part.DisposeAsync();
         }
+    }
+
+    private static bool HasOptionsOf(ModuleStatus module, MgrMap map)
+    {
+        var listed = map.AvailableModules.FirstOrDefault(known => known.Name == module.Name);
+        return module.Options.All(option => option.IsSecret || listed?.Options.ContainsKey(option.Name) == true);
     }
 
     private void Warn(string line) => say(LogLevel.Warning, line);
