@@ -19,8 +19,8 @@ public sealed class MonitorOutageTests
         await using var listener = await PostListener.StartAsync();
         await using var cluster = await TestCluster.StartAsync(static options =>
             options with { HasBundledModules = false, PluginPaths = [Bundled("prometheus"), Bundled("webhook")] });
-        await cluster.AskAsync("config set mgr mgr/prometheus/server_port 0 --force");
-        await cluster.AskAsync("config set mgr mgr/prometheus/server_addr 127.0.0.1 --force");
+        await cluster.PresetOptionAsync("prometheus", "server_port", "0");
+        await cluster.PresetOptionAsync("prometheus", "server_addr", "127.0.0.1");
         await cluster.EnableAsync("prometheus");
         await cluster.EnableAsync("webhook");
         await cluster.AskAsync($"webhook add here {listener.Url} --kind plain --events health");

@@ -16,8 +16,8 @@ public sealed class PrometheusTests
     {
         await using var cluster = await TestCluster.StartAsync(static options =>
             options with { HasBundledModules = false, PluginPaths = [Path.Combine(AppContext.BaseDirectory, "plugins", "prometheus")] });
-        await cluster.AskAsync("config set mgr mgr/prometheus/server_port 0 --force");
-        await cluster.AskAsync("config set mgr mgr/prometheus/server_addr 192.0.2.1 --force");
+        await cluster.PresetOptionAsync("prometheus", "server_port", "0");
+        await cluster.PresetOptionAsync("prometheus", "server_addr", "192.0.2.1");
         await cluster.EnableAsync("prometheus");
         await cluster.UntilTextAsync("health detail", "PROMETHEUS_NOT_LISTENING");
         await cluster.SetOptionAsync("prometheus", "server_addr", "127.0.0.1");

@@ -1,16 +1,20 @@
 using System.Net;
-using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Integration.Tests.Kit;
 using MgrPlatform.TestKit;
+using MgrPlatform.TestKit.Processes;
 
 namespace MgrPlatform.Integration.Tests.Bundled;
 
 /// <summary>The rest plugin in the real host, asked over HTTPS.</summary>
 public sealed class RestTests
 {
+    // Below the ephemeral ports: another process's connection could get one of those before the module listens, or during its reload.
+    private const int FirstPort = 26900;
+    private const int PortCount = 100;
+
     [Fact]
     public async Task It_answers_over_HTTPS_with_a_key_and_not_without_one_and_outlives_a_reload()
     {
@@ -25,9 +29,12 @@ public sealed class RestTests
         Assert.Equal([0, 1, 2], osds.EnumerateArray().Select(osd => osd.GetProperty("id").GetInt32()));
         Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(stranger, "/api/v2/cluster/osd"));
 
-        var viaHttp = await GetAsync(client, "/api/v2/command/fs/status");
-        var output = viaHttp.GetProperty("output").GetRawText();
-        Assert.True(JsonNode.DeepEquals(await cluster.JsonAsync("fs status"), JsonNode.Parse(output)), output);
+        // The first report of a metadata server may arrive between the two requests.
+        await Eventually.SeeAsync(
+            async () => (Http: await GetAsync(client, "/api/v2/command/fs/status"), Direct: await cluster.JsonAsync("fs status")),
+            static both => JsonNode.DeepEquals(both.Direct, JsonNode.Parse(both.Http.GetProperty("output").GetRawText())),
+            "'fs status' has the same output over HTTPS",
+            TestContext.Current.CancellationToken);
         var modules = await GetAsync(client, "/api/v2/command/module/ls");
         Assert.Contains(modules.GetProperty("output").EnumerateArray(), module => module.GetProperty("name").GetString() == "rest");
 
@@ -35,10 +42,11 @@ public sealed class RestTests
         await AssertOnlyAdministratorsGrantAccessAsync(cluster, client);
 
         await cluster.AskAsync("module reload rest");
+        await cluster.UntilTextAsync("module logs rest", "run 1 exited"); // Until then the old code may respond.
         osds = await Eventually.SeeAsync(() => GetAsync(client, "/api/v2/cluster/osd"), answer => answer.ValueKind == JsonValueKind.Array,
             "the reloaded module answers on the same port", TestContext.Current.CancellationToken);
         Assert.Equal(3, osds.GetArrayLength());
-        Assert.Equal(address.ToString(), (await cluster.JsonAsync("mgr services"))["rest"]!.ToString());
+        Assert.Equal(address, await UntilServiceAsync(cluster, address.Port));
 
         await cluster.AskAsync("auth_key_delete ada");
         await Eventually.SeeAsync(
@@ -90,14 +98,17 @@ public sealed class RestTests
 
     private static async Task<Uri> MoveToFreePortAsync(TestCluster cluster)
     {
-        using var probe = new TcpListener(IPAddress.Loopback, 0);
-        probe.Start();
-        var port = ((IPEndPoint)probe.LocalEndpoint).Port;
-        probe.Stop();
+        var port = FreePorts.Some(1, FirstPort, PortCount, [])[0];
         await cluster.SetOptionAsync("rest", "server_port", port);
-        await cluster.UntilTextAsync("mgr services", $":{port}/");
-        return new Uri((await cluster.JsonAsync("mgr services"))["rest"]!.ToString());
+        return await UntilServiceAsync(cluster, port);
     }
+
+    /// <summary>The module announces its address after it listens, and after the address of the console.</summary>
+    private static async Task<Uri> UntilServiceAsync(TestCluster cluster, int port) => new(await Eventually.SeeAsync(
+        async () => $"{(await cluster.JsonAsync("mgr services"))["rest"]}",
+        address => address.EndsWith($":{port}/", StringComparison.Ordinal),
+        $"the service rest has port {port}",
+        TestContext.Current.CancellationToken));
 
     private static async Task<HttpClient> ClientAsync(TestCluster cluster, Uri address, string key, string name = "ada")
     {

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Integration.Tests.Kit;
+using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Integration.Tests.Ceph;
@@ -29,9 +30,12 @@ public sealed class CephStyleModuleTests
     {
         await using var cluster = await StartAsync("reef_style");
 
-        var hosts = (await cluster.JsonAsync("reef hosts")).AsObject();
-        Assert.Contains("node-001", hosts.Select(static host => host.Key));
-        Assert.True(hosts.Sum(static host => host.Value!.GetValue<int>()) > 3);
+        // The manager fetches the daemons' metadata in the background, and publishes it with its next tick.
+        await Eventually.SeeAsync(
+            async () => (await cluster.JsonAsync("reef hosts")).AsObject(),
+            static hosts => hosts.ContainsKey("node-001") && hosts.Sum(static host => host.Value!.GetValue<int>()) > 3,
+            "the hosts include node-001 and have more than three daemons",
+            TestContext.Current.CancellationToken);
         Assert.Equal(-Errno.NotFound, (await cluster.SayAsync("reef hosts nosuch")).Code);
 
         Assert.Equal("2\n", await cluster.AskAsync("reef thresholds"));

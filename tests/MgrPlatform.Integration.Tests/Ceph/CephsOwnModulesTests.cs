@@ -54,7 +54,7 @@ public sealed class CephsOwnModulesTests
 
         var status = await Eventually.SeeAsync(
             async () => JsonNode.Parse(await cluster.AskAsync("balancer status"))!,
-            static status => status["last_optimize_duration"]!.GetValue<string>().Length > 0,
+            static status => $"{status["last_optimize_duration"]}".Length > 0 && $"{status["optimize_result"]}".Length > 0,
             "its first round is over",
             TestContext.Current.CancellationToken);
 

@@ -119,7 +119,7 @@ internal sealed class TestCluster : IAsyncDisposable
         // The role is read once: the first manager may lose it between two reads.
         await Eventually.SeeAsync(
             () => Dev.Managers.Active is { } active && active != first ? active.Modules.SingleOrDefault(one => one.Name == module) : null,
-            static status => status?.CurrentRun > 0,
+            static status => status?.State == ModuleState.Running,
             $"{module} runs on another manager",
             Cancelled);
         await Dev.WhenCommandsAreKnownAsync(Cancelled);
@@ -128,6 +128,15 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <summary>Sets a module's option; the monitors learn of the options of a module a moment after it runs.</summary>
     public Task SetOptionAsync(string module, string name, object value) => UntilAsync(
         $"config set mgr mgr/{module}/{name} {value}", result => result.IsSuccess, $"option {name} of {module} is known and set");
+
+    /// <summary>Sets an option of a disabled module, and waits until the manager would start the module with it.</summary>
+    public async Task PresetOptionAsync(string module, string name, string value)
+    {
+        var key = $"mgr/{module}/{name}";
+        await AskAsync($"config set mgr {key} {value} --force");
+        await Eventually.SeeAsync(
+            () => Dev.Managers.Active?.Backend?.Options.GetValueOrDefault(key), seen => seen == value, $"the manager has {key}", Cancelled);
+    }
 
     public async Task<ModuleStatus> UntilAsync(string name, Func<ModuleStatus, bool> isRight, string what)
     {

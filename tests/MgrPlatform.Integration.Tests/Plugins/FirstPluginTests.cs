@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using MgrPlatform.Integration.Tests.Kit;
 
 namespace MgrPlatform.Integration.Tests.Plugins;
@@ -14,8 +15,11 @@ public sealed class FirstPluginTests
     public async Task A_new_plugin_answers_a_saved_change_answers_and_a_broken_one_is_told(string language, string file)
     {
         await using var cluster = await TestCluster.StartAsync();
-        var made = await Mgrp.RunAsync(cluster.Plugins, "module", "new", "hello", "--lang", language);
+
+        // In the plugin path, the manager could list a half-written folder as a module that cannot run, and 'enable' would be refused.
+        var made = await Mgrp.RunAsync(cluster.Folder, "module", "new", "hello", "--lang", language);
         Assert.True(made.ExitCode == 0, made.Everything);
+        Directory.Move(Path.Combine(cluster.Folder, "hello"), Path.Combine(cluster.Plugins, "hello"));
         await cluster.UntilTextAsync("mgr module ls", "\"hello\"");
 
         await cluster.EnableAsync("hello");
@@ -31,7 +35,7 @@ public sealed class FirstPluginTests
         Assert.StartsWith("Salve, world! 3 of 3 OSDs are up.", await cluster.AskAsync("hello"), StringComparison.Ordinal);
         var place = $@"{file.Replace(".", @"\.", StringComparison.Ordinal)}\D{{1,20}}\d+";
         Assert.Matches($"hello .*not reloaded: .*{place}", await cluster.AskAsync("module ls"));
-        Assert.Matches(place, await cluster.AskAsync("module logs hello"));
+        await cluster.UntilAsync("module logs hello", result => Regex.IsMatch(result.OutputText, place), "the log has the file and line");
         var health = await cluster.UntilTextAsync("health detail", "MGR_MODULE_RELOAD");
         Assert.Matches($"Module 'hello' .*{place}", health.OutputText);
 

@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using MgrPlatform.Commands;
 using MgrPlatform.Integration.Tests.Kit;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Integration.Tests.Plugins;
@@ -33,6 +34,7 @@ public sealed class RefusalTests
             @CLIReadCommand('slow wait')
             def wait(self):
                 'Take longer than allowed'
+                self.log.warning('the command has begun')
                 threading.Event().wait(600)
                 return 0, 'too late', ''
 
@@ -45,11 +47,21 @@ public sealed class RefusalTests
     [Fact]
     public async Task A_command_past_its_deadline_answers_ETIMEDOUT()
     {
-        await using var cluster = await StartWithSlowAsync(hasBundledModules: false);
+        await using var cluster = await TestCluster.StartBareAsync(static plugins => AddSlow(plugins, deadline: "0.5"));
+        await cluster.EnableAsync("slow");
 
-        var result = await cluster.SayAsync("slow wait");
-        Assert.Equal(-Errno.TimedOut, result.Code);
-        Assert.Contains("slow", result.Status, StringComparison.Ordinal);
+        // A command that times out before it has begun is skipped, and then no stack can show it.
+        await Eventually.SeeAsync(
+            async () =>
+            {
+                var result = await cluster.SayAsync("slow wait");
+                Assert.Equal(-Errno.TimedOut, result.Code);
+                Assert.Contains("slow", result.Status, StringComparison.Ordinal);
+                return await cluster.AskAsync("module logs slow --lines 500");
+            },
+            static log => log.Contains("the command has begun", StringComparison.Ordinal),
+            "the module runs the command",
+            TestContext.Current.CancellationToken);
 
         var mgrp = await cluster.MgrpCephAsync("slow", "wait");
         Assert.Equal(Errno.TimedOut, mgrp.ExitCode);
@@ -63,14 +75,17 @@ public sealed class RefusalTests
     [Fact]
     public async Task A_command_to_a_restarting_module_answers_EAGAIN_with_the_reason_at_once()
     {
-        await using var cluster = await StartWithSlowAsync(hasBundledModules: true);
-        await cluster.SayAsync("slow quit");
-        await cluster.SayAsync("slow quit"); // The more often it fails, the longer it is away.
-        await cluster.UntilAsync("slow", status => status.State == ModuleState.Running, "running");
+        // The module stays down, and a manager that held the command would hold it until the client times out.
+        var hour = TimeSpan.FromHours(1);
+        var restarts = new RestartBudget { FirstDelay = hour, LongestDelay = hour };
+        await using var cluster = await TestCluster.StartAsync(
+            options => options with { AdjustManager = manager => manager with { Restarts = restarts, CommandPatience = hour } },
+            static plugins => AddSlow(plugins, deadline: "60"));
+        await cluster.EnableAsync("slow");
         await cluster.SayAsync("slow quit");
         await cluster.UntilAsync("slow", status => status.State == ModuleState.Backoff, "waiting for its restart");
 
-        var result = await cluster.SayAsync("slow wait").WaitAsync(TimeSpan.FromSeconds(2), TestContext.Current.CancellationToken);
+        var result = await cluster.SayAsync("slow wait");
 
         Assert.Equal(-Errno.TryAgain, result.Code);
         Assert.Contains("module 'slow' is being restarted; try again in a moment", result.Status, StringComparison.Ordinal);
@@ -184,16 +199,11 @@ public sealed class RefusalTests
         Assert.Contains(told, result.Status, StringComparison.Ordinal);
     }
 
-    private static async Task<TestCluster> StartWithSlowAsync(bool hasBundledModules)
+    private static void AddSlow(string plugins, string deadline)
     {
-        var cluster = await TestCluster.StartAsync(options => options with { HasBundledModules = hasBundledModules }, plugins =>
-        {
-            TestModuleHost.WriteFile(plugins, "slow", "module.py", Slow);
-            TestModuleHost.WriteFile(
-                plugins, "slow", "plugin.json",
-                """{"name": "slow", "language": "python", "limits": {"command_deadline_s": 0.5, "concurrency": 4}}""");
-        });
-        await cluster.EnableAsync("slow");
-        return cluster;
+        TestModuleHost.WriteFile(plugins, "slow", "module.py", Slow);
+        TestModuleHost.WriteFile(
+            plugins, "slow", "plugin.json",
+            $$"""{"name": "slow", "language": "python", "limits": {"command_deadline_s": {{deadline}}, "concurrency": 4} }""");
     }
 }

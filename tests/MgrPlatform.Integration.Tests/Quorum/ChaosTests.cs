@@ -8,6 +8,7 @@ namespace MgrPlatform.Integration.Tests.Quorum;
 /// <summary>
 /// Three monitors, writers, and somebody who kills and stops members at random. A short run by default, a longer one with
 /// <c>MGRP_TESTS=full</c>, <c>MGRP_CHAOS_SECONDS=600</c> for any other, <c>MGRP_CHAOS_SEED</c> for the same order of faults again.
+/// Only the full tier draws a new seed.
 /// </summary>
 public sealed class ChaosTests(ITestOutputHelper output)
 {
@@ -16,13 +17,14 @@ public sealed class ChaosTests(ITestOutputHelper output)
     private const int SharedKeys = 4;
     private const int ShortRun = 25;
     private const int LongRun = 180;
+    private const int FixedSeed = 348; // Its first nine faults kill and stop one, two and all three members.
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Whatever_is_killed_or_stopped_nothing_acknowledged_is_lost_and_no_client_sees_an_error()
     {
-        var seed = Setting("MGRP_CHAOS_SEED") ?? Random.Shared.Next();
+        var seed = Setting("MGRP_CHAOS_SEED") ?? (FullMatrix.IsOn ? Random.Shared.Next() : FixedSeed);
         var time = TimeSpan.FromSeconds(Setting("MGRP_CHAOS_SECONDS")
             ?? (FullMatrix.IsOn ? LongRun : ShortRun));
         output.WriteLine($"MGRP_CHAOS_SEED={seed}");

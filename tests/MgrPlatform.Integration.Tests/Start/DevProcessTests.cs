@@ -77,11 +77,24 @@ public sealed class DevProcessTests : IDisposable
         Assert.Equal(0, await dev.SignalAsync("INT"));
     }
 
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task An_option_of_a_disabled_module_can_be_set_at_READY()
+    {
+        await using var dev = await DevProcess.StartAsync(_folder);
+
+        var run = await Mgrp.RunAsync(_folder, "ceph", "config", "set", "mgr", "mgr/prometheus/server_port", "9284");
+
+        Assert.True(run.ExitCode == 0, run.Everything);
+        Assert.Equal(0, await dev.SignalAsync("INT"));
+    }
+
     private static async Task AssertNothingLeftAsync(DevProcess dev, IReadOnlyList<int> children)
     {
+        // A process that is exiting loses its environment, and so its mark, before it counts as dead.
+        IEnumerable<int> Processes() => dev.Children().Union(children.Where(DevProcess.IsAlive));
         await Eventually.SeeAsync(
-            () => string.Join(' ', dev.Children().Select(id => $"process {id}").Concat(dev.MemoryFolders())), left => left.Length == 0,
+            () => string.Join(' ', Processes().Select(id => $"process {id}").Concat(dev.MemoryFolders())), left => left.Length == 0,
             "nothing is left behind", TestContext.Current.CancellationToken);
-        Assert.DoesNotContain(children, DevProcess.IsAlive);
     }
 }
