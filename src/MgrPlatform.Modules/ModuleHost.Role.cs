@@ -19,6 +19,7 @@ public sealed partial class ModuleHost
         cancellationToken.ThrowIfCancellationRequested();
         _registry.IsStandby = true;
         Begin();
+        StartLoop();
         return Task.CompletedTask;
     }
 
@@ -29,7 +30,8 @@ public sealed partial class ModuleHost
     {
         cancellationToken.ThrowIfCancellationRequested();
         _registry.IsStandby = false;
-        if (_subscription is null)
+        var wasStandby = _subscription is not null;
+        if (!wasStandby)
         {
             Begin();
         }
@@ -41,6 +43,10 @@ public sealed partial class ModuleHost
         _context.Commands.IsTakingOver = true;
         _health.MarkChanged();
         _wake.Writer.TryWrite(true);
+        if (!wasStandby)
+        {
+            StartLoop(); // Last: its first turn must find the takeover under way, in order to finish it.
+        }
 
         return Task.CompletedTask;
     }
@@ -113,8 +119,9 @@ public sealed partial class ModuleHost
         _runFolder.RemoveAbandoned((folder, killed) => Log.LeftoversRemoved(_context.Logger, folder, killed));
         _subscription = _context.Backend.Subscribe(_events.Forward);
         _registry.Scan(isFirst: true);
-        _loop = Task.Run(RunAsync, CancellationToken.None);
     }
+
+    private void StartLoop() => _loop = Task.Run(RunAsync, CancellationToken.None);
 
     /// <summary>Tells the host what the cluster's monitors describe to clients, this manager's predecessor's commands included.</summary>
     public void SetClusterCommands(CommandTable commands) => _context.Commands.SetClusterCommands(commands, _context.FindModule);

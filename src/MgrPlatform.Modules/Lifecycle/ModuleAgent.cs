@@ -115,7 +115,8 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     public ModuleStatus Status()
     {
         var restarts = Volatile.Read(ref _restarts); // First: nobody sees a restart beside the state from before it.
-        var (state, reason) = _standing;
+        var standing = _standing;
+        var (state, reason) = standing;
         var plugin = Plugin;
         var run = Loaded;
         var (error, time) = Account.LastError;
@@ -127,7 +128,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             plugin?.IsCephPlugin ?? false,
             state,
             state == ModuleState.Disabled && reason.Length == 0 ? KnownProblem : reason,
-            _machine.ReloadProblem,
+            standing.ReloadProblem,
             _since,
             run?.Runner.ProcessId,
             Account.CpuPercent,
@@ -199,6 +200,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
 
     private void Step(ModuleInput input)
     {
+        List<ModuleEffect> effects = [];
         try
         {
             if (input is ModuleInput.Reload)
@@ -207,7 +209,6 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
                 input = Plugin is { Problem: { } problem } ? new ModuleInput.Refused(problem) : input;
             }
 
-            List<ModuleEffect> effects = [];
             _machine.Step(input, _context.Clock(), effects);
             if (!_isStandby)
             {
@@ -223,6 +224,20 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         {
             Logs.StepFailed(_context.Logger, error, Name); // A mistake of ours costs this step; the module must still be stoppable.
         }
+
+        effects.ForEach(CompleteReloads); // After the state is published, so that a caller with the result also sees its state.
+    }
+
+    private void CompleteReloads(ModuleEffect effect)
+    {
+        if (effect is ModuleEffect.LoadDone done)
+        {
+            _replies.CompleteReloads(done.Run, null);
+        }
+        else if (effect is ModuleEffect.LoadFailed failed)
+        {
+            _replies.CompleteReloads(failed.Run, failed.Reason);
+        }
     }
 
     private string WhyNotAttaching() =>
@@ -234,6 +249,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         _standing = new Standing(_machine.State, _machine.Reason)
         {
             IsAttaching = _machine.IsAttaching, AttachLine = _machine.AttachLine, BlockedBy = _machine.BlockedBy,
+            ReloadProblem = _machine.ReloadProblem,
         };
         if (State != former)
         {
@@ -304,18 +320,9 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             case ModuleEffect.ArmBackoff backoff:
                 Runs.Arm(backoff);
                 break;
-            case ModuleEffect.LoadDone done:
-                _replies.CompleteReloads(done.Run, null);
-                break;
-            case ModuleEffect.LoadFailed failed:
-                if (_machine.CurrentRun is not null)
-                {
-                    Account.SetLastError($"not reloaded: {failed.Reason}", _context.Time.GetUtcNow());
-                    Log.Write(
-                        LogLevel.Error, ModuleLog.ReloadSource, $"the new code failed to load; the old code still runs: {failed.Reason}");
-                }
-
-                _replies.CompleteReloads(failed.Run, failed.Reason);
+            case ModuleEffect.LoadFailed failed when _machine.CurrentRun is not null:
+                Account.SetLastError($"not reloaded: {failed.Reason}", _context.Time.GetUtcNow());
+                Log.Write(LogLevel.Error, ModuleLog.ReloadSource, $"the new code failed to load; the old code still runs: {failed.Reason}");
                 break;
             default:
                 break; // Of a run that has ended meanwhile: its end is in the queue.
@@ -351,6 +358,8 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         public string? AttachLine { get; init; }
 
         public string BlockedBy { get; init; } = "";
+
+        public string ReloadProblem { get; init; } = "";
     }
 
     private sealed record Route(ModuleRun? Run, string Reason);

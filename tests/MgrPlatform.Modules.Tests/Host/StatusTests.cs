@@ -49,4 +49,33 @@ public sealed class StatusTests
         Assert.NotEmpty(status.Reason);
         Assert.Equal(status.RestartReason, status.Reason);
     }
+
+    [Fact]
+    public async Task A_failed_reload_is_shown_only_after_it_is_logged()
+    {
+        using var log = new CallbackLogger();
+        await using var test = await TestModuleHost.StartAsync(
+            static (plugins, backend) =>
+            {
+                TestModules.Copy("greeter_py", plugins);
+                backend.Enable("greeter_py");
+            },
+            static options => options with { ScanInterval = TimeSpan.Zero },
+            log);
+        await test.UntilRunningAsync("greeter_py");
+        string? shownWhileLogging = null;
+        log.Logged = (_, line) =>
+        {
+            if (line.Contains("the old code still runs", StringComparison.Ordinal))
+            {
+                shownWhileLogging = test.Module("greeter_py").ReloadProblem;
+            }
+        };
+
+        test.WriteFile("greeter_py", "module.py", "raise ValueError('no good')");
+        var problem = await test.Host.ReloadAsync("greeter_py", TestContext.Current.CancellationToken);
+
+        Assert.Contains("no good", problem, StringComparison.Ordinal);
+        Assert.Equal(("", problem), (shownWhileLogging, test.Module("greeter_py").ReloadProblem));
+    }
 }
