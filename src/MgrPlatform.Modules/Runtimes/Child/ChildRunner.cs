@@ -18,6 +18,9 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
     private static readonly TimeSpan LeaveTime =
         TimeSpan.FromSeconds(1); // What the protocol grants a runner after the end of the connection.
 
+    /// <summary>For what the kernel already has, and only a busy manager or fork server has not read yet.</summary>
+    private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(10);
+
     private readonly TaskCompletionSource<string> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<JsonElement> _hello = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private IRunProcess? _process; // Null when it was started by hand: not ours to kill, it leaves when the connection ends.
@@ -81,7 +84,7 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
             _attached = new ProcessFamily(id, mark: null);
         }
 
-        _watch = Task.Run(WatchAsync, CancellationToken.None);
+        _watch = Task.Run(() => WatchAsync(socket), CancellationToken.None);
     }
 
     public RunnerCall Begin(string method, Action<Utf8JsonWriter> writeParameters)
@@ -210,17 +213,42 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
     }
 
     /// <summary>Sees the run's end: the connection first or the process first, and then sees to it that both are gone.</summary>
-    private async Task WatchAsync()
+    private async Task WatchAsync(Socket socket)
     {
         await Task.WhenAny(_connection!.Ended, _process?.Exited ?? _connection.Ended);
         await Task.WhenAny(_process?.Exited ?? Task.CompletedTask, Task.Delay(LeaveTime));
+        if (_process is OwnProcess { Exited.IsCompleted: false, IsDead: true })
+        {
+            await Task.WhenAny(_process.Exited, Task.Delay(CatchUpTimeout));
+        }
+
         var exit = _process?.Exited is { IsCompleted: true } exited ? await exited : "it closed its connection";
         _process?.Kill();
-        await Task.WhenAny(_connection.Ended, Task.Delay(LeaveTime)); // What it sent just before it exited may still be unread.
+        await ReadRestAsync(socket);
         _connection.End("");
         await WaitForOutputAsync();
         var said = await _connection.Ended;
         _ended.TrySetResult(_killReason ?? (said.Length > 0 && !IsBlameless ? said : exit) + LastWords);
+    }
+
+    /// <summary>What the runner sent just before it exited may still be unread, such as its state for a reload.</summary>
+    private async Task ReadRestAsync(Socket socket)
+    {
+        if (await Task.WhenAny(_connection!.Ended, Task.Delay(LeaveTime)) == _connection.Ended)
+        {
+            return;
+        }
+
+        try
+        {
+            socket.Shutdown(SocketShutdown.Receive); // A grandchild may keep it open. The reader gets what is queued, then the end.
+        }
+        catch (SocketException)
+        {
+            // It is not connected any more, which the reader sees too.
+        }
+
+        await Task.WhenAny(_connection.Ended, Task.Delay(CatchUpTimeout));
     }
 
     /// <summary>A grandchild may keep the pipes open: the output is not worth waiting for long.</summary>

@@ -44,6 +44,9 @@ internal sealed class OwnProcess : IRunProcess
 
     public Task<string> Exited { get; }
 
+    /// <summary>The kernel shows it as exited. <see cref="Exited"/> follows when its parent has collected the status.</summary>
+    public bool IsDead => ProcessTable.Stat(_id) is null or { HasExited: true };
+
     public Task Drained { get; }
 
     public Task<Socket>? Connection { get; init; }

@@ -21,7 +21,7 @@ public sealed class RpcConnection : IAsyncDisposable
     internal const int InvalidParams = -32602;
     internal const int CallFailed = -32000;
 
-    private static readonly TimeSpan LastWordPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LastWordPatience = TimeSpan.FromSeconds(5);
 
     private readonly Stream _stream;
     private readonly IRpcHandler _handler;
@@ -443,44 +443,66 @@ public sealed class RpcConnection : IAsyncDisposable
     /// <summary>Owned by the connection: it cannot fail, and ends with the token of the connection.</summary>
     private async Task AnswerAsync(long id, string method, JsonElement parameters)
     {
+        var holdsSlot = true;
         try
         {
             var result = await _handler.CallAsync(method, parameters, _ended.Token);
             var line = Result(id, result);
             if (result.WaitsForRoom)
             {
-                await _room.WhenFitsAsync(line.Length, () => Enqueue(line), _ended.Token);
+                await _room.WhenFitsAsync(line.Length, () => Respond(line), _ended.Token);
                 return;
             }
 
-            Enqueue(line);
+            Respond(line);
         }
         catch (OperationCanceledException)
         {
-            TryEnqueueError(id, CallFailed, "the call was cancelled", -125, null);
+            Fail(CallFailed, "the call was cancelled", -125, null);
         }
         catch (ModuleCallException error)
         {
             var code = error.Errno == -38 ? MethodNotFound : CallFailed;
-            TryEnqueueError(id, code, error.Message, error.Errno, error.Traceback);
+            Fail(code, error.Message, error.Errno, error.Traceback);
         }
         catch (Exception error) when (error is InvalidOperationException or KeyNotFoundException or FormatException
             or JsonException or ArgumentException)
         {
             // The parameters were not of the documented shape: JsonElement says so by these exceptions.
-            TryEnqueueError(id, InvalidParams, $"bad params for {method}: {error.Message}", -22, null);
+            Fail(InvalidParams, $"bad params for {method}: {error.Message}", -22, null);
         }
 #pragma warning disable CA1031 // Whatever fails in the host (a full disk, a lost backend): the module gets an answer,
         // and does not wait for ever.
         catch (Exception error)
 #pragma warning restore CA1031
         {
-            TryEnqueueError(id, CallFailed, $"the manager failed to handle {method}: {error.Message}", -5, null);
+            Fail(CallFailed, $"the manager failed to handle {method}: {error.Message}", -5, null);
         }
         finally
         {
-            Interlocked.Decrement(ref _requestsUnderWay);
             _handler.OnResponseSent(method, parameters);
+        }
+
+        void Respond(byte[] line)
+        {
+            FreeSlot();
+            Enqueue(line);
+        }
+
+        void Fail(int code, string message, int errno, string? traceback)
+        {
+            FreeSlot();
+            TryEnqueueError(id, code, message, errno, traceback);
+        }
+
+        // Before the response is queued: a runner that has read it may send its next request at once.
+        void FreeSlot()
+        {
+            if (holdsSlot)
+            {
+                holdsSlot = false;
+                Interlocked.Decrement(ref _requestsUnderWay);
+            }
         }
     }
 
