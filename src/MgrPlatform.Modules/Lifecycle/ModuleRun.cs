@@ -44,9 +44,8 @@ internal sealed class ModuleRun
     private int _inside;
     private int _waiting;
     private bool _closed;
-    private long? _pingSentAt;
+    private (Task Response, long SentAt)? _ping;
     private long _hostStalledAt = long.MinValue;
-    private long? _lastPing;
     private bool _stacksDumped;
 
     public ModuleRun(
@@ -259,16 +258,14 @@ internal sealed class ModuleRun
 
     private string? FindSilence(TimeSpan interval, TimeSpan patience)
     {
-        if (_pingSentAt is not { } sent)
+        // An error counts too: an SDK without ping still responds, and a run that has ended needs no ping.
+        if (_ping is not { Response.IsCompleted: false, SentAt: var sent })
         {
-            if (_lastPing is { } last && _time.GetElapsedTime(last) < interval)
+            if (_ping is not { } last || _time.GetElapsedTime(last.SentAt) >= interval)
             {
-                return null;
+                _ping = (_runner.Begin("ping", static _ => { }).Answer, _time.GetTimestamp());
             }
 
-            _lastPing = _pingSentAt = _time.GetTimestamp();
-            var ping = _runner.Begin("ping", static _ => { });
-            _ = ForgetPingAsync(ping.Answer); // Ends with the run at the latest.
             return null;
         }
 
@@ -281,20 +278,6 @@ internal sealed class ModuleRun
         return silence > patience
             ? $"it has not responded for {silence.TotalSeconds:0} s (possibly an infinite loop or a blocking call)"
             : null;
-    }
-
-    private async Task ForgetPingAsync(Task<JsonElement> answer)
-    {
-        try
-        {
-            await answer;
-        }
-        catch (Exception error) when (error is RpcException or ModuleCallException)
-        {
-            // An SDK without ping still answers; a run that ended needs no ping.
-        }
-
-        _pingSentAt = null;
     }
 
     private async Task<CallOutcome> SendAsync(QueuedCall request, TimeSpan remaining, CancellationToken cancellationToken)

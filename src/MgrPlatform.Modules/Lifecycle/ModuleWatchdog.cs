@@ -108,12 +108,13 @@ internal sealed class ModuleWatchdog(HostContext context)
             return null;
         }
 
-        // A run is not blamed for what its predecessor wrote last.
-        if (!_data.TryGetValue(agent.Name, out var watch) || watch.Run != run)
+        // A run is not blamed for what its predecessor wrote last. It keeps the baseline that was measured while it was loading.
+        if (!_data.TryGetValue(agent.Name, out var watch) || (watch.Run is not null && watch.Run != run))
         {
-            _data[agent.Name] = watch = new DataWatch(run, new DataFolderMeter(Path.GetFullPath(context.DataFolderOf(agent.Name))));
+            _data[agent.Name] = watch = new DataWatch(new DataFolderMeter(Path.GetFullPath(context.DataFolderOf(agent.Name))));
         }
 
+        watch.Run = run;
         if (watch.Meter.Poll(usage, now) is not { } bytes)
         {
             return null;
@@ -130,8 +131,11 @@ internal sealed class ModuleWatchdog(HostContext context)
             : null;
     }
 
-    private sealed record DataWatch(int? Run, DataFolderMeter Meter)
+    private sealed record DataWatch(DataFolderMeter Meter)
     {
+        /// <summary>Null while the run is loading.</summary>
+        public int? Run { get; set; }
+
         /// <summary>The size from which growth is counted; null before the first measurement.</summary>
         public long? Baseline { get; set; }
     }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Text.Json;
 using MgrPlatform.Modules.Accounts;
@@ -12,7 +13,7 @@ internal sealed class SharedTenant(SharedProcess process, RunLaunch launch) : IR
 {
     private readonly TaskCompletionSource<string?> _admitted = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<string> _exited = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private int _unanswered;
+    private ImmutableList<Task> _calls = []; // Those in progress, and those that have ended since the last call or ping.
 
     public long Number { get; } = Launcher.NextId();
 
@@ -29,7 +30,7 @@ internal sealed class SharedTenant(SharedProcess process, RunLaunch launch) : IR
     public bool IsBlameless { get; private set; }
 
     /// <summary>The host has called it, and has had no answer.</summary>
-    public bool IsCalled => Volatile.Read(ref _unanswered) > 0;
+    public bool IsCalled => Volatile.Read(ref _calls).Exists(IsUnanswered);
 
     /// <summary>When its serve was started; a timestamp.</summary>
     public long Served { get; private set; }
@@ -39,13 +40,10 @@ internal sealed class SharedTenant(SharedProcess process, RunLaunch launch) : IR
     public void NoteCall(string method, Task answer)
     {
         Served = method == "start" ? Stopwatch.GetTimestamp() : Served;
+        ImmutableInterlocked.Update(ref _calls, static calls => calls.FindAll(IsUnanswered));
         if (method != "ping" && !answer.IsCompleted)
         {
-            // One that the end of the connection cuts off stays unanswered.
-            Interlocked.Increment(ref _unanswered);
-            answer.ContinueWith(
-                done => Interlocked.Add(ref _unanswered, done.Exception?.InnerException is RpcException ? 0 : -1),
-                CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+            ImmutableInterlocked.Update(ref _calls, calls => calls.Add(answer));
         }
     }
 
@@ -82,4 +80,7 @@ internal sealed class SharedTenant(SharedProcess process, RunLaunch launch) : IR
         Kill();
         await process.ReleaseAsync(this);
     }
+
+    /// <summary>A call that the end of the connection cuts off stays unanswered.</summary>
+    private static bool IsUnanswered(Task call) => !call.IsCompleted || call.Exception?.InnerException is RpcException;
 }
