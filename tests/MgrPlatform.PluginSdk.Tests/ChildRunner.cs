@@ -107,8 +107,8 @@ internal sealed class ChildRunner : IAsyncDisposable
             await Process.WaitForExitAsync();
         }
 
+        await (_reading ?? Task.CompletedTask).WaitAsync(Limit); // It ends with the child, and may be about to use the stream.
         _stream?.Dispose();
-        await (_reading ?? Task.CompletedTask);
         Process.Dispose();
         _writing.Dispose();
     }

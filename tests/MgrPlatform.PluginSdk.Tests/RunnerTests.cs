@@ -104,6 +104,17 @@ public sealed class RunnerTests
     }
 
     [Fact]
+    public async Task An_exit_that_takes_too_long_is_cut_off_and_keeps_its_code()
+    {
+        await using var child = await StartedAsync();
+        await child.AskAsync("command", Command("block exit"));
+
+        await child.AskAsync("shutdown", []);
+
+        Assert.Equal(0, await child.ExitAsync());
+    }
+
+    [Fact]
     public async Task A_cancelled_command_answers_with_ECANCELED()
     {
         await using var child = await StartedAsync();
@@ -134,6 +145,10 @@ public sealed class RunnerTests
         await using var child = await StartedAsync(new JsonObject { ["concurrency"] = 1 });
 
         var (first, waiting) = await child.SendAsync("command", Command("wait"));
+
+        // The two commands start on different threads, so the second could otherwise take the slot first.
+        var begun = await child.AskAsync("remote", new JsonObject { ["method"] = "waiting", ["args"] = new JsonArray() });
+        Assert.True(begun.TryGetProperty("result", out _), begun.GetRawText());
         var (_, second) = await child.SendAsync("command", Command("hello"));
         Assert.Equal("{}", (await child.AskAsync("ping", [])).GetProperty("result").GetRawText());
         Assert.False(second.IsCompleted);

@@ -91,6 +91,9 @@ public sealed class Sample : MgrModule
         }
     }
 
+    [ModuleCommand("block exit")]
+    public void BlockExit() => AppDomain.CurrentDomain.ProcessExit += static (_, _) => new TaskCompletionSource().Task.Wait();
+
     [ModuleCommand("print")]
     public void Print()
     {
@@ -119,6 +122,10 @@ public sealed class Sample : MgrModule
         await Host.Store.SetAsync(key, value, cancellationToken);
         return Host.Store.Get(key);
     }
+
+    /// <summary>Returns when the command <c>wait</c> has begun.</summary>
+    [RemoteMethod]
+    public Task Waiting() => Serving.Task;
 
     [RemoteMethod]
     public JsonNode Echo(JsonNode value, int repeat = 1) => new JsonArray([.. Enumerable.Range(0, repeat).Select(_ => value.DeepClone())]);

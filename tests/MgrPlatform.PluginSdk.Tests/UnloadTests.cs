@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Runtime.Loader;
 using System.Text.Json;
@@ -20,7 +21,9 @@ public sealed class UnloadTests
 
         await Task.Yield(); // Away from the stack of UseAsync, whose frame still knows the last context.
 
-        for (var i = 0; i < 20 && contexts.Any(static context => context.IsAlive); i++)
+        // Bounded by time and not by a count, because another thread may still be returning from the module's code.
+        var watch = Stopwatch.StartNew();
+        while (contexts.Any(static context => context.IsAlive) && watch.Elapsed < TimeSpan.FromSeconds(30))
         {
             GC.Collect();
             GC.WaitForPendingFinalizers();

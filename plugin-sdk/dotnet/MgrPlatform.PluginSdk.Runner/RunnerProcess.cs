@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
 using System.Reflection;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk.Hosting;
@@ -10,11 +11,14 @@ namespace MgrPlatform.PluginSdk.Runner;
 /// <summary>
 /// One connection, one module: says hello, loads the plugin, and hands the host's requests to it until the connection ends.
 /// </summary>
-internal sealed class RunnerProcess : IDisposable
+internal sealed partial class RunnerProcess : IDisposable
 {
     private const int DefaultConcurrency = 64;
     private const int MaxWaitingCommands = 4096;
     private static readonly TimeSpan ExitLimit = TimeSpan.FromMilliseconds(800);
+
+    // The response to 'shutdown' may be queued behind another thread's message. A host that gives up earlier closes the connection.
+    private static readonly TimeSpan LastResponseLimit = TimeSpan.FromSeconds(30);
 
     private readonly RunnerSettings _settings;
     private readonly Connection _connection;
@@ -92,14 +96,18 @@ internal sealed class RunnerProcess : IDisposable
     /// <summary>Ends the process; what of the module hangs on the way out is cut off.</summary>
     private static int Leave(int code)
     {
-        new Thread(static () =>
+        new Thread(() =>
         {
             Thread.Sleep(ExitLimit);
-            System.Diagnostics.Process.GetCurrentProcess().Kill();
+            ExitImmediately(code);
         }) { IsBackground = true, Name = "exit" }.Start();
         Environment.Exit(code);
         return code;
     }
+
+    /// <summary>Runs no exit handlers. Unlike a signal, it keeps the exit code of a process that was merely slow.</summary>
+    [LibraryImport("libc", EntryPoint = "_exit")]
+    private static partial void ExitImmediately(int code);
 
     private async Task<bool> HelloAsync()
     {
@@ -210,7 +218,7 @@ internal sealed class RunnerProcess : IDisposable
 
         if (method == "shutdown")
         {
-            _connection.WaitUntilSent(ExitLimit);
+            _connection.WaitUntilSent(LastResponseLimit);
             _connection.HangUp(); // The reading thread leaves.
         }
     }

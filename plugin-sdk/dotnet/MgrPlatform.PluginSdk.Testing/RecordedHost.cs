@@ -95,8 +95,8 @@ internal sealed class RecordedHost(TestHostSetup setup, ManifestRules? manifest,
             }
             else if (method == "serve_ended")
             {
-                ServeEnded = true;
                 ServeError = (string?)parameters["error"]?["traceback"];
+                ServeEnded = true; // Last: a test that sees it reads the error without the lock.
             }
         }
 

@@ -20,6 +20,7 @@ async function main() {
   }
   let runner;
   let accepted = false;
+  let announceExit;
   const stream = net.connect(socket);
   await new Promise((resolve) => {
     stream.once('connect', resolve);
@@ -30,8 +31,9 @@ async function main() {
     request: async (method, params, id) => {
       const answer = await runner.request(method, params, id);
       if (method === 'start') {
-        startWatchdog(socket);
+        announceExit = startWatchdog(socket);
       } else if (method === 'shutdown') {
+        announceExit?.();
         setImmediate(() => leave(connection));
       }
       return answer;
