@@ -182,6 +182,7 @@ public sealed class DisabledModuleTests
     private static async Task<ModuleReport> UntilDescribedAsync(TestModuleHost test, string module)
     {
         await test.Backend.UntilAsync(backend => Find(backend) is { Commands.Length: > 0 }, $"{module} is described", Patience);
+        await test.Host.WhenDescribedAsync(Token).WaitAsync(Patience, Token); // A report can precede the listing of its commands.
         return Find(test.Backend)!;
 
         ModuleReport? Find(MemoryBackend backend) => backend.Reported.SingleOrDefault(report => report.Name == module);

@@ -22,6 +22,7 @@ public sealed class ExecutablePluginTests
         await using var test = await StartAsync(Block("json"));
         test.Backend.Documents.Replace("osd_map", static () => """{"osds": [{}, {}], "features": 18446744073709551615}"""u8.ToArray());
 
+        await test.Host.WhenSettledAsync(Token); // The first start must not find a program that the linker is still writing.
         await BuildAsync(test, Block("c"));
         Assert.Equal("Hello, Ada! There are 2 OSDs.", (await test.CallAsync("hello", ("person", "Ada"))).OutputText);
         Assert.Equal("executable", test.Module("hello").Kind);

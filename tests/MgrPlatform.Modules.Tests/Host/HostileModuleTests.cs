@@ -16,6 +16,7 @@ namespace MgrPlatform.Modules.Tests.Host;
 [Trait("tier", "slow")]
 public sealed class HostileModuleTests
 {
+    private const int DeadlineSeconds = 50;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     public static TheoryData<string> Languages => ["py", "js", "net"];
@@ -61,17 +62,30 @@ public sealed class HostileModuleTests
 
     [Theory]
     [MemberData(nameof(Languages))]
-    public Task An_endless_loop_in_a_command(string language) => AttackAsync(language, "loop", async (test, evil) =>
+    public Task An_endless_loop_in_a_command(string language)
     {
-        var result = await test.CallAsync($"evil {language} loop");
-        Assert.Equal(-Errno.TimedOut, result.Code);
-        if (language == "py")
-        {
-            await test.UntilAsync(evil, _ => test.Logs(evil).Contains("in loop", StringComparison.Ordinal), "shown with its stack");
-        }
+        var token = TestContext.Current.CancellationToken;
+        var deadline = new EarlyTimeout(TimeSpan.FromSeconds(DeadlineSeconds));
+        return AttackAsync(language, "loop", LoopAsync, deadline);
 
-        await NamedAsync(test, "MGR_MODULE_RESTARTED", evil, "was still running");
-    });
+        async Task LoopAsync(TestModuleHost test, string evil)
+        {
+            // A command whose deadline passes before its handler has started is cancelled, and has no stack to show.
+            var looping = test.CallAsync($"evil {language} loop");
+            var marker = Path.Combine(test.Host.Options.StateDirectory, "data", evil, "looping");
+            await Eventually.SeeAsync(() => File.Exists(marker), static exists => exists, "it loops", token);
+            await deadline.ExpireAsync(token);
+
+            Assert.Equal(-Errno.TimedOut, (await looping).Code);
+            if (language == "py")
+            {
+                await test.UntilAsync(evil, _ => test.Logs(evil).Contains("in loop", StringComparison.Ordinal), "shown with its stack");
+            }
+
+            await test.Backend.SetOptionAsync($"mgr/{evil}/command_deadline_s", "1", token); // Now it is overdue for the watchdog too.
+            await NamedAsync(test, "MGR_MODULE_RESTARTED", evil, "was still running");
+        }
+    }
 
     [Theory]
     [MemberData(nameof(Languages))]
@@ -153,7 +167,8 @@ public sealed class HostileModuleTests
     public Task Children_that_detach_themselves(string language) => AttackAsync(language, "fork", async (test, evil) =>
     {
         Assert.Equal("forked", (await test.CallAsync($"evil {language} fork")).OutputText);
-        Assert.True(Marked(test) > 2);
+        await Eventually.SeeAsync( // In the middle of an exec, /proc shows no environment.
+            () => Marked(test), static count => count > 2, "the children run", TestContext.Current.CancellationToken);
         test.Backend.Disable(evil);
         await test.UntilAsync(evil, status => status.State == ModuleState.Disabled, "disabled");
         Assert.Equal(1, Marked(test)); // The innocent one.
@@ -179,7 +194,8 @@ public sealed class HostileModuleTests
         Assert.Equal(1, Marked(test));
     });
 
-    private static async Task AttackAsync(string language, string mode, Func<TestModuleHost, string, Task> attack)
+    private static async Task AttackAsync(
+        string language, string mode, Func<TestModuleHost, string, Task> attack, TimeProvider? time = null)
     {
         var evil = $"evil_{language}";
         var built = language == "net" ? await EvilNet.Value : null;
@@ -197,13 +213,10 @@ public sealed class HostileModuleTests
                     BuiltGreeter.Install(built, evil, plugins);
                 }
 
-                if (mode != "loop")
-                {
-                    // Only an endless loop is to meet its deadline: on a busy machine another bound would come second.
-                    var manifest = Path.Combine(plugins, evil, "plugin.json");
-                    File.WriteAllText(manifest, File.ReadAllText(manifest)
-                        .Replace("\"command_deadline_s\": 1", "\"command_deadline_s\": 50", StringComparison.Ordinal));
-                }
+                // No command is to meet its deadline by itself: on a busy machine another bound would come second.
+                var manifest = Path.Combine(plugins, evil, "plugin.json");
+                File.WriteAllText(manifest, File.ReadAllText(manifest)
+                    .Replace("\"command_deadline_s\": 1", $"\"command_deadline_s\": {DeadlineSeconds}", StringComparison.Ordinal));
 
                 backend.SetOptionAsync($"mgr/{evil}/mode", mode, CancellationToken.None);
                 backend.Enable("greeter_py", evil);
@@ -218,7 +231,8 @@ public sealed class HostileModuleTests
                 BusyPatience = TimeSpan.FromSeconds(1),
                 NotificationPatience = TimeSpan.FromSeconds(1),
                 Restarts = new RestartBudget { FirstDelay = TimeSpan.FromMilliseconds(200), Restarts = 3 },
-            }))
+            },
+            time: time))
         {
             folder = test.Folder;
             await test.UntilRunningAsync("greeter_py");

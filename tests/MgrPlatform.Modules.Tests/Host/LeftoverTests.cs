@@ -66,7 +66,10 @@ public sealed class LeftoverTests
         }
 
         await using var next = await TestModuleHost.StartAsync(static (_, _) => { });
-        Assert.False(Directory.Exists(folder));
+
+        // Another test's manager may be trying the lock at this moment. Then that one removes the folder.
+        await Eventually.SeeAsync(
+            () => Directory.Exists(folder), static exists => !exists, "it is removed", TestContext.Current.CancellationToken);
     }
 
     [Fact]

@@ -17,7 +17,7 @@ public sealed class MissingModuleTests
 
         Assert.Empty(test.Host.Modules);
         Assert.Empty(test.Backend.Checks);
-        TestModules.Copy("greeter_py", test.Plugins);
+        AddGreeter(test);
         await test.UntilRunningAsync("greeter_py");
 
         Assert.Contains("hello", (await test.CallAsync("greet py")).OutputText, StringComparison.Ordinal);
@@ -43,7 +43,7 @@ public sealed class MissingModuleTests
         }
 
         Assert.NotNull(test.Host.Commands.Find("greet py")); // Clients go on sending it here.
-        TestModules.Copy("greeter_py", test.Plugins);
+        AddGreeter(test);
         await test.UntilRunningAsync("greeter_py");
         Assert.Contains("hello", (await test.CallAsync("greet py")).OutputText, StringComparison.Ordinal);
         await Eventually.SeeAsync(
@@ -121,6 +121,13 @@ public sealed class MissingModuleTests
         Assert.Equal("loaded\n", (await test.CallAsync("slow")).OutputText);
         await test.Host.WhenSettledAsync(token);
         Assert.Null(test.Host.Commands.Find("gone"));
+    }
+
+    /// <summary>In one step: a copy that pauses between two files would be loaded as it is, and fail.</summary>
+    private static void AddGreeter(TestModuleHost test)
+    {
+        TestModules.Copy("greeter_py", test.Folder);
+        Directory.Move(Path.Combine(test.Folder, "greeter_py"), Path.Combine(test.Plugins, "greeter_py"));
     }
 
     private static CommandTable Described(string prefix, CommandFlags flags)

@@ -18,6 +18,7 @@ public sealed class ModuleListTextTests
             static options => options with { DescribesDisabled = true });
 
         await test.UntilAsync("broken", static status => status.Reason.Length > 0, "described");
+        await test.Host.WhenSettledAsync(Token);
 
         var list = (await test.CallAsync("module ls")).OutputText;
         Assert.Matches("broken .* disabled .* would not run: .*no good", list);

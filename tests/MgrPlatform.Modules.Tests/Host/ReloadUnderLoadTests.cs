@@ -136,7 +136,8 @@ public sealed class ReloadUnderLoadTests
     /// <summary>What the host holds once the last former run has gone.</summary>
     private static async Task<Resources> SettledResourcesAsync(TestModuleHost test, string module)
     {
-        await test.UntilAsync(module, _ => Children() <= 1, "alone");
+        // A former run holds its files and its code until it is cleaned up, which is after its process has exited, if it had one.
+        await test.UntilAsync(module, _ => Children() <= 1 && test.Host.FindAgent(module)!.Runs.Folders.Count() == 1, "alone");
         GC.Collect();
         GC.WaitForPendingFinalizers();
         GC.Collect();

@@ -109,6 +109,7 @@ public sealed class WebhookTransportTests
             http.Response.StatusCode = headers["X-Token"] == "swordfish" ? 202 : 401;
             http.Response.Headers.RetryAfter = "Thu, 01 Jan 1970 00:00:30 GMT";
             var echo = $"{http.Request.Method} {headers["X-Org"]} {headers["X-Token"]}\n\u001b[2J";
+            http.Response.ContentLength = echo.Length; // So it is one write: the client waits only 2 s for the end of a body.
             return http.Response.WriteAsync(echo, http.RequestAborted);
         });
         await server.StartAsync(TestContext.Current.CancellationToken);

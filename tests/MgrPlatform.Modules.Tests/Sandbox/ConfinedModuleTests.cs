@@ -16,10 +16,11 @@ public sealed class ConfinedModuleTests
     {
         await using var probe = await ProbeHost.StartAsync(runtime);
 
-        foreach (var thread in Directory.GetDirectories($"/proc/{probe.Status.ProcessId}/task"))
+        var threads = Directory.GetDirectories($"/proc/{probe.Status.ProcessId}/task").Select(ReadStatus).OfType<string[]>().ToList();
+        Assert.NotEmpty(threads);
+        foreach (var lines in threads)
         {
-            var status = File.ReadLines($"{thread}/status").Select(static line => line.Split(":\t", 2))
-                .ToDictionary(static pair => pair[0], static pair => pair[^1]);
+            var status = lines.Select(static line => line.Split(":\t", 2)).ToDictionary(static pair => pair[0], static pair => pair[^1]);
             Assert.Equal(("1", "2"), (status["NoNewPrivs"], status["Seccomp"]));
             Assert.Equal(0UL, Convert.ToUInt64(status["CapPrm"], 16) & ~0x402UL);
         }
@@ -109,7 +110,7 @@ public sealed class ConfinedModuleTests
         await using var probe = await ProbeHost.StartAsync(
             "c", abi, static manifest => manifest["sandbox"] = JsonNode.Parse("""{"network": {"listen": "*"}}"""));
 
-        await probe.DoAsync("listen", ProbeTargets.FreePort());
+        await probe.DoAsync("listen", targets.FreePort());
         Assert.Contains("Permission denied", await probe.FailAsync("connect", targets.TcpServer()), StringComparison.Ordinal);
         Assert.Contains("Permission denied", await probe.FailAsync("fast_open", targets.TcpServer()), StringComparison.Ordinal);
     }
@@ -127,5 +128,18 @@ public sealed class ConfinedModuleTests
         });
 
         Assert.False(File.Exists(marker));
+    }
+
+    /// <returns>Null for a thread that has exited, as that of a <c>serve</c> with nothing to do does right after the start.</returns>
+    private static string[]? ReadStatus(string thread)
+    {
+        try
+        {
+            return File.ReadAllLines($"{thread}/status");
+        }
+        catch (IOException) when (!Directory.Exists(thread))
+        {
+            return null;
+        }
     }
 }

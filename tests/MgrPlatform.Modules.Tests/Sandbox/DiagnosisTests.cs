@@ -112,7 +112,7 @@ public sealed class DiagnosisTests
     {
         using var targets = new ProbeTargets();
         await using var probe = await ProbeHost.StartAsync(runtime);
-        var (file, server, free) = (probe.CreateFile("etc/file"), targets.TcpServer(), ProbeTargets.FreePort());
+        var (file, server, free) = (probe.CreateFile("etc/file"), targets.TcpServer(), targets.FreePort());
         List<(string Operation, object Target, string Advice)> cases =
         [
             ("read", file, $$"""add "files": {"read": ["{{file}}"]} {{Place}}"""),

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
-using MgrPlatform.TestKit.Processes;
 
 namespace MgrPlatform.Modules.Tests.Sandbox;
 
@@ -13,7 +12,14 @@ internal sealed class ProbeTargets : IDisposable
 
     public int ProcessId => _process.Id;
 
-    public static int FreePort() => FreePorts.OfKernel(1)[0];
+    /// <summary>A port that the kernel gives to no other process. A server with SO_REUSEADDR can listen on it.</summary>
+    public int FreePort()
+    {
+        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp); // For TCP, .NET sets SO_REUSEADDR.
+        _sockets.Add(socket);
+        socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        return PortOf(socket);
+    }
 
     public int TcpServer() => PortOf(Bind(new IPEndPoint(IPAddress.Loopback, 0), SocketType.Stream));
 

@@ -100,7 +100,7 @@ public sealed partial class SandboxTableTests
         await check("Signal another process", "signal", targets.ProcessId);
         await check("Connect to a TCP port", "connect", targets.TcpServer());
         await check("Send a UDP datagram", "udp", targets.UdpServer());
-        await check("Listen on a port", "listen", ProbeTargets.FreePort());
+        await check("Listen on a port", "listen", targets.FreePort());
         await check("Start a program", "program", "/bin/true");
         await check("Read a secret Ceph option", "option", "rgw_keystone_admin_password");
         await check("Read any other Ceph option", "option", "osd_pool_default_size");
@@ -111,7 +111,7 @@ public sealed partial class SandboxTableTests
     private static async Task CheckGrantsAsync(
         ProbeHost probe, ProbeTargets targets, bool isConfined, Func<string, string, object, Task> check)
     {
-        var (server, port) = (targets.TcpServer(), ProbeTargets.FreePort());
+        var (server, port) = (targets.TcpServer(), targets.FreePort());
         var (readable, writable) = (probe.CreateFile("readable/file"), probe.CreateFile("writable/file"));
         if (isConfined)
         {
@@ -127,7 +127,7 @@ public sealed partial class SandboxTableTests
         await check("Listen on a granted port", "listen", port);
         await check("Connect to another TCP port", "connect", targets.TcpServer());
         await check("Send to another UDP port", "udp", targets.UdpServer());
-        await check("Listen on another port", "listen", ProbeTargets.FreePort());
+        await check("Listen on another port", "listen", targets.FreePort());
         await check("Read a path in `files.read`", "read", readable);
         await check("Write a path in `files.read`", "write", readable);
         await check("Write a path in `files.write`", "write", writable);

@@ -36,7 +36,10 @@ module.exports = defineModule({
   commands: {
     'evil js crash': command('End in native code', () => process.abort()),
     'evil js exit': command('End without a word', () => process.reallyExit(3)),
-    'evil js loop': command('Never answer', () => { for (;;); }),
+    'evil js loop': command('Never answer', (_, mgr) => {
+      fs.writeFileSync(`${mgr.dataDir}/looping`, '');
+      for (;;);
+    }),
     'evil js hog': command('Never come back from a built-in', () => { for (let n = 3n; ;) n = (n *= n) * (n *= n) * (n *= n); }),
     'evil js fault': command('Load native code', () => require('./fault.node')),
     'evil js leak': command('Take memory until somebody objects', async () => {

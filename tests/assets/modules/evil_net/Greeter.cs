@@ -34,6 +34,7 @@ public sealed class Evil : MgrModule
     [ModuleCommand("evil net loop", Permission = "r", Description = "Never answer")]
     public string Loop()
     {
+        File.WriteAllText(Path.Combine(Host.Identity.DataDirectory, "looping"), "");
         while (true)
         {
         }

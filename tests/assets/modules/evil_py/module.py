@@ -37,6 +37,7 @@ class Module(MgrModule):
     @CLIReadCommand('evil py loop')
     def loop(self):
         """Never answer"""
+        open(os.path.join(self.data_dir, 'looping'), 'w').close()
         while True:
             pass
 

@@ -38,8 +38,10 @@ static int use_port(const char *operation, int port) {
     int fd = socket(AF_INET, strcmp(operation, "udp") ? SOCK_STREAM : SOCK_DGRAM, 0);
     if (fd < 0)
         return -1;
-    if (!strcmp(operation, "listen"))
+    if (!strcmp(operation, "listen")) {
+        setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int)); /* The test holds the port without listening. */
         return bind(fd, address, sizeof loopback) || listen(fd, 1) ? -1 : close(fd);
+    }
     if (!strcmp(operation, "connect"))
         return connect(fd, address, sizeof loopback);
     return sendto(fd, "x", 1, strcmp(operation, "fast_open") ? 0 : MSG_FASTOPEN, address, sizeof loopback);
