@@ -68,7 +68,7 @@ public sealed class RpcConnection : IAsyncDisposable
         _calls[id] = answer;
         try
         {
-            Enqueue(Message(method, id, writeParameters));
+            Enqueue(RpcLines.Message(method, id, writeParameters));
         }
         catch (ModuleCallException tooLong)
         {
@@ -94,7 +94,7 @@ public sealed class RpcConnection : IAsyncDisposable
     }
 
     /// <summary>Sends a notification; never waits. A connection whose outbox is full ends.</summary>
-    public void Notify(string method, Action<Utf8JsonWriter> writeParameters) => Enqueue(Message(method, null, writeParameters));
+    public void Notify(string method, Action<Utf8JsonWriter> writeParameters) => Enqueue(RpcLines.Message(method, null, writeParameters));
 
     /// <summary>Ends the connection for <paramref name="reason"/>; the first reason stays.</summary>
     public void End(string reason)
@@ -121,85 +121,6 @@ public sealed class RpcConnection : IAsyncDisposable
         await _stream.DisposeAsync();
         await _loops;
         _ended.Dispose();
-    }
-
-    private static byte[] Message(string? method, long? id, Action<Utf8JsonWriter> writeParameters)
-    {
-        var buffer = new ArrayBufferWriter<byte>(256);
-        using (var writer = JsonBytes.Writer(buffer))
-        {
-            writer.WriteStartObject();
-            writer.WriteString("jsonrpc"u8, "2.0"u8);
-            if (id is { } number)
-            {
-                writer.WriteNumber("id"u8, number);
-            }
-
-            writer.WriteString("method"u8, method);
-            writer.WriteStartObject("params"u8);
-            writeParameters(writer);
-            writer.WriteEndObject();
-            writer.WriteEndObject();
-        }
-
-        return Line(buffer);
-    }
-
-    private static byte[] Result(long id, RpcAnswer answer)
-    {
-        var buffer = new ArrayBufferWriter<byte>(256);
-        using (var writer = JsonBytes.Writer(buffer))
-        {
-            writer.WriteStartObject();
-            writer.WriteString("jsonrpc"u8, "2.0"u8);
-            writer.WriteNumber("id"u8, id);
-            writer.WritePropertyName("result"u8);
-            answer.WriteTo(writer);
-            writer.WriteEndObject();
-        }
-
-        return Line(buffer);
-    }
-
-    private static byte[] Error(long? id, int code, string message, int errno, string? traceback = null)
-    {
-        var buffer = new ArrayBufferWriter<byte>(256);
-        using (var writer = JsonBytes.Writer(buffer))
-        {
-            writer.WriteStartObject();
-            writer.WriteString("jsonrpc"u8, "2.0"u8);
-            if (id is { } number)
-            {
-                writer.WriteNumber("id"u8, number);
-            }
-            else
-            {
-                writer.WriteNull("id"u8);
-            }
-
-            writer.WriteStartObject("error"u8);
-            writer.WriteNumber("code"u8, code);
-            writer.WriteString("message"u8, message);
-            writer.WriteStartObject("data"u8);
-            writer.WriteNumber("errno"u8, errno);
-            if (traceback is not null)
-            {
-                writer.WriteString("traceback"u8, traceback);
-            }
-
-            writer.WriteEndObject();
-            writer.WriteEndObject();
-            writer.WriteEndObject();
-        }
-
-        return Line(buffer);
-    }
-
-    private static byte[] Line(ArrayBufferWriter<byte> buffer)
-    {
-        buffer.GetSpan(1)[0] = (byte)'\n';
-        buffer.Advance(1);
-        return buffer.WrittenSpan.ToArray();
     }
 
     private void Enqueue(ReadOnlyMemory<byte> line)
@@ -433,7 +354,8 @@ public sealed class RpcConnection : IAsyncDisposable
         if (Interlocked.Increment(ref _requestsUnderWay) > _limits.RequestsUnderWay)
         {
             Interlocked.Decrement(ref _requestsUnderWay);
-            Enqueue(Error(request, CallFailed, $"more than {_limits.RequestsUnderWay} calls are in progress; try again later", -11));
+            var refusal = $"more than {_limits.RequestsUnderWay} calls are in progress; try again later";
+            Enqueue(RpcLines.Error(request, CallFailed, refusal, -11));
             return;
         }
 
@@ -447,7 +369,7 @@ public sealed class RpcConnection : IAsyncDisposable
         try
         {
             var result = await _handler.CallAsync(method, parameters, _ended.Token);
-            var line = Result(id, result);
+            var line = RpcLines.Result(id, result);
             if (result.WaitsForRoom)
             {
                 await _room.WhenFitsAsync(line.Length, () => Respond(line), _ended.Token);
@@ -513,7 +435,7 @@ public sealed class RpcConnection : IAsyncDisposable
             return;
         }
 
-        var line = Error(id, code, message, errno, traceback);
-        Enqueue(line.Length <= _limits.MessageBytes ? line : Error(id, code, "the reason is too long to be sent", errno));
+        var line = RpcLines.Error(id, code, message, errno, traceback);
+        Enqueue(line.Length <= _limits.MessageBytes ? line : RpcLines.Error(id, code, "the reason is too long to be sent", errno));
     }
 }
