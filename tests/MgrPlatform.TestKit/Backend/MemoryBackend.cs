@@ -79,7 +79,13 @@ public sealed class MemoryBackend : IModuleBackend
             _handlers.Add(handler);
         }
 
-        return new Subscription(() => _handlers.Remove(handler));
+        return new Subscription(() =>
+        {
+            lock (_lock)
+            {
+                _handlers.Remove(handler);
+            }
+        });
     }
 
     public void Enable(params string[] modules) => SetEnabled(EnabledModules.Union(modules));
