@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Commands;
 using MgrPlatform.Manager.State;
@@ -12,41 +11,6 @@ namespace MgrPlatform.Manager.Term;
 /// <summary>What the manager's own commands are answered from, and whom they reach.</summary>
 internal sealed partial class ActiveTerm
 {
-    private static readonly TimeSpan CommandsPatience = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan CommandsTimeout = TimeSpan.FromMinutes(1);
-
-    private Task _readingCommands = Task.CompletedTask;
-
-    /// <summary>Slow monitors delay the manager only briefly. Their response is still used when it arrives.</summary>
-    private async Task LearnCommandsAsync(CancellationToken cancellationToken)
-    {
-        var reading = ReadCommandsAsync(_stopping.Token);
-        _readingCommands = Task.WhenAll(_readingCommands, reading);
-        await await Task.WhenAny(reading, Task.Delay(CommandsPatience, _time, cancellationToken));
-    }
-
-    /// <summary>Learns which commands the cluster's clients know. Without an answer modules may take words of the monitors.</summary>
-    private async Task ReadCommandsAsync(CancellationToken cancellationToken)
-    {
-        var answer = await _monitors.CommandAsync(
-            """{"prefix":"get_command_descriptions"}""", default, CommandsTimeout, cancellationToken);
-        try
-        {
-            if (answer.IsSuccess)
-            {
-                using var described = JsonDocument.Parse(answer.Output);
-                Host.SetClusterCommands(CommandDescriptions.FromJson(described.RootElement).Table);
-                return;
-            }
-        }
-        catch (JsonException)
-        {
-            // As good as none.
-        }
-
-        Log.CommandsUnknown(_logger, answer.Status);
-    }
-
     private OwnContext OwnContext() => new(_pgDocuments.Map, UTime.From(_time.GetUtcNow()))
     {
         Release = _state.Release,

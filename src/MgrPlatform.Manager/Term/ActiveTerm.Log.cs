@@ -26,11 +26,5 @@ internal sealed partial class ActiveTerm
             Level = LogLevel.Information,
             Message = "Removing {Count} {Type} daemons that are no longer in the cluster maps")]
         internal static partial void Culled(ILogger logger, int count, string type);
-
-        [LoggerMessage(
-            EventId = 3307,
-            Level = LogLevel.Warning,
-            Message = "Cannot fetch the monitors' commands, so conflicts with module commands are not checked: {Reason}")]
-        internal static partial void CommandsUnknown(ILogger logger, string reason);
     }
 }

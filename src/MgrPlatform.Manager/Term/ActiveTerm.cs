@@ -66,6 +66,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     private readonly MetadataFetcher _metadata;
     private readonly MonitorWatch _watch;
     private readonly OptionLearner _learner;
+    private readonly CommandLearner _commandLearner;
     private readonly MonitorReporter _reporter;
     private readonly PoolSteering _steering;
     private readonly TaskCompletionSource _hasMaps = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -107,6 +108,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
             ActiveCheck = new ActiveCheck(monitors, _time).ConfirmAsync,
         };
         Host = new ModuleHost(TermOptions.Host(options), Backend, _time, loggers);
+        _commandLearner = new CommandLearner(monitors, Host, _time, _logger, _stopping.Token);
         _dispatcher = new CommandDispatcher(
             Host, new OwnCommandExecutor(OwnContext, Connections, AskMonitorsAsync), options.CommandPatience, _time);
         _audit = new CommandAudit(line => sender.Log(new ClusterLogEntry("audit", "info", line)));
@@ -158,7 +160,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         }
 
         await WaitForMapsAsync(cancellationToken);
-        await LearnCommandsAsync(cancellationToken);
+        await _commandLearner.LearnAsync(cancellationToken);
         await Host.StandByAsync(cancellationToken);
         return await Host.WhenWarmAsync(cancellationToken);
     }
@@ -167,7 +169,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     public async Task<EntityAddressVector> StartAsync(CancellationToken cancellationToken)
     {
         Post(new TermInput.Begun());
-        var commands = LearnCommandsAsync(cancellationToken); // What the manager before us answered: our own list replaces it soon.
+        var commands = _commandLearner.LearnAsync(cancellationToken); // The previous manager's list, which ours replaces soon.
         foreach (var subscription in ActiveSubscriptions)
         {
             await _monitors.SubscribeAsync(subscription);
@@ -236,7 +238,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         await Host.DisposeAsync();
         _inputs.Complete();
         await _loop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // Who runs the term has seen it.
-        await _readingCommands.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _commandLearner.Reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _metadata.Asking;
         await _learner.Learning;
         await _steering.WhenDoneAsync();

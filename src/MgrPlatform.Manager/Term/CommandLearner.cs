@@ -1,0 +1,52 @@
+using System.Text.Json;
+using MgrPlatform.Client.Monitors;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Manager.Term;
+
+/// <summary>Learns which commands the cluster's clients know, so that a module cannot take a command of the monitors.</summary>
+internal sealed partial class CommandLearner(
+    MonitorClient monitors, ModuleHost host, TimeProvider time, ILogger logger, CancellationToken stopping)
+{
+    private static readonly TimeSpan LongestDelay = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromMinutes(1);
+
+    /// <summary>Completes when no request is in progress.</summary>
+    public Task Reading { get; private set; } = Task.CompletedTask;
+
+    /// <summary>Slow monitors delay the caller only briefly. Their response is still used when it arrives.</summary>
+    public async Task LearnAsync(CancellationToken cancellationToken)
+    {
+        var reading = ReadAsync();
+        Reading = Task.WhenAll(Reading, reading);
+        await await Task.WhenAny(reading, Task.Delay(LongestDelay, time, cancellationToken));
+    }
+
+    private async Task ReadAsync()
+    {
+        var answer = await monitors.CommandAsync("""{"prefix":"get_command_descriptions"}""", default, ResponseTimeout, stopping);
+        try
+        {
+            if (answer.IsSuccess)
+            {
+                using var described = JsonDocument.Parse(answer.Output);
+                host.SetClusterCommands(CommandDescriptions.FromJson(described.RootElement).Table);
+                return;
+            }
+        }
+        catch (JsonException)
+        {
+            // As good as none.
+        }
+
+        CommandsUnknown(logger, answer.Status);
+    }
+
+    [LoggerMessage(
+        EventId = 3307,
+        Level = LogLevel.Warning,
+        Message = "Cannot fetch the monitors' commands, so conflicts with module commands are not checked: {Reason}")]
+    private static partial void CommandsUnknown(ILogger logger, string reason);
+}

@@ -1,0 +1,49 @@
+using MgrPlatform.Modules.Accounts;
+using MgrPlatform.Modules.Runtimes.Rpc;
+using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
+
+namespace MgrPlatform.Modules.Lifecycle;
+
+/// <summary>Finds out when a module has done what it does at its start.</summary>
+internal static class IdleWatch
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
+
+    /// <summary>
+    /// Completes when the module's serve has started and all its threads sleep, or when its run is over. The module's status then shows
+    /// whatever has failed so far, however slow the machine is.
+    /// </summary>
+    public static async Task WaitAsync(ModuleAgent agent, TimeProvider time, CancellationToken cancellationToken)
+    {
+        var run = agent.Current;
+        while (run is not null && run == agent.Current && !await IsIdleAsync(run, cancellationToken))
+        {
+            await Task.Delay(PollInterval, time, cancellationToken);
+        }
+
+        await agent.RequestAsync(new ModuleInput.Barrier(), cancellationToken);
+    }
+
+    private static async Task<bool> IsIdleAsync(ModuleRun run, CancellationToken cancellationToken)
+    {
+        if (!run.HasStarted || (run.Runner.ProcessId is { } id && ProcessTable.Threads(id).Any(static thread => thread.State != 'S')))
+        {
+            return false;
+        }
+
+        try
+        {
+            // The response arrives after everything that the runner has sent before it.
+            await run.Runner.Begin("ping", static _ => { }).WaitAsync(cancellationToken);
+            return true;
+        }
+        catch (ModuleCallException)
+        {
+            return true; // An SDK without ping responds with an error.
+        }
+        catch (RpcException)
+        {
+            return false; // It has exited, and its agent is about to be notified.
+        }
+    }
+}
