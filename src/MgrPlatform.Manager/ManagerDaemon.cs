@@ -451,6 +451,9 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
         try
         {
             var addresses = await term.StartAsync(cancellationToken);
+
+            // If the modules are slow, this table is published. It must keep the previous manager's commands, which are known by now.
+            PostCommands(term);
             Post(new RoleInput.Started(addresses));
             await term.WhenSettledAsync(cancellationToken);
             Post(new RoleInput.Settled());

@@ -124,7 +124,12 @@ public sealed partial class ModuleHost
     private void StartLoop() => _loop = Task.Run(RunAsync, CancellationToken.None);
 
     /// <summary>Tells the host what the cluster's monitors describe to clients, this manager's predecessor's commands included.</summary>
-    public void SetClusterCommands(CommandTable commands) => _context.Commands.SetClusterCommands(commands, _context.FindModule);
+    public void SetClusterCommands(CommandTable commands)
+    {
+        _context.Commands.SetClusterCommands(commands, _context.FindModule);
+        _health.MarkChanged(); // The list of commands may have changed.
+        _wake.Writer.TryWrite(true);
+    }
 
     private string MissingModule(string command) =>
         $"no module on mgr.{_context.Backend.Identity.ManagerId} has the command '{command}'. Enabled but missing: "

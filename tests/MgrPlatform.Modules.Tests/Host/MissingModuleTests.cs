@@ -51,6 +51,22 @@ public sealed class MissingModuleTests
     }
 
     [Fact]
+    public async Task Commands_of_the_previous_manager_are_reported_even_if_no_module_changes_after_they_arrive()
+    {
+        var token = TestContext.Current.CancellationToken;
+        await using var test = await TestModuleHost.StartAsync(
+            static (_, backend) => backend.Enable("greeter_py"),
+            static options => options with { SkipsMissing = true, IsMissed = static _ => true });
+        await test.Host.WhenSettledAsync(token);
+        var isReported = false;
+        test.Backend.Reporting = () => Volatile.Write(ref isReported, test.Host.Commands.Find("greet py") is not null);
+
+        test.Host.SetClusterCommands(Described("greet py", CommandFlags.Manager));
+
+        await Eventually.SeeAsync(() => Volatile.Read(ref isReported), static seen => seen, "a report includes the command", token);
+    }
+
+    [Fact]
     public async Task Health_does_not_advise_installing_a_package_that_is_installed_but_unusable()
     {
         var token = TestContext.Current.CancellationToken;
