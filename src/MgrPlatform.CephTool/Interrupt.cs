@@ -5,18 +5,30 @@ namespace MgrPlatform.CephTool;
 /// <summary>
 /// Turns the first Ctrl-C or SIGTERM into a cancelled token, so that the verb ends cleanly; the second one ends the process.
 /// </summary>
-public sealed class Interrupt : IDisposable
+public sealed partial class Interrupt : IDisposable
 {
+    private const int HangUp = 1; // SIGHUP
+    private const nint DefaultAction = 0; // SIG_DFL
+
     private readonly CancellationTokenSource _source = new();
     private readonly PosixSignalRegistration[] _registrations;
 
     /// <param name="isDaemon">SIGHUP does not end it: that is how logrotate speaks to daemons.</param>
-    public Interrupt(bool isDaemon = false) => _registrations =
-    [
-        PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal),
-        PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal),
-        PosixSignalRegistration.Create(PosixSignal.SIGHUP, isDaemon ? static signal => signal.Cancel = true : OnSignal),
-    ];
+    public Interrupt(bool isDaemon = false)
+    {
+        if (isDaemon)
+        {
+            // .NET does not handle a signal that the parent ignored, so under nohup a daemon would never reopen its log.
+            _ = SetSignalAction(HangUp, DefaultAction);
+        }
+
+        _registrations =
+        [
+            PosixSignalRegistration.Create(PosixSignal.SIGHUP, isDaemon ? static signal => signal.Cancel = true : OnSignal),
+            PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal),
+            PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal),
+        ];
+    }
 
     public CancellationToken Token => _source.Token;
 
@@ -29,6 +41,9 @@ public sealed class Interrupt : IDisposable
 
         _source.Dispose();
     }
+
+    [LibraryImport("libc", EntryPoint = "signal")]
+    private static partial nint SetSignalAction(int number, nint action);
 
     private void OnSignal(PosixSignalContext signal)
     {

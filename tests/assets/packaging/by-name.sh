@@ -54,7 +54,7 @@ mkdir -p cephs/store.db
 says 'already contains a monitor store' ./ceph-mon --mkfs -i a --monmap monmap --keyring keyring --mon-data cephs
 says "a store of Ceph's own monitor" fails ./ceph-mon -i a --mon-data cephs
 ./ceph-mon --mkfs -i a --fsid "$fsid" --monmap monmap --keyring keyring --mon-data mon
-./ceph-mon -i a --public-addr "$ip"
+nohup ./ceph-mon -i a --public-addr "$ip" # It inherits an ignored SIGHUP, and must still reopen its log.
 says "$fsid" ceph fsid
 says "$fsid" ./ceph -m "$ip:6789" fsid
 says leader ./ceph daemon "$PWD/ceph-mon.a.asok" mon_status
