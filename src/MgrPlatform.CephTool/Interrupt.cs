@@ -5,11 +5,8 @@ namespace MgrPlatform.CephTool;
 /// <summary>
 /// Turns the first Ctrl-C or SIGTERM into a cancelled token, so that the verb ends cleanly; the second one ends the process.
 /// </summary>
-public sealed partial class Interrupt : IDisposable
+public sealed class Interrupt : IDisposable
 {
-    private const int HangUp = 1; // SIGHUP
-    private const nint DefaultAction = 0; // SIG_DFL
-
     private readonly CancellationTokenSource _source = new();
     private readonly PosixSignalRegistration[] _registrations;
 
@@ -19,7 +16,7 @@ public sealed partial class Interrupt : IDisposable
         if (isDaemon)
         {
             // .NET does not handle a signal that the parent ignored, so under nohup a daemon would never reopen its log.
-            _ = SetSignalAction(HangUp, DefaultAction);
+            Signals.RestoreDefault(Signals.HangUp);
         }
 
         _registrations =
@@ -41,9 +38,6 @@ public sealed partial class Interrupt : IDisposable
 
         _source.Dispose();
     }
-
-    [LibraryImport("libc", EntryPoint = "signal")]
-    private static partial nint SetSignalAction(int number, nint action);
 
     private void OnSignal(PosixSignalContext signal)
     {

@@ -9,9 +9,6 @@ public static partial class SiblingProgram
     public const string Check = "mgrp-check";
     public const string Monitor = "mgrp-mon";
 
-    private const int BrokenPipe = 13; // SIGPIPE
-    private const nint Default = 0; // SIG_DFL
-
     /// <summary>The executable that runs a command line, as <see cref="ProgramName.AsVerb"/> returns it.</summary>
     public static string For(string[] args) => args switch
     {
@@ -30,7 +27,7 @@ public static partial class SiblingProgram
         args.CopyTo(line, 1);
 
         // Our run time ignores it; who is started by the other program should meet it as it was.
-        _ = Signal(BrokenPipe, Default);
+        Signals.RestoreDefault(Signals.BrokenPipe);
         _ = Execute(path, line);
         var reason = Marshal.GetLastPInvokeErrorMessage();
         Console.Error.WriteLine($"mgrp: cannot start {path}: {reason}; reinstall mgrp");
@@ -39,7 +36,4 @@ public static partial class SiblingProgram
 
     [LibraryImport("libc", EntryPoint = "execv", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Execute(string path, string?[] arguments);
-
-    [LibraryImport("libc", EntryPoint = "signal")]
-    private static partial nint Signal(int number, nint handler);
 }
