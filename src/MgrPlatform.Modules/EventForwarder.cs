@@ -4,13 +4,28 @@ using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Schedules;
 using MgrPlatform.Modules.Secrets;
 using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Storage;
+using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules;
 
 /// <summary>Passes the backend's events on to the modules that they concern. It runs on the backend's thread and never waits.</summary>
-internal sealed class EventForwarder(HostContext context, Scheduler scheduler, Action onModulesChanged)
+internal sealed partial class EventForwarder(HostContext context, Scheduler scheduler, Action onModulesChanged)
 {
     public void Forward(BackendEvent happened)
+    {
+        try
+        {
+            Dispatch(happened);
+        }
+        catch (Exception error)
+        {
+            // All managers get the same events, so an exception that stopped this one would stop the standbys too.
+            NotForwarded(context.Logger, error, happened.GetType().Name);
+        }
+    }
+
+    private void Dispatch(BackendEvent happened)
     {
         switch (happened)
         {
@@ -21,7 +36,7 @@ internal sealed class EventForwarder(HostContext context, Scheduler scheduler, A
                 PushOptions(options.Keys);
                 break;
             case BackendEvent.StoreChanged store:
-                Push("store", store.Keys, context.Backend.Store);
+                Push(PairChanges.Store, store.Keys, context.Backend.Store);
                 PushOptions([.. store.Keys.Select(ModuleSecrets.OptionKeyOf).OfType<string>()]);
                 if (store.Keys.Any(ScheduleStore.IsPauseKey))
                 {
@@ -50,26 +65,30 @@ internal sealed class EventForwarder(HostContext context, Scheduler scheduler, A
         if (!keys.IsEmpty)
         {
             context.Sandboxes.FollowOptions(context.Modules());
-            Push("options", keys, context.Secrets.Options);
+            Push(PairChanges.Options, keys, context.Secrets.Options);
             scheduler.Wake();
         }
     }
 
-    private void Push(string method, ImmutableArray<string> keys, ImmutableSortedDictionary<string, string> pairs)
+    private void Push(string method, ImmutableArray<string> keys, KeySnapshot pairs)
     {
-        foreach (var module in keys.Where(key => key.StartsWith("mgr/", StringComparison.Ordinal)).GroupBy(key => key.Split('/')[1]))
+        var parsed = keys.Select(static text => StoreKey.TryParse(text, out var key) ? key : (StoreKey?)null).OfType<StoreKey>();
+        foreach (var module in parsed.GroupBy(static key => key.Owner))
         {
             if (context.FindModule(module.Key) is not { } agent)
             {
                 continue;
             }
 
-            if (method == "options" && agent.State is ModuleState.Failed or ModuleState.Unsupported)
+            if (method == PairChanges.Options && agent.State is ModuleState.Failed or ModuleState.Unsupported)
             {
                 agent.Post(new ModuleInput.Reload()); // The old value may have been the reason.
             }
 
-            agent.Runs.Push(method, writer => PairChanges.Write(writer, method, module, pairs));
+            agent.Runs.Push(method, module.Select(key => KeyValuePair.Create(key.Name, pairs.GetValueOrDefault(key.ToString()))));
         }
     }
+
+    [LoggerMessage(EventId = 4090, Level = LogLevel.Error, Message = "Internal error while passing {Event} to the modules")]
+    private static partial void NotForwarded(ILogger logger, Exception error, string @event);
 }

@@ -89,4 +89,4 @@ async function readJson(path) {
   return JSON.parse(await readFile(path, 'utf8'));
 }
 
-module.exports = { Documents };
+module.exports = { Documents, readJson };

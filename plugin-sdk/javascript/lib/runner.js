@@ -3,7 +3,7 @@
 const { Buffer } = require('node:buffer');
 const { answerOf, answerOfThrown, argumentsOf, declareCommands, fault, withinLimit } = require('./commands.js');
 const { KNOWN } = require('./define.js');
-const { Documents } = require('./documents.js');
+const { Documents, readJson } = require('./documents.js');
 const { RpcError, moduleFault, sentence, traceback } = require('./errors.js');
 const { loadDefinition, placeOf, sourceAt } = require('./load.js');
 const { ModuleLog } = require('./log.js');
@@ -116,6 +116,9 @@ class Runner {
     this.#store = new Store(params.store, call);
     const documents = new Documents(call, params.documents !== 'private');
     try {
+      if (params.store_path !== undefined) {
+        await Store.load(this.#store, readJson(params.store_path));
+      }
       this.#declared = await this.#load(params.path, params.entry, params.class);
       const options = declareOptions(this.#declared.options);
       this.#options.declare(options);

@@ -102,7 +102,8 @@ class LocalCopy:
             call(lambda result: self._accepted(write, (result or {}).get("value", value)))
         finally:
             with self._lock:
-                self._writes.remove(write)
+                # By identity: another thread's write to the same key compares equal.
+                self._writes = [other for other in self._writes if other is not write]
 
     def _accepted(self, write: "List[Any]", stored: "Optional[str]") -> None:
         with self._lock:

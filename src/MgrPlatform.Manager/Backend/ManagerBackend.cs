@@ -6,7 +6,7 @@ using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Manager.Placement;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.PluginSdk;
+using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Manager.Backend;
 
@@ -49,9 +49,12 @@ public sealed class ManagerBackend(
 
     public ImmutableSortedSet<string> EnabledModules => Volatile.Read(ref _enabled);
 
-    public ImmutableSortedDictionary<string, string> Options => state.ModuleOptions;
+    public MonitorKeyStore Keys =>
+        field ?? LazyInitializer.EnsureInitialized(ref field, () => new MonitorKeyStore(sender, Identity.ManagerId, Announce, time));
 
-    public ImmutableSortedDictionary<string, string> Store => state.Store;
+    public KeySnapshot Options => Keys.Options.Current;
+
+    public KeySnapshot Store => Keys.Store.Current;
 
     public Document? FindDocument(string name) =>
         Volatile.Read(ref _pinned).GetValueOrDefault(name)
@@ -94,35 +97,14 @@ public sealed class ManagerBackend(
     /// <summary>A document changed that somebody else keeps.</summary>
     public void Announce(BackendEvent happened) => Change(events => events.Add(happened));
 
-    public async Task SetOptionAsync(string key, string? value, CancellationToken cancellationToken)
-    {
-        await SendToMonitorsAsync(
-            value is null
-                ? new JsonObject { ["prefix"] = "config rm", ["who"] = "mgr", ["name"] = key }
-                : new JsonObject
-                {
-                    ["prefix"] = "config set", ["who"] = "mgr", ["name"] = key, ["value"] = value,
-                    ["force"] = true, // The monitors may not know yet what options the module has.
-                },
-            cancellationToken);
-        Change(events => state.SetModuleOption(key, value, events));
-    }
+    public Task SetOptionAsync(string key, string? value, CancellationToken cancellationToken) =>
+        Keys.Options.SetAsync(key, value, cancellationToken);
 
-    public async Task SetStoreAsync(string key, string? value, CancellationToken cancellationToken)
-    {
-        await SendToMonitorsAsync(
-            value is null
-                ? new JsonObject { ["prefix"] = "config-key rm", ["key"] = key }
-                : new JsonObject { ["prefix"] = "config-key set", ["key"] = key, ["val"] = value },
-            cancellationToken);
-        Change(events => state.SetStored(key, value, events));
-    }
+    public Task SetStoreAsync(string key, string? value, CancellationToken cancellationToken) =>
+        Keys.Store.SetAsync(key, value, cancellationToken);
 
-    public async Task<IReadOnlyDictionary<string, string>> ReadStoreAsync(string prefix, CancellationToken cancellationToken)
-    {
-        var result = await SendToMonitorsAsync(new JsonObject { ["prefix"] = "config-key dump", ["key"] = prefix }, cancellationToken);
-        return JsonNode.Parse(result.Output.Span)!.AsObject().ToDictionary(static pair => pair.Key, static pair => $"{pair.Value}");
-    }
+    public Task<KeySnapshot> ReadStoreAsync(string prefix, CancellationToken cancellationToken) =>
+        Keys.ReadAsync(prefix, cancellationToken);
 
     public Task<uint?> ConfirmActiveAsync(CancellationToken cancellationToken) => ActiveCheck(cancellationToken);
 
@@ -153,17 +135,6 @@ public sealed class ManagerBackend(
     public void SetClients(ImmutableArray<ModuleClient> clients) => ClientsChanged?.Invoke(clients);
 
     public void ReportModules(ImmutableArray<ModuleReport> modules) => ModulesReported?.Invoke(modules);
-
-    private async Task<CommandResult> SendToMonitorsAsync(JsonObject command, CancellationToken cancellationToken)
-    {
-        var result = await sender.SendAsync(new CommandTarget("mon", ""), command, default, cancellationToken);
-        if (!result.IsSuccess)
-        {
-            throw new ModuleCallException(result.Code, $"monitor command '{command["prefix"]}' failed: {result.Status}");
-        }
-
-        return result;
-    }
 
     private void Change(Action<List<BackendEvent>> change)
     {

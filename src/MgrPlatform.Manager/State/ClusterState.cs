@@ -22,8 +22,6 @@ namespace MgrPlatform.Manager.State;
 /// </summary>
 public sealed class ClusterState
 {
-    private const string KeyPrefix = "mgr/";
-
     private static readonly JsonNode NoId = JsonValue.Create("");
     private static readonly ImmutableSortedDictionary<string, string> NoTexts =
         ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
@@ -69,12 +67,6 @@ public sealed class ClusterState
     public string MonStatus { get; private set; } = "";
 
     public ConfigSnapshot Config => _options.Current;
-
-    /// <summary>Stored options of modules, full keys.</summary>
-    public ImmutableSortedDictionary<string, string> ModuleOptions { get; private set; } = NoTexts;
-
-    /// <summary>The modules' key-value pairs, full keys.</summary>
-    public ImmutableSortedDictionary<string, string> Store { get; private set; } = NoTexts;
 
     /// <summary>What the monitors keep of devices, full keys.</summary>
     public ImmutableSortedDictionary<string, string> DeviceRecords { get; private set; } = NoTexts;
@@ -148,10 +140,8 @@ public sealed class ClusterState
                 Publish("mgr_map", json => changed.Map.Dump(json, Release), null, events);
                 break;
             case MonitorEvent.ConfigChanged changed:
-                Apply(changed.Options, events);
-                break;
-            case MonitorEvent.KeysChanged { Keys.Prefix: KeyPrefix } changed:
-                Apply(changed.Keys, events);
+                _options.SetMonitors(changed.Options);
+                PublishConfig();
                 break;
             case MonitorEvent.KeysChanged { Keys.Prefix: DeviceRecord.KeyPrefix } changed:
                 DeviceRecords = Changed(DeviceRecords, changed.Keys);
@@ -187,26 +177,6 @@ public sealed class ClusterState
 
             _published = config;
             Documents.Replace("config", () => JsonBytes.Write(json => ConfigViews.Write(config, json)));
-        }
-    }
-
-    /// <summary>A module's option as it is from now on; the monitors will say the same in a moment.</summary>
-    public void SetModuleOption(string key, string? value, ICollection<BackendEvent> events)
-    {
-        if (ModuleOptions.GetValueOrDefault(key) != value)
-        {
-            ModuleOptions = value is null ? ModuleOptions.Remove(key) : ModuleOptions.SetItem(key, value);
-            events.Add(new BackendEvent.OptionsChanged([key]));
-        }
-    }
-
-    /// <inheritdoc cref="SetModuleOption"/>
-    public void SetStored(string key, string? value, ICollection<BackendEvent> events)
-    {
-        if (Store.GetValueOrDefault(key) != value)
-        {
-            Store = value is null ? Store.Remove(key) : Store.SetItem(key, value);
-            events.Add(new BackendEvent.StoreChanged([key]));
         }
     }
 
@@ -306,20 +276,6 @@ public sealed class ClusterState
         events.Add(new BackendEvent.Notified(NotifyTypes.OsdMap, NoId, document.Version));
     }
 
-    private void Apply(IReadOnlyDictionary<string, string> options, ICollection<BackendEvent> events)
-    {
-        var modules = options.Where(static option => option.Key.StartsWith(KeyPrefix, StringComparison.Ordinal))
-            .ToImmutableSortedDictionary(StringComparer.Ordinal);
-        _options.SetMonitors(options);
-        PublishConfig();
-        var changed = Differences(ModuleOptions, modules);
-        ModuleOptions = modules;
-        if (!changed.IsEmpty)
-        {
-            events.Add(new BackendEvent.OptionsChanged(changed));
-        }
-    }
-
     private void PublishDevices()
     {
         var (daemons, records) = (_daemons, DeviceRecords);
@@ -344,22 +300,6 @@ public sealed class ClusterState
 
         return store.ToImmutable();
     }
-
-    private void Apply(MKVData keys, ICollection<BackendEvent> events)
-    {
-        var next = Changed(Store, keys);
-        var changed = Differences(Store, next);
-        Store = next;
-        if (!changed.IsEmpty)
-        {
-            events.Add(new BackendEvent.StoreChanged(changed));
-        }
-    }
-
-    private static ImmutableArray<string> Differences(
-        ImmutableSortedDictionary<string, string> before, ImmutableSortedDictionary<string, string> after) =>
-        [.. before.Keys.Union(after.Keys).Where(key => before.GetValueOrDefault(key) != after.GetValueOrDefault(key))
-            .Order(StringComparer.Ordinal)];
 
     private void Publish(string name, Action<System.Text.Json.Utf8JsonWriter> write, string? notify, ICollection<BackendEvent> events)
     {

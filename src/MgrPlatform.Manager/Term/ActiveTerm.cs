@@ -150,7 +150,12 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     public async Task<int> StandByAsync(CancellationToken cancellationToken)
     {
         _loop = Task.Run(RunAsync, CancellationToken.None);
-        _listening = _monitors.Listen(told => Post(new TermInput.Told(told)));
+        _listening = _monitors.Listen(told =>
+        {
+            Backend.Keys.Apply(told);
+            Post(new TermInput.Told(told));
+        });
+        Backend.Keys.SetOptions(_monitors.Maps.Config, isReplay: true);
         _running.Changed += Reconfigure;
         Reconfigure();
         TermQueue.Replay(_monitors.Maps, _inputs);
@@ -187,7 +192,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         _timer = _time.CreateTimer(_ => PostTick(), null, _tick, _tick);
         await WaitForMapsAsync(cancellationToken);
 
-        // Modules must see the keys and options that arrived before the failover, such as their mode, even if the loop was behind.
+        // Modules must see the maps that arrived before the failover, even if the loop was behind.
         await _hasBegun.Task.WaitAsync(cancellationToken);
         await Host.StartAsync(cancellationToken);
         _metadata.AskAll();
@@ -286,6 +291,8 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         {
             Log.MapsLate(_logger, _options.MapPatience.TotalSeconds);
         }
+
+        await Backend.Keys.Loaded.WaitAsync(cancellationToken);
     }
 
     private async Task RunAsync()

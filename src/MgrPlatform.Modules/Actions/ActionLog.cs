@@ -1,5 +1,4 @@
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Services;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Actions;
@@ -51,7 +50,7 @@ internal sealed partial class ActionLog(IModuleBackend backend, TimeProvider tim
     {
         lock (_lock)
         {
-            return _rings.ContainsKey(module) || HostContext.Below(backend.Store, $"{Prefix}{module}/").Any();
+            return _rings.ContainsKey(module) || backend.Store.Below($"{Prefix}{module}/").Any();
         }
     }
 
@@ -84,7 +83,7 @@ internal sealed partial class ActionLog(IModuleBackend backend, TimeProvider tim
     public async Task PurgeAsync(string module, CancellationToken cancellationToken)
     {
         await SaveNext().WaitAsync(cancellationToken); // A write in progress would bring a page back.
-        foreach (var (slot, _) in HostContext.Below(backend.Store, $"{Prefix}{module}/"))
+        foreach (var (slot, _) in backend.Store.Below($"{Prefix}{module}/"))
         {
             await backend.SetStoreAsync($"{Prefix}{module}/{slot}", null, cancellationToken);
         }
@@ -111,7 +110,7 @@ internal sealed partial class ActionLog(IModuleBackend backend, TimeProvider tim
     {
         if (!_rings.TryGetValue(module, out var ring))
         {
-            var pages = HostContext.Below(backend.Store, $"{Prefix}{module}/").Select(static page => page.Value);
+            var pages = backend.Store.Below($"{Prefix}{module}/").Select(static page => page.Value);
             _rings[module] = ring = new ActionRing(pages);
         }
 

@@ -1,4 +1,4 @@
-using System.Collections.Immutable;
+using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Backend;
 
@@ -6,15 +6,15 @@ namespace MgrPlatform.Modules.Backend;
 public interface IClusterStore
 {
     /// <summary>The modules' key-value pairs, full keys: <c>mgr/&lt;module&gt;/&lt;key&gt;</c>.</summary>
-    ImmutableSortedDictionary<string, string> Store { get; }
+    KeySnapshot Store { get; }
 
     /// <summary>
-    /// Stores or (null) removes a key. Completes when it is durable; the change comes back as <see cref="BackendEvent.StoreChanged"/>.
+    /// Stores or (null) removes a key. Completes when it is durable, and <see cref="Store"/> and the subscribers have the change.
     /// </summary>
     Task SetStoreAsync(string key, string? value, CancellationToken cancellationToken);
 
     /// <summary>The keys that begin with a prefix, as the monitors have them now. <see cref="Store"/> may be a moment behind.</summary>
-    Task<IReadOnlyDictionary<string, string>> ReadStoreAsync(string prefix, CancellationToken cancellationToken);
+    Task<KeySnapshot> ReadStoreAsync(string prefix, CancellationToken cancellationToken);
 
     /// <summary>
     /// Asks the monitors whether this manager is active. If it is, its successor will see everything that it has stored so far.

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Backend;
 
@@ -38,7 +39,7 @@ public interface IModuleBackend : IClusterStore
     ImmutableSortedSet<string> EnabledModules { get; }
 
     /// <summary>Stored module options, full keys: <c>mgr/&lt;module&gt;/&lt;name&gt;</c>.</summary>
-    ImmutableSortedDictionary<string, string> Options { get; }
+    KeySnapshot Options { get; }
 
     /// <summary>A configuration option of Ceph itself as this manager sees it, or null when there is none of that name.</summary>
     JsonNode? FindCephOption(string name);

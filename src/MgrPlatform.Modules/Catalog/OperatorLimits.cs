@@ -47,7 +47,7 @@ internal static class OperatorLimits
     /// <param name="own">The options that the module declares.</param>
     /// <param name="stored">All options of modules, as the cluster has them.</param>
     public static PluginLimits Apply(
-        PluginLimits limits, string module, ImmutableArray<OptionDeclaration> own, ImmutableSortedDictionary<string, string> stored)
+        PluginLimits limits, string module, ImmutableArray<OptionDeclaration> own, IReadOnlyDictionary<string, string> stored)
     {
         double? Read(string name, int largest) =>
             stored.TryGetValue($"mgr/{module}/{name}", out var text) && !IsDeclared(own, name)

@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.Json.Serialization.Metadata;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Distribution;
 
@@ -11,7 +11,7 @@ namespace MgrPlatform.Modules.Distribution;
 /// The small keys that a cluster has about packages, at one moment. They lie below <c>mgr/</c>, which every manager follows, under a name
 /// that no module can have.
 /// </summary>
-internal sealed class PackageRecords(IReadOnlyDictionary<string, string> keys)
+internal sealed class PackageRecords(KeySnapshot keys)
 {
     public const string Prefix = "mgr/.packages/";
     public const string ModulePrefix = Prefix + "modules/";
@@ -21,7 +21,7 @@ internal sealed class PackageRecords(IReadOnlyDictionary<string, string> keys)
     public const string SandboxRequiredKey = Prefix + "require_sandbox";
     public const string IndexKey = Prefix + "index";
 
-    public IEnumerable<string> Modules => HostContext.Below(keys, ModulePrefix).Select(static module => module.Key);
+    public IEnumerable<string> Modules => keys.Below(ModulePrefix).Select(static module => module.Key);
 
     public bool RequiresSignature => keys.ContainsKey(RequiredKey);
 
@@ -32,7 +32,7 @@ internal sealed class PackageRecords(IReadOnlyDictionary<string, string> keys)
 
     /// <summary>A damaged one is there and verifies nothing.</summary>
     public IEnumerable<(string Name, byte[] Key)> TrustedKeys =>
-        from trusted in HostContext.Below(keys, TrustPrefix)
+        from trusted in keys.Below(TrustPrefix)
         select (trusted.Key, Base64.IsValid(trusted.Value) ? Convert.FromBase64String(trusted.Value) : []);
 
     /// <exception cref="CommandException">Its key cannot be read.</exception>

@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Distribution;
 
@@ -23,7 +24,7 @@ internal sealed class PackageStore(IModuleBackend backend, TimeProvider time)
     public async Task<PackageRecords> ReadAsync(CancellationToken cancellationToken)
     {
         var keys = JsonNode.Parse((await KeyAsync("dump", PackageRecords.Prefix, default, cancellationToken)).Span)!.AsObject();
-        return new PackageRecords(keys.ToDictionary(static key => key.Key, static key => (string)key.Value!));
+        return new PackageRecords(KeySnapshot.Of(keys.Select(static key => KeyValuePair.Create(key.Key, (string)key.Value!))));
     }
 
     /// <param name="installation">Null removes it.</param>

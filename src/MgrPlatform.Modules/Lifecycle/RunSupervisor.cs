@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
-using System.Text.Json;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Runtimes.Child;
@@ -48,7 +47,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
     public void Arm(ModuleEffect.ArmBackoff backoff) => _work.Add(PostLaterAsync(backoff));
 
     /// <summary>Pushes changed options or keys to every run, one that is coming up too.</summary>
-    public void Push(string method, Action<Utf8JsonWriter> writeParameters)
+    public void Push(string method, IEnumerable<KeyValuePair<string, string?>> changes)
     {
         lock (_pushOrder)
         {
@@ -56,7 +55,8 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
             IRunner[] candidates = [.. context.Candidates(agent.Name)];
             foreach (var runner in candidates.Union(_runs.Values.Select(static run => run.Runner)))
             {
-                runner.Notify(method, writeParameters);
+                var withheld = method == PairChanges.Options ? context.Sandboxes.FindUngrantedOptions(runner.Confinement) : [];
+                PairChanges.Send(runner, method, changes.Where(change => !withheld.Contains(change.Key)));
             }
         }
     }
@@ -323,7 +323,9 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
             RunnerCall call;
             lock (_pushOrder)
             {
-                call = runner.Begin("initialize", writer => context.WriteInitialize(writer, start.Plugin, entry, purpose));
+                IEnumerable<KeyValuePair<string, string>> remaining = [];
+                call = runner.Begin("initialize", writer => remaining = context.WriteInitialize(writer, start.Plugin, entry, purpose));
+                PairChanges.Send(runner, PairChanges.Store, remaining!);
             }
 
             var declarations = ModuleDeclarations.Read(await call.WaitAsync(deadline.Token));

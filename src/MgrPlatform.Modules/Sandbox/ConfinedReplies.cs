@@ -1,6 +1,5 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.Modules.Services;
@@ -16,7 +15,7 @@ internal static class ConfinedReplies
     /// <summary>Sends a request to a confined runner.</summary>
     public static RunnerCall Begin(RpcConnection connection, string method, Action<Utf8JsonWriter> writeParameters, Confinement confinement)
     {
-        if (method == "initialize" && confinement.Plugin.Language == PluginLanguage.Python)
+        if (method == "initialize")
         {
             // A large store is passed as a file.
             var parameters = JsonElement.Parse(JsonBytes.Write(new RpcAnswer(writeParameters).WriteTo).Span);

@@ -57,6 +57,20 @@ internal sealed class ModuleSandboxes(ModuleHostOptions options, IModuleBackend 
             : null;
     }
 
+    /// <summary>
+    /// The options whose new values need another sandbox. The run keeps their old values, and so keeps serving until it is replaced.
+    /// </summary>
+    public string[] FindUngrantedOptions(Confinement? confinement)
+    {
+        if (confinement is null || PolicyOf(confinement.Plugin).Signature == confinement.Policy.Signature)
+        {
+            return [];
+        }
+
+        var names = confinement.Policy.Options;
+        return [.. names, .. names.Select(name => $"{backend.Identity.ManagerId}/{name}")];
+    }
+
     /// <summary>Called before a module hears of changed options, and regularly for runs that were starting at that time.</summary>
     public void FollowOptions(IEnumerable<ModuleAgent> agents)
     {

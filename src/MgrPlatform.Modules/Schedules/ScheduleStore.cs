@@ -3,7 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Schedules;
 
@@ -72,10 +72,10 @@ internal sealed class ScheduleStore(IClusterStore backend, string module, string
 
     private string KeyOf(long term) => _prefix + term.ToString(CultureInfo.InvariantCulture);
 
-    private SortedDictionary<long, string> Terms(IReadOnlyDictionary<string, string> keys)
+    private SortedDictionary<long, string> Terms(KeySnapshot keys)
     {
         SortedDictionary<long, string> terms = [];
-        foreach (var (name, json) in HostContext.Below(keys, _prefix))
+        foreach (var (name, json) in keys.Below(_prefix))
         {
             if (uint.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out var term))
             {

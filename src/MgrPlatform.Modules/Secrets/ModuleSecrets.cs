@@ -1,7 +1,6 @@
-using System.Collections.Immutable;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Secrets;
 
@@ -16,14 +15,14 @@ internal sealed class ModuleSecrets(IModuleBackend backend)
     private volatile View? _view;
 
     /// <summary>The backend's options with the secrets on top, for the modules that own them. Never show or log these.</summary>
-    public ImmutableSortedDictionary<string, string> Options => Current.Merged;
+    public KeySnapshot Options => Current.Merged;
 
     private View Current
     {
         get
         {
             var (store, plain) = (backend.Store, backend.Options);
-            return _view is { } view && view.Store == store && view.Plain == plain ? view : _view = new View(store, plain);
+            return _view is { } view && view.Plain == plain && view.IsCurrent(store) ? view : _view = new View(store, plain);
         }
     }
 
@@ -43,7 +42,7 @@ internal sealed class ModuleSecrets(IModuleBackend backend)
     }
 
     /// <summary>The keys under which the configuration database has a value for a secret option, for all managers or for one.</summary>
-    public IEnumerable<string> ExposedKeys(string module, string option) => HostContext.Below(backend.Options, $"mgr/{module}/")
+    public IEnumerable<string> ExposedKeys(string module, string option) => backend.Options.Below($"mgr/{module}/")
         .Where(pair => pair.Key == option || pair.Key.EndsWith($"/{option}", StringComparison.Ordinal))
         .Select(pair => $"mgr/{module}/{pair.Key}");
 
@@ -69,27 +68,37 @@ internal sealed class ModuleSecrets(IModuleBackend backend)
 
     private sealed class View
     {
-        public View(ImmutableSortedDictionary<string, string> store, ImmutableSortedDictionary<string, string> plain)
-        {
-            (Store, Plain, Merged) = (store, plain, plain);
+        private volatile KeySnapshot _store;
 
-            // The managers' own keys sort before those of modules, of which there can be very many.
-            foreach (var (key, json) in store.TakeWhile(static pair => string.CompareOrdinal(pair.Key, "mgr/0") < 0))
+        public View(KeySnapshot store, KeySnapshot plain)
+        {
+            (_store, Plain, Merged) = (store, plain, plain);
+            foreach (var (name, json) in store.Below(Prefix))
             {
-                if (OptionKeyOf(key) is { } option && StoredSecret.Read(json) is { } secret)
+                if (StoredSecret.Read(json) is { } secret)
                 {
-                    Secrets[option] = secret;
-                    Merged = Merged.SetItem(option, secret.Value);
+                    Secrets[StoreKey.Root + name] = secret;
+                    Merged = Merged.With(StoreKey.Root + name, secret.Value);
                 }
             }
         }
 
-        public ImmutableSortedDictionary<string, string> Store { get; }
+        public KeySnapshot Plain { get; }
 
-        public ImmutableSortedDictionary<string, string> Plain { get; }
-
-        public ImmutableSortedDictionary<string, string> Merged { get; }
+        public KeySnapshot Merged { get; }
 
         public Dictionary<string, StoredSecret> Secrets { get; } = new(StringComparer.Ordinal);
+
+        /// <summary>A change of other keys does not outdate the view.</summary>
+        public bool IsCurrent(KeySnapshot store)
+        {
+            if (store != _store && !store.Below(Prefix).SequenceEqual(_store.Below(Prefix)))
+            {
+                return false;
+            }
+
+            _store = store;
+            return true;
+        }
     }
 }

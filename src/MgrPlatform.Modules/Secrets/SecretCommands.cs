@@ -134,7 +134,7 @@ internal sealed class SecretCommands(HostContext context)
     private IEnumerable<Row> RowsOf(ModuleAgent agent)
     {
         var declared = agent.Declarations.Options.Where(static option => option.IsSecret).Select(static option => option.Name);
-        var stored = HostContext.Below(context.Backend.Store, $"{ModuleSecrets.Prefix}{agent.Name}/").Select(static pair => pair.Key);
+        var stored = context.Backend.Store.Below($"{ModuleSecrets.Prefix}{agent.Name}/").Select(static pair => pair.Key);
         foreach (var option in declared.Union(stored).Order(StringComparer.Ordinal))
         {
             var secret = context.Secrets.Find(agent.Name, option);

@@ -43,7 +43,7 @@ internal sealed class DocumentFiles(string folder, TimeProvider time) : IDisposa
         }
     }
 
-    private string PathOf(Document document, TimeSpan grace)
+    public string PathOf(Document document, TimeSpan grace)
     {
         DocumentFile file;
         lock (_lock)

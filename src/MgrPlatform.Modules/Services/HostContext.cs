@@ -11,6 +11,7 @@ using MgrPlatform.Modules.Options;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Sandbox;
 using MgrPlatform.Modules.Secrets;
+using MgrPlatform.Modules.Storage;
 using MgrPlatform.PluginSdk;
 using Microsoft.Extensions.Logging;
 
@@ -21,6 +22,7 @@ internal sealed class HostContext(
     ModuleHostOptions options, IModuleBackend backend, TimeProvider time, ILoggerFactory loggers, DocumentFiles documents) : IDisposable
 {
     private const int MostCounterViews = 32;
+    private const int InitializeReserve = 8192; // For the members after 'store'.
     private readonly long _started = time.GetTimestamp();
     private readonly ConcurrentDictionary<string, ImmutableList<IRunner>> _candidates = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, (long Source, Document Document)> _counters = new(StringComparer.Ordinal);
@@ -154,7 +156,9 @@ internal sealed class HostContext(
     }
 
     /// <summary>Writes the params of <c>initialize</c> (plugin-sdk/protocol, 3.1).</summary>
-    public void WriteInitialize(Utf8JsonWriter writer, Plugin plugin, string? entry, RunPurpose purpose)
+    /// <returns>The stored pairs that must follow as notifications.</returns>
+    public IEnumerable<KeyValuePair<string, string>> WriteInitialize(
+        Utf8JsonWriter writer, Plugin plugin, string? entry, RunPurpose purpose)
     {
         var identity = Backend.Identity;
         writer.WriteNumber("protocol", 1);
@@ -171,8 +175,8 @@ internal sealed class HostContext(
         writer.WritePropertyName("options");
         var stored = Secrets.Options;
         WritePairs(writer, stored, $"mgr/{plugin.Name}/");
-        NormalizedOptions.Write(writer, Below(stored, $"mgr/{plugin.Name}/"));
-        WriteStore(writer, plugin);
+        NormalizedOptions.Write(writer, stored.Below($"mgr/{plugin.Name}/"));
+        var remaining = WriteStore(writer, plugin);
         writer.WriteString("documents", plugin.IsCephPlugin ? "private" : "shared");
         writer.WriteStartObject("limits");
         writer.WriteNumber("message_bytes", Options.Connection.MessageBytes);
@@ -181,6 +185,7 @@ internal sealed class HostContext(
         writer.WriteNumber("metric_series", plugin.Limits.MetricSeries);
         writer.WriteEndObject();
         writer.WriteString("data_dir", PrivateFolder.Ensure(DataFolderOf(plugin.Name)));
+        return remaining;
     }
 
     /// <summary>Sends a module's line where its options want it besides the manager's log.</summary>
@@ -221,31 +226,29 @@ internal sealed class HostContext(
         Documents.Dispose();
     }
 
-    /// <summary>The pairs below a prefix, without it.</summary>
-    internal static IEnumerable<KeyValuePair<string, string>> Below(IReadOnlyDictionary<string, string> pairs, string prefix) =>
-        pairs.Where(pair => pair.Key.StartsWith(prefix, StringComparison.Ordinal))
-            .Select(pair => KeyValuePair.Create(pair.Key[prefix.Length..], pair.Value));
-
-    /// <summary>cephadm's store of a large cluster is more than a message holds: Python's runner takes a file.</summary>
-    private void WriteStore(Utf8JsonWriter writer, Plugin plugin)
+    /// <summary>A store can be larger than a message. The SDKs then read a file, which other runners may not know about.</summary>
+    private IEnumerable<KeyValuePair<string, string>> WriteStore(Utf8JsonWriter writer, Plugin plugin)
     {
-        var json = JsonBytes.Write(store => WritePairs(store, Backend.Store, $"mgr/{plugin.Name}/"));
-        if (plugin.Language == PluginLanguage.Python && json.Length > Options.Connection.MessageBytes / 2)
+        var (store, prefix) = (Backend.Store, StoreKey.PrefixOf(plugin.Name));
+        var json = JsonBytes.Write(pairs => WritePairs(pairs, store, prefix));
+        var readsFile = plugin.Language != PluginLanguage.Executable;
+        var room = Options.Connection.MessageBytes - writer.BytesCommitted - writer.BytesPending - InitializeReserve;
+        var isInline = json.Length <= (readsFile ? room / 2 : room);
+        writer.WritePropertyName("store");
+        writer.WriteRawValue(isInline ? json.Span : "{}"u8, skipInputValidation: true);
+        if (!isInline && readsFile)
         {
-            var whole = json;
-            var version = Interlocked.Increment(ref _lastVersion);
-            writer.WriteString("store_path", Documents.PathOf(new Document($"store {plugin.Name}", version, () => whole)));
-            json = "{}"u8.ToArray();
+            var document = new Document($"store {plugin.Name}", Interlocked.Increment(ref _lastVersion), () => json);
+            writer.WriteString("store_path", Documents.PathOf(document, plugin.Limits.StartTimeout));
         }
 
-        writer.WritePropertyName("store");
-        writer.WriteRawValue(json.Span, skipInputValidation: true);
+        return isInline || readsFile ? [] : store.Below(prefix);
     }
 
-    private static void WritePairs(Utf8JsonWriter writer, ImmutableSortedDictionary<string, string> pairs, string prefix)
+    private static void WritePairs(Utf8JsonWriter writer, KeySnapshot pairs, string prefix)
     {
         writer.WriteStartObject();
-        foreach (var (key, value) in Below(pairs, prefix))
+        foreach (var (key, value) in pairs.Below(prefix))
         {
             writer.WriteString(key, value);
         }

@@ -1,18 +1,62 @@
 using System.Text.Json;
 using MgrPlatform.Modules.Options;
+using MgrPlatform.Modules.Runtimes;
+using Change = System.Collections.Generic.KeyValuePair<string, string?>;
 
 namespace MgrPlatform.Modules.Services;
 
-/// <summary>Writes the parameters of the <c>options</c> and <c>store</c> notifications.</summary>
+/// <summary>Sends the <c>options</c> and <c>store</c> notifications.</summary>
 internal static class PairChanges
 {
-    /// <param name="changed">The keys that have changed, grouped under the module's name.</param>
-    /// <param name="pairs">All current values. A changed key that is missing here was removed.</param>
-    public static void Write(
-        Utf8JsonWriter writer, string method, IGrouping<string, string> changed, IReadOnlyDictionary<string, string> pairs)
+    public const string Options = "options";
+    public const string Store = "store";
+
+    // JSON can need six bytes for a character, and a message has 16 MiB.
+    private const int MaxBatchCharacters = 1024 * 1024;
+
+    /// <summary>Uses as many messages as it needs. A run that misses a change would keep a stale value, so it is killed.</summary>
+    /// <param name="changes">Names without the module's prefix. A null value is a removal.</param>
+    public static void Send(IRunner runner, string method, IEnumerable<Change> changes)
     {
-        var prefix = $"mgr/{changed.Key}/".Length;
-        var set = changed.Where(pairs.ContainsKey).Select(key => KeyValuePair.Create(key[prefix..], pairs[key])).ToList();
+        try
+        {
+            foreach (var batch in Batches(changes))
+            {
+                runner.Notify(method, writer => Write(writer, method, batch));
+            }
+        }
+        catch (Exception error)
+        {
+            runner.Kill($"a change of its {method} could not be delivered: {error.Message}");
+        }
+    }
+
+    private static IEnumerable<List<Change>> Batches(IEnumerable<Change> changes)
+    {
+        List<Change> batch = [];
+        var characters = 0;
+        foreach (var change in changes)
+        {
+            var length = change.Key.Length + (change.Value?.Length ?? 0) + 1;
+            if (batch.Count > 0 && characters + length > MaxBatchCharacters)
+            {
+                yield return batch;
+                (batch, characters) = ([], 0);
+            }
+
+            batch.Add(change);
+            characters += length;
+        }
+
+        if (batch.Count > 0)
+        {
+            yield return batch;
+        }
+    }
+
+    private static void Write(Utf8JsonWriter writer, string method, List<Change> changes)
+    {
+        var set = changes.FindAll(static change => change.Value is not null);
         writer.WriteStartObject("set");
         foreach (var (name, value) in set)
         {
@@ -21,15 +65,15 @@ internal static class PairChanges
 
         writer.WriteEndObject();
         writer.WriteStartArray("removed");
-        foreach (var key in changed.Where(key => !pairs.ContainsKey(key)))
+        foreach (var (name, _) in changes.Where(static change => change.Value is null))
         {
-            writer.WriteStringValue(key[prefix..]);
+            writer.WriteStringValue(name);
         }
 
         writer.WriteEndArray();
-        if (method == "options")
+        if (method == Options)
         {
-            NormalizedOptions.Write(writer, set);
+            NormalizedOptions.Write(writer, set!);
         }
     }
 }

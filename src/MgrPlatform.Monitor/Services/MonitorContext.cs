@@ -221,7 +221,8 @@ public sealed class MonitorContext(string name, MonitorOptions options, IMonitor
     {
         foreach (var (session, subscription) in _subscribers.Find(name => service.Offers(name) && which?.Invoke(name) != false))
         {
-            if (Budget.IsSpent)
+            // A manager must get a change before the reply to a later command, and there are only a few managers.
+            if (Budget.IsSpent && session.Name.Type != EntityType.Manager)
             {
                 Owed.Add(session, subscription);
             }

@@ -33,6 +33,7 @@ public sealed class ManagerBackendTests
     [Fact]
     public async Task An_option_is_set_at_the_monitors_and_known_here_as_soon_as_they_have_it()
     {
+        _sender.BeforeReply = () => SetPlace("moon");
         await _backend.SetOptionAsync("mgr/hello/place", "moon", TestContext.Current.CancellationToken);
 
         Assert.Equal(
@@ -45,10 +46,11 @@ public sealed class ManagerBackendTests
     [Fact]
     public async Task The_monitors_confirmation_of_what_is_known_already_tells_nobody_again()
     {
+        _sender.BeforeReply = () => SetPlace("moon");
         await _backend.SetOptionAsync("mgr/hello/place", "moon", TestContext.Current.CancellationToken);
         _events.Clear();
 
-        _backend.Apply(new MonitorEvent.ConfigChanged(new Dictionary<string, string> { ["mgr/hello/place"] = "moon", ["debug_ms"] = "1" }));
+        SetPlace("moon");
 
         Assert.Empty(_events);
     }
@@ -69,11 +71,32 @@ public sealed class ManagerBackendTests
     [Fact]
     public async Task A_key_is_removed_at_the_monitors()
     {
-        await _backend.SetStoreAsync("mgr/hello/a", "1", TestContext.Current.CancellationToken);
+        Apply(incremental: false, ("mgr/hello/a", "1"));
+        _sender.BeforeReply = () => Apply(incremental: true, ("mgr/hello/a", null));
         await _backend.SetStoreAsync("mgr/hello/a", null, TestContext.Current.CancellationToken);
 
         Assert.Equal("""{"prefix":"config-key rm","key":"mgr/hello/a"}""", _sender.Sent[^1].Command);
         Assert.Empty(_backend.Store);
+    }
+
+    [Fact]
+    public void A_change_from_the_previous_terms_subscription_does_not_count_as_the_whole_store()
+    {
+        Apply(incremental: true, ("mgr/a/x", "1"));
+        Assert.False(_backend.Keys.Loaded.IsCompleted);
+
+        Apply(incremental: false, ("mgr/a/x", "1"), ("mgr/a/y", "2"));
+        Assert.True(_backend.Keys.Loaded.IsCompleted);
+    }
+
+    [Fact]
+    public void Replayed_options_do_not_replace_later_ones()
+    {
+        SetPlace("moon");
+
+        _backend.Keys.SetOptions(new Dictionary<string, string> { ["mgr/hello/place"] = "earth" }, isReplay: true);
+
+        Assert.Equal("moon", _backend.Options["mgr/hello/place"]);
     }
 
     [Fact]
@@ -142,8 +165,11 @@ public sealed class ManagerBackendTests
     private static ImmutableSortedDictionary<string, HealthCheck> Check(string code, HealthSeverity severity, string detail) =>
         ImmutableSortedDictionary<string, HealthCheck>.Empty.Add(code, new HealthCheck(severity, "", 1, [detail]));
 
+    private void SetPlace(string place) => _backend.Keys.Apply(
+        new MonitorEvent.ConfigChanged(new Dictionary<string, string> { ["mgr/hello/place"] = place, ["debug_ms"] = "1" }));
+
     private void Apply(bool incremental, params (string Key, string? Value)[] keys) =>
-        _backend.Apply(new MonitorEvent.KeysChanged(new MKVData(
+        _backend.Keys.Apply(new MonitorEvent.KeysChanged(new MKVData(
             1,
             "mgr/",
             incremental,

@@ -14,10 +14,14 @@ internal sealed class ScriptedSender : ICommandSender
 
     public CommandResult Answer { get; set; } = CommandResult.Success("");
 
+    /// <summary>What the monitors do before they reply.</summary>
+    public Action? BeforeReply { get; set; }
+
     public Task<CommandResult> SendAsync(
         CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
     {
         Sent.Add((target, command.ToJsonString()));
+        BeforeReply?.Invoke();
         return Task.FromResult(Answer);
     }
 

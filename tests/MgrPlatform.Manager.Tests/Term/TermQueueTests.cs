@@ -1,7 +1,10 @@
 using System.Text;
 using MgrPlatform.Client.Monitors;
+using MgrPlatform.Manager.Backend;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Manager.Term;
+using MgrPlatform.Manager.Tests.Backend;
+using MgrPlatform.Modules.Storage;
 using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Messages.Mgr;
 using MgrPlatform.Wire.Messages.Mon;
@@ -47,7 +50,7 @@ public sealed class TermQueueTests
 
         Assert.Equal(TermQueue.MergeAbove + 4, inputs.Count);
         Assert.Equal(20_000U, state.MgrMap!.Epoch);
-        Assert.Equal(["mgr/a/kept=1", "mgr/a/new=2"], state.Store.Select(static pair => $"{pair.Key}={pair.Value}"));
+        Assert.Equal(["mgr/a/kept=1", "mgr/a/new=2"], StoreOf(inputs).Select(static pair => $"{pair.Key}={pair.Value}"));
         Assert.Equal(["device/d"], state.DeviceRecords.Keys);
         Assert.Equal([0, 1], inputs.OfType<TermInput.PgStats>().Select(static stats => stats.Osd));
         Assert.IsType<TermInput.Begun>(inputs[^1]);
@@ -63,7 +66,18 @@ public sealed class TermQueueTests
 
         PostKeys("mgr/", isIncremental: false, ("mgr/a/only", "1"));
 
-        Assert.Equal(["mgr/a/only"], Apply(await DrainAsync()).Store.Keys);
+        Assert.Equal(["mgr/a/only"], StoreOf(await DrainAsync()).Keys);
+    }
+
+    private static KeySnapshot StoreOf(List<TermInput> inputs)
+    {
+        var keys = new MonitorKeyStore(new ScriptedSender(), "x", static _ => { }, TimeProvider.System);
+        foreach (var told in inputs.OfType<TermInput.Told>())
+        {
+            keys.Apply(told.What);
+        }
+
+        return keys.Store.Current;
     }
 
     private static ClusterState Apply(List<TermInput> inputs)

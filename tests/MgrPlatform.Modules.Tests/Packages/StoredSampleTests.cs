@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Storage;
 using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Modules.Tests.Packages;
@@ -19,7 +20,7 @@ public sealed class StoredSampleTests
         host.Test.Backend.Publish("osd_map", """{"epoch": 1, "osds": [{"osd": 0, "up": 1}]}""");
         foreach (var module in (string[])["old_py", "old_js"])
         {
-            var stored = new PackageRecords(records).Find(module)!.Current;
+            var stored = new PackageRecords(KeySnapshot.Of(records)).Find(module)!.Current;
             var package = await File.ReadAllBytesAsync($"{Folder}/{module}-0.1.0.mgrp", TestContext.Current.CancellationToken);
             host.Pieces[$"{PackageStore.PiecePrefix}{stored.Upload}/0"] = package;
             var key = PackageRecords.ModulePrefix + module;
@@ -36,7 +37,7 @@ public sealed class StoredSampleTests
     [Fact]
     public void A_record_with_a_pending_watch_keeps_three_packages()
     {
-        var record = new PackageRecords(Read("records-0.3.0.json")).Find("hello")!;
+        var record = new PackageRecords(KeySnapshot.Of(Read("records-0.3.0.json"))).Find("hello")!;
 
         Assert.Equal(["3.0.0", "2.0.0", "1.0.0"], record.Packages.Select(static package => package.Version));
         Assert.Equal(new PendingWatch("5f1c0a9be2d47c36", 5, record.Watch!.Older), record.Watch);

@@ -1,7 +1,7 @@
-using System.Collections.Immutable;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Schedules;
+using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Tests.Schedules;
 
@@ -15,7 +15,7 @@ internal sealed class ScheduleSimulation(int seed, int intervalSeconds)
 
     private readonly Random _random = new(seed);
     private readonly PriorityQueue<Action, (DateTimeOffset, long)> _events = new();
-    private ImmutableSortedDictionary<string, string> _keys = ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
+    private KeySnapshot _keys = KeySnapshot.Empty;
     private Manager? _active;
     private DateTimeOffset _now = Zero;
     private long _sequence;
@@ -112,7 +112,7 @@ internal sealed class ScheduleSimulation(int seed, int intervalSeconds)
 
         public DateTimeOffset ReachableAt { get; set; }
 
-        public ImmutableSortedDictionary<string, string> Store => _world._keys;
+        public KeySnapshot Store => _world._keys;
 
         public void Stop() => _isStopping = true;
 
@@ -127,10 +127,10 @@ internal sealed class ScheduleSimulation(int seed, int intervalSeconds)
         }
 
         public Task SetStoreAsync(string key, string? value, CancellationToken cancellationToken) =>
-            AskAsync(() => _world._keys = value is null ? _world._keys.Remove(key) : _world._keys.SetItem(key, value));
+            AskAsync(() => _world._keys = _world._keys.With(key, value));
 
-        public Task<IReadOnlyDictionary<string, string>> ReadStoreAsync(string prefix, CancellationToken cancellationToken) =>
-            AskAsync<IReadOnlyDictionary<string, string>>(() => _world._keys);
+        public Task<KeySnapshot> ReadStoreAsync(string prefix, CancellationToken cancellationToken) =>
+            AskAsync<KeySnapshot>(() => _world._keys);
 
         public Task<uint?> ConfirmActiveAsync(CancellationToken cancellationToken) =>
             AskAsync(() => _world._active == this || _world.SkipsConfirmation ? _world._epoch : (uint?)null);

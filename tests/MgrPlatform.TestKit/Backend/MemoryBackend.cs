@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.TestKit.Backend;
 
@@ -57,10 +58,9 @@ public sealed class MemoryBackend : IModuleBackend
 
     public ImmutableSortedSet<string> EnabledModules { get; private set; } = [];
 
-    public ImmutableSortedDictionary<string, string> Options { get; private set; } = ImmutableSortedDictionary<string, string>.Empty;
+    public KeySnapshot Options { get; private set; } = KeySnapshot.Empty;
 
-    public ImmutableSortedDictionary<string, string> Store { get; private set; } =
-        ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
+    public KeySnapshot Store { get; private set; } = KeySnapshot.Empty;
 
     /// <summary>All checks, whoever raised them.</summary>
     public IReadOnlyDictionary<string, HealthCheck> Checks =>
@@ -118,7 +118,7 @@ public sealed class MemoryBackend : IModuleBackend
     {
         lock (_lock)
         {
-            Options = value is null ? Options.Remove(key) : Options.SetItem(key, value);
+            Options = Options.With(key, value);
         }
 
         Raise(new BackendEvent.OptionsChanged([key]));
@@ -129,16 +129,14 @@ public sealed class MemoryBackend : IModuleBackend
     {
         lock (_lock)
         {
-            Store = value is null ? Store.Remove(key) : Store.SetItem(key, value);
+            Store = Store.With(key, value);
         }
 
         Raise(new BackendEvent.StoreChanged([key]));
         return Task.CompletedTask;
     }
 
-    public Task<IReadOnlyDictionary<string, string>> ReadStoreAsync(string prefix, CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyDictionary<string, string>>(
-            Store.Where(pair => pair.Key.StartsWith(prefix, StringComparison.Ordinal)).ToDictionary());
+    public Task<KeySnapshot> ReadStoreAsync(string prefix, CancellationToken cancellationToken) => Task.FromResult(Store);
 
     public Task<uint?> ConfirmActiveAsync(CancellationToken cancellationToken) => Task.FromResult(ActiveEpoch);
 

@@ -37,6 +37,18 @@ internal static class Answers
         }
     }
 
+    /// <summary>The module's store from the parameters of <c>initialize</c>. A large one is in a file.</summary>
+    public static IEnumerable<KeyValuePair<string, string>> Store(JsonElement parameters)
+    {
+        if (Text(parameters, "store_path") is not { } path)
+        {
+            return Pairs(parameters, "store");
+        }
+
+        using var file = JsonDocument.Parse(File.ReadAllBytes(path));
+        return [.. file.RootElement.EnumerateObject().Select(static pair => KeyValuePair.Create(pair.Name, pair.Value.GetString()!))];
+    }
+
     public static IEnumerable<string> Texts(JsonElement answer, string name) =>
         Member(answer, name) is { ValueKind: JsonValueKind.Array } list
             ? list.EnumerateArray().Where(static item => item.ValueKind == JsonValueKind.String).Select(static item => item.GetString()!)

@@ -206,7 +206,7 @@ public sealed class ModuleInstance : IAsyncDisposable
             Answers.Text(parameters, "ceph_version") ?? "",
             Answers.Text(parameters, "release") ?? "");
         var options = new ModuleOptions(_channel, identity.Module, identity.MgrId, StoredOption.Read(parameters, "options"));
-        var host = new ModuleHost(_channel, identity, options, new ModuleStore(_channel, Answers.Pairs(parameters, "store")), _time);
+        var host = new ModuleHost(_channel, identity, options, new ModuleStore(_channel, Answers.Store(parameters)), _time);
         _log.Minimum = LogBatch.Level(options.Find("log_level"));
         var loaded = new LoadedModule(_type, host, _log.Logger(identity.Module));
         _metrics = new MetricBatch(_channel, _log.Logger(identity.Module), parameters);
