@@ -2,6 +2,7 @@
 
 const { Buffer, isUtf8 } = require('node:buffer');
 const { CommandError, traceback } = require('./errors.js');
+const { unknownProperties } = require('./properties.js');
 const { Table } = require('./table.js');
 
 const EINVAL = -22;
@@ -40,6 +41,7 @@ function declareCommands(commands, handlerOf) {
       declaration: {
         cmd: signature.trim().replace(/\s+/g, ' '), desc: command.desc ?? '', perm, poll: command.poll ?? false,
         ...declareSecrets(prefix, command.secretArgs, args),
+        ...unknownProperties(command, ['desc', 'perm', 'poll', 'secretArgs', 'handler']),
       },
     });
   }

@@ -48,14 +48,24 @@ const sdkFrame = new RegExp(`^\\s+at .*${path.dirname(__dirname).replace(/[.*+?^
 /** The text of anything that was thrown, with its stack when it has one. The frames of this SDK tell an author nothing. */
 function traceback(error, depth = 0) {
   if (!(error instanceof Error)) {
-    return cut(`Thrown, and not an Error: ${String(error)}`);
+    return sentence(error);
   }
-  const text = cut((error.stack || `${error.name}: ${error.message}`).replace(sdkFrame, '').trimEnd());
-  return error.cause === undefined || depth === MAX_CAUSES ? text : `${text}\nCaused by: ${traceback(error.cause, depth + 1)}`;
+  try {
+    const text = cut((error.stack || `${error.name}: ${error.message}`).replace(sdkFrame, '').trimEnd());
+    return error.cause === undefined || depth === MAX_CAUSES ? text : `${text}\nCaused by: ${traceback(error.cause, depth + 1)}`;
+  } catch {
+    return sentence(error);
+  }
 }
 
-/** The sentence of anything that was thrown. */
-const sentence = (error) => cut(error instanceof Error ? error.message : `Thrown, and not an Error: ${String(error)}`);
+/** The sentence of anything that was thrown. It never throws, because the failure would then go unreported. */
+function sentence(error) {
+  try {
+    return cut(error instanceof Error ? String(error.message) : `Thrown, and not an Error: ${String(error)}`);
+  } catch {
+    return 'the thrown value cannot be converted to text';
+  }
+}
 
 const cut = (text) => (text.length > MAX_CHARS ? `${text.slice(0, MAX_CHARS)}… (cut)` : text);
 

@@ -1,5 +1,8 @@
 'use strict';
 
+const { unknownProperties } = require('./properties.js');
+
+const PROPERTIES = ['type', 'default', 'desc', 'longDesc', 'min', 'max', 'enumAllowed', 'tags', 'seeAlso', 'runtime', 'secret'];
 const TRUE = new Set(['true', '1', 'yes', 'on']);
 const FALSE = new Set(['false', '0', 'no', 'off']);
 const TYPES = new Set(['uint', 'int', 'str', 'float', 'bool', 'addr', 'addrvec', 'uuid', 'size', 'secs', 'millisecs']);
@@ -84,6 +87,7 @@ function declareOptions(options) {
       see_also: option.seeAlso ?? [],
       runtime: option.runtime ?? true,
       ...(option.secret && { secret: true }),
+      ...unknownProperties(option, PROPERTIES),
     };
   });
 }

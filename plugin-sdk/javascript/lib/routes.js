@@ -1,6 +1,7 @@
 'use strict';
 
 const { Buffer } = require('node:buffer');
+const { unknownProperties } = require('./properties.js');
 
 const SIGNATURE = /^(GET|POST|PUT|PATCH|DELETE) +(\/\S*)$/;
 
@@ -57,7 +58,8 @@ function declareRoutes(routes, handlerOf) {
     if (perm !== 'r' && perm !== 'rw') {
       throw new TypeError(`route "${key}": perm is "${perm}"; it must be "r" or "rw"`);
     }
-    declared.set(key, { handler, declaration: { method, path, desc: route.desc ?? '', perm } });
+    const unknown = unknownProperties(route, ['desc', 'perm', 'handler']);
+    declared.set(key, { handler, declaration: { method, path, desc: route.desc ?? '', perm, ...unknown } });
   }
   return declared;
 }

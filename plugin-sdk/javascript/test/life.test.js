@@ -54,6 +54,12 @@ test('A serve that returns has ended without an error', async (t) => {
   assert.deepEqual(served(host), [{ error: null }]);
 });
 
+test('A serve that throws a value without a text is reported', async (t) => {
+  const host = await FakeHost.running(t, module_('serve() { throw Object.create(null); },'));
+  await host.until(() => served(host).length > 0);
+  assert.match(served(host)[0].error.message, /cannot be converted to text/);
+});
+
 test('A serve that throws is told with its traceback', async (t) => {
   const host = await FakeHost.running(t, module_("async serve() { throw new RangeError('too far', { cause: new Error('the root') }); },"));
   await host.until(() => served(host).length > 0);

@@ -81,6 +81,8 @@ class CLICommandBase:
         self.desc = " ".join((func.__doc__ or "").split())
         self.args = " ".join(described)
         self.func = func
+        if self.perm == "*":
+            setattr(func, "_mgrp_admin_command", True)  # read by remote_methods
         self._takes_inbuf = argtypes.accepts(func, "inbuf")
         self.COMMANDS[self.prefix] = self
         return func

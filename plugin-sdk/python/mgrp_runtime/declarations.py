@@ -65,6 +65,7 @@ class Declarations:
                              "poll": entry.get("poll") in (True, "true", "True")})
             if entry.get("secret_args"):
                 commands[-1]["secret_args"] = list(entry["secret_args"])
+            commands[-1].update(_unknown_properties(entry, ("cmd", "desc", "perm", "poll", "secret_args")))
         return commands
 
     def _options(self) -> "List[Dict[str, Any]]":
@@ -77,6 +78,7 @@ class Declarations:
             for field in _OPTION_FIELDS:
                 if entry.get(field) is not None:
                     option[field] = _plain(entry[field])
+            option.update(_unknown_properties(entry, ("name", "type", "default", "level") + _OPTION_FIELDS))
             options.append(option)
         return options
 
@@ -94,6 +96,16 @@ class Declarations:
         """Whether the module has its own, rather than the empty one of mgr_module."""
         own = getattr(self._cls, method, None)
         return own is not None and getattr(own, "__module__", None) not in ("mgr_module", "ceph_module")
+
+
+def _unknown_properties(entry: "Dict[Any, Any]", valid: "Sequence[str]") -> "Dict[str, Any]":
+    """Reports the properties that this SDK does not read. The manager decides which are misspellings."""
+    def scalar(value: object) -> object:
+        return value[:200] if isinstance(value, str) else bool(value)
+
+    unknown = {str(name): [scalar(item) for item in value] if isinstance(value, (list, tuple, set)) else scalar(value)
+               for name, value in entry.items() if name not in valid}
+    return {"unknown_properties": unknown, "valid_properties": list(valid)} if unknown else {}
 
 
 def _plain(value: "Any") -> "Any":

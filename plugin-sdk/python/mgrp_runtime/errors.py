@@ -33,6 +33,14 @@ class NoClusterAccess(RuntimeError):
     """Something that a module cannot have here: it exists only inside ceph-mgr, or a package or a real cluster is missing."""
 
 
+def describe(e: BaseException) -> str:
+    """The exception's type and message; only its type if its `__str__` fails."""
+    try:
+        return "%s: %s" % (type(e).__name__, e)
+    except Exception:
+        return type(e).__name__
+
+
 class ProtocolFailure(Exception):
     """An error answer to the host, with its data."""
 

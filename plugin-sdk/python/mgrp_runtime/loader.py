@@ -8,7 +8,7 @@ import os
 import sys
 
 from .databases import MARK
-from .errors import HostError, ProtocolFailure
+from .errors import HostError, ProtocolFailure, describe
 from .import_paths import find_ceph_modules, keep_forking, read_pth_files
 
 TYPE_CHECKING = False
@@ -201,6 +201,18 @@ def _is_sdk(file: str) -> bool:
 
 def trimmed_traceback(e: BaseException) -> str:
     """The traceback without the runner's and the import machinery's frames above the module's first one."""
+    text = describe(e)
+    try:
+        text = _format_traceback(e)
+        if "MGRP_SANDBOX" in os.environ:
+            from .denials import address_line
+            text += address_line(e)
+    except Exception:
+        pass  # Formatting needs memory and file descriptors, and the module may have failed for lack of them.
+    return text
+
+
+def _format_traceback(e: BaseException) -> str:
     import traceback
     trace = e.__traceback__
     while trace is not None and (_is_sdk(trace.tb_frame.f_code.co_filename)
@@ -209,8 +221,4 @@ def trimmed_traceback(e: BaseException) -> str:
     summary = traceback.TracebackException(type(e), e, trace)
     while isinstance(e, HostError) and len(summary.stack) > 1 and _is_sdk(summary.stack[-1].filename):
         summary.stack.pop()  # the module's call was refused, and the way to the host adds nothing
-    text = "".join(summary.format())
-    if "MGRP_SANDBOX" in os.environ:
-        from .denials import address_line
-        text += address_line(e)
-    return text
+    return "".join(summary.format())

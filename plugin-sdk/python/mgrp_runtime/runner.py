@@ -10,9 +10,9 @@ import threading
 import time
 
 from . import host as host_module
-from . import PROTOCOL, VERSION, databases, handover, logs, scope, transfer
+from . import PROTOCOL, VERSION, databases, handover, logs, remote_methods, scope, transfer
 from .declarations import Declarations
-from .errors import BAD_PARAMS, METHOD_NOT_FOUND, HostError, NoClusterAccess, ProtocolFailure
+from .errors import BAD_PARAMS, METHOD_NOT_FOUND, HostError, NoClusterAccess, ProtocolFailure, describe
 from .handlers import Handlers
 from .loader import Plugin, trimmed_traceback
 from .replies import failed_reply, to_reply
@@ -28,6 +28,7 @@ if TYPE_CHECKING:
 
 _REMOTE_THREADS = 8
 _SERVE_GRACE = 1.0
+_MAX_ERROR_LENGTH = 256 * 1024
 _ENVELOPE = 128  # bytes of a message around its result
 
 log = logging.getLogger("mgrp")
@@ -141,8 +142,7 @@ class Runner:
                     self.connection.fail(number, str(e), e.code, e.data)
             except BaseException as e:
                 if self._take(number):
-                    self.connection.fail(number, "%s: %s" % (type(e).__name__, e),
-                                         data={"errno": -errno.EINVAL, "traceback": trimmed_traceback(e)})
+                    self.connection.fail(number, describe(e), data={"errno": -errno.EINVAL, "traceback": trimmed_traceback(e)})
             else:
                 if self._take(number):
                     self.connection.answer(number, result)
@@ -272,14 +272,17 @@ class Runner:
         self.connection.answer(number, b"{}")
 
     def _serve(self) -> None:
-        error = None
         try:
-            self._module.serve()
-        except BaseException as e:
-            error = {"message": "%s: %s" % (type(e).__name__, e), "traceback": trimmed_traceback(e)}
-        if not self._stopping:
-            self._log.flush()
-            self.connection.notify("serve_ended", {"error": error})
+            error = None
+            try:
+                self._module.serve()
+            except BaseException as e:
+                error = {"message": describe(e)[:_MAX_ERROR_LENGTH], "traceback": trimmed_traceback(e)[:_MAX_ERROR_LENGTH]}
+            if not self._stopping:
+                self._log.flush()
+                self.connection.notify("serve_ended", {"error": error})
+        except BaseException:
+            self._leave(1)  # Otherwise pings are still answered, and the module looks healthy.
 
     # -- calls into the module
 
@@ -342,11 +345,7 @@ class Runner:
 
     def _on_remote(self, number: int, params: "Any") -> None:
         def job() -> "Dict[str, Any]":
-            name = params["method"]
-            method = getattr(self._module, name, None)
-            if not callable(method):
-                raise ProtocolFailure("module %s has no method '%s'" % (self._host.module if self._host else "", name),
-                                      errno=-errno.EOPNOTSUPP)
+            method = remote_methods.find(self._module, self._host.module if self._host else "", params["method"], params.get("scope"))
             args, kwargs = transfer.unpack_arguments(params)
             return transfer.pack_result(method(*args, **kwargs))
 

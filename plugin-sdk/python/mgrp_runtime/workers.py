@@ -33,7 +33,13 @@ class Workers:
             if start:
                 self._threads += 1
         if start:
-            threading.Thread(target=self._run, name=self.name, daemon=True).start()
+            try:
+                threading.Thread(target=self._run, name=self.name, daemon=True).start()
+            except BaseException:
+                with self._lock:  # Later jobs must not wait for a thread that does not exist.
+                    self._threads -= 1
+                    self._waiting -= 1
+                raise
         self._jobs.put(job)
         return True
 
