@@ -29,6 +29,7 @@ public sealed partial class FsMapService
 
         var changes = DropSilent();
         changes |= Osds.IsWriteable && StandbyChoice.Apply(Pending);
+        changes |= Pending.UpdateDerivedFields(Monitor.Release); // After an upgrade of Ceph, or of mgrp.
         if (changes)
         {
             Propose();

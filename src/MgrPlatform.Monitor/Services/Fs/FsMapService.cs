@@ -197,7 +197,7 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
 
     protected override void CreatePending()
     {
-        _pending = new PendingFsMap(Map, Monitor.Now);
+        _pending = new PendingFsMap(Map, () => Monitor.Now);
         _pendingMetadata = new(_metadata);
     }
 
@@ -210,7 +210,7 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
 
     protected override void EncodePending(MonitorTransaction transaction)
     {
-        PutVersion(transaction, WireWriter.Encode(Pending.Map, Monitor.QuorumFeatures));
+        PutVersion(transaction, WireWriter.Encode(Pending.Complete(Monitor.Version.Release), Monitor.QuorumFeatures));
         var writer = new WireWriter();
         writer.WriteMap(_pendingMetadata, Codecs.UInt64, Texts);
         if (!writer.Written.SequenceEqual(Store.Get(MetadataPrefix, MetadataKey)))

@@ -9,7 +9,7 @@ namespace MgrPlatform.Monitor.Services.Fs;
 /// The next version of the map of file systems while it is changed: who stands by, who has which rank. Every change of a file system is
 /// dated with the map's next epoch. Pure.
 /// </summary>
-internal sealed class PendingFsMap(FsMap current, UTime now)
+internal sealed class PendingFsMap(FsMap current, Func<UTime> clock)
 {
     private const int Standby = -1;
 
@@ -72,10 +72,40 @@ internal sealed class PendingFsMap(FsMap current, UTime now)
         Filesystems =
         [
             .. map.Filesystems.Select(filesystem => filesystem.Id == id
-                ? filesystem with { MdsMap = change(filesystem.MdsMap) with { Epoch = Epoch, Modified = now } }
+                ? filesystem with { MdsMap = change(filesystem.MdsMap) with { Epoch = Epoch, Modified = clock() } }
                 : filesystem),
         ],
     });
+
+    /// <summary>Updates the <see cref="DerivedMdsFields"/> of every file system.</summary>
+    /// <returns>Whether any were out of date.</returns>
+    public bool UpdateDerivedFields(Release release)
+    {
+        var changed = false;
+        foreach (var filesystem in Map.Filesystems)
+        {
+            var updated = DerivedMdsFields.Update(filesystem.MdsMap, release);
+            if (!ReferenceEquals(updated, filesystem.MdsMap))
+            {
+                ChangeFilesystem(filesystem.Id, _ => updated);
+                changed = true;
+            }
+        }
+
+        return changed;
+    }
+
+    /// <summary>Returns the map to commit, with its derived fields and the time of this epoch.</summary>
+    public FsMap Complete(Release release)
+    {
+        UpdateDerivedFields(release);
+        if (release >= ReleaseTraits.FileSystemBirthTime || Map.StructVersion >= FsMap.TentacleVersion)
+        {
+            Map = Map with { StructVersion = FsMap.TentacleVersion, BirthTime = clock() };
+        }
+
+        return Map;
+    }
 
     /// <summary>A server that has just started stands by.</summary>
     public void AddStandby(MdsInfo info) => Change(map => map with
@@ -230,6 +260,7 @@ internal sealed class PendingFsMap(FsMap current, UTime now)
     public Filesystem Create(string name, long metadataPool, long dataPool, FsMapOptions options, int? wantedId)
     {
         var id = wantedId ?? (int)Map.NextFilesystemId;
+        var now = clock();
         var filesystem = new Filesystem(
             id,
             new MdsMap

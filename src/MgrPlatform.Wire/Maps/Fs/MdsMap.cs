@@ -16,6 +16,9 @@ public sealed partial record MdsMap : IWireType<MdsMap>
     public const ushort TentacleVersion = 19;
     private const ushort BalanceRankMaskVersion = 17;
 
+    public const string DefaultBalanceRankMask = "-1";
+    public const ulong DefaultMaxXattrSize = 64 * 1024;
+
     public static int MinimumSize => 6;
 
     public ushort StructVersion { get; init; } = PacificVersion;
@@ -89,9 +92,9 @@ public sealed partial record MdsMap : IWireType<MdsMap>
     /// <summary>The words of a bit set of any length.</summary>
     public IReadOnlyList<ulong> RequiredClientFeatures { get; init; } = [];
 
-    public string BalanceRankMask { get; init; } = "";
+    public string BalanceRankMask { get; init; } = DefaultBalanceRankMask;
 
-    public ulong MaxXattrSize { get; init; }
+    public ulong MaxXattrSize { get; init; } = DefaultMaxXattrSize;
 
     public ulong QuiesceDbLeader { get; init; }
 
@@ -170,8 +173,8 @@ public sealed partial record MdsMap : IWireType<MdsMap>
             OldMaxMds = reader.ReadInt32(),
             MinCompatClient = reader.ReadByte(),
             RequiredClientFeatures = ReadBits(ref reader),
-            BalanceRankMask = version >= BalanceRankMaskVersion ? reader.ReadString() : "",
-            MaxXattrSize = version >= ReefVersion ? reader.ReadUInt64() : 0,
+            BalanceRankMask = version >= BalanceRankMaskVersion ? reader.ReadString() : DefaultBalanceRankMask,
+            MaxXattrSize = version >= ReefVersion ? reader.ReadUInt64() : DefaultMaxXattrSize,
             QuiesceDbLeader = version >= TentacleVersion ? reader.ReadUInt64() : 0,
             QuiesceDbMembers = version >= TentacleVersion ? reader.ReadList(Codecs.UInt64) : [],
         };
