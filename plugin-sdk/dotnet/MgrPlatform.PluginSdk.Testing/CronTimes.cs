@@ -1,12 +1,9 @@
-using Cronos;
-
 namespace MgrPlatform.PluginSdk.Testing;
 
 /// <summary>The times of a cron expression, by the manager's rules (plugin-sdk/protocol/cron-cases.json).</summary>
 internal sealed class CronTimes
 {
-    private readonly CronExpression[] _expressions;
-    private readonly TimeZoneInfo _zone;
+    private readonly ZonedCron[] _expressions;
 
     /// <exception cref="FormatException">The expression or the time zone is not valid.</exception>
     public CronTimes(string cron, string? zone)
@@ -20,16 +17,15 @@ internal sealed class CronTimes
         string[] forms = day[0] is '*' or '?' || weekday[0] is '*' or '?'
             ? [$"{minute} {hour} {day} {month} {weekday}"]
             : [$"{minute} {hour} {day} {month} *", $"{minute} {hour} * {month} {weekday}"];
-        _expressions = [.. forms.Select(static form => CronExpression.Parse(form))];
-        _zone = zone is null or "UTC" ? TimeZoneInfo.Utc
+        var timeZone = zone is null or "UTC" ? TimeZoneInfo.Utc
             : TimeZoneInfo.TryFindSystemTimeZoneById(zone, out var found) ? found
             : throw new FormatException($"unknown time zone '{zone}'");
+        _expressions = [.. forms.Select(form => new ZonedCron(form, timeZone))];
         if (Next(DateTimeOffset.UnixEpoch) is null)
         {
             throw new FormatException($"the cron expression '{cron}' is never due");
         }
     }
 
-    public DateTimeOffset? Next(DateTimeOffset after) =>
-        _expressions.Min(expression => expression.GetNextOccurrence(after, _zone))?.ToUniversalTime();
+    public DateTimeOffset? Next(DateTimeOffset after) => _expressions.Min(expression => expression.Next(after));
 }

@@ -1,20 +1,19 @@
 using System.Security;
 using System.Text.RegularExpressions;
 using Cronos;
+using MgrPlatform.PluginSdk.Testing;
 
 namespace MgrPlatform.Modules.Schedules;
 
-/// <summary>A cron expression in a time zone. Cronos computes the occurrences, including those around daylight saving changes.</summary>
+/// <summary>A cron expression in a time zone.</summary>
 internal sealed partial class CronTiming : ScheduleTiming
 {
     private const int DayOfMonth = 2;
     private const int DayOfWeek = 4;
 
-    private readonly CronExpression[] _expressions;
-    private readonly TimeZoneInfo _zone;
+    private readonly ZonedCron[] _expressions;
 
-    private CronTiming(string rule, CronExpression[] expressions, TimeZoneInfo zone) =>
-        (Rule, _expressions, _zone) = (rule, expressions, zone);
+    private CronTiming(string rule, ZonedCron[] expressions) => (Rule, _expressions) = (rule, expressions);
 
     public override string Rule { get; }
 
@@ -32,7 +31,7 @@ internal sealed partial class CronTiming : ScheduleTiming
         string[] alternatives = IsRestricted(fields[DayOfMonth]) && IsRestricted(fields[DayOfWeek])
             ? [WithAny(fields, DayOfMonth), WithAny(fields, DayOfWeek)]
             : [text];
-        var timing = new CronTiming($"cron {text} ({zone})", Array.ConvertAll(alternatives, one => ParseOne(one, text)), FindZone(zone));
+        var timing = new CronTiming($"cron {text} ({zone})", Array.ConvertAll(alternatives, one => ParseOne(one, text, FindZone(zone))));
         return timing.After(DateTimeOffset.UnixEpoch) is null
             ? throw new FormatException($"the cron expression '{text}' is never due")
             : timing;
@@ -59,18 +58,17 @@ internal sealed partial class CronTiming : ScheduleTiming
 
     public override string ToString() => Rule;
 
-    private DateTimeOffset? After(DateTimeOffset time) =>
-        _expressions.Min(expression => expression.GetNextOccurrence(time, _zone))?.ToUniversalTime();
+    private DateTimeOffset? After(DateTimeOffset time) => _expressions.Min(expression => expression.Next(time));
 
     private static bool IsRestricted(string field) => field[0] is not ('*' or '?');
 
     private static string WithAny(string[] fields, int index) => string.Join(' ', fields.Select((field, at) => at == index ? "*" : field));
 
-    private static CronExpression ParseOne(string expression, string declared)
+    private static ZonedCron ParseOne(string expression, string declared, TimeZoneInfo zone)
     {
         try
         {
-            return CronExpression.Parse(expression);
+            return new ZonedCron(expression, zone);
         }
         catch (CronFormatException error)
         {
