@@ -52,7 +52,7 @@ internal static class ResponseSchemas
         ["ModuleRoute"] = "method:string path:string desc:string perm:string",
         ["ModulePage"] = "title:string command:string refresh_s:number",
         ["ModuleSchedule"] = "module:string name:string desc:string schedule:string state:string last_run:string? "
-            + "last_duration_s:number? last_error:string? next_run:string?",
+            + "last_duration_s:number? last_error:string? next_run:string? waiting_for:string?",
         ["ModuleMetric"] = "name:string type:string help:string unit:string series_count:integer time:integer[] series:number?[]{} "
             + "counts:number?[]{}",
         ["ModuleAction"] = "number:integer time:string trigger:string command:string result:string code:integer message:string",

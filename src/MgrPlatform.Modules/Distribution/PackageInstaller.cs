@@ -303,5 +303,8 @@ internal sealed class PackageInstaller(
     private PendingWatch? NewWatch(PackageOrder order, string module, Installation? old) =>
         old is not null && order.WatchSeconds > 0 && context.Backend.EnabledModules.Contains(module)
             ? new PendingWatch(RandomNumberGenerator.GetHexString(16, lowercase: true), order.WatchSeconds, old.Previous, old.RolledBack)
+            {
+                FailingSchedules = string.Join(' ', UpgradeWatch.FindFailingSchedules(context, module)),
+            }
             : null;
 }

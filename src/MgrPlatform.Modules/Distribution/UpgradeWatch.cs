@@ -3,6 +3,7 @@ using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Schedules;
 using MgrPlatform.Modules.Services;
 using Microsoft.Extensions.Logging;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
@@ -27,6 +28,19 @@ internal sealed partial class UpgradeWatch(
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Entry> _entries = []; // By the watch's ID.
+
+    /// <summary>A run that a reload or a failover has interrupted is no evidence against the old code.</summary>
+    public static IEnumerable<string> FindFailingSchedules(HostContext context, string module)
+    {
+        foreach (var schedule in context.FindModule(module)?.Declarations.Schedules ?? [])
+        {
+            var record = new ScheduleStore(context.Backend, module, schedule.Name).Peek();
+            if (record is { Error: not ("" or ScheduleCall.Stopped or ScheduleMachine.Interrupted) })
+            {
+                yield return schedule.Name;
+            }
+        }
+    }
 
     /// <summary>Starts the watches that the records ask for. For the host's loop.</summary>
     public void Follow(bool isActive)
@@ -124,6 +138,8 @@ internal sealed partial class UpgradeWatch(
         var folder = cache.FolderOf(entry.Sha256, entry.Module);
         var duration = TimeSpan.FromSeconds(entry.Watch.Seconds);
         var end = context.Clock() + StartTimeout + duration;
+        var alreadyFailing = entry.Watch.FailingSchedules?.Split(' ');
+        var statistics = new StatisticsGate(context.Backend);
         TimeSpan? since = null;
         while (mirror.FindWatched().Exists(pair => pair.Installation.Watch!.Id == entry.Watch.Id))
         {
@@ -133,10 +149,16 @@ internal sealed partial class UpgradeWatch(
                 return new Observation(reason);
             }
 
+            if (alreadyFailing is not null && agent?.Runs.Failures.ScheduleReasonFor(folder, alreadyFailing) is { } scheduleReason)
+            {
+                return new Observation(scheduleReason);
+            }
+
             // The time counts from the start of the new 'serve', which waits for the old run to exit. A disabled module cannot fail.
             var isServing = agent?.Current is { ServeStarted: true, StateImported.IsCompleted: true } run && run.Plugin.Folder == folder;
+            var isHeldBack = agent is { Declarations.Schedules.IsEmpty: false } && statistics.IsCollecting();
             var now = context.Clock();
-            since = isServing || !context.Backend.EnabledModules.Contains(entry.Module) ? since ?? now : null;
+            since = (isServing && !isHeldBack) || !context.Backend.EnabledModules.Contains(entry.Module) ? since ?? now : null;
             if (now - since >= duration)
             {
                 return new Observation(Failure: null);

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace MgrPlatform.Modules.Lifecycle;
 
 /// <summary>
@@ -6,13 +8,27 @@ namespace MgrPlatform.Modules.Lifecycle;
 /// </summary>
 internal sealed class FailureTracker
 {
+    private readonly ConcurrentDictionary<string, Failure> _schedules = new(StringComparer.Ordinal);
     private volatile Candidate? _candidate;
     private volatile Failure? _failure;
 
     /// <returns>Null unless the most recent failure since <see cref="Clear"/> was one of the code in this folder.</returns>
     public string? ReasonFor(string folder) => _failure is { } failure && failure.Folder == folder ? failure.Reason : null;
 
-    public void Clear() => _failure = null;
+    /// <returns>Null unless a schedule that is not ignored has failed in this folder's code since <see cref="Clear"/>.</returns>
+    public string? ScheduleReasonFor(string folder, IReadOnlyCollection<string> ignored) => _schedules
+        .Where(failed => failed.Value.Folder == folder && !ignored.Contains(failed.Key))
+        .Select(static failed => failed.Value.Reason)
+        .FirstOrDefault();
+
+    public void Clear()
+    {
+        _failure = null;
+        _schedules.Clear();
+    }
+
+    public void NoteScheduleFailure(string folder, string schedule, string reason) =>
+        _schedules[schedule] = new Failure(folder, $"the schedule '{schedule}' failed: {reason}");
 
     public void NoteStart(int run, string folder) => _candidate = new Candidate(run, folder);
 

@@ -5,4 +5,9 @@ namespace MgrPlatform.Modules.Packages;
 /// <param name="Seconds">How long the new version must run without a failure.</param>
 /// <param name="Older">The rollback target before the upgrade, which becomes that again if the upgrade is undone.</param>
 /// <param name="WasRolledBack"><see cref="Installation.RolledBack"/> before the upgrade.</param>
-internal sealed record PendingWatch(string Id, int Seconds, StoredPackage? Older = null, bool WasRolledBack = false);
+/// <param name="FailingSchedules">
+/// The schedules that were failing before the upgrade, separated by spaces so that records compare by value. Null if a manager that does
+/// not watch schedules began the upgrade.
+/// </param>
+internal sealed record PendingWatch(
+    string Id, int Seconds, StoredPackage? Older = null, bool WasRolledBack = false, string? FailingSchedules = null);

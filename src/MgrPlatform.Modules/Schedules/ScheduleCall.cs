@@ -13,8 +13,10 @@ namespace MgrPlatform.Modules.Schedules;
 /// <summary>One <c>schedule</c> request. It lasts until the handler has returned or its process is gone, so runs never overlap.</summary>
 internal sealed class ScheduleCall(HostContext context, ModuleAgent agent, ModuleRun run, ScheduleDeclaration schedule)
 {
+    public const string Stopped = "it was interrupted, because the module was stopped or reloaded";
+
+    private const string Exited = "it was interrupted, because the module exited";
     private const int LongestError = 500;
-    private const string Stopped = "it was interrupted, because the module was stopped or reloaded";
 
     /// <summary>A response that was sent just before the process exited may still be on its way.</summary>
     private static readonly TimeSpan LastResponseTimeout = TimeSpan.FromSeconds(1);
@@ -58,7 +60,13 @@ internal sealed class ScheduleCall(HostContext context, ModuleAgent agent, Modul
 
         agent.Log.Write(LogLevel.Error, ModuleLog.HostSource, $"the schedule '{schedule.Name}' failed: {cancelled ?? details ?? error}");
         agent.Account.SetLastError($"schedule '{schedule.Name}': {failure}", context.Time.GetUtcNow());
-        return new ScheduleInput.Finished(ActionText.Cut(agent.Secrets.Apply(failure), LongestError));
+        var reason = ActionText.Cut(agent.Secrets.Apply(failure), LongestError);
+        if (!run.Closed.IsCompleted && failure != Exited)
+        {
+            agent.Runs.Failures.NoteScheduleFailure(run.Plugin.Folder, schedule.Name, ModuleText.OneLine(reason));
+        }
+
+        return new ScheduleInput.Finished(reason);
     }
 
     /// <summary>Cancels the call at its timeout, or when it holds up a reload for too long.</summary>
@@ -108,7 +116,7 @@ internal sealed class ScheduleCall(HostContext context, ModuleAgent agent, Modul
         }
         catch (Exception error) when (error is RpcException or TimeoutException or OperationCanceledException)
         {
-            return (run.Closed.IsCompleted ? Stopped : "it was interrupted, because the module exited", null);
+            return (run.Closed.IsCompleted ? Stopped : Exited, null);
         }
     }
 

@@ -18,6 +18,12 @@ internal sealed class ScheduleCommands(HostContext context, Scheduler scheduler)
     /// <param name="agents">The module that the command names, or all.</param>
     public async Task<CommandResult> ExecuteAsync(ModuleAgent[] agents, CommandRequest request, CancellationToken cancellationToken)
     {
+        // A pause needs no scheduler, and keeps the schedule from stalling the next manager too.
+        if (request.Prefix is ("module schedule ls" or "module schedule run") && scheduler.Stall is { } stall)
+        {
+            return CommandResult.Failure(Errno.TryAgain, stall.Text);
+        }
+
         if (request.Prefix == "module schedule ls")
         {
             return List(await scheduler.ListAsync(agents, cancellationToken), request.Format);
@@ -58,6 +64,7 @@ internal sealed class ScheduleCommands(HostContext context, Scheduler scheduler)
         ["desc"] = status.Declaration.Description,
         ["schedule"] = status.Timing,
         ["state"] = status.State,
+        ["waiting_for"] = status.WaitingFor,
         ["last_run"] = Time(status.Record?.LastStart),
         ["last_duration_s"] = status.Record?.DurationSeconds,
         ["last_error"] = status.Error,
@@ -69,7 +76,7 @@ internal sealed class ScheduleCommands(HostContext context, Scheduler scheduler)
         status.Module,
         status.Declaration.Name,
         status.Timing,
-        status.State,
+        status.WaitingFor is { } cause ? $"{status.State} (needs {cause})" : status.State,
         Time(status.Record?.LastStart) ?? "-",
         status.Record is { IsRunning: false, DurationSeconds: { } seconds } ? CellText.Duration(seconds) : "-",
         Time(status.NextRun) ?? "-",
@@ -96,7 +103,8 @@ internal sealed class ScheduleCommands(HostContext context, Scheduler scheduler)
         if (!run.IsCompleted && await scheduler.WithdrawAsync(agent.Name, name, run))
         {
             return CommandResult.Failure(
-                Errno.TimedOut, $"{subject} was not started, because the module or the monitors were not ready; try again");
+                Errno.TimedOut,
+                $"{subject} was not started, because the module, the monitors or the OSD statistics were not ready; try again");
         }
 
         if (!run.IsCompleted)

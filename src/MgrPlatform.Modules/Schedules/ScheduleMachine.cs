@@ -190,6 +190,11 @@ internal sealed class ScheduleMachine
             return next;
         }
 
+        if (settings.AwaitsStatistics)
+        {
+            return now + PollInterval;
+        }
+
         var due = _isRequested ? now : settings.Timing!.Latest(next!.Value, now);
         _claim = new Claim(new ScheduleEffect.Start(due, record.LastDue, IsManual: _isRequested), record);
         _phase = Phase.Claiming;

@@ -6,5 +6,8 @@ namespace MgrPlatform.Modules.Schedules;
 /// <param name="ResumedAt">Occurrences up to this time fell into a pause, and are skipped.</param>
 internal sealed record ScheduleSettings(ScheduleTiming? Timing, bool IsReady, bool IsPaused = false, DateTimeOffset ResumedAt = default)
 {
+    /// <summary>A run that is due waits, because it would see a partly empty cluster.</summary>
+    public bool AwaitsStatistics { get; init; }
+
     public DateTimeOffset? NextAfter(ScheduleRecord? record) => IsPaused || record is null ? null : Timing?.Next(record.Cursor, ResumedAt);
 }

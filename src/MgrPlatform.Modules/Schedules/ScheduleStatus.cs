@@ -16,6 +16,9 @@ internal sealed record ScheduleStatus(
         : IsFailing ? "failing"
         : "waiting";
 
+    /// <summary>What keeps a due run from starting, or null.</summary>
+    public string? WaitingFor => State is ("waiting" or "failing") && Settings.AwaitsStatistics ? "OSD statistics" : null;
+
     public DateTimeOffset? NextRun => IsEnabled ? Settings.NextAfter(Record) : null;
 
     public string Timing => Declaration.IntervalOption is { } option

@@ -9,11 +9,16 @@ namespace MgrPlatform.Modules.Schedules;
 /// <summary>Drives the schedules of all modules. One loop owns their machines; the methods are safe from any thread.</summary>
 internal sealed partial class Scheduler : IAsyncDisposable
 {
+    /// <summary>A step never waits, so one that takes this long is stuck.</summary>
+    public static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(30);
+
     /// <summary>Timers do not follow a step of the wall clock.</summary>
     private static readonly TimeSpan LongestSleep = TimeSpan.FromSeconds(30);
 
     /// <summary>How long a stopping manager waits for the monitors to store the last results.</summary>
     private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(5);
+
+    private static readonly ScheduleSettings Inactive = new(null, IsReady: false);
 
     // Bounded by its writers: one wake-up, one input for each schedule, and the commands that the manager has admitted.
     private readonly Channel<Action> _inbox = Channel.CreateUnbounded<Action>(new UnboundedChannelOptions { SingleReader = true });
@@ -22,21 +27,41 @@ internal sealed partial class Scheduler : IAsyncDisposable
     private readonly CancellationTokenSource _disposed = new();
     private readonly HostContext _context;
     private readonly RunningTasks _work;
+    private readonly StatisticsGate _statistics;
     private readonly ITimer _timer;
     private readonly Task _loop;
     private volatile ImmutableList<ScheduleStatus> _failing = [];
+    private volatile Activity? _activity;
     private volatile bool _isStopping;
     private bool _isWaking;
 
     public Scheduler(HostContext context)
     {
         _context = context;
+        _statistics = new StatisticsGate(context.Backend);
         _work = new RunningTasks(error => Failed(context.Logger, error));
         _timer = context.Time.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _loop = Task.Run(RunAsync);
     }
 
     public IReadOnlyList<ScheduleStatus> Failing => _failing;
+
+    /// <summary>Null unless the loop is stuck. The module is empty if the loop is not working on a schedule.</summary>
+    public (string Module, string Text)? Stall
+    {
+        get
+        {
+            if (_activity is not { } activity || _context.Clock() - activity.Since < StallTimeout)
+            {
+                return null;
+            }
+
+            var text = $"No schedule runs, because the scheduler has been stalled for more than {StallTimeout.TotalSeconds:0} s";
+            return activity.Entry is { } entry
+                ? (entry.Module, $"{text} on the schedule '{entry.Name}' of module '{entry.Module}'; pause it and restart the manager")
+                : ("", $"{text}; restart the manager");
+        }
+    }
 
     /// <summary>Whole milliseconds, so that a module gets the same time as <c>due</c> and later as <c>previous</c>.</summary>
     private DateTimeOffset Now => DateTimeOffset.FromUnixTimeMilliseconds(_context.Time.GetUtcNow().ToUnixTimeMilliseconds());
@@ -91,7 +116,9 @@ internal sealed partial class Scheduler : IAsyncDisposable
         _inbox.Writer.TryWrite(static () => { });
         await _flushed.Task.WaitAsync(FlushTimeout, _context.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _inbox.Writer.TryComplete();
-        await _loop;
+
+        // A stalled loop must not keep the manager from stopping.
+        await _loop.WaitAsync(FlushTimeout, _context.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _timer.DisposeAsync();
         await _disposed.CancelAsync();
         _disposed.Dispose();
@@ -109,18 +136,26 @@ internal sealed partial class Scheduler : IAsyncDisposable
     {
         await foreach (var action in _inbox.Reader.ReadAllAsync())
         {
-            try
-            {
-                action();
-                TickAll();
-            }
-#pragma warning disable CA1031 // A mistake of ours must not end all schedules.
-            catch (Exception error)
-#pragma warning restore CA1031
-            {
-                Failed(_context.Logger, error);
-            }
+            RunGuarded(action);
+            RunGuarded(TickAll);
         }
+    }
+
+    private void RunGuarded(Action action)
+    {
+        _activity = new Activity(_context.Clock(), null);
+        try
+        {
+            action();
+        }
+#pragma warning disable CA1031 // A mistake of ours must not end all schedules.
+        catch (Exception error)
+#pragma warning restore CA1031
+        {
+            Failed(_context.Logger, error);
+        }
+
+        _activity = null;
     }
 
     private void TickAll()
@@ -148,7 +183,7 @@ internal sealed partial class Scheduler : IAsyncDisposable
         }
 
         _failing = [.. failing.OrderBy(static status => $"{status.Module} {status.Declaration.Name}", StringComparer.Ordinal)];
-        var wait = _entries.Values.Min(static entry => entry.Machine.WakeAt) - Now;
+        var wait = _entries.Values.Min(entry => entry.Fault is null ? entry.Machine.WakeAt : Now + LongestSleep) - Now;
         var sleep = wait is { } time ? TimeSpan.FromTicks(Math.Clamp(time.Ticks, TimeSpan.TicksPerMillisecond, LongestSleep.Ticks))
             : Timeout.InfiniteTimeSpan;
         _timer.Change(sleep, Timeout.InfiniteTimeSpan);
@@ -164,7 +199,16 @@ internal sealed partial class Scheduler : IAsyncDisposable
     private ScheduleStatus Listed(ModuleAgent agent, ScheduleDeclaration schedule)
     {
         var store = new ScheduleStore(_context.Backend, agent.Name, schedule.Name);
-        return StatusOf(agent, schedule, store, _entries.GetValueOrDefault((agent.Name, schedule.Name))?.Machine.Record ?? store.Peek());
+        var entry = _entries.GetValueOrDefault((agent.Name, schedule.Name));
+        return entry is { Fault: not null }
+            ? FaultedStatus(entry, schedule)
+            : StatusOf(agent, schedule, store, entry?.Machine.Record ?? store.Peek());
+    }
+
+    private ScheduleStatus FaultedStatus(Entry entry, ScheduleDeclaration schedule)
+    {
+        var isEnabled = _context.Backend.EnabledModules.Contains(entry.Module);
+        return new ScheduleStatus(entry.Module, schedule, Inactive, entry.Machine.Record, isEnabled, $"internal error: {entry.Fault}");
     }
 
     private ScheduleStatus StatusOf(ModuleAgent agent, ScheduleDeclaration schedule, ScheduleStore store, ScheduleRecord? record)
@@ -173,25 +217,55 @@ internal sealed partial class Scheduler : IAsyncDisposable
         var isEnabled = _context.Backend.EnabledModules.Contains(agent.Name);
         var isReady = isEnabled && !_isStopping && agent.Current is { HasStarted: true };
         var pause = store.Pause;
-        var settings = new ScheduleSettings(timing, isReady, pause is { IsPaused: true }, pause?.Since ?? default);
+        var settings = new ScheduleSettings(timing, isReady, pause is { IsPaused: true }, pause?.Since ?? default)
+        {
+            AwaitsStatistics = _statistics.IsCollecting(),
+        };
         return new ScheduleStatus(agent.Name, schedule, settings, record, isEnabled, problem);
     }
 
     /// <returns>Null when the module no longer declares the schedule.</returns>
     private ScheduleStatus? Step(Entry entry, ScheduleInput input)
     {
+        _activity = new Activity(_context.Clock(), entry);
         var agent = _context.FindModule(entry.Module);
-        var status = Find(agent?.Declarations, entry.Name) is { } declared
-            ? StatusOf(agent!, declared, entry.Store, entry.Machine.Record)
-            : null;
+        var declared = Find(agent?.Declarations, entry.Name);
+        ScheduleStatus? status = null;
         List<ScheduleEffect> effects = [];
-        entry.Machine.Step(input, status?.Settings ?? new ScheduleSettings(null, IsReady: false), Now, effects);
+        try
+        {
+            try
+            {
+                status = declared is null ? null : StatusOf(agent!, declared, entry.Store, entry.Machine.Record);
+            }
+            finally
+            {
+                // A machine that misses the result of an effect would wait for it forever.
+                entry.Machine.Step(input, status?.Settings ?? Inactive, Now, effects);
+            }
+
+            entry.Fault = null;
+        }
+#pragma warning disable CA1031 // A fault of one schedule must not affect the others. It is tried again with each tick.
+        catch (Exception error)
+#pragma warning restore CA1031
+        {
+            if (entry.Fault is null)
+            {
+                Failed(_context.Logger, error);
+            }
+
+            entry.Fault = ModuleText.OneLine(error.Message);
+            status = declared is null ? null : FaultedStatus(entry, declared);
+        }
+
         foreach (var effect in effects)
         {
             entry.Current = effect as ScheduleEffect.Start;
             _work.Add(ExecuteAsync(entry, effect, _disposed.Token));
         }
 
+        _activity = new Activity(_context.Clock(), null);
         return status;
     }
 
@@ -247,9 +321,14 @@ internal sealed partial class Scheduler : IAsyncDisposable
     [LoggerMessage(EventId = 4081, Level = LogLevel.Warning, Message = "Module {Module}: schedule {Schedule} is delayed: {Reason}")]
     private static partial void Delayed(ILogger logger, string module, string schedule, string reason);
 
+    private sealed record Activity(TimeSpan Since, Entry? Entry);
+
     private sealed record Entry(string Module, string Name, ScheduleStore Store)
     {
         public ScheduleMachine Machine { get; } = new();
+
+        /// <summary>The exception of the last step, or null.</summary>
+        public string? Fault { get; set; }
 
         /// <summary>The run that the module is handling.</summary>
         public ScheduleEffect.Start? Current { get; set; }

@@ -26,6 +26,7 @@ public sealed class UpgradeWatchTests : IDisposable
     public static IEnumerable<TheoryDataRow<string, string>> Failures =>
     [
         new("def serve(self): raise ValueError('serve broke')", "serve failed: ValueError: serve broke"),
+        new(Scheduled("1s"), "the schedule 'work' failed: .*pools"),
         new TheoryDataRow<string, string>("def serve(self): __import__('os')._exit(3)", "code 3").WithTrait("matrix", "full"),
     ];
 
@@ -83,6 +84,26 @@ public sealed class UpgradeWatchTests : IDisposable
     }
 
     [Fact]
+    public async Task A_schedule_that_was_failing_before_does_not_undo_the_upgrade()
+    {
+        await using var host = await PackageHost.StartAsync();
+        await host.AskAsync("module install", host.Package("1.0.0", more: Scheduled("1d")));
+        await host.RefusesAsync("module schedule run hello work", null, "pools");
+        await host.UntilHealthAsync("MGR_MODULE_SCHEDULE", "pools");
+        var next = host.Package("2.0.0", more: $"{Scheduled("1d")}\n    {Scheduled("1d", "added")}");
+        var upgrade = host.RefusesAsync(LongWatch, next, "the schedule 'added' failed");
+        await UntilAnswersAsync(host, "2.0.0");
+
+        await host.RefusesAsync("module schedule run hello work", null, "pools");
+
+        var agent = host.Test.Host.FindAgent("hello")!;
+        Assert.Equal("work", $"{JsonNode.Parse(RecordOf(host))!["watch"]!["failing_schedules"]}");
+        Assert.Null(agent.Runs.Failures.ScheduleReasonFor(agent.Current!.Plugin.Folder, ["work"]));
+        await host.RefusesAsync("module schedule run hello added", null, "pools");
+        await upgrade;
+    }
+
+    [Fact]
     public async Task The_operator_can_roll_back_during_a_long_watch()
     {
         await using var host = await PackageHost.StartAsync();
@@ -129,6 +150,9 @@ public sealed class UpgradeWatchTests : IDisposable
         host.Test.Backend.Disable("hello");
         Assert.EndsWith("starts it", await host.AskAsync(LongWatch, host.Package("3.0.0")), StringComparison.Ordinal);
     }
+
+    private static string Scheduled(string interval, string name = "work") =>
+        $"@__import__('mgrp').every('{interval}')\n    def {name}(self): raise KeyError('pools')";
 
     private static string RecordOf(PackageHost host) => host.Test.Backend.Store[PackageRecords.ModulePrefix + "hello"];
 

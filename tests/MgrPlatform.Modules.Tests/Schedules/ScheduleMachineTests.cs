@@ -17,6 +17,19 @@ public sealed class ScheduleMachineTests
     private IEnumerable<double> Dues => _started.Select(static run => (run.Due - Zero).TotalSeconds);
 
     [Fact]
+    public void A_due_run_waits_for_the_statistics_and_is_not_skipped()
+    {
+        _settings = _settings with { AwaitsStatistics = true };
+        At(70);
+        Assert.Empty(_started);
+        Assert.NotNull(_machine.WakeAt);
+
+        _settings = _settings with { AwaitsStatistics = false };
+        At(71);
+        Assert.Equal([60], Dues);
+    }
+
+    [Fact]
     public void The_first_run_is_one_interval_after_the_first_start_even_across_a_failover()
     {
         _machine = new ScheduleMachine();
