@@ -111,7 +111,8 @@ internal sealed class HostHealth(HostContext context, VersionWatch versions, Sha
                 $"Module '{module.Name}' still runs its old code, because the new code failed to load: {module.Status.ReloadProblem}")));
         Add(checks, "MGR_MODULE_DEPENDENCY", HealthSeverity.Warning, "have failed dependencies", agents.SelectMany(FailedDependencies));
         Add(checks, "MGR_MODULE_LIMIT", HealthSeverity.Warning, "are over a limit", agents.SelectMany(OverLimits));
-        Add(checks, "MGR_MODULE_SCHEDULE", HealthSeverity.Warning, "have a failing schedule", scheduler.Failing.Select(DescribeFailing));
+        var schedules = scheduler.Stall is { } stall ? [stall] : scheduler.Failing.Select(DescribeFailing);
+        Add(checks, "MGR_MODULE_SCHEDULE", HealthSeverity.Warning, "have a failing schedule", schedules);
         Add(checks, "MGR_MODULE_SECRET", HealthSeverity.Warning, "have an exposed secret", agents.SelectMany(
             agent => SecretCommands.FindExposed(context, agent)));
         var missing = context.Commands.Missing.Select(DescribeMissing);
@@ -214,6 +215,16 @@ internal sealed class HostHealth(HostContext context, VersionWatch versions, Sha
             yield return (
                 agent.Name,
                 $"Module '{agent.Name}' has reached its limit of {run.Plugin.Limits.MetricSeries} metric series; new series are dropped");
+        }
+
+        foreach (var limit in context.Told.ExceededLimitsOf(agent.Name))
+        {
+            yield return (agent.Name, $"Module '{agent.Name}' exceeds its limit of {limit}; the rest is not shown");
+        }
+
+        if (agent.Log.Cluster.IsExceeded)
+        {
+            yield return (agent.Name, $"Module '{agent.Name}' exceeds its cluster log rate limit; its lines are throttled or dropped");
         }
 
         if (IsLosing(agent))

@@ -29,8 +29,7 @@ public sealed class ModuleLog(string module, ILogger logger, TimeProvider time)
 
     private readonly Lock _lock = new();
     private readonly Queue<ModuleLogLine> _lines = new();
-    private double _tokens = Burst;
-    private long _refilled = time.GetTimestamp();
+    private readonly TokenBucket _bucket = new(Burst, PerSecond, time);
     private long _dropped;
     private long _announced;
     private long _kept;
@@ -45,6 +44,8 @@ public sealed class ModuleLog(string module, ILogger logger, TimeProvider time)
 
     /// <summary>Replaces the module's secrets in a text.</summary>
     public Func<string, string> Mask { get; init; } = static text => text;
+
+    internal ClusterLogBudget Cluster { get; } = new(module, time);
 
     /// <summary>How the lines from one source of a module begin in the manager's log.</summary>
     public static string PrefixOf(string module, string source) => $"{module}: {source}: ";
@@ -61,7 +62,7 @@ public sealed class ModuleLog(string module, ILogger logger, TimeProvider time)
         ModuleLogLine? loss = null;
         lock (_lock)
         {
-            if (isRateLimited && !TryPay(line.Text.Length + 64))
+            if (isRateLimited && !_bucket.TryTake(line.Text.Length + 64))
             {
                 _dropped++;
                 return;
@@ -118,20 +119,6 @@ public sealed class ModuleLog(string module, ILogger logger, TimeProvider time)
     {
         var cut = text.Length > LineLength ? string.Concat(text.AsSpan(0, LineLength), $"… ({text.Length} characters)") : text;
         return ControlCharacters.ReplaceKeepingLines(cut.TrimEnd('\n', '\r'));
-    }
-
-    private bool TryPay(int length)
-    {
-        var now = time.GetTimestamp();
-        _tokens = Math.Min(Burst, _tokens + (time.GetElapsedTime(_refilled, now).TotalSeconds * PerSecond));
-        _refilled = now;
-        if (_tokens < length)
-        {
-            return false;
-        }
-
-        _tokens -= length;
-        return true;
     }
 
     private void Keep(ModuleLogLine line)

@@ -74,7 +74,7 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
             "progress_update" => Reports.UpdateProgress(parameters),
             "progress_complete" => Reports.CompleteProgress(parameters),
             "progress_clear" => Reports.ClearProgress(),
-            "cluster_log" => Reports.WriteClusterLog(parameters),
+            "cluster_log" => await Reports.WriteClusterLogAsync(parameters, agent.Log.Cluster, cancellationToken),
             "send_command" => await Changes.SendCommandAsync(parameters, cancellationToken),
             "remote" => await Changes.RemoteAsync(parameters, cancellationToken),
             "call_route" when !Capabilities.CallRoutes => throw _guard.Deny("call the routes of modules", "\"call_routes\": true"),

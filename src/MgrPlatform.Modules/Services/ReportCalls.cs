@@ -3,6 +3,7 @@ using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Secrets;
 using MgrPlatform.PluginSdk;
 using static MgrPlatform.Modules.Services.CallParameters;
@@ -53,7 +54,9 @@ internal sealed class ReportCalls(HostContext context, CapabilityGuard guard, Pl
             }
         }
 
-        context.Told.SetHealthChecks(plugin.Name, run, checks.ToImmutable(), advice.ToImmutable());
+        var isTruncated = HealthBudget.Truncate(checks) || parameters.GetProperty("checks").GetPropertyCount() > MostChecks;
+        var excess = isTruncated ? $"{MostChecks} health checks with {HealthBudget.MaxBytes >> 10} KiB of details" : null;
+        context.Told.SetHealthChecks(plugin.Name, run, checks.ToImmutable(), advice.ToImmutable(), excess);
         return null;
     }
 
@@ -95,7 +98,9 @@ internal sealed class ReportCalls(HostContext context, CapabilityGuard guard, Pl
         }
     }
 
-    public Action<Utf8JsonWriter>? WriteClusterLog(JsonElement parameters)
+    /// <summary>Above the rate limit the response is delayed. That slows the module down, and loses none of its audit records.</summary>
+    public async Task<Action<Utf8JsonWriter>?> WriteClusterLogAsync(
+        JsonElement parameters, ClusterLogBudget budget, CancellationToken cancellationToken)
     {
         if (!plugin.Capabilities.ClusterLog)
         {
@@ -123,7 +128,9 @@ internal sealed class ReportCalls(HostContext context, CapabilityGuard guard, Pl
             message = name + message;
         }
 
-        context.Backend.WriteClusterLog(new ClusterLogEntry(Line(channel), level, message));
+        var delay = budget.WriteThrottled(context.Backend, new ClusterLogEntry(Line(channel), level, message))
+            ?? throw new ModuleCallException(-Errno.TryAgain, "the cluster log rate limit is exceeded; wait for earlier calls to return");
+        await Task.Delay(delay, context.Time, cancellationToken);
         return null;
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.PluginSdk;
@@ -12,14 +13,19 @@ namespace MgrPlatform.Modules.Services;
 internal sealed class ToldByRuns(IModuleBackend backend)
 {
     private const int MostProgressEvents = 1000;
+    private const int MaxProgressBytes = 256 << 10;
     private const int MostServices = 8;
     private const int MostClients = 1000;
+
+    private static readonly string ProgressLimit = $"{MostProgressEvents} progress events with {MaxProgressBytes >> 10} KiB of text";
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, int> _checks = new(StringComparer.Ordinal);
     private readonly Dictionary<string, IReadOnlyDictionary<string, HealthAdvice>> _advice = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (string Module, int Run)> _uris = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, (string Module, int Run)> _progress = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, ProgressOwner> _progress = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string?> _healthExcess = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _progressExcess = new(StringComparer.Ordinal);
     private ImmutableArray<(string Module, int Run, ModuleClient Client)> _clients = [];
 
     public QueriesOfRuns Queries { get; } = new(backend);
@@ -33,13 +39,34 @@ internal sealed class ToldByRuns(IModuleBackend backend)
         }
     }
 
+    /// <summary>The limits that currently keep a part of the module's reports from being shown.</summary>
+    public List<string> ExceededLimitsOf(string module)
+    {
+        lock (_lock)
+        {
+            List<string> limits = _healthExcess.GetValueOrDefault(module) is { } health ? [health] : [];
+            if (_progressExcess.Contains(module))
+            {
+                limits.Add(ProgressLimit);
+            }
+
+            return limits;
+        }
+    }
+
+    /// <param name="exceededLimit">The limit at which the checks were truncated, or null.</param>
     public void SetHealthChecks(
-        string module, int run, ImmutableSortedDictionary<string, HealthCheck> checks, IReadOnlyDictionary<string, HealthAdvice> advice)
+        string module,
+        int run,
+        ImmutableSortedDictionary<string, HealthCheck> checks,
+        IReadOnlyDictionary<string, HealthAdvice> advice,
+        string? exceededLimit)
     {
         lock (_lock)
         {
             _checks[module] = run;
             _advice[module] = advice;
+            _healthExcess[module] = exceededLimit;
             backend.SetHealthChecks(module, checks);
         }
     }
@@ -100,14 +127,16 @@ internal sealed class ToldByRuns(IModuleBackend backend)
                 throw new ModuleCallException(-Errno.Exists, $"another module has a progress event '{progress.Id}'; choose another id");
             }
 
-            if (!_progress.ContainsKey(progress.Id)
-                && _progress.Values.Count(teller => teller.Module == progress.Owner) >= MostProgressEvents)
+            var bytes = Encoding.UTF8.GetByteCount(progress.Id) + Encoding.UTF8.GetByteCount(progress.Message);
+            var others = _progress.Where(known => known.Value.Module == progress.Owner && known.Key != progress.Id).ToList();
+            if (others.Count >= MostProgressEvents || others.Sum(static known => known.Value.Bytes) + bytes > MaxProgressBytes)
             {
+                _progressExcess.Add(progress.Owner);
                 throw new ModuleCallException(
-                    -Errno.TryAgain, $"module '{progress.Owner}' has {MostProgressEvents} progress events already; complete some");
+                    -Errno.TryAgain, $"module '{progress.Owner}' has reached its limit of {ProgressLimit}; complete some");
             }
 
-            _progress[progress.Id] = (progress.Owner, run);
+            _progress[progress.Id] = new ProgressOwner(progress.Owner, run, bytes);
             backend.UpdateProgress(progress);
         }
     }
@@ -120,6 +149,7 @@ internal sealed class ToldByRuns(IModuleBackend backend)
             if (!IsOfAnother(module, id))
             {
                 _progress.Remove(id);
+                _progressExcess.Remove(module);
                 backend.CompleteProgress(id);
             }
         }
@@ -140,10 +170,11 @@ internal sealed class ToldByRuns(IModuleBackend backend)
         Queries.Remove(module, run, null);
         lock (_lock)
         {
-            Complete(teller => teller == (module, run));
+            Complete(teller => teller.Module == module && teller.Run == run);
             if (_checks.GetValueOrDefault(module) == run && _checks.Remove(module))
             {
                 _advice.Remove(module);
+                _healthExcess.Remove(module);
                 backend.SetHealthChecks(module, ImmutableSortedDictionary<string, HealthCheck>.Empty);
             }
 
@@ -169,12 +200,15 @@ internal sealed class ToldByRuns(IModuleBackend backend)
     /// <summary>The ids are the cluster's: one module must not overwrite or end what another shows.</summary>
     private bool IsOfAnother(string module, string id) => _progress.TryGetValue(id, out var teller) && teller.Module != module;
 
-    private void Complete(Func<(string Module, int Run), bool> isMeant)
+    private void Complete(Func<ProgressOwner, bool> isMeant)
     {
-        foreach (var (id, _) in _progress.Where(told => isMeant(told.Value)).ToList())
+        foreach (var (id, owner) in _progress.Where(told => isMeant(told.Value)).ToList())
         {
             _progress.Remove(id);
+            _progressExcess.Remove(owner.Module);
             backend.CompleteProgress(id);
         }
     }
+
+    private sealed record ProgressOwner(string Module, int Run, int Bytes);
 }
