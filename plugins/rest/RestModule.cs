@@ -41,6 +41,7 @@ public sealed class RestModule : MgrModule
     private readonly EventHub _events = new();
     private TaskCompletionSource _settingsChanged = NewSignal();
     private ApiKeyStore? _keys;
+    private AuthSwitch? _auth;
     private RequestLog? _requests;
     private string _problem = "";
 
@@ -73,7 +74,7 @@ public sealed class RestModule : MgrModule
     public string KeyFile { get; private set; } = "";
 
     /// <summary>Whether requests need an API key.</summary>
-    [ModuleOption(Description = "Require a valid API key for every request")]
+    [ModuleOption(Description = "Require a valid API key for every request; only 'ceph enable_auth false' can disable this")]
     public bool EnableAuth { get; private set; } = true;
 
     /// <summary>Host names that are served while authentication is disabled.</summary>
@@ -84,13 +85,16 @@ public sealed class RestModule : MgrModule
 
     private HistoryRecorder History => field ??= new HistoryRecorder(Host);
 
+    private AuthSwitch Auth => LazyInitializer.EnsureInitialized(ref _auth, () => new AuthSwitch(Host, () => EnableAuth));
+
     private ApiKeyStore Keys => _keys ??= new ApiKeyStore(Host.Store, Host.Time);
 
     /// <summary>Switches the need for a key on or off.</summary>
     [ModuleCommand("enable_auth", Permission = Admin, Description = "Enable or disable API key authentication")]
     public async Task<CommandReply> EnableAuthAsync([Argument(Choices = "true|false")] bool val, CancellationToken cancellationToken)
     {
-        await Host.Options.SetAsync("enable_auth", val ? "true" : "false", cancellationToken);
+        await Auth.SetAsync(val, cancellationToken);
+        await ConfigChangedAsync(cancellationToken);
         return CommandReply.Success(
             "", val ? "authentication enabled" : "authentication disabled: anyone who can reach the port has full access");
     }
@@ -113,9 +117,12 @@ public sealed class RestModule : MgrModule
     [ModuleCommand("auth_key_list", Description = "List the names and creation dates of the API keys")]
     public JsonObject ListKeys() => new(Keys.List().Select(key => KeyValuePair.Create<string, JsonNode?>(
         key.Name,
-        Keys.IsReadOnly(key.Name)
-            ? new JsonObject { ["created"] = key.Created, ["read_only"] = true }
-            : new JsonObject { ["created"] = key.Created })));
+        key.Created switch
+        {
+            null => new JsonObject { ["created"] = "", ["error"] = $"the record is damaged; run 'ceph auth_key_delete {key.Name}'" },
+            _ when Keys.IsReadOnly(key.Name) => new JsonObject { ["created"] = key.Created, ["read_only"] = true },
+            _ => new JsonObject { ["created"] = key.Created },
+        })));
 
     /// <inheritdoc/>
     protected override async Task ServeAsync(CancellationToken cancellationToken)
@@ -124,6 +131,7 @@ public sealed class RestModule : MgrModule
         while (!cancellationToken.IsCancellationRequested)
         {
             var changed = Volatile.Read(ref _settingsChanged).Task;
+            await FollowAuthOptionAsync(cancellationToken);
             var settings = Settings();
             await ServeOnceAsync(settings, changed, cancellationToken);
         }
@@ -220,12 +228,22 @@ public sealed class RestModule : MgrModule
                 return;
             }
 
+            await FollowAuthOptionAsync(cancellationToken);
             await Host.Health.SetAsync(AuthCheck(address), cancellationToken);
         }
     }
 
+    private async Task FollowAuthOptionAsync(CancellationToken cancellationToken)
+    {
+        await Auth.FollowOptionAsync(cancellationToken);
+        if (Auth.IsOptionIgnored)
+        {
+            Log.LogWarning("mgr/rest/enable_auth is false, but API keys are still required; run 'ceph enable_auth false' to disable them");
+        }
+    }
+
     private IEnumerable<ModuleHealthCheck> AuthCheck(IPAddress address) =>
-        EnableAuth || IPAddress.IsLoopback(address)
+        Auth.IsEnabled || IPAddress.IsLoopback(address)
             ? []
             : [new ModuleHealthCheck(
                 "REST_AUTH_DISABLED", $"module rest allows full access without an API key on {address}; run: ceph enable_auth true")];
@@ -266,7 +284,7 @@ public sealed class RestModule : MgrModule
         CancellationToken cancellationToken)
     {
         var failures = new FailureLimiter(Host.Time, Log);
-        var gatekeeper = new Gatekeeper(Keys, failures, () => EnableAuth, () => $"{settings.Host},{AllowedHosts}");
+        var gatekeeper = new Gatekeeper(Keys, failures, () => Auth.IsEnabled, () => $"{settings.Host},{AllowedHosts}");
         var console = new ConsoleFiles(Path.Combine(Host.Identity.PluginPath, "console"));
         var began = Host.Time.GetTimestamp();
         var ports = new PortChoice(settings, Host.Store.Get(PortKey));

@@ -18,6 +18,7 @@ internal sealed class ApiKeyStore(ModuleStore store, TimeProvider time)
     // Apart from the others: a version that knows no such keys must not take them for full ones.
     private const string ReadOnlyPrefix = "read-only-keys/";
     private const int MaxKeys = 1000;
+    private const int MaxIterations = 1_000_000;
 
     private static readonly KeyHash NobodysHash = KeyHash.Of("nobody");
 
@@ -29,8 +30,10 @@ internal sealed class ApiKeyStore(ModuleStore store, TimeProvider time)
     public static bool IsName(string name) => name.Length is > 0 and <= MaxNameLength
         && name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.' or '@');
 
-    public IEnumerable<(string Name, string Created)> List() => store.WithPrefix(Prefix).Concat(store.WithPrefix(ReadOnlyPrefix))
-        .Select(static pair => (pair.Key.Split('/')[1], (string?)JsonNode.Parse(pair.Value)?["created"] ?? ""));
+    /// <summary>The creation time is null if the record is damaged. A full key hides a read-only key of the same name.</summary>
+    public IEnumerable<(string Name, string? Created)> List() => store.WithPrefix(Prefix).Concat(store.WithPrefix(ReadOnlyPrefix))
+        .Select(static pair => (Name: pair.Key.Split('/', 2)[1], Read(pair.Value)?.Created))
+        .DistinctBy(static key => key.Name);
 
     public bool IsReadOnly(string name) => store.Get(Prefix + name) is null;
 
@@ -77,7 +80,12 @@ internal sealed class ApiKeyStore(ModuleStore store, TimeProvider time)
             return false;
         }
 
-        await store.RemoveAsync(PlaceOf(name), cancellationToken);
+        // Both, or a hidden read-only key would become valid.
+        foreach (var place in ((string[])[ReadOnlyPrefix + name, Prefix + name]).Where(place => store.Get(place) is not null))
+        {
+            await store.RemoveAsync(place, cancellationToken);
+        }
+
         _verified.TryRemove(name, out _);
         return true;
     }
@@ -94,8 +102,9 @@ internal sealed class ApiKeyStore(ModuleStore store, TimeProvider time)
     public Caller? Verify(string name, string key)
     {
         var record = store.Get(PlaceOf(name));
-        var matches = (record is null ? NobodysHash : Read(record)).Matches(key);
-        if (record is null || !matches)
+        var hash = record is null ? null : Read(record)?.Hash;
+        var matches = (hash ?? NobodysHash).Matches(key);
+        if (record is null || hash is null || !matches)
         {
             return null;
         }
@@ -104,13 +113,22 @@ internal sealed class ApiKeyStore(ModuleStore store, TimeProvider time)
         return CallerOf(name, record);
     }
 
-    private static KeyHash Read(string record)
+    /// <returns>Null if the record is damaged.</returns>
+    private static (KeyHash Hash, string Created)? Read(string record)
     {
-        var json = JsonElement.Parse(record);
-        return new KeyHash(
-            json.GetProperty("salt").GetBytesFromBase64(),
-            json.GetProperty("hash").GetBytesFromBase64(),
-            json.GetProperty("iterations").GetInt32());
+        try
+        {
+            var json = JsonElement.Parse(record);
+            var hash = new KeyHash(
+                json.GetProperty("salt").GetBytesFromBase64(),
+                json.GetProperty("hash").GetBytesFromBase64(),
+                json.GetProperty("iterations").GetInt32());
+            return hash.Iterations is > 0 and <= MaxIterations ? (hash, json.Text("created")) : null;
+        }
+        catch (Exception error) when (error is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
+        {
+            return null;
+        }
     }
 
     private string PlaceOf(string name) => (IsReadOnly(name) ? ReadOnlyPrefix : Prefix) + name;
