@@ -23,7 +23,10 @@ public sealed partial class ModuleHost
 
         var problem = await trial.Runs.DescribeAsync(isUrgent: true, cancellationToken);
         var hasLoaded = !trial.Declarations.Commands.IsEmpty || !trial.Declarations.Options.IsEmpty;
-        return new LoadResult(problem, IsHostAtFault: hasLoaded && !trial.Declarations.CanRun);
+        return new LoadResult(problem, IsHostAtFault: hasLoaded && !trial.Declarations.CanRun)
+        {
+            Misspellings = trial.Declarations.Misspellings,
+        };
     }
 
     /// <inheritdoc cref="IdleWatch.WaitAsync"/>

@@ -32,9 +32,11 @@ internal static class DeclarationReader
         }
 
         var warnings = Texts(json, "warnings", "", MaximumWarnings).ToBuilder();
-        var commands = Objects(json, "commands", MaximumCommands).Select(ReadCommand).ToImmutableArray();
+        var misspellings = new Misspellings();
+        var commands = Objects(json, "commands", MaximumCommands)
+            .Select((command, index) => ReadCommand(command, index, misspellings)).ToImmutableArray();
         var options = Objects(json, "options", MaximumOptions)
-            .Select((option, index) => ReadOption(option, index, warnings)).ToImmutableArray();
+            .Select((option, index) => ReadOption(option, index, warnings, misspellings)).ToImmutableArray();
         var names = new HashSet<string>(StringComparer.Ordinal);
         foreach (var twice in options.Where(option => !names.Add(option.Name)))
         {
@@ -49,6 +51,8 @@ internal static class DeclarationReader
             warnings.Add($"unknown notify type '{unknown}'; valid types are {string.Join(", ", KnownNotifyTypes)}");
         }
 
+        var routes = RouteDeclaration.ReadAll(json, misspellings);
+        warnings.AddRange(misspellings.Messages);
         warnings.AddRange(new OptionTable("", options).Contradictions());
         return new ModuleDeclarations(
             commands, options, [.. types], Flag(json, "can_run", "", true), ModuleText.OneLine(Text(json, "can_run_reason", "", "")),
@@ -59,30 +63,30 @@ internal static class DeclarationReader
             ImportsState = Flag(json, "imports_state", "", false),
             Schedules = ScheduleDeclaration.ReadAll(json, options),
             Metrics = MetricDeclaration.ReadAll(json),
-            Routes = RouteDeclaration.ReadAll(json),
+            Routes = routes,
+            Misspellings = misspellings.Messages,
         };
     }
 
-    private static CommandDeclaration ReadCommand(JsonElement command, int index)
+    private static CommandDeclaration ReadCommand(JsonElement command, int index, Misspellings misspellings)
     {
         var where = $"commands[{index}].";
         var signature = ModuleText.OneLine(Text(command, "cmd", where));
         var permission = Text(command, "perm", where, "rw");
-        var traits = CommandTraits.None;
-        if (permission == CommandPermission.Everything)
-        {
-            // Ceph's monitors know only the letters r, w and x, so the manager itself checks for 'allow *'.
-            (permission, traits) = ("rwx", CommandTraits.Admin);
-        }
-
-        if (permission.Length is 0 or > 3 || permission.AsSpan().ContainsAnyExcept("rwx"))
+        if (permission != CommandPermission.Everything && (permission.Length is 0 or > 3 || permission.AsSpan().ContainsAnyExcept("rwx")))
         {
             throw new FormatException($"'{where}perm' of '{signature}' is '{permission}'; use r, w, rw, rwx or *");
         }
 
         var (description, polls) = (Text(command, "desc", where, ""), Flag(command, "poll", where, false));
-        var declaration = new CommandDeclaration(signature, description, permission, polls) { Traits = traits };
-        return WithSecrets(declaration, Texts(command, "secret_args", where, MaximumNames));
+        var declaration = new CommandDeclaration(signature, description, permission, polls);
+        var enforced = misspellings.CheckCommand(command, declaration, Texts(command, "secret_args", where, MaximumNames));
+
+        // Ceph's monitors know only the letters r, w and x, so the manager itself checks for 'allow *'.
+        declaration = enforced.Permission == CommandPermission.Everything
+            ? declaration with { Permission = "rwx", Traits = CommandTraits.Admin }
+            : declaration with { Permission = enforced.Permission };
+        return WithSecrets(declaration, enforced.SecretNames);
     }
 
     /// <summary>A misspelled name fails the load, because the real argument would be logged.</summary>
@@ -102,7 +106,8 @@ internal static class DeclarationReader
         return command with { SecretNames = names, Flags = command.Flags | CommandFlags.SecretArguments };
     }
 
-    private static OptionDeclaration ReadOption(JsonElement option, int index, ImmutableArray<string>.Builder warnings)
+    private static OptionDeclaration ReadOption(
+        JsonElement option, int index, ImmutableArray<string>.Builder warnings, Misspellings misspellings)
     {
         var where = $"options[{index}].";
         var name = Text(option, "name", where);
@@ -122,11 +127,13 @@ internal static class DeclarationReader
         }
 
         var isSecret = Flag(option, "secret", where, false);
-        if (isSecret && HostOptions.AddTo([]).Any(reserved => reserved.Name == name))
+        bool IsReserved() => HostOptions.AddTo([]).Any(reserved => reserved.Name == name);
+        if (isSecret && IsReserved())
         {
             throw new FormatException($"the option '{name}' cannot be secret, because the manager uses this name for every module");
         }
 
+        isSecret |= misspellings.CheckOption(option, name) && !IsReserved();
         return new OptionDeclaration(
             name, type, Scalar(option, "default", where), Text(option, "desc", where, ""), Text(option, "long_desc", where, ""),
             Scalar(option, "min", where), Scalar(option, "max", where), Texts(option, "enum_allowed", where, MaximumNames),

@@ -33,6 +33,9 @@ public sealed record ModuleDeclarations(
     /// <summary>It accepts the state of the run that it replaces.</summary>
     public bool ImportsState { get; init; }
 
+    /// <summary>Those of the warnings that report a misspelled property.</summary>
+    internal ImmutableArray<string> Misspellings { get; init; } = [];
+
     internal ImmutableArray<ScheduleDeclaration> Schedules { get; init; } = [];
 
     internal ImmutableArray<MetricDeclaration> Metrics { get; init; } = [];

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using MgrPlatform.Modules.Lifecycle;
 using static MgrPlatform.Modules.Lifecycle.DeclarationFields;
 
 namespace MgrPlatform.Modules.Routes;
@@ -30,14 +31,15 @@ internal sealed partial record RouteDeclaration(string Method, string Path, stri
     }
 
     /// <exception cref="FormatException">The message names the member that is wrong.</exception>
-    public static ImmutableArray<RouteDeclaration> ReadAll(JsonElement declarations)
+    public static ImmutableArray<RouteDeclaration> ReadAll(JsonElement declarations, Misspellings misspellings)
     {
-        var routes = Objects(declarations, "routes", MostRoutes).Select(Read).ToImmutableArray();
+        var routes = Objects(declarations, "routes", MostRoutes)
+            .Select((route, index) => Read(route, index, misspellings)).ToImmutableArray();
         RefuseDuplicates(routes.Select(static route => route.Shape), "route");
         return routes;
     }
 
-    private static RouteDeclaration Read(JsonElement json, int index)
+    private static RouteDeclaration Read(JsonElement json, int index, Misspellings misspellings)
     {
         var path = Text(json, "path", $"routes[{index}].");
         if (path.Length > LongestPath || !path.StartsWith('/') || !Array.TrueForAll(Split(path), SegmentPattern().IsMatch))
@@ -52,7 +54,7 @@ internal sealed partial record RouteDeclaration(string Method, string Path, stri
         var permission = Choice(json, "perm", where, ["r", "rw"], method == "GET" ? "r" : "rw");
         var route = new RouteDeclaration(method, path, Text(json, "desc", where, ""), permission);
         RefuseDuplicates(route.Segments.Where(IsParameter), $"route '{route.Name}': the parameter");
-        return route;
+        return misspellings.CheckRoute(json, route.Name) ? route with { Permission = "rw" } : route;
     }
 
     // Clients remove the segments . and .. from a URL.
