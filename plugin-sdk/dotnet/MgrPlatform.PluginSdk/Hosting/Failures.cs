@@ -11,7 +11,7 @@ internal static class Failures
         {
             return cancellationToken.IsCancellationRequested
                 ? new ModuleCallException(-ErrorCode.Canceled, "the request was cancelled")
-                : new ModuleCallException(-ErrorCode.TimedOut, "the module did not finish in time", error.ToString());
+                : new ModuleCallException(-ErrorCode.TimedOut, "the module did not finish in time", Traceback(error));
         }
 
         if (error is CommandException refused)
@@ -20,10 +20,25 @@ internal static class Failures
         }
 
         var (file, line) = Place(error);
-        return new ModuleCallException(-ErrorCode.Invalid, Sentence(error), error.ToString()) { File = file, Line = line };
+        return new ModuleCallException(-ErrorCode.Invalid, Sentence(error), Traceback(error)) { File = file, Line = line };
     }
 
-    public static string Sentence(Exception error) => $"{error.GetType().Name}: {error.Message}";
+    public static string Sentence(Exception error) => Describe(error, static it => $"{it.GetType().Name}: {it.Message}");
+
+    public static string Traceback(Exception error) => Describe(error, static it => it.ToString());
+
+    /// <summary>Describing runs the module's code and opens symbol files. If that fails, the failure must still be reported.</summary>
+    private static string Describe(Exception error, Func<Exception, string> describe)
+    {
+        try
+        {
+            return describe(error);
+        }
+        catch (Exception)
+        {
+            return error.GetType().Name;
+        }
+    }
 
     /// <summary>Where the plugin's own code failed, when its symbols lie beside it.</summary>
     private static (string? File, int? Line) Place(Exception error)

@@ -98,7 +98,7 @@ internal sealed class LoadedModule
         }
         catch (Exception error)
         {
-            return CommandReply.Failure(ErrorCode.Invalid, error.ToString());
+            return CommandReply.Failure(ErrorCode.Invalid, Failures.Traceback(error));
         }
     }
 
