@@ -15,7 +15,7 @@ public static class CommandAdmission
             binding = new CommandBinding(entry, request.Command, "");
         }
 
-        admitted = request with { Command = binding.Command ?? request.Command };
+        admitted = request with { Command = binding.Command ?? request.Command, Declaration = entry.Declaration };
         if (!binding.IsBound)
         {
             return binding.Failure;

@@ -8,6 +8,12 @@ public sealed record CommandRequest(JsonObject Command, ReadOnlyMemory<byte> Inp
     /// <summary>Whether the client has closed its connection. A slow command checks this before it changes anything.</summary>
     public Func<bool> HasClientGone { get; init; } = static () => false;
 
+    /// <summary>If set, a module's command runs only if its declaration still has this tag.</summary>
+    public string? ExpectedDeclaration { get; init; }
+
+    /// <summary>The declaration that <see cref="CommandAdmission"/> checked it against.</summary>
+    public CommandDeclaration? Declaration { get; init; }
+
     public string Prefix => Command["prefix"] is JsonValue value && value.TryGetValue<string>(out var text) ? text : "";
 
     public string Format => Command["format"] is JsonValue value && value.TryGetValue<string>(out var text) ? text : "";

@@ -90,7 +90,11 @@ internal sealed class HostCommands(ModuleHost host, HostContext context, Schedul
         var described = CommandDescriptions.ToJson(table);
         foreach (var (entry, description) in table.Entries.Zip(described))
         {
-            description.Value!["manifest"] = host.FindAgent(entry.Module)?.Plugin is { IsCephPlugin: false };
+            var hasManifest = host.FindAgent(entry.Module)?.HasManifest ?? false;
+            var fields = description.Value!;
+            fields["manifest"] = hasManifest;
+            fields["secret_args"] = new JsonArray([.. entry.Declaration.SecretNames.Select(static name => (JsonNode)name)]);
+            fields[DeclarationTag.Member] = DeclarationTag.Of(entry, hasManifest);
         }
 
         return CommandResult.Success(described.ToJsonString());

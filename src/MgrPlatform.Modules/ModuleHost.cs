@@ -144,14 +144,13 @@ public sealed partial class ModuleHost : IAsyncDisposable
             return CommandMapCheck.Unknown(Commands, request.Command).Failure;
         }
 
-        var isCephs = FindAgent(entry.Owner)?.Plugin is { IsCephPlugin: true };
-        if (CommandAdmission.Refuse(entry, request, out var bound, passesMisfits: isCephs) is { } refusal)
-        {
-            return refusal;
-        }
-
         if (entry.Owner == CommandTable.HostOwner)
         {
+            if (CommandAdmission.Refuse(entry, request, out var bound) is { } refusal)
+            {
+                return refusal;
+            }
+
             return PackageCommands.Answers(entry)
                 ? await _packageCommands.ExecuteAsync(bound, cancellationToken)
                 : await _commands.ExecuteAsync(bound, cancellationToken);
@@ -162,10 +161,9 @@ public sealed partial class ModuleHost : IAsyncDisposable
             return CommandResult.Failure(Errno.NotSupported, $"module '{entry.Owner}' was removed");
         }
 
-        agent.Secrets.Remember(entry.Declaration, bound.Command);
         return _context.Modes.IsObserved(agent.Name)
-            ? await ActionCommands.NoteObservedAsync(_context, agent, () => agent.ExecuteAsync(bound, cancellationToken))
-            : await agent.ExecuteAsync(bound, cancellationToken);
+            ? await ActionCommands.NoteObservedAsync(_context, agent, () => agent.ExecuteAsync(request, cancellationToken))
+            : await agent.ExecuteAsync(request, cancellationToken);
     }
 
     /// <summary>Replaces a module's code by what is on disk. Null when it answers now, otherwise why it does not.</summary>

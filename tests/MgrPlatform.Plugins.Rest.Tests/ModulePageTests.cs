@@ -101,11 +101,10 @@ public sealed class ModulePageTests
     [Fact]
     public async Task A_secret_argument_is_marked_and_is_accepted_only_in_a_body()
     {
-        const string Commands = """{"a": {"sig": ["probe", {"name": "word"}], "perm": "r", "manifest": true}}""";
+        const string Commands = """{"a": {"sig": ["probe", {"name": "word"}], "perm": "r", "manifest": true, "secret_args": ["word"]}}""";
         await using var rest = await RestFixture.StartAsync(static setup =>
         {
             setup.AnswerCommand = static (_, command) => CommandReply.Success($"{command["prefix"]}" == "probe" ? "" : Commands);
-            setup.Documents["module_features"] = """{"m": {"secret_args": {"probe": ["word"]}}}""";
         });
 
         var (status, problem) = await rest.SendAsync("GET", "command/probe?word=hunter2");

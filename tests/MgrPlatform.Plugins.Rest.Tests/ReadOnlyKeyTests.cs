@@ -36,6 +36,45 @@ public sealed class ReadOnlyKeyTests
     }
 
     [Theory]
+    [InlineData("command/scan")]
+    [InlineData("cluster/command?prefix=scan")]
+    public async Task Access_and_the_audit_log_follow_an_upgrade_that_changes_a_permission(string path)
+    {
+        var permission = "r";
+        List<string> executed = [];
+        await using var rest = await RestFixture.StartAsync(setup => setup.AnswerCommand = (_, command) => Answer(command));
+        var guest = await rest.NewKeyAsync("guest", isReadOnly: true);
+        Assert.Equal(HttpStatusCode.OK, await RestFixture.StatusAsync(guest, path));
+
+        permission = "rw";
+        Assert.Equal(HttpStatusCode.MethodNotAllowed, await RestFixture.StatusAsync(guest, path));
+        permission = "r";
+        Assert.Equal(HttpStatusCode.OK, await RestFixture.StatusAsync(guest, path));
+        permission = "rw";
+        Assert.Equal(HttpStatusCode.OK, (await rest.SendAsync("POST", path, """{"mgrp_declaration": "rw"}""")).Status);
+
+        Assert.Equal(["r", "r", "rw"], executed);
+        Assert.Equal(["[info] rest: key 'ada' sends 'scan'"], rest.Host.ClusterLog);
+
+        CommandReply Answer(JsonObject command)
+        {
+            if ($"{command["prefix"]}" != "scan")
+            {
+                return CommandReply.Success(
+                    $$"""{"a": {"sig": ["scan"], "perm": "{{permission}}", "manifest": true, "mgrp_declaration": "{{permission}}"} }""");
+            }
+
+            if (command["mgrp_declaration"] is { } tag && $"{tag}" != permission)
+            {
+                return CommandReply.Failure(116, $"{tag}");
+            }
+
+            executed.Add(permission);
+            return CommandReply.Success("");
+        }
+    }
+
+    [Theory]
     [InlineData("module/greeter/option")]
     [InlineData("cluster/sync_object/mgr_map")]
     public async Task A_read_only_key_sees_neither_value_nor_default_of_a_text_option(string path)

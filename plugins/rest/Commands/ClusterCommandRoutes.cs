@@ -41,12 +41,13 @@ internal static class ClusterCommandRoutes
                 await modules.ListAsync(context.RequestAborted);
             }
 
-            var (target, catalog) = modules.Has(prefix) ? (CephTarget.Mgr, modules) : (CephTarget.Mon, monitors);
+            var isForManager = modules.Has(prefix) || (await monitors.FindAsync(prefix, context.RequestAborted)).IsForManager;
+            var catalog = isForManager ? modules : monitors;
             var command = await catalog.FindAsync(prefix, context.RequestAborted);
             return command.ReachesKeys
                 ? throw new ProblemException(
                     StatusCodes.Status403Forbidden, $"'{prefix}' gives access to cephx keys or stored secrets; run it with the ceph CLI")
-                : (target, command);
+                : (catalog, command);
         });
     }
 

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk;
-using MgrPlatform.Plugins.Rest.Modules;
 using MgrPlatform.Plugins.Rest.Server;
 
 namespace MgrPlatform.Plugins.Rest.Commands;
@@ -14,6 +13,8 @@ internal sealed class CommandCatalog(ModuleHost host, CephTarget target)
 {
     private ImmutableSortedDictionary<string, CommandDescription> _known = ImmutableSortedDictionary<string, CommandDescription>.Empty;
 
+    public CephTarget Target => target;
+
     public async Task<IReadOnlyCollection<CommandDescription>> ListAsync(CancellationToken cancellationToken)
     {
         var reply = await host.SendCommandAsync(
@@ -24,14 +25,13 @@ internal sealed class CommandCatalog(ModuleHost host, CephTarget target)
                 HttpStatus.OfErrno(reply.Code), $"cannot list the {target.Type} commands: {reply.Status}", reply.Code);
         }
 
-        var secrets = (await ModuleFeatures.ReadAsync(new ClusterView(host), cancellationToken)).SecretArguments();
         var list = ImmutableSortedDictionary.CreateBuilder<string, CommandDescription>(StringComparer.Ordinal);
         foreach (var entry in JsonElement.Parse(reply.Output).EnumerateObject())
         {
             var command = CommandDescription.Read(entry.Value);
             if (!command.IsRetired)
             {
-                list.TryAdd(command.Prefix, command.WithSecrets(secrets[command.Prefix]));
+                list.TryAdd(command.Prefix, command);
             }
         }
 

@@ -5,6 +5,8 @@ namespace MgrPlatform.Plugins.Rest.Commands;
 /// <summary>A command as Ceph describes it.</summary>
 internal sealed record CommandDescription(string Prefix, IReadOnlyList<CommandArgument> Arguments, string Help, string Permission)
 {
+    public const string TagMember = "mgrp_declaration";
+
     /// <summary>True when it changes nothing, so that a GET may run it.</summary>
     public bool IsReadOnly => !Permission.Contains('w', StringComparison.Ordinal) && !Permission.Contains('x', StringComparison.Ordinal);
 
@@ -22,13 +24,18 @@ internal sealed record CommandDescription(string Prefix, IReadOnlyList<CommandAr
     /// <summary>It belongs to a module with a manifest. Only the manager reports this, not the monitors.</summary>
     public bool HasManifest { get; private init; }
 
-    public CommandDescription WithSecrets(IEnumerable<string> names) =>
-        this with { Arguments = [.. Arguments.Select(argument => argument with { IsSecret = names.Contains(argument.Name) })] };
+    /// <summary>The monitors list it, but only relay it.</summary>
+    public bool IsForManager { get; private init; }
+
+    /// <summary>Sent with the command, so that the manager refuses it if this description is out of date.</summary>
+    public string? Tag { get; private init; }
 
     public static CommandDescription Read(JsonElement description)
     {
         var words = new List<string>();
         var arguments = new List<CommandArgument>();
+        var secrets = description.Items("secret_args").Select(static name => $"{name}").ToList();
+        var flags = description.TryGetProperty("flags", out var bits) ? bits.GetInt32() : 0;
         foreach (var part in description.GetProperty("sig").EnumerateArray())
         {
             if (part.ValueKind == JsonValueKind.String)
@@ -37,7 +44,8 @@ internal sealed record CommandDescription(string Prefix, IReadOnlyList<CommandAr
             }
             else
             {
-                arguments.Add(CommandArgument.Read(part));
+                var argument = CommandArgument.Read(part);
+                arguments.Add(argument with { IsSecret = secrets.Contains(argument.Name) });
             }
         }
 
@@ -46,7 +54,9 @@ internal sealed record CommandDescription(string Prefix, IReadOnlyList<CommandAr
             description.TryGetProperty("help", out var help) ? help.GetString() ?? "" : "",
             description.TryGetProperty("perm", out var permission) ? permission.GetString() ?? "rw" : "rw")
         {
-            IsRetired = description.TryGetProperty("flags", out var flags) && (flags.GetInt32() & (2 | 32)) != 0,
+            IsRetired = (flags & (2 | 32)) != 0,
+            IsForManager = (flags & 8) != 0,
+            Tag = description.TryGetProperty(TagMember, out var tag) ? tag.GetString() : null,
             Service = description.TryGetProperty("module", out var service) ? service.GetString() : null,
             HasManifest = description.TryGetProperty("manifest", out var manifest) && manifest.ValueKind == JsonValueKind.True,
         };

@@ -14,6 +14,9 @@ internal static class CommandRoutes
 {
     public const string Root = RouteScope.Root + "/command";
 
+    private const int StaleErrno = -116;
+    private const int MaxAttempts = 3;
+
     public static IEnumerable<RestRoute> Of(CommandCatalog catalog, ModuleHost host)
     {
         yield return new RestRoute(
@@ -60,25 +63,65 @@ internal static class CommandRoutes
     };
 
     private static Task RunAsync(CommandCatalog catalog, ModuleHost host, HttpContext context, string prefix) =>
-        RunAsync(host, context, prefix, async words => (CephTarget.Mgr, await catalog.FindAsync(words, context.RequestAborted)));
+        RunAsync(host, context, prefix, async words => (catalog, await catalog.FindAsync(words, context.RequestAborted)));
 
-    /// <param name="find">Who answers a command, and its declaration.</param>
+    /// <param name="find">The catalog that lists a command, and its declaration.</param>
     public static async Task RunAsync(
-        ModuleHost host, HttpContext context, string prefix, Func<string, Task<(CephTarget, CommandDescription)>> find)
+        ModuleHost host, HttpContext context, string prefix, Func<string, Task<(CommandCatalog, CommandDescription)>> find)
     {
-        var isPost = HttpMethods.IsPost(context.Request.Method);
-        var map = isPost ? await RequestBody.ReadObjectAsync(context) : [];
+        var map = HttpMethods.IsPost(context.Request.Method) ? await RequestBody.ReadObjectAsync(context) : [];
         prefix = prefix.Length > 0 ? prefix : map.Text("prefix") ?? throw ProblemException.BadRequest(
             "no command given; send {\"prefix\": \"fs status\"}, or POST /api/v2/command/fs/status");
-        var (target, command) = await find(prefix);
-        if (!isPost && !command.IsReadOnly)
+        var isAudited = false;
+        for (var attempt = 0; attempt < MaxAttempts; attempt++)
+        {
+            var (catalog, command) = await find(prefix);
+            JsonObject request;
+            try
+            {
+                request = Admit(context, catalog.Target, command, map.DeepClone().AsObject());
+            }
+            catch (ProblemException) when (attempt == 0 && command.HasManifest)
+            {
+                context.Response.Headers.Allow = default;
+                await catalog.ListAsync(context.RequestAborted); // An upgrade may have relaxed the declaration.
+                continue;
+            }
+
+            // Not only what is declared as writing: some of Ceph's reading commands make changes.
+            if (!ReadOnlyAccess.Allows(command) && !isAudited)
+            {
+                await new AuditLog(host).RecordAsync(context, prefix);
+                isAudited = true;
+            }
+
+            var input = request.Text("inbuf") ?? "";
+            request.Remove("inbuf");
+            var reply = await host.SendCommandAsync(catalog.Target, request, context.RequestAborted, input);
+            var isStale = reply.Code == StaleErrno && command.Tag is { } tag && reply.Status.Contains(tag, StringComparison.Ordinal);
+            if (!isStale)
+            {
+                await WriteAsync(context, prefix, reply);
+                return;
+            }
+
+            await catalog.ListAsync(context.RequestAborted);
+        }
+
+        throw new ProblemException(StatusCodes.Status503ServiceUnavailable, $"the module of '{prefix}' is being reloaded; try again");
+    }
+
+    /// <summary>Checks the request against the description, and completes the command to send.</summary>
+    private static JsonObject Admit(HttpContext context, CephTarget target, CommandDescription command, JsonObject map)
+    {
+        var prefix = command.Prefix;
+        if (!HttpMethods.IsPost(context.Request.Method) && !command.IsReadOnly)
         {
             context.Response.Headers.Allow = "POST";
             throw new ProblemException(StatusCodes.Status405MethodNotAllowed, $"'{prefix}' is not read-only; use POST");
         }
 
-        var needsFullKey = !ReadOnlyAccess.Allows(command);
-        if (needsFullKey)
+        if (!ReadOnlyAccess.Allows(command))
         {
             Caller.Of(context).RequireFullKey($"'{prefix}'");
         }
@@ -89,17 +132,18 @@ internal static class CommandRoutes
             map[argument.Name] = argument.Convert(map[argument.Name] ?? throw ProblemException.BadRequest($"{argument.Name} is missing"));
         }
 
-        // Not only what is declared as writing: some of Ceph's reading commands make changes.
-        if (needsFullKey)
-        {
-            await new AuditLog(host).RecordAsync(context, prefix);
-        }
-
         map["prefix"] = prefix;
         map["format"] ??= "json";
-        var input = map.Text("inbuf") ?? "";
-        map.Remove("inbuf");
-        var reply = await host.SendCommandAsync(target, map, context.RequestAborted, input);
+        if (command.Tag is not null)
+        {
+            map[CommandDescription.TagMember] = command.Tag;
+        }
+
+        return map;
+    }
+
+    private static async Task WriteAsync(HttpContext context, string prefix, CommandReply reply)
+    {
         if (!reply.IsSuccess)
         {
             throw new ProblemException(

@@ -28,11 +28,4 @@ internal sealed class ModuleFeatures(JsonElement document)
          let advice = module.Value.At("health").At(code)
          where advice.ValueKind == JsonValueKind.Object
          select new Advice(module.Name, advice.Text("explanation"), advice.Text("remedy"))).FirstOrDefault();
-
-    /// <summary>The names of the secret arguments, by command prefix.</summary>
-    public ILookup<string, string> SecretArguments() =>
-        (from module in document.Members()
-         from command in module.Value.At("secret_args").Members()
-         from argument in command.Value.Items()
-         select (Prefix: command.Name, Argument: $"{argument}")).ToLookup(static pair => pair.Prefix, static pair => pair.Argument);
 }

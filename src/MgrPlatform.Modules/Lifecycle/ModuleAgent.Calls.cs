@@ -1,6 +1,7 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Services;
 using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Modules.Lifecycle;
@@ -8,6 +9,9 @@ namespace MgrPlatform.Modules.Lifecycle;
 /// <content>Calls into the module. They go straight to its current run.</content>
 internal sealed partial class ModuleAgent
 {
+    /// <summary>Of the code that runs, if any does.</summary>
+    public bool HasManifest => (Current?.Plugin ?? Plugin) is { IsCephPlugin: false };
+
     /// <summary>Takes a place in the current run, which the caller must give back with <see cref="ModuleRun.Leave"/>.</summary>
     /// <returns>Null when there is no run; see <see cref="WhyUnavailable"/>.</returns>
     public async ValueTask<ModuleRun?> EnterAsync()
@@ -27,24 +31,43 @@ internal sealed partial class ModuleAgent
 
     public string WhyUnavailable() => Unavailable(Volatile.Read(ref _route).Reason);
 
+    /// <summary>Checks the command and its caller against the declaration of the run that executes it, and executes it.</summary>
     public async Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken)
     {
+        var listed = _context.Commands.Table.Find(request.Prefix);
         if (await EnterAsync() is not { } run)
         {
-            return !_context.Backend.EnabledModules.Contains(Name)
+            var denied = listed is null ? null : CommandAdmission.Refuse(listed, request, out _, passesMisfits: !HasManifest);
+            return denied ?? (!_context.Backend.EnabledModules.Contains(Name)
                 ? CommandResult.Failure(Errno.NotSupported, NotEnabled(request.Prefix))
-                : CommandResult.Failure(AbsenceCode(), WhyUnavailable());
+                : CommandResult.Failure(AbsenceCode(), WhyUnavailable()));
         }
 
-        var session = _context.Sessions.Open(request);
         try
         {
-            return await run.ExecuteAsync(request, session, cancellationToken);
+            // The table and the current run are not replaced in one step, so during a reload they can differ.
+            var declared = run.Declarations.Commands;
+            var entry = declared.Any(command => ReferenceEquals(command, listed?.Declaration))
+                ? listed
+                : CommandTable.Empty.With(Name, declared).Table.Find(request.Prefix);
+            return entry is null
+                ? CommandResult.Failure(Errno.TryAgain, $"module '{Name}' is being reloaded and has no command '{request.Prefix}' now")
+                : await ExecuteAsync(run, entry, request, cancellationToken);
         }
         finally
         {
-            _context.Sessions.Close(session);
             run.Leave();
+        }
+    }
+
+    /// <summary>Masks from now on those secrets of another module that it passes to this one.</summary>
+    public void ReceiveSecrets(ModuleAgent sender, IEnumerable<string> texts)
+    {
+        // A gateway such as rest writes audit records. A module must not blank out words in them by choosing its secrets.
+        var isGateway = Plugin?.Capabilities is { CallRoutes: true, IsUnrestricted: false };
+        if (sender != this && !isGateway)
+        {
+            Secrets.Receive(sender.Secrets, texts);
         }
     }
 
@@ -64,13 +87,43 @@ internal sealed partial class ModuleAgent
             throw new ModuleCallException(
                 -Errno.TimedOut, $"module '{Name}' did not respond within {run.Limits.CommandDeadline.TotalSeconds:0.#} s");
         }
+        catch (ModuleCallException error)
+        {
+            var traceback = error.Traceback is null ? null : Secrets.Apply(error.Traceback);
+            throw new ModuleCallException(error.Errno, Secrets.Apply(error.Message), traceback);
+        }
         catch (RpcException error)
         {
-            throw new ModuleCallException(-Errno.InputOutput, $"module '{Name}' exited during the call: {error.Message}");
+            throw new ModuleCallException(-Errno.InputOutput, $"module '{Name}' exited during the call: {Secrets.Apply(error.Message)}");
         }
         finally
         {
             run.Leave();
+        }
+    }
+
+    private async Task<CommandResult> ExecuteAsync(
+        ModuleRun run, CommandEntry entry, CommandRequest request, CancellationToken cancellationToken)
+    {
+        if (DeclarationTag.Refuse(entry, hasManifest: !run.Plugin.IsCephPlugin, request) is { } stale)
+        {
+            return stale;
+        }
+
+        if (CommandAdmission.Refuse(entry, request, out var bound, passesMisfits: run.Plugin.IsCephPlugin) is { } refusal)
+        {
+            return refusal;
+        }
+
+        Secrets.Remember(entry.Declaration, bound.Command);
+        var session = _context.Sessions.Open(bound);
+        try
+        {
+            return await run.ExecuteAsync(bound, session, cancellationToken);
+        }
+        finally
+        {
+            _context.Sessions.Close(session);
         }
     }
 

@@ -3,6 +3,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Secrets;
 using MgrPlatform.Modules.Services;
 using Microsoft.Extensions.Logging;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
@@ -29,6 +30,11 @@ internal static class RouteCalls
             // Matched against the run that handles it: an upgrade may have changed the route's permission.
             var match = RouteMatch.Find(agent.Name, run.Declarations.Routes, request.Method, request.Path);
             Authorize(context, sender, request, match.Route);
+            if (context.FindModule(sender) is { } gateway)
+            {
+                agent.ReceiveSecrets(gateway, MessageTexts.Of(parameters));
+            }
+
             using var trigger = context.Triggers.Begin(agent.Name, "route", match.Route.Name, $" by {request.Caller}");
             var call = new QueuedCall("route", match.Route.Name, writer => request.Write(writer, match));
             var reply = Read(context, agent, match.Route, await run.CallAsync(call, cancellationToken));

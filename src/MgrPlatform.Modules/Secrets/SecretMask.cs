@@ -20,6 +20,10 @@ internal sealed class SecretMask(Func<IEnumerable<string>> optionValues)
     private const int MostArguments = 64;
 
     private ImmutableArray<string> _arguments = [];
+    private ImmutableArray<string> _received = [];
+
+    private IEnumerable<string> Values =>
+        optionValues().Concat(_arguments).Concat(_received).Where(static value => value.Length >= ShortestValue);
 
     public void Remember(CommandDeclaration declaration, JsonObject command)
     {
@@ -30,8 +34,22 @@ internal sealed class SecretMask(Func<IEnumerable<string>> optionValues)
             {
                 if (value.Length >= ShortestValue)
                 {
-                    ImmutableInterlocked.Update(ref _arguments, known => [.. known.Remove(value).TakeLast(MostArguments - 1), value]);
+                    Add(ref _arguments, value);
                 }
+            }
+        }
+    }
+
+    /// <summary>Remembers those secrets of another module that occur in the texts.</summary>
+    public void Receive(SecretMask sender, IEnumerable<string> texts)
+    {
+        var secrets = sender.Values.ToList();
+        foreach (var text in secrets.Count == 0 ? [] : texts)
+        {
+            foreach (var secret in secrets.FindAll(secret => text.Contains(secret, StringComparison.Ordinal)))
+            {
+                Add(ref _received, secret);
+                secrets.Remove(secret);
             }
         }
     }
@@ -41,12 +59,14 @@ internal sealed class SecretMask(Func<IEnumerable<string>> optionValues)
     public string Apply(string text)
     {
         // The longest first, because one secret may contain another.
-        var secrets = optionValues().Concat(_arguments).Where(static value => value.Length >= ShortestValue);
-        foreach (var secret in secrets.OrderByDescending(static value => value.Length))
+        foreach (var secret in Values.OrderByDescending(static value => value.Length))
         {
             text = text.Replace(secret, SecretArguments.Mask, StringComparison.Ordinal);
         }
 
         return text;
     }
+
+    private static void Add(ref ImmutableArray<string> values, string value) =>
+        ImmutableInterlocked.Update(ref values, known => [.. known.Remove(value).TakeLast(MostArguments - 1), value]);
 }

@@ -4,6 +4,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Secrets;
 using MgrPlatform.PluginSdk;
 using static MgrPlatform.Modules.Services.CallParameters;
 
@@ -20,8 +21,15 @@ internal sealed class ChangeCalls(HostContext context, CapabilityGuard guard, Mo
     {
         var request = ReadRequest(parameters);
         var target = new CommandTarget(OptionalText(parameters, "target") ?? "mon", OptionalText(parameters, "id") ?? "");
+        var entry = ChangeRules.IsForDaemon(target) ? null : context.Commands.Table.Find(request.Prefix);
+        var (declared, owner) = (entry?.Declaration, context.FindModule(entry?.Module ?? ""));
+        if (owner is not null && _gate.IsObserved)
+        {
+            // The command is sent only if it reads, so a reload must not turn it into one that writes.
+            request = request with { ExpectedDeclaration = request.ExpectedDeclaration ?? DeclarationTag.Of(entry!, owner.HasManifest) };
+        }
+
         var isChange = ChangeRules.IsChange(context, target, request);
-        var declared = ChangeRules.IsForDaemon(target) ? null : context.Commands.Table.Find(request.Prefix)?.Declaration;
         ActionText Describe() =>
             ActionText.Of(target, request, (name, value) => declared?.SecretNames.Contains(name) == true || agent.Secrets.IsIn(value));
         if (!plugin.Capabilities.AllowsCommand(request.Prefix))
@@ -40,6 +48,8 @@ internal sealed class ChangeCalls(HostContext context, CapabilityGuard guard, Mo
             throw new ModuleCallException(-Errno.AccessDenied, $"module '{agent.Name}' may not send this '{request.Prefix}': {refusal}");
         }
 
+        owner?.ReceiveSecrets(agent, MessageTexts.Of(parameters));
+
         // Ceph's monitors log the commands that they relay to the manager.
         var hasSecret = declared is not null && SecretArguments.AreGiven(declared, request.Command);
         Task<CommandResult> SendAsync() => target.Type == "mgr" || hasSecret
@@ -47,6 +57,11 @@ internal sealed class ChangeCalls(HostContext context, CapabilityGuard guard, Mo
             : context.Backend.SendCommandAsync(target, request.Command, request.Input, cancellationToken);
         var result = isChange ? await _gate.PassAsync(Describe(), parameters, SendAsync) : await SendAsync();
         result = ProtectedState.HideSecrets(request, result);
+        if (owner is not null)
+        {
+            agent.ReceiveSecrets(owner, MessageTexts.Of(result.Output));
+        }
+
         return writer => Write(writer, result);
     }
 
@@ -99,7 +114,9 @@ internal sealed class ChangeCalls(HostContext context, CapabilityGuard guard, Mo
             return static writer => writer.WriteNull("value");
         }
 
+        callee.ReceiveSecrets(agent, MessageTexts.Of(parameters));
         var answer = await CallAsync(callee, method, parameters, cancellationToken);
+        agent.ReceiveSecrets(callee, MessageTexts.Of(answer));
         if (answer.ValueKind != JsonValueKind.Object)
         {
             throw new ModuleCallException(-Errno.InputOutput, $"module '{module}' returned an invalid response to {method}");
@@ -152,7 +169,11 @@ internal sealed class ChangeCalls(HostContext context, CapabilityGuard guard, Mo
         var input = parameters.TryGetProperty("inbuf_base64", out var encoded) && encoded.ValueKind == JsonValueKind.String
             ? encoded.GetBytesFromBase64()
             : System.Text.Encoding.UTF8.GetBytes(OptionalText(parameters, "inbuf") ?? "");
-        var request = new CommandRequest(command, input, context.CallerFor(agent.Name, plugin.Capabilities));
+        var request = new CommandRequest(command, input, context.CallerFor(agent.Name, plugin.Capabilities))
+        {
+            ExpectedDeclaration = command[DeclarationTag.Member]?.ToString(),
+        };
+        command.Remove(DeclarationTag.Member);
         return request.Prefix.Length > 0 ? request : throw new ModuleCallException(-Errno.Invalid, "'cmd' has no 'prefix'");
     }
 
@@ -173,6 +194,14 @@ internal sealed class ChangeCalls(HostContext context, CapabilityGuard guard, Mo
         {
             writer.WriteString("caller", agent.Name);
             writer.WriteString("method", method);
+            if (!plugin.Capabilities.IsUnrestricted && callee != agent)
+            {
+                // Every client of Ceph's orchestrator calls this one private method, through OrchestratorClientMixin.
+                var called = $"{callee.Name}.{method}";
+                var isNamed = plugin.Capabilities.Remote.Contains(called) || called == "orchestrator._select_orchestrator";
+                writer.WriteString("scope", isNamed ? "own" : "public");
+            }
+
             foreach (var name in (string[])["args", "kwargs", "pickle"])
             {
                 if (parameters.TryGetProperty(name, out var value))

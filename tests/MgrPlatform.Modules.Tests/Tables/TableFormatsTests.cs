@@ -105,7 +105,7 @@ public sealed class TableFormatsTests
     {
         await using var host = new FakeHost();
         string? seen = null;
-        var agent = await host.RunAsync("a", "{}", call =>
+        var agent = await host.RunAsync("a", """{"commands": [{"cmd": "a"}]}""", call =>
         {
             seen = call.Parameters.GetProperty("cmd").GetProperty("format").GetString();
             call.Answer(Response(table));
