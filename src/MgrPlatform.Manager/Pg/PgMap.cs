@@ -60,7 +60,8 @@ public sealed class PgMap
     /// <param name="image">Must describe only pools and PGs of <paramref name="map"/>.</param>
     public static PgMapSnapshot Restore(OsdMap map, PgMapImage image)
     {
-        var restored = new PgMap(new PgMapOptions(), image.Stamp) { IsReady = true, _version = (long)image.MapVersion - 1 };
+        var options = new PgMapOptions { CollectionTimeout = TimeSpan.Zero };
+        var restored = new PgMap(options, image.Stamp) { IsReady = true, _version = (long)image.MapVersion - 1 };
         restored.FollowPools(map);
         foreach (var (id, stat) in image.Groups)
         {
@@ -378,6 +379,13 @@ public sealed class PgMap
         }
     }
 
+    private bool IsCollecting(OsdMap map)
+    {
+        var elapsed = Math.Abs(_stamp.ToNanoseconds() - _started.ToNanoseconds());
+        return elapsed < _options.CollectionTimeout.TotalNanoseconds
+            && PgMapSnapshot.FindMissing(map, _osds).Any(osd => !IsReady || map.IsUp(osd));
+    }
+
     private PgMapSnapshot Snapshot(OsdMap map) => new(
         map,
         [.. _pools.Values.Select(static pool => pool.ToSnapshot())],
@@ -387,6 +395,7 @@ public sealed class PgMap
         Version = _version,
         Stamp = _stamp,
         IsReady = IsReady,
+        IsCollecting = IsCollecting(map),
         PgCount = _tally.Total,
         ActivePgCount = _tally.Active,
         UnknownPgCount = _tally.Unknown,

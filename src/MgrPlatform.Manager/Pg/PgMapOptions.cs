@@ -11,4 +11,7 @@ public sealed record PgMapOptions
 
     /// <summary>How long to wait for OSDs that have not reported: four times <c>mgr_stats_period</c>.</summary>
     public TimeSpan ReadinessLimit { get; init; } = TimeSpan.FromSeconds(20);
+
+    /// <summary>How long schedules wait for OSDs that are up and have not reported.</summary>
+    public TimeSpan CollectionTimeout { get; init; } = TimeSpan.FromSeconds(60);
 }

@@ -12,7 +12,7 @@ namespace MgrPlatform.Manager.Pg;
 public sealed class PgMapSnapshot
 {
     public static readonly PgMapSnapshot Empty =
-        new(new OsdMap(new OsdMapClientPart(), new OsdMapDaemonPart(), 0), [], new SortedList<int, OsdStat>());
+        new(new OsdMap(new OsdMapClientPart(), new OsdMapDaemonPart(), 0), [], new SortedList<int, OsdStat>()) { IsCollecting = true };
 
     private readonly Lazy<OsdStat> _osdSum;
     private readonly Lazy<IReadOnlyDictionary<string, OsdStat>> _osdSumByClass;
@@ -45,6 +45,12 @@ public sealed class PgMapSnapshot
 
     /// <inheritdoc cref="PgMap.IsReady"/>
     public bool IsReady { get; init; }
+
+    /// <summary>The term has just begun, and the first reports of some OSDs are still expected.</summary>
+    public bool IsCollecting { get; init; }
+
+    /// <summary>OSDs that are up or in, and that no sum includes because they have not reported to this manager.</summary>
+    public IEnumerable<int> MissingOsds => FindMissing(OsdMap, Osds);
 
     /// <summary>By number.</summary>
     public IReadOnlyList<PoolSnapshot> Pools { get; }
@@ -125,6 +131,9 @@ public sealed class PgMapSnapshot
             Pools.SelectMany(static pool => pool.Statfs.OrderBy(static used => used.Key)
                 .Select(used => KeyValuePair.Create((pool.Id, used.Key), used.Value)))),
     };
+
+    internal static IEnumerable<int> FindMissing(OsdMap map, IReadOnlyDictionary<int, OsdStat> reported) =>
+        Enumerable.Range(0, map.Client.OsdStates.Count).Where(osd => (map.IsUp(osd) || map.IsIn(osd)) && !reported.ContainsKey(osd));
 
     private static PoolStat SumOf(IReadOnlyList<PoolSnapshot> pools)
     {

@@ -12,7 +12,7 @@ public sealed class PgDocumentTests
             var data = new TheoryData<string, string>();
             foreach (var scene in PgScene.Names)
             {
-                foreach (var name in PgDocuments.Names.Except(["osd_usage"])) // Ceph has none such.
+                foreach (var name in PgDocuments.Names.Except(["osd_usage", "stats_status"])) // Ceph has none such.
                 {
                     data.Add(scene, name);
                 }

@@ -1,4 +1,6 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Manager.Pg;
+using MgrPlatform.Manager.Pg.Documents;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Messages.Mgr;
@@ -207,6 +209,32 @@ public sealed class PgMapTests
         late.Follow(Map(osds: 3, pgs: 2), At(0));
         Assert.False(late.Advance(At(20)).IsReady);
         Assert.True(late.Advance(At(21)).IsReady);
+    }
+
+    [Fact]
+    public void The_status_names_what_has_not_reported_and_the_collection_ends_at_its_timeout()
+    {
+        static string Status(PgMapSnapshot map) => JsonBytes.Text(json => PgDocuments.TryWrite("stats_status", json, map, default));
+        Assert.StartsWith("""{"complete":false,"collecting":true""", Status(PgMapSnapshot.Empty), StringComparison.Ordinal);
+        var map = new PgMap(new PgMapOptions(), At(0));
+        map.Follow(Map(osds: 3, pgs: 1, down: [2], outside: [2]), At(0));
+        map.Ingest(0, Report());
+
+        Assert.Equal("""{"complete":false,"collecting":true,"missing_osds":[1],"unknown_pgs":1}""", Status(map.Advance(At(59))));
+        Assert.Equal("""{"complete":false,"collecting":false,"missing_osds":[1],"unknown_pgs":1}""", Status(map.Advance(At(60))));
+        map.Ingest(1, Report((First, Clean(1, 0))));
+        Assert.Equal("""{"complete":true,"collecting":false,"missing_osds":[],"unknown_pgs":0}""", Status(map.Advance(At(62))));
+    }
+
+    [Fact]
+    public void An_OSD_that_is_down_is_missing_and_is_not_waited_for()
+    {
+        var map = new PgMap(new PgMapOptions(), At(0));
+        map.Follow(Map(osds: 2, pgs: 1, down: [1]), At(0));
+        map.Ingest(0, Report());
+
+        Assert.False(map.Advance(At(2)).IsCollecting);
+        Assert.Equal([1], map.Current.MissingOsds);
     }
 
     [Fact]

@@ -19,6 +19,7 @@ public static class PgDocuments
             ["pg_stats"] = static (json, map, release) => InObject(json, () => PgDump.WriteGroups(json, map, release)),
             ["pg_progress"] = static (json, map, _) => WriteProgress(json, map),
             ["pg_ready"] = static (json, map, _) => InObject(json, () => json.WriteBoolean("pg_ready", map.IsReady)),
+            ["stats_status"] = static (json, map, _) => WriteStatsStatus(json, map),
             ["active_clean_pgs"] = static (json, map, _) => WriteActiveClean(json, map),
             ["pool_stats"] = static (json, map, _) => InObject(json, () => PgDump.WritePools(json, map)),
             ["osd_pool_stats"] = static (json, map, _) => WritePoolRates(json, map),
@@ -172,6 +173,20 @@ public static class PgDocuments
         }
 
         json.WriteEndArray();
+    }
+
+    /// <summary>Not one of Ceph's, whose <c>pg_ready</c> becomes true after a timeout even if no OSD has reported.</summary>
+    private static void WriteStatsStatus(Utf8JsonWriter json, PgMapSnapshot map)
+    {
+        var missing = map.MissingOsds.ToList();
+        json.WriteStartObject();
+        json.WriteBoolean("complete", !map.IsCollecting && missing.Count == 0 && map.UnknownPgCount == 0);
+        json.WriteBoolean("collecting", map.IsCollecting);
+        json.WriteStartArray("missing_osds");
+        missing.ForEach(json.WriteNumberValue);
+        json.WriteEndArray();
+        json.WriteNumber("unknown_pgs", map.UnknownPgCount);
+        json.WriteEndObject();
     }
 
     private static void WritePings(Utf8JsonWriter json, PgMapSnapshot map)
