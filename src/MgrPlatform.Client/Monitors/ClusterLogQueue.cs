@@ -6,48 +6,62 @@ namespace MgrPlatform.Client.Monitors;
 
 /// <summary>
 /// Lines for the cluster log on their way to the monitors. They are numbered, sent in batches, and kept until the monitors have them. When
-/// there are too many the oldest are dropped, and a line says how many.
+/// the queue is full, the writer that uses most of it loses its oldest line, and a line reports the loss. The daemon's own audit records
+/// are dropped only when the queue holds nothing else.
 /// </summary>
 public sealed class ClusterLogQueue(EntityName name, int capacity)
 {
-    /// <summary>No more often than that a batch is sent.</summary>
+    /// <summary>The time between two batches, unless a full one is waiting.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private const int BatchSize = 1000;
+    private const int MaxBatchCharacters = 1 << 20;
+    private const int MaxCharacters = 16 << 20;
+
+    private static readonly Writer OwnAudit = new("", IsAudit: true);
 
     // What is sent and not acknowledged in that time is sent again: the monitor may have dropped it during an election.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
-    private readonly Queue<LogEntry> _entries = [];
+    private readonly Dictionary<Writer, Backlog> _backlogs = [];
+    private long _characters;
     private ulong _lastSequence;
     private ulong _sentUpTo;
     private TimeSpan _lastSent = TimeSpan.MinValue;
     private long _dropped;
+    private bool _hasSession;
+    private bool _hasDroppedOffline;
 
-    public int Count => _entries.Count;
+    public int Count { get; private set; }
 
     /// <summary>When <see cref="Take"/> will have something; null when there is nothing to send.</summary>
-    public TimeSpan? NextSend => _entries.Count == 0 ? null
+    public TimeSpan? NextSend => Count == 0 ? null
         : _lastSent == TimeSpan.MinValue ? TimeSpan.Zero
         : _lastSequence > _sentUpTo ? _lastSent + Interval
         : _lastSent + Patience;
 
-    public void Add(UTime stamp, LogLevel level, string channel, string text, EntityInstance instance, EntityAddressVector addresses)
-    {
-        if (_entries.Count >= capacity)
-        {
-            _entries.Dequeue();
-            _dropped++;
-        }
+    private IEnumerable<LogEntry> Entries => _backlogs.Values.SelectMany(static backlog => backlog.Entries);
 
+    /// <param name="module">The module that wrote the line; empty for the daemon itself.</param>
+    public void Add(
+        UTime stamp, LogLevel level, string channel, string text, EntityInstance instance, EntityAddressVector addresses, string module)
+    {
         // Ceph's monitors write the text to their logs as it is.
         (text, channel) = (ControlCharacters.ReplaceForLog(text), ControlCharacters.Replace(channel));
-        _entries.Enqueue(new LogEntry(name, instance, addresses, stamp, ++_lastSequence, level, text, channel));
+        var entry = new LogEntry(name, instance, addresses, stamp, ++_lastSequence, level, text, channel);
+        Enqueue(new Writer(module, channel == "audit"), entry);
+        while (Count > 1 && (Count > capacity || _characters > MaxCharacters))
+        {
+            Dequeue(_backlogs.Keys.MaxBy(UsageOf));
+            _dropped++;
+            _hasDroppedOffline |= !_hasSession;
+        }
     }
 
-    /// <summary>The lines to send now, if it is time.</summary>
+    /// <summary>The lines to send now, if it is time. Call it only while there is a session.</summary>
     public IReadOnlyList<LogEntry> Take(Moment now)
     {
+        _hasSession = true;
         if (NextSend is not { } due || due > now.Uptime)
         {
             return [];
@@ -59,7 +73,18 @@ public sealed class ClusterLogQueue(EntityName name, int capacity)
         }
 
         ReportDropped(now.Wall);
-        LogEntry[] batch = [.. _entries.Where(entry => entry.Sequence > _sentUpTo).Take(BatchSize)];
+        List<LogEntry> batch = [];
+        var characters = 0;
+        foreach (var entry in Entries.Where(entry => entry.Sequence > _sentUpTo).OrderBy(static entry => entry.Sequence))
+        {
+            batch.Add(entry);
+            characters += entry.Message.Length;
+            if (batch.Count == BatchSize || characters >= MaxBatchCharacters)
+            {
+                break;
+            }
+        }
+
         _lastSent = now.Uptime;
         _sentUpTo = batch[^1].Sequence;
         return batch;
@@ -67,29 +92,88 @@ public sealed class ClusterLogQueue(EntityName name, int capacity)
 
     public void Acknowledge(ulong last)
     {
-        while (_entries.TryPeek(out var entry) && entry.Sequence <= last)
+        foreach (var (writer, backlog) in _backlogs)
         {
-            _entries.Dequeue();
+            while (backlog.Entries.TryPeek(out var entry) && entry.Sequence <= last)
+            {
+                Dequeue(writer);
+            }
+        }
+
+        if (last >= _sentUpTo && Count >= BatchSize)
+        {
+            _lastSent = TimeSpan.MinValue; // The monitors keep up, so a full batch need not wait.
         }
     }
 
     /// <summary>The session is gone: what the monitors have not acknowledged goes out again.</summary>
     public void Forget()
     {
+        _hasSession = false;
         _sentUpTo = 0;
         _lastSent = TimeSpan.MinValue;
+    }
+
+    private long UsageOf(Writer writer)
+    {
+        if (writer == OwnAudit)
+        {
+            return -1;
+        }
+
+        return Count > capacity ? _backlogs[writer].Entries.Count : _backlogs[writer].Characters;
+    }
+
+    private void Enqueue(Writer writer, LogEntry entry)
+    {
+        if (!_backlogs.TryGetValue(writer, out var backlog))
+        {
+            _backlogs[writer] = backlog = new Backlog();
+        }
+
+        backlog.Entries.Enqueue(entry);
+        backlog.Characters += entry.Message.Length;
+        _characters += entry.Message.Length;
+        Count++;
+    }
+
+    private void Dequeue(Writer writer)
+    {
+        var backlog = _backlogs[writer];
+        var length = backlog.Entries.Dequeue().Message.Length;
+        backlog.Characters -= length;
+        _characters -= length;
+        Count--;
+        if (backlog.Entries.Count == 0)
+        {
+            _backlogs.Remove(writer);
+        }
     }
 
     private void ReportDropped(UTime stamp)
     {
         if (_dropped > 0)
         {
+            var reason = _hasDroppedOffline
+                ? "the monitors were unreachable for too long"
+                : "they were written faster than the monitors accepted them";
             var text = string.Create(
                 System.Globalization.CultureInfo.InvariantCulture,
-                $"{_dropped} log lines of {name} were dropped: the monitors were unreachable for too long");
-            var last = _entries.Last();
-            Add(stamp, LogLevel.Warning, "cluster", text, last.Rank, last.Addresses);
-            _dropped = 0;
+                $"{_dropped} log lines of {name} were dropped: {reason}");
+            var last = Entries.MaxBy(static entry => entry.Sequence)!;
+
+            // Queued with the audit records, so that the flood cannot displace its own report.
+            Enqueue(OwnAudit, new LogEntry(name, last.Rank, last.Addresses, stamp, ++_lastSequence, LogLevel.Warning, text, "cluster"));
+            (_dropped, _hasDroppedOffline) = (0, false);
         }
+    }
+
+    private readonly record struct Writer(string Module, bool IsAudit);
+
+    private sealed class Backlog
+    {
+        public Queue<LogEntry> Entries { get; } = [];
+
+        public long Characters { get; set; }
     }
 }

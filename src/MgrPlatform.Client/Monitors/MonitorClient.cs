@@ -136,8 +136,9 @@ public sealed partial class MonitorClient : IAsyncDisposable
 
     /// <summary>A line for the cluster log; it reaches the monitors within a second or when they are back.</summary>
     /// <param name="channel"><c>cluster</c> or <c>audit</c>.</param>
-    public ValueTask LogAsync(ClusterLogLevel level, string channel, string text) =>
-        PostAsync(new MonitorClientInput.Logged(level, channel, text));
+    /// <param name="module">The manager module that wrote the line, if any.</param>
+    public ValueTask LogAsync(ClusterLogLevel level, string channel, string text, string module = "") =>
+        PostAsync(new MonitorClientInput.Logged(level, channel, text, module));
 
     /// <summary>
     /// Calls back for everything that the monitors tell, in order, until it is disposed of. The call comes from the client's loop: it must

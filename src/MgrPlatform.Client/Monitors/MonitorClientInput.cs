@@ -46,7 +46,7 @@ public abstract record MonitorClientInput
     public sealed record Abandoned(ulong Id) : MonitorClientInput;
 
     /// <summary>A line for the cluster log.</summary>
-    public sealed record Logged(LogLevel Level, string Channel, string Text) : MonitorClientInput;
+    public sealed record Logged(LogLevel Level, string Channel, string Text, string Module = "") : MonitorClientInput;
 
     /// <summary>A message of the daemon's own, sent once: what is lost with a session is not sent again.</summary>
     /// <param name="ReplacesEarlier">Those of its kind that still wait for a session are not sent any more.</param>

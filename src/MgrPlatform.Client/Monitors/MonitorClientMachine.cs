@@ -110,7 +110,7 @@ public sealed class MonitorClientMachine
                 _subscriptions.Drop(dropped.Name);
                 break;
             case MonitorClientInput.Logged line:
-                _log.Add(now.Wall, line.Level, line.Channel, line.Text, Instance, Addresses);
+                _log.Add(now.Wall, line.Level, line.Channel, line.Text, Instance, Addresses, line.Module);
                 break;
             case MonitorClientInput.MessageGiven given:
                 OnMessageGiven(given, effects);

@@ -29,9 +29,9 @@ internal static class LogCommands
         var count = call.Arguments.FindInteger("num") ?? DefaultLines;
         LogService.TryLevel(call.Arguments.String("level", "info"), out var level);
         var channel = call.Arguments.String("channel", DefaultChannel);
-        var entries = log.Recent
-            .Where(entry => entry.Level >= level && (channel == AllChannels || entry.Channel == channel))
-            .TakeLast((int)Math.Clamp(count, 1, int.MaxValue)).ToList();
+        var entries = log.History.Last(
+            (int)Math.Clamp(count, 1, int.MaxValue),
+            entry => entry.Level >= level && (channel == AllChannels || entry.Channel == channel)).ToList();
         if (!call.IsPlain)
         {
             return call.Json(json =>

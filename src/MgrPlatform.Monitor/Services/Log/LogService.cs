@@ -16,16 +16,11 @@ public sealed class LogService : PaxosService
     private const string SubscriptionPrefix = "log-";
     private const byte EntriesVersion = 1;
     private const int EntriesPerVersion = 4096;
-    private const int LinesRemembered = 10_000;
     private const int LongestLine = 64 * 1024;
-    private const long CharactersRemembered = 16 * 1024 * 1024;
 
     private readonly List<LogEntry> _pending = [];
-    private readonly Queue<LogEntry> _recent = [];
     private readonly List<LogEntry> _ours = [];
-    private readonly HashSet<LineId> _pendingLines = [];
-    private readonly HashSet<LineId> _recentLines = [];
-    private long _recentLength;
+    private readonly HashSet<LogLineId> _pendingLines = [];
     private ulong _loaded;
     private ulong _sequence;
 
@@ -38,7 +33,9 @@ public sealed class LogService : PaxosService
     public override IReadOnlyList<MessageType> Messages => [MessageType.Log];
 
     /// <summary>The newest lines, the oldest first.</summary>
-    public IEnumerable<LogEntry> Recent => _recent;
+    public IEnumerable<LogEntry> Recent => History.Last(int.MaxValue, static _ => true);
+
+    internal LogHistory History { get; private set; } = new();
 
     internal MonitorContext Context => Monitor;
 
@@ -93,8 +90,8 @@ public sealed class LogService : PaxosService
         foreach (var entry in log.Entries)
         {
             // A client that saw its connection break sends again what may have arrived.
-            var line = LineId.Of(entry);
-            if (entry.Sequence == 0 || (!_recentLines.Contains(line) && _pendingLines.Add(line)))
+            var line = LogLineId.Of(entry);
+            if (entry.Sequence == 0 || (!History.Contains(line) && _pendingLines.Add(line)))
             {
                 _pending.Add(entry with { Message = Cut(entry.Message) });
             }
@@ -158,9 +155,7 @@ public sealed class LogService : PaxosService
     {
         if (_loaded > LastCommitted || _loaded + 1 < FirstCommitted)
         {
-            _recent.Clear();
-            _recentLines.Clear();
-            _recentLength = 0;
+            History = new LogHistory();
             _loaded = 0;
         }
 
@@ -173,15 +168,7 @@ public sealed class LogService : PaxosService
                     Monitor.Effects.Add(new MonitorEffect.Logged(entry));
                 }
 
-                _recent.Enqueue(entry);
-                _recentLines.Add(LineId.Of(entry));
-                _recentLength += entry.Message.Length;
-                while (_recent.Count > LinesRemembered || _recentLength > CharactersRemembered)
-                {
-                    var oldest = _recent.Dequeue();
-                    _recentLines.Remove(LineId.Of(oldest));
-                    _recentLength -= oldest.Message.Length;
-                }
+                History.Add(entry);
             }
         }
 
@@ -254,10 +241,5 @@ public sealed class LogService : PaxosService
 
             return entries;
         });
-    }
-
-    private readonly record struct LineId(ulong Sequence, EntityName Name, UTime Stamp, EntityInstance Rank)
-    {
-        public static LineId Of(LogEntry entry) => new(entry.Sequence, entry.Name, entry.Stamp, entry.Rank);
     }
 }

@@ -1,0 +1,85 @@
+using MgrPlatform.Wire.Messages.Mon;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Monitor.Services.Log;
+
+/// <summary>The newest lines of each channel, for <c>log last</c>. A busy channel displaces only its own lines.</summary>
+internal sealed class LogHistory
+{
+    public const int MaxLines = 10_000;
+
+    /// <summary>Senders choose channel names freely, so further channels share one history.</summary>
+    private const int MaxOtherChannels = 8;
+    private const int MaxMainCharacters = 4 << 20;
+    private const int MaxOtherCharacters = 1 << 20;
+
+    private readonly Ring _cluster = new(MaxMainCharacters);
+    private readonly Ring _audit = new(MaxMainCharacters);
+    private readonly Ring _auditOfReads = new(MaxOtherCharacters);
+    private readonly Ring _auditOfModules = new(MaxOtherCharacters);
+    private readonly Ring _overflow = new(MaxOtherCharacters);
+    private readonly Dictionary<string, Ring> _others = new(StringComparer.Ordinal);
+    private readonly HashSet<LogLineId> _ids = [];
+    private long _added;
+
+    public bool Contains(LogLineId line) => _ids.Contains(line);
+
+    public void Add(LogEntry entry)
+    {
+        var ring = RingOf(entry);
+        ring.Lines.Enqueue((_added++, entry));
+        ring.Characters += LengthOf(entry);
+        _ids.Add(LogLineId.Of(entry));
+        while (ring.Lines.Count > MaxLines || ring.Characters > ring.MaxCharacters)
+        {
+            var oldest = ring.Lines.Dequeue().Entry;
+            ring.Characters -= LengthOf(oldest);
+            _ids.Remove(LogLineId.Of(oldest));
+        }
+    }
+
+    /// <summary>The newest lines that match, in the order of the log.</summary>
+    public IEnumerable<LogEntry> Last(int count, Func<LogEntry, bool> matches)
+    {
+        Ring[] rings = [_cluster, _audit, _auditOfReads, _auditOfModules, _overflow, .. _others.Values];
+        return rings
+            .SelectMany(ring => ring.Lines.Where(line => matches(line.Entry)).TakeLast(count))
+            .OrderBy(static line => line.Position)
+            .Select(static line => line.Entry)
+            .TakeLast(count);
+    }
+
+    private static int LengthOf(LogEntry entry) => entry.Message.Length + entry.Channel.Length;
+
+    /// <summary>The manager begins a module's line with <c>NAME: </c>. The wire format has no field for the module.</summary>
+    private static bool IsFromModule(LogEntry entry)
+    {
+        var space = entry.Message.IndexOf(' ', StringComparison.Ordinal);
+        return entry.Name.Type == EntityType.Manager && space > 0 && entry.Message[space - 1] == ':';
+    }
+
+    private Ring RingOf(LogEntry entry) => entry.Channel switch
+    {
+        "cluster" => _cluster,
+        "audit" when IsFromModule(entry) => _auditOfModules,
+        "audit" => entry.Level == LogLevel.Debug ? _auditOfReads : _audit,
+        var other => RingOfOther(other),
+    };
+
+    private Ring RingOfOther(string channel)
+    {
+        if (!_others.TryGetValue(channel, out var ring) && _others.Count < MaxOtherChannels)
+        {
+            _others[channel] = ring = new Ring(MaxOtherCharacters);
+        }
+
+        return ring ?? _overflow;
+    }
+
+    private sealed record Ring(int MaxCharacters)
+    {
+        public Queue<(long Position, LogEntry Entry)> Lines { get; } = [];
+
+        public long Characters { get; set; }
+    }
+}
