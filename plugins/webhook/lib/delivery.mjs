@@ -3,6 +3,10 @@ import { TemplateError } from './templates.mjs';
 const FIRST_DELAY_MS = 1000;
 const MAX_DELAY_MS = 5 * 60_000;
 const BATCH = 64;
+const MAX_CHARACTERS = 8 << 20;
+
+const lengthOf = ({ message = '', summary = '', detail = [] }) => detail.reduce((sum, line) => sum + line.length, message.length + summary.length);
+const totalLength = (events) => events.reduce((sum, event) => sum + lengthOf(event), 0);
 
 /**
  * The way to one receiver: a bounded queue of events, sent in order and in batches, and retried with growing pauses. What the
@@ -13,6 +17,7 @@ export class Delivery {
   #send;
   #settings;
   #queue = [];
+  #characters = 0;
   #wake = () => {};
   #failures = 0;
   #onSettled = () => {};
@@ -58,10 +63,18 @@ export class Delivery {
 
   enqueue(events) {
     this.#queue.push(...events);
-    const excess = this.#queue.length - this.#settings().queueLength;
-    if (excess > 0) {
-      this.expired(this.#queue.splice(0, excess));
-      this.dropped += excess;
+    this.#characters += totalLength(events);
+    const lost = [];
+    while (this.#queue.length > this.#settings().queueLength || this.#characters > MAX_CHARACTERS) {
+      // A flood of log entries must not displace alerts.
+      const oldestEntry = this.#queue.findIndex(({ type, change }) => type === 'clog' && change !== 'cleared');
+      const [event] = this.#queue.splice(Math.max(0, oldestEntry), 1);
+      this.#characters -= lengthOf(event);
+      lost.push(event);
+    }
+    if (lost.length > 0) {
+      this.expired(lost);
+      this.dropped += lost.length;
     }
     this.#wake();
   }
@@ -136,6 +149,7 @@ export class Delivery {
   #remove(batch) {
     const gone = new Set(batch);
     this.#queue = this.#queue.filter((event) => !gone.has(event));
+    this.#characters = totalLength(this.#queue);
   }
 
   #dropOld() {
@@ -144,6 +158,7 @@ export class Delivery {
     this.dropped += this.#queue.length - fresh.length;
     this.expired(this.#queue.filter((event) => event.at < oldest));
     this.#queue = fresh;
+    this.#characters = totalLength(fresh);
   }
 
   // Half of the pause is random, so that receivers are not met by everybody at once when they come back.

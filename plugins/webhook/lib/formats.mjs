@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
 
-const MAX_DETAIL_LINES = 50;
 const LOG_ALERT_MS = 5 * 60_000;
 const TEST_ALERT_MS = 60_000;
 
@@ -24,7 +23,7 @@ export function plain(events, fsid, now) {
     cluster: fsid,
     sent_at: iso(now),
     events: events.map(({ type, change, code, level, summary, count, detail, since, at, previousLevel, channel, daemon, message, stamp }) => ({
-      type, change, code, level, previous_level: previousLevel, summary, count, detail: detail?.slice(0, MAX_DETAIL_LINES),
+      type, change, code, level, previous_level: previousLevel, summary, count, detail,
       since: since === undefined ? undefined : iso(since), at: iso(at), channel, daemon, message, stamp,
     })),
   };
@@ -55,7 +54,7 @@ function alerts(events, fsid, now, resendMs) {
 const healthLabels = (code, level, fsid) => ({ alertname: code, severity: severityOf(level), cluster: fsid });
 
 function healthAnnotations({ summary, detail }) {
-  return { summary, description: detail.slice(0, MAX_DETAIL_LINES).join('\n') };
+  return { summary, description: detail.join('\n') };
 }
 
 // Prometheus' word for an error is critical.

@@ -2,6 +2,8 @@ import { isAtLeast, levelOfSeverity } from './levels.mjs';
 
 export const MONITORS_UNREACHABLE = 'MGR_MONITORS_UNREACHABLE';
 
+const MAX_DETAIL_LINES = 50;
+
 // Monitors log each change of a check, and the overall status at intervals. "Health detail" continues over several entries.
 const HEALTH_LINES = [
   /^Health check (failed|update|cleared): /, /^(overall|Health detail:) HEALTH_/, /^(\(MUTED[^)]*\) )?\[(WRN|ERR)\] \w+: /, /^ {4}\S/,
@@ -28,7 +30,7 @@ export function firingChecks(document) {
         level: levelOfSeverity(check.severity),
         summary: check.summary?.message ?? '',
         count: check.summary?.count ?? 0,
-        detail: (check.detail ?? []).map((line) => line.message),
+        detail: (check.detail ?? []).slice(0, MAX_DETAIL_LINES).map((line) => line.message),
       });
     }
   }

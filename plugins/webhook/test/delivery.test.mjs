@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ManualClock } from './support.mjs';
+import { health, ManualClock } from './support.mjs';
 
 const { Delivery, retryAfterMs } = await import('../lib/delivery.mjs');
+const { firingChecks } = await import('../lib/health.mjs');
 
 /** A delivery whose receiver answers from a list, then with 200. */
 function start(t, answers, settings = {}) {
@@ -40,6 +41,20 @@ test('Pauses between attempts double up to five minutes', async (t) => {
   }
   await clock.pausing(300_000);
   assert.equal(attempts.length, 12);
+});
+
+test('Log entries do not displace an alert, and the queue is bounded by size', () => {
+  const delivery = new Delivery({ clock: new ManualClock(), settings: () => ({ queueLength: 1000 }) });
+  const message = 'x'.repeat(64 << 10);
+  delivery.enqueue([{ type: 'health', summary: '1 osds down' }]);
+  delivery.enqueue(Array.from({ length: 2000 }, () => ({ type: 'clog', message })));
+  assert.ok(delivery.has(({ type }) => type === 'health'));
+  assert.deepEqual([delivery.queued, delivery.dropped], [128, 1873]);
+});
+
+test('Only the detail lines that are posted are kept', () => {
+  const detail = Array.from({ length: 1000 }, (_, n) => `line ${n}`);
+  assert.deepEqual(firingChecks(health({ NOISY: { message: 'late', detail } })).get('NOISY').detail, detail.slice(0, 50));
 });
 
 test('Half of a pause is random', async (t) => {
