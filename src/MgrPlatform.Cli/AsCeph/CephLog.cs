@@ -24,7 +24,8 @@ internal sealed class CephLog(string program, TimeProvider time, TextWriter stde
 
     public ILogger CreateLogger(string categoryName) => new LineLogger(
         categoryName,
-        (level, category, text, error) => Write(level, LineLogger.WithCategory(category, error is null ? text : $"{text}\n{error}")));
+        (level, category, text, error) =>
+            Write(level, LineLogger.WithCategory(category, error is null ? text : $"{text}\n{error}"), LineLogger.IsFatal(level, error)));
 
     public void Follow(ConfigSnapshot config)
     {
@@ -59,7 +60,7 @@ internal sealed class CephLog(string program, TimeProvider time, TextWriter stde
         }
     }
 
-    public void Write(LogLevel level, string text)
+    public void Write(LogLevel level, string text, bool isFatal = false)
     {
         text = ControlCharacters.ReplaceForLog(text);
         var (number, priority) = level switch
@@ -76,7 +77,7 @@ internal sealed class CephLog(string program, TimeProvider time, TextWriter stde
             $"{now:yyyy-MM-dd'T'HH:mm:ss.fffzz}{now.Offset:mm} {Environment.CurrentManagedThreadId:x12} {number,2} {text}");
         lock (_lock)
         {
-            _file?.Write(line);
+            _file?.Write(line, isFatal);
 
             var isLost = (_places.Journal && !TrySend(journal, $"PRIORITY={priority}\nSYSLOG_IDENTIFIER={program}", text))
                 || (_places.File.Length > 0 && _file is null);

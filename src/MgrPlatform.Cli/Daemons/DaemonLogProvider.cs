@@ -24,7 +24,7 @@ internal sealed class DaemonLogProvider(LogFile? file, TimeProvider time, TextWr
         var line = $"{now} {level.ToString().ToLowerInvariant()} {LineLogger.Entry(LineLogger.WithCategory(category, message), error)}";
         if (file is not null)
         {
-            file.Write(line);
+            file.Write(line, LineLogger.IsFatal(level, error));
             return;
         }
 

@@ -12,6 +12,9 @@ internal sealed class LineLogger(string category, Action<LogLevel, string, strin
     public static string Entry(string message, Exception? error) =>
         ControlCharacters.ReplaceForLog(error is null ? message : $"{message}\n{error}");
 
+    /// <summary>A module can log at the critical level too, but not with an exception object.</summary>
+    public static bool IsFatal(LogLevel level, Exception? error) => level == LogLevel.Critical && error is not null;
+
     /// <summary>Puts the category before a message. A module's lines already begin with theirs, which is the module's name.</summary>
     public static string WithCategory(string category, string message) =>
         message.StartsWith($"{category}: ", StringComparison.Ordinal) ? message : $"{category}: {message}";

@@ -17,7 +17,9 @@ internal sealed class LogFile : IAsyncDisposable
     private const int MaximumWaiting = 10_000;
     private const int MaximumBatch = 64 * 1024;
 
-    private readonly Channel<string> _lines = Channel.CreateBounded<string>(
+    private static readonly TimeSpan FatalTimeout = TimeSpan.FromSeconds(5);
+
+    private readonly Channel<Line> _lines = Channel.CreateBounded<Line>(
         new BoundedChannelOptions(MaximumWaiting) { SingleReader = true, FullMode = BoundedChannelFullMode.Wait });
 
     private readonly string _path;
@@ -45,9 +47,14 @@ internal sealed class LogFile : IAsyncDisposable
     /// <summary>The next line goes to the file that has the name then.</summary>
     public void Reopen() => Volatile.Write(ref _isStale, true);
 
-    public void Write(string line)
+    /// <param name="isFatal">The process may exit next, so this waits briefly until the line is in the file.</param>
+    public void Write(string line, bool isFatal = false)
     {
-        if (!_lines.Writer.TryWrite(line))
+        if (isFatal)
+        {
+            WriteFatal(line);
+        }
+        else if (!_lines.Writer.TryWrite(new Line(line)))
         {
             Interlocked.Increment(ref _dropped);
         }
@@ -63,15 +70,27 @@ internal sealed class LogFile : IAsyncDisposable
     // Without a buffer: what the disk has refused must not come back with later lines, or when the file is closed.
     private FileStream Open() => new(_path, FileMode.Append, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
 
+    private void WriteFatal(string line)
+    {
+        var written = new TaskCompletionSource();
+        var queued = _lines.Writer.WriteAsync(new Line(line, written)).AsTask();
+        if (!queued.IsFaulted)
+        {
+            written.Task.Wait(FatalTimeout);
+        }
+    }
+
     private async Task WriteAllAsync()
     {
         var batch = new StringBuilder();
         while (await _lines.Reader.WaitToReadAsync())
         {
             var count = 0;
-            while (batch.Length < MaximumBatch && _lines.Reader.TryRead(out var line))
+            TaskCompletionSource? written = null;
+            while (written is null && batch.Length < MaximumBatch && _lines.Reader.TryRead(out var line))
             {
-                batch.AppendLine(line);
+                batch.AppendLine(line.Text);
+                written = line.Written;
                 count++;
             }
 
@@ -82,6 +101,7 @@ internal sealed class LogFile : IAsyncDisposable
             }
 
             await AppendAsync(batch.ToString(), count);
+            written?.SetResult();
             batch.Clear();
         }
 
@@ -153,4 +173,6 @@ internal sealed class LogFile : IAsyncDisposable
 
         _file = null;
     }
+
+    private readonly record struct Line(string Text, TaskCompletionSource? Written = null);
 }

@@ -54,6 +54,7 @@ internal static class ManagerService
         ThreadPool.SetMinThreads(Threads, Threads);
         var verbosity = new LogVerbosity(level);
         using var loggers = new LoggerFactory([log], LogFilter.Of(verbosity));
+        using var fatal = new FatalErrors(loggers.CreateLogger<ManagerDaemon>());
         ManagerDaemon? daemon = null;
         try
         {

@@ -55,7 +55,8 @@ internal static class MgrVerb
                 await using var file = parsed.GetValue(log) is { } path ? new LogFile(path) : null;
                 using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, _ => file?.Reopen());
                 var usual = ManagerService.OptionsOf(configuration, parsed.GetRequiredValue(pluginPaths));
-                return await ManagerService.RunAsync(
+                var logs = new DaemonLogProvider(file, TimeProvider.System);
+                var running = ManagerService.RunAsync(
                     usual with
                     {
                         StateDirectory = Path.GetFullPath(parsed.GetValue(state) ?? usual.StateDirectory),
@@ -65,9 +66,18 @@ internal static class MgrVerb
                             + "'--plugin-path /usr/share/ceph/mgr --python /usr/bin/python3'",
                     },
                     parsed.GetValue(address),
-                    new DaemonLogProvider(file, TimeProvider.System),
+                    logs,
                     options.LogLevelOf(parsed),
                     cancellationToken);
+                try
+                {
+                    return await running;
+                }
+                catch (Exception error) when (file is not null)
+                {
+                    FatalErrors.Log(logs.CreateLogger("mgr"), error); // The command line reports it only on stderr.
+                    throw;
+                }
             }
             catch (Exception error) when (error is ClientException or IOException or UnauthorizedAccessException)
             {

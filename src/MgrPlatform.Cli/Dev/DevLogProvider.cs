@@ -17,7 +17,8 @@ internal sealed class DevLogProvider(LogFile file, TimeProvider time, Action<Log
     private void Write(LogLevel level, string category, string message, Exception? error)
     {
         var now = time.GetLocalNow().ToString("yyyy-MM-dd'T'HH:mm:ss.fffzz00", CultureInfo.InvariantCulture);
-        file.Write($"{now} {Short(level)} {LineLogger.Entry(LineLogger.WithCategory(category, message), error)}");
+        var line = $"{now} {Short(level)} {LineLogger.Entry(LineLogger.WithCategory(category, message), error)}";
+        file.Write(line, LineLogger.IsFatal(level, error));
         toTerminal(level, category, error is null ? message : $"{message}: {error.Message}");
     }
 
