@@ -115,6 +115,6 @@ public sealed record ModuleHostOptions
     /// <summary>A schedule's run that notices its cancellation may clean up for this long, before its process is told to exit.</summary>
     public TimeSpan ScheduleCancelGrace { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>Longest wait for commands under way when a run is retired; a command's own deadline if that is shorter.</summary>
+    /// <summary>Longest wait for commands in progress when a module is stopped. A reload waits until their deadline.</summary>
     public TimeSpan DrainPatience { get; init; } = TimeSpan.FromSeconds(30);
 }

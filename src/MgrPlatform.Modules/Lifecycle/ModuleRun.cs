@@ -100,6 +100,9 @@ internal sealed class ModuleRun
     /// <summary>Completes when its retirement begins.</summary>
     public Task Closed => _closing.Task;
 
+    /// <summary>Why it was shut down with commands still in progress, for their errors.</summary>
+    public string? Interruption { get; set; }
+
     public RunMetrics? Metrics { get; init; }
 
     /// <summary>The stored options of all modules, as they were when it was loaded.</summary>
@@ -140,7 +143,8 @@ internal sealed class ModuleRun
     }
 
     /// <summary>Lets nobody in any more, and waits until everybody has left.</summary>
-    public async Task DrainAsync(TimeSpan patience)
+    /// <returns>False when the time ran out.</returns>
+    public async Task<bool> DrainAsync(TimeSpan patience)
     {
         lock (_gate)
         {
@@ -153,6 +157,7 @@ internal sealed class ModuleRun
         }
 
         await Task.WhenAny(_drained.Task, _runner.Ended, Task.Delay(patience, _time));
+        return _drained.Task.IsCompleted || _runner.Ended.IsCompleted;
     }
 
     /// <summary>Sends a command, in its turn. The caller holds a place (<see cref="TryEnter"/>).</summary>
@@ -331,7 +336,7 @@ internal sealed class ModuleRun
         }
         catch (RpcException)
         {
-            var reason = await _runner.Ended.WaitAsync(TimeSpan.FromSeconds(3), _time, CancellationToken.None)
+            var reason = Interruption ?? await _runner.Ended.WaitAsync(TimeSpan.FromSeconds(3), _time, CancellationToken.None)
                 .ContinueWith(
                     ended => ended.IsCompletedSuccessfully ? ModuleText.OneLine(ended.Result) : "it exited",
                     CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);

@@ -14,6 +14,12 @@ internal sealed class RunRetirement(ModuleLog log, HostContext context)
 
     private static readonly TimeSpan ExitTimeout = TimeSpan.FromMilliseconds(500);
 
+    // For a command without a deadline. The new code's serve and the next reload wait for it.
+    private static readonly TimeSpan MaxReloadDrain = TimeSpan.FromHours(1);
+
+    // ceph-mgr restarts on a failover without calling shutdown, so its modules may block there, as rbd_support does.
+    private static readonly TimeSpan CephFailoverTimeout = TimeSpan.FromMilliseconds(500);
+
     // The run that is shutting down for a successor that has already loaded and gets no state.
     private int _replacedWithoutState = NoRun;
 
@@ -61,13 +67,15 @@ internal sealed class RunRetirement(ModuleLog log, HostContext context)
     private async Task<(JsonElement? Result, string KillReason)> ShutDownAsync(ModuleRun run, ShutdownReason reason, bool exportsState)
     {
         await run.StateImported;
-        await run.DrainAsync(context.Options.DrainPatience);
+        var isCephFailover = reason == ShutdownReason.Failover && run.Plugin is { IsCephPlugin: true, Manifest: null };
+        var drainTimeout = isCephFailover && !run.Declarations.Schedules.Any() ? CephFailoverTimeout : context.Options.DrainPatience;
+        await DrainAsync(run, reason, drainTimeout);
         if (reason == ShutdownReason.Reload && !exportsState)
         {
             Volatile.Write(ref _replacedWithoutState, run.Number);
         }
 
-        var timeout = run.Plugin.Limits.ShutdownTimeout;
+        var timeout = isCephFailover ? CephFailoverTimeout : run.Plugin.Limits.ShutdownTimeout;
         var killReason = "it was shut down";
         try
         {
@@ -82,7 +90,8 @@ internal sealed class RunRetirement(ModuleLog log, HostContext context)
         catch (Exception error) when (error is TimeoutException or OperationCanceledException)
         {
             killReason = $"it did not shut down within {timeout.TotalSeconds:0.#} s";
-            log.Write(LogLevel.Warning, ModuleLog.HostSource, $"killing run {run.Number}: {killReason}");
+            var level = isCephFailover ? LogLevel.Information : LogLevel.Warning;
+            log.Write(level, ModuleLog.HostSource, $"killing run {run.Number}: {killReason}");
         }
         catch (ModuleCallException error)
         {
@@ -94,6 +103,24 @@ internal sealed class RunRetirement(ModuleLog log, HostContext context)
         }
 
         return (null, killReason);
+    }
+
+    /// <summary>A reload renews the timeout up to the commands' deadline, unless the module is stopped or hangs meanwhile.</summary>
+    private async Task DrainAsync(ModuleRun run, ShutdownReason reason, TimeSpan timeout)
+    {
+        var started = context.Time.GetTimestamp();
+        while (!await run.DrainAsync(timeout))
+        {
+            var waited = context.Time.GetElapsedTime(started);
+            var deadline = run.Limits.HasDeadline ? run.Limits.CommandDeadline : MaxReloadDrain;
+            var hasSuccessor = context.FindModule(run.Plugin.Name)?.Current is not null;
+            var keepsWaiting = reason == ShutdownReason.Reload && waited < deadline && !run.IsAttached && hasSuccessor;
+            if (!keepsWaiting || run.FindFault(context.Options) is not null)
+            {
+                run.Interruption = $"it was shut down ({NameOf(reason)}) after waiting {waited.TotalSeconds:0} s for its commands";
+                return;
+            }
+        }
     }
 
     private async Task KillAsync(ModuleRun run, string reason, bool waitsForExit)
