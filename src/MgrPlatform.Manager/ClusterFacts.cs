@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MgrPlatform.Commands;
+using MgrPlatform.Manager.Role;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Wire.Primitives;
 
@@ -8,17 +9,15 @@ namespace MgrPlatform.Manager;
 /// <summary>What the monitors' own metadata tells of a cluster, and what ours says in answer.</summary>
 /// <param name="Version">As the monitors print it; a manager shows the version whose words it speaks.</param>
 /// <param name="Release">In lower case: <c>pacific</c>.</param>
-/// <param name="TakesTables">
-/// All monitors are this project's own: they take a changed command table at any time. They say so with the key
-/// <see cref="OwnMonitorKey"/> in <c>mon metadata</c>, which Ceph's do not have.
-/// </param>
-internal sealed record ClusterFacts(string Version, string Release, bool TakesTables)
+/// <param name="Monitors">From keys in <c>mon metadata</c> that Ceph's monitors do not have.</param>
+internal sealed record ClusterFacts(string Version, string Release, MonitorKind Monitors)
 {
-    public const string OwnMonitorKey = "mgrp_command_table";
-
     /// <summary>When the monitors tell nothing.</summary>
     public static readonly ClusterFacts Unknown = new(
-        "ceph version 16.2.15 (618f440892089921c3e944a991122ddc44e60516) pacific (stable)", "pacific", TakesTables: false);
+        "ceph version 16.2.15 (618f440892089921c3e944a991122ddc44e60516) pacific (stable)", "pacific", MonitorKind.Ceph);
+
+    /// <summary>The monitors take a changed command table at any time.</summary>
+    public bool TakesTables => Monitors >= MonitorKind.Mgrp;
 
     /// <summary>What an operator must know of a release that is not in our table; null for one that is.</summary>
     public string? Caution => NumberOf(Version) is < ReleaseTraits.Oldest or > ReleaseTraits.Newest
@@ -38,8 +37,7 @@ internal sealed record ClusterFacts(string Version, string Release, bool TakesTa
         var oldest = known.MinBy(static metadata => CephBuild.Parse(metadata["ceph_version"])?.Number ?? new System.Version())!;
         var version = oldest["ceph_version"];
         var release = oldest.GetValueOrDefault("ceph_release", "");
-        return new ClusterFacts(
-            version, release.Length > 0 ? release : ReleaseIn(version), known.All(static metadata => metadata.ContainsKey(OwnMonitorKey)));
+        return new ClusterFacts(version, release.Length > 0 ? release : ReleaseIn(version), known.Min(KindOf));
     }
 
     public static Release NumberOf(string version) => CephBuild.Parse(version)?.Release ?? default;
@@ -62,6 +60,11 @@ internal sealed record ClusterFacts(string Version, string Release, bool TakesTa
         metadata["mgrp_version"] = productVersion;
         return metadata.ToImmutableSortedDictionary(StringComparer.Ordinal);
     }
+
+    private static MonitorKind KindOf(Dictionary<string, string> metadata) =>
+        metadata.ContainsKey("mgrp_fencing") ? MonitorKind.MgrpWithFencing
+        : metadata.ContainsKey("mgrp_command_table") ? MonitorKind.Mgrp
+        : MonitorKind.Ceph;
 
     private static string ReleaseIn(string version) => CephBuild.Parse(version)?.ReleaseName ?? Unknown.Release;
 }

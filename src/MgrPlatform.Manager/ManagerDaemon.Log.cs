@@ -52,6 +52,20 @@ public sealed partial class ManagerDaemon
         [LoggerMessage(EventId = 3009, Level = LogLevel.Information, Message = "mgr.{Name} can decode all maps again and resumes beacons")]
         internal static partial void BeaconsResumed(ILogger logger, string name);
 
+        /// <summary>Logs a failure before the manager's owner sees it, because the owner may then close the log.</summary>
+        internal static async Task OnFailureAsync(ILogger logger, string name, Task running)
+        {
+            try
+            {
+                await running;
+            }
+            catch (Exception error)
+            {
+                Failed(logger, name, error);
+                throw;
+            }
+        }
+
         [LoggerMessage(EventId = 3010, Level = LogLevel.Critical, Message = "mgr.{Name} failed")]
         internal static partial void Failed(ILogger logger, string name, Exception error);
 

@@ -18,6 +18,7 @@ using MgrPlatform.Modules.Accounts;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging;
 
@@ -30,7 +31,6 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
 {
     private const int MergeInputsAbove = 256;
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan FactsPatience = TimeSpan.FromSeconds(10);
 
     private readonly ManagerOptions _options;
     private readonly ILoggerFactory _loggers;
@@ -43,6 +43,7 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
     private readonly TellWords _tell;
     private readonly ClusterIdentity _identity;
     private readonly RoleMachine _machine;
+    private readonly MonitorQueries _queries;
     private readonly AdminSocketServer? _socket;
     private readonly IDisposable _listening;
     private readonly Meter _meter;
@@ -76,6 +77,7 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
         _tell = new TellWords(_running, Status, Counters);
         _meter = ManagerMeter.Create(_identity.ManagerId, Counters);
         _machine = new RoleMachine(options.Role, options.Configuration.Name.Id, fsid);
+        _queries = new MonitorQueries(monitors, facts, Post, _time, _logger);
         // Before the first beacon: with it the monitors would take a second process of our name for the first one, come back.
         if (options.AdminSocket is { } path)
         {
@@ -99,7 +101,7 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
         _listening = monitors.Listen(Hear);
         _standby = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
         _changing = PrepareAsync();
-        _loop = Task.Run(RunAsync);
+        _loop = Log.OnFailureAsync(_logger, _identity.ManagerId, Task.Run(RunAsync));
         var version = Assembly.GetEntryAssembly()?.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "";
         Post(new RoleInput.Described(facts.Describe(version, Place(options).Address.ToString())));
         Post(new RoleInput.MonitorsKnown(facts.TakesTables));
@@ -182,7 +184,7 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
 
             // The monitors must not choose one that cannot serve: for as long as it tries the cluster has no manager.
             await Place(options).CheckAsync(options.Transport, cancellationToken);
-            var facts = await AskFactsAsync(monitors, cancellationToken);
+            var facts = await MonitorQueries.ReadFactsAsync(monitors, cancellationToken);
             facts = facts.With(InstalledCeph.FindForModules(options.PluginPaths)?.Text);
             return new ManagerDaemon(options, endpoint, monitors, facts, loggers);
         }
@@ -224,7 +226,7 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
         _inputs.Complete();
         await _loop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _changing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if ((_loop.Exception ?? _changing.Exception ?? (_term ?? _next)?.Running.Exception) is { } failure)
+        if (!_loop.IsFaulted && (_changing.Exception ?? (_term ?? _next)?.Running.Exception) is { } failure)
         {
             Log.Failed(_logger, _identity.ManagerId, failure.GetBaseException());
         }
@@ -244,13 +246,6 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
     private string StandsBy() => _monitors.Maps.MgrMap is { ActiveName: { Length: > 0 } active } && active != _identity.ManagerId
         ? $"mgr.{_identity.ManagerId} is a standby; send the command to the active manager, mgr.{active}"
         : $"mgr.{_identity.ManagerId} is not active yet; try again";
-
-    private static async Task<ClusterFacts> AskFactsAsync(MonitorClient monitors, CancellationToken cancellationToken)
-    {
-        var answer = await monitors.CommandAsync(
-            MetadataQuery.Command("mon", null).ToJsonString(), default, FactsPatience, cancellationToken);
-        return answer.IsSuccess ? ClusterFacts.Read(MetadataQuery.Read("mon", null, answer.Output)) : ClusterFacts.Unknown;
-    }
 
     private IReadOnlyList<CounterGroup> Counters() => (_term ?? _next)?.Counters() ?? [TermCounters.OfProcess()];
 
@@ -277,6 +272,8 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
 
     private void Hear(MonitorEvent told)
     {
+        _term?.Fence.Follow(told);
+        _queries.Follow(told);
         switch (told)
         {
             case MonitorEvent.MonMapChanged:
@@ -345,6 +342,10 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
             }
 
             FollowReadiness(input, effects);
+            if (input is RoleInput.Tick)
+            {
+                _queries.Tick(_machine.HasUnconfirmedTable, _stopping.Token);
+            }
         }
     }
 
@@ -382,10 +383,10 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
             case RoleEffect.Send send:
                 await _monitors.SendLatestAsync(send.Beacon);
                 break;
-            case RoleEffect.Start:
+            case RoleEffect.Start start:
                 Log.Starting(_logger, _identity.ManagerId);
                 _starting = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
-                _changing = BeginAsync(_changing, _starting.Token);
+                _changing = BeginAsync(_changing, start.Map, _starting.Token);
                 break;
             case RoleEffect.Stop stop:
                 Log.Stopping(_logger, _identity.ManagerId, stop.Reason);
@@ -409,7 +410,7 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
     {
         await Task.Yield(); // The loop goes on: beacons must not wait for us.
         var token = Volatile.Read(ref _standby).Token;
-        var term = new ActiveTerm(_options, _identity, _monitors, _endpoint, _running, _tell, _loggers);
+        var term = new ActiveTerm(_options, _identity, _monitors, _queries.CreateFence(), _endpoint, _running, _tell, _loggers);
         _next = term;
         ImmutableSortedSet<string> modules;
         do
@@ -442,7 +443,7 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
         }
     }
 
-    private async Task BeginAsync(Task preparing, CancellationToken cancellationToken)
+    private async Task BeginAsync(Task preparing, MgrMap activation, CancellationToken cancellationToken)
     {
         await _standby.CancelAsync();
         await preparing;
@@ -450,6 +451,7 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
         (_term, _next) = (term, null);
         try
         {
+            await term.Fence.BeginAsync(activation, cancellationToken);
             var addresses = await term.StartAsync(cancellationToken);
 
             // If the modules are slow, this table is published. It must keep the previous manager's commands, which are known by now.
@@ -467,7 +469,8 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
     private async Task EndAsync(Task beginning)
     {
         await beginning;
-        _term!.Host.IsFailingOver = true;
+        _term!.Fence.End();
+        _term.Host.IsFailingOver = true;
         await _term.DisposeAsync();
         _term = null;
         Log.Stopped(_logger, _identity.ManagerId);

@@ -1,3 +1,4 @@
+using MgrPlatform.Manager.Role;
 using MgrPlatform.Modules.Backend;
 
 namespace MgrPlatform.Manager.Tests;
@@ -13,6 +14,16 @@ public sealed class ClusterFactsTests
         Assert.False(Read(Own("a"), Cephs("b")).TakesTables);
         Assert.False(Read(Cephs("a")).TakesTables);
         Assert.False(Read().TakesTables);
+    }
+
+    [Fact]
+    public void Fencing_is_left_to_the_monitors_only_when_all_of_them_support_it()
+    {
+        var upgraded = Own("a");
+        upgraded.Item2["mgrp_fencing"] = "term";
+
+        Assert.Equal(MonitorKind.MgrpWithFencing, Read(upgraded).Monitors);
+        Assert.Equal(MonitorKind.Mgrp, Read(upgraded, Own("b")).Monitors);
     }
 
     [Fact]

@@ -9,7 +9,7 @@ public sealed class ReleaseTests
     [InlineData("21.2.0 (a) umbrella", true)]
     public void A_release_that_is_not_in_the_table_is_named(string version, bool isNamed) => Assert.Equal(
         isNamed,
-        new ClusterFacts($"ceph version {version} (stable)", "", false).Caution?.Contains(version, StringComparison.Ordinal) == true);
+        new ClusterFacts($"ceph version {version} (stable)", "", default).Caution?.Contains(version, StringComparison.Ordinal) == true);
 
     [Fact]
     public void A_manager_is_of_the_newer_of_its_modules_release_and_the_monitors()

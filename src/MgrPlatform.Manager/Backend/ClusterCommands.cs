@@ -4,39 +4,48 @@ using MgrPlatform.Client;
 using MgrPlatform.Client.Daemons;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
+using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Wire.Messages.Mon;
 
 namespace MgrPlatform.Manager.Backend;
 
-/// <summary>Commands of modules and of the manager itself on their way to the cluster.</summary>
+/// <summary>Commands of modules and of the manager itself on their way to the cluster. All of them pass the fence.</summary>
 /// <param name="toManager">A command for whichever manager is active: for us.</param>
 internal sealed class ClusterCommands(
     MonitorClient monitors,
     DaemonClient daemons,
     ClusterState state,
+    TermFence fence,
     Func<JsonObject, ReadOnlyMemory<byte>, CancellationToken, Task<CommandResult>> toManager) : ICommandSender
 {
     // A compaction takes many minutes, and ceph-mgr's modules wait as long as it takes: this ends what nobody waits for any more.
     private static readonly TimeSpan Limit = TimeSpan.FromHours(1);
     private static readonly TimeSpan MapPatience = TimeSpan.FromSeconds(10);
+    private static readonly CommandTarget Monitors = new("mon", "");
 
     public async Task<CommandResult> SendAsync(
         CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
     {
-        var text = command.ToJsonString();
         return target.Type switch
         {
-            "mon" when target.Id.Length == 0 => await AskMonitorsAsync(command, text, input, cancellationToken),
-            "mon" => await daemons.TellMonitorAsync(target.Id, text, input, Limit, cancellationToken),
+            "mon" when target.Id.Length == 0 => await AskMonitorsAsync(command, input, cancellationToken),
+            "mon" => await TellAsync((text, token) => daemons.TellMonitorAsync(target.Id, text, input, Limit, token)),
             "osd" when int.TryParse(target.Id, NumberStyles.None, CultureInfo.InvariantCulture, out var osd) =>
-                await daemons.TellOsdAsync(osd, text, input, Limit, cancellationToken),
-            "mds" => await daemons.TellMdsAsync(target.Id, text, input, Limit, cancellationToken),
-            "mgr" => await toManager(command, input, cancellationToken),
+                await TellAsync((text, token) => daemons.TellOsdAsync(osd, text, input, Limit, token)),
+            "mds" => await TellAsync((text, token) => daemons.TellMdsAsync(target.Id, text, input, Limit, token)),
+            "mgr" => await toManager(command, input, cancellationToken), // Runs in this term, so its changes come back here.
             _ => CommandResult.Failure(Errno.Invalid, $"cannot send a command to '{target.Type}.{target.Id}': no such daemon"),
         };
+
+        Task<CommandResult> TellAsync(Func<string, CancellationToken, Task<CommandResult>> tell) =>
+            fence.SendAsync(target, command, Limit, tell, cancellationToken);
     }
+
+    /// <summary>Sends one of the manager's own commands to the monitors.</summary>
+    public Task<CommandResult> SendOwnAsync(string command, CancellationToken cancellationToken) =>
+        SendToMonitorsAsync(JsonNode.Parse(command)!.AsObject(), default, monitors.Options.CommandLimitTime, cancellationToken);
 
     public void Log(ClusterLogEntry entry)
     {
@@ -55,11 +64,14 @@ internal sealed class ClusterCommands(
         }
     }
 
+    private Task<CommandResult> SendToMonitorsAsync(
+        JsonObject command, ReadOnlyMemory<byte> input, TimeSpan timeout, CancellationToken cancellationToken) =>
+        fence.SendAsync(Monitors, command, timeout, (text, token) => monitors.CommandAsync(text, input, timeout, token), cancellationToken);
+
     /// <summary>A module that has made a pool looks for it next: the answer waits for the OSD map that the monitors have by then.</summary>
-    private async Task<CommandResult> AskMonitorsAsync(
-        JsonObject command, string text, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
+    private async Task<CommandResult> AskMonitorsAsync(JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
     {
-        var result = await monitors.CommandAsync(text, input, Limit, cancellationToken);
+        var result = await SendToMonitorsAsync(command, input, Limit, cancellationToken);
         if (result.IsSuccess && command["prefix"]?.ToString().Split(' ')[0] is "osd" or "fs" or "mds" or "pg")
         {
             try

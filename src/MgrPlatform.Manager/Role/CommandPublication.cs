@@ -1,3 +1,4 @@
+using System.Globalization;
 using MgrPlatform.Wire.Maps.Mgr;
 
 namespace MgrPlatform.Manager.Role;
@@ -5,12 +6,12 @@ namespace MgrPlatform.Manager.Role;
 /// <summary>
 /// How the monitors come to know our commands. Ceph's take a table only when a manager becomes available, so a change is a beacon that says
 /// not available and, once the map says so too, one that says available again; sessions and commands under way do not notice. Changes that
-/// come close together are one, and two publications keep a distance. Monitors that take a table at any time are just sent it.
+/// come close together are one, and two publications keep a distance. mgrp monitors take a table at any time. They get it in every
+/// beacon until its version appears in the manager's metadata, which they commit together with the table.
 /// </summary>
 internal sealed class CommandPublication(RoleOptions options)
 {
-    // A beacon may be lost with its monitor; our monitors do not say that they have the table.
-    private const int Repeats = 3;
+    private const string VersionKey = "mgrp_commands_version";
 
     private IReadOnlyList<MonCommand> _wanted = [];
     private IReadOnlyList<MonCommand> _offered = []; // Ceph's monitors keep the list of the beacon with which we become available.
@@ -18,7 +19,11 @@ internal sealed class CommandPublication(RoleOptions options)
     private TimeSpan? _changedFirst;
     private TimeSpan _changedLast;
     private TimeSpan _publishedAt = TimeSpan.MinValue;
-    private int _repeats;
+    private long _version;
+    private bool _repeatsOnce;
+
+    /// <summary>The monitors may not have the table that was sent last.</summary>
+    public bool IsUnconfirmed { get; private set; }
 
     public CommandPhase Phase { get; private set; } = CommandPhase.Withheld;
 
@@ -30,10 +35,18 @@ internal sealed class CommandPublication(RoleOptions options)
     {
         CommandPhase.Offered => _offered,
         CommandPhase.Withdrawn => _wanted,
-        _ => _repeats > 0 ? _published : [],
+        _ => IsUnconfirmed || _repeatsOnce ? _published : [],
     };
 
-    public bool HasPublished(IReadOnlyList<MonCommand> commands) => Phase == CommandPhase.Published && Same(commands, _published);
+    private string Version => _version.ToString(CultureInfo.InvariantCulture);
+
+    public bool HasPublished(IReadOnlyList<MonCommand> commands) =>
+        Phase == CommandPhase.Published && !IsUnconfirmed && Same(commands, _published);
+
+    public IReadOnlyDictionary<string, string> AddVersion(IReadOnlyDictionary<string, string> metadata) =>
+        _version == 0 ? metadata : new Dictionary<string, string>(metadata) { [VersionKey] = Version };
+
+    public void Confirm(IReadOnlyDictionary<string, string> stored) => IsUnconfirmed &= stored.GetValueOrDefault(VersionKey) != Version;
 
     /// <summary>A term begins, or ends.</summary>
     public void Withhold()
@@ -42,7 +55,7 @@ internal sealed class CommandPublication(RoleOptions options)
         _published = [];
         _publishedAt = TimeSpan.MinValue;
         _changedFirst = null;
-        _repeats = 0;
+        IsUnconfirmed = _repeatsOnce = false;
     }
 
     public void Offer()
@@ -59,8 +72,10 @@ internal sealed class CommandPublication(RoleOptions options)
     }
 
     /// <summary>A map names us. True when a beacon should follow at once.</summary>
-    public bool SeeMap(bool available, TimeSpan now)
+    public bool SeeMap(bool available, bool takeTables, TimeSpan now)
     {
+        // The new epoch may come from a delayed beacon with an older table.
+        _repeatsOnce = takeTables;
         if (Phase == CommandPhase.Withdrawn && !available)
         {
             Offer();
@@ -85,6 +100,14 @@ internal sealed class CommandPublication(RoleOptions options)
     /// <param name="takeTables">The monitors take a table at any time.</param>
     public bool Tick(bool takeTables, TimeSpan now)
     {
+        if (IsUnconfirmed && !takeTables)
+        {
+            // The cluster has moved to ceph-mon, which ignores the table in these beacons.
+            IsUnconfirmed = false;
+            _published = [];
+            _changedFirst ??= now;
+        }
+
         if (Phase != CommandPhase.Published || _changedFirst is not { } first
             || (now - _changedLast < options.TableQuiet && now - first < options.TablePatience))
         {
@@ -101,7 +124,8 @@ internal sealed class CommandPublication(RoleOptions options)
         {
             _published = _wanted;
             _changedFirst = null;
-            _repeats = Repeats;
+            _version++;
+            IsUnconfirmed = true;
             return true;
         }
 
@@ -114,7 +138,7 @@ internal sealed class CommandPublication(RoleOptions options)
         return true;
     }
 
-    public void Sent() => _repeats = Math.Max(0, _repeats - 1);
+    public void Sent() => _repeatsOnce = false;
 
     private static bool Same(IReadOnlyList<MonCommand> one, IReadOnlyList<MonCommand> other) =>
         one.Count == other.Count && one.ToHashSet().SetEquals(other);

@@ -36,12 +36,20 @@ internal sealed class ModuleListing
             return Wanted;
         }
 
-        _attempts++;
         return Wanted is [var only] ? [only, only] : [.. Wanted.Reverse()];
     }
 
-    /// <summary>The map has the options: the usual order may follow.</summary>
-    public bool CanFollow(IReadOnlyList<MgrModule> known) => _isReordered && !IsStale(known);
+    /// <summary>True when the map has the options, so that the usual order may follow.</summary>
+    public bool SeeMap(IReadOnlyList<MgrModule> known)
+    {
+        if (_isReordered && IsStale(known))
+        {
+            _attempts++; // Counted here, because a beacon that is lost in an outage is no attempt.
+            return false;
+        }
+
+        return _isReordered;
+    }
 
     private bool IsStale(IReadOnlyList<MgrModule> listed)
     {

@@ -3,7 +3,7 @@ namespace MgrPlatform.Manager.Role;
 /// <summary>The newest MgrMap epoch whose modules have started and whose commands the monitors know. One loop writes it.</summary>
 internal sealed class ReadyEpoch
 {
-    // mgrp's monitors do not acknowledge a command table, so the second check gives them a tick to commit it.
+    // Only one monitor confirms the command table, so the second check gives the others a tick to apply it.
     private const int ChecksNeeded = 2;
 
     private int _checksLeft;

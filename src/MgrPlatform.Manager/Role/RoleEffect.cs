@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Messages.Mgr;
 
 namespace MgrPlatform.Manager.Role;
@@ -13,7 +14,8 @@ public abstract record RoleEffect
     public sealed record Send(MMgrBeacon Beacon) : RoleEffect;
 
     /// <summary>Listen under a fresh nonce, subscribe, fetch keys, begin to run modules; then <see cref="RoleInput.Started"/>.</summary>
-    public sealed record Start : RoleEffect;
+    /// <param name="Map">The map that makes this manager active.</param>
+    public sealed record Start(MgrMap Map) : RoleEffect;
 
     /// <summary>Stop all of that; then <see cref="RoleInput.Stopped"/>.</summary>
     /// <param name="Reason">A sentence for the log.</param>

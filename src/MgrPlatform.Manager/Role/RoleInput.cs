@@ -44,6 +44,9 @@ public abstract record RoleInput
     /// <summary>What <c>mgr metadata</c> shows.</summary>
     public sealed record Described(IReadOnlyDictionary<string, string> Metadata) : RoleInput;
 
+    /// <summary>This manager's metadata as the monitors have it; see <see cref="RoleMachine.HasUnconfirmedTable"/>.</summary>
+    public sealed record MetadataStored(IReadOnlyDictionary<string, string> Metadata) : RoleInput;
+
     /// <summary>Whether the monitors take a changed command table at any time; Ceph's take it only when we become available.</summary>
     public sealed record MonitorsKnown(bool TakeTables) : RoleInput;
 

@@ -37,7 +37,10 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
 
     public uint MapEpoch => _map?.Epoch ?? 0;
 
-    /// <summary>Whether the monitors have been given exactly these commands.</summary>
+    /// <summary>While this is true, the driver polls for <see cref="RoleInput.MetadataStored"/>.</summary>
+    public bool HasUnconfirmedTable => _commands.IsUnconfirmed;
+
+    /// <summary>Whether the monitors have confirmed exactly these commands.</summary>
     public bool HasPublished(IReadOnlyList<MonCommand> commands) => _commands.HasPublished(commands);
 
     /// <param name="now">From any beginning; never smaller than before.</param>
@@ -100,6 +103,9 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
             case RoleInput.Described described:
                 _metadata = described.Metadata;
                 break;
+            case RoleInput.MetadataStored stored:
+                _commands.Confirm(stored.Metadata);
+                break;
             case RoleInput.MonitorsKnown known:
                 _takeTables = known.TakeTables;
                 break;
@@ -154,7 +160,7 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
             _startedAt = now;
             (_isStarted, _isSettled) = (false, false);
             _addresses = EntityAddressVector.Empty;
-            effects.Add(new RoleEffect.Start());
+            effects.Add(new RoleEffect.Start(_map));
         }
         else if (Role is ManagerRole.Starting or ManagerRole.Active && _map!.ActiveChange != _term)
         {
@@ -164,7 +170,7 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
         else if (Role == ManagerRole.Active)
         {
             var before = _commands.Phase;
-            var isAtOnce = _commands.SeeMap(_map!.Available, now);
+            var isAtOnce = _commands.SeeMap(_map!.Available, _takeTables, now);
             if (before != CommandPhase.Published && _commands.Phase == CommandPhase.Published)
             {
                 effects.Add(new RoleEffect.Available());
@@ -177,7 +183,7 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
         }
 
         Choose(effects);
-        if (_modules.CanFollow(Known))
+        if (_modules.SeeMap(Known))
         {
             Beacon(now, effects);
         }
@@ -255,7 +261,7 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
             Fsid = fsid,
             ModuleNames = [.. modules.Select(static module => module.Name)],
             Commands = _commands.Listed,
-            Metadata = _metadata,
+            Metadata = _commands.AddVersion(_metadata),
             Services = Role == ManagerRole.Active ? _services : ReadOnlyDictionary<string, string>.Empty,
             Modules = modules,
             Features = Features.Default,

@@ -1,5 +1,4 @@
 using System.Globalization;
-using MgrPlatform.Commands;
 using MgrPlatform.Manager.Commands;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Messenger;
@@ -35,9 +34,6 @@ internal sealed partial class ActiveTerm
 
     private IEnumerable<PeerConnection> Connections(int osd) =>
         _server.FindConnection(new DaemonKey("osd", osd.ToString(CultureInfo.InvariantCulture))) is { } connection ? [connection] : [];
-
-    private Task<CommandResult> AskMonitorsAsync(string command, CancellationToken cancellationToken) =>
-        _monitors.CommandAsync(command, default, null, cancellationToken);
 
     private SortedList<string, IReadOnlyDictionary<string, ServiceDaemonStatus>> ServiceStatus() => new(
         _daemons.Services().GroupBy(static service => service.Daemon.Key.Type, StringComparer.Ordinal).ToDictionary(

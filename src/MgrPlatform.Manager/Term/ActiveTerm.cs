@@ -85,12 +85,13 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         ManagerOptions options,
         ClusterIdentity identity,
         MonitorClient monitors,
+        TermFence fence,
         MessengerEndpoint clientEndpoint,
         RunningOptions running,
         TellWords tell,
         ILoggerFactory loggers)
     {
-        (_options, _monitors, _running, _ownWords, _time) = (options, monitors, running, tell, options.Time);
+        (_options, _monitors, _running, _ownWords, _time, Fence) = (options, monitors, running, tell, options.Time, fence);
         _logger = loggers.CreateLogger<ActiveTerm>();
         _tell = new DaemonClient(monitors, clientEndpoint, _time);
         _daemons = new DaemonStateIndex(_services);
@@ -98,22 +99,19 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         _tick = TermOptions.TickPeriod(running.Current);
         _state = new ClusterState(running) { InstalledRelease = ClusterFacts.NumberOf(identity.CephVersion) };
         _state.SetAddresses([ManagerDaemon.Place(options).Address.ToString()]); // Modules that serve on a standby listen there.
-        _learner = new OptionLearner(running, options.StateDirectory, AskMonitorsAsync, _logger);
         _pgDocuments = new PgDocumentSource(() => _state.Release, _time);
         _state.AddSource(_pgDocuments.Find);
         _pgMap = new PgMap(new PgMapOptions(), UTime.From(_time.GetUtcNow()));
-        var sender = new ClusterCommands(monitors, _tell, _state, ExecuteOwnAsync);
-        Backend = new ManagerBackend(identity, _state, _daemons, sender, _time)
-        {
-            ActiveCheck = new ActiveCheck(monitors, _time).ConfirmAsync,
-        };
+        var sender = new ClusterCommands(monitors, _tell, _state, fence, ExecuteOwnAsync);
+        _learner = new OptionLearner(running, options.StateDirectory, sender.SendOwnAsync, _logger);
+        Backend = new ManagerBackend(identity, _state, _daemons, sender, _time) { ActiveCheck = fence.ConfirmActiveAsync };
         Host = new ModuleHost(TermOptions.Host(options), Backend, _time, loggers);
         _commandLearner = new CommandLearner(monitors, Host, _time, _logger, _stopping.Token);
         _dispatcher = new CommandDispatcher(
-            Host, new OwnCommandExecutor(OwnContext, Connections, AskMonitorsAsync), options.CommandPatience, _time);
+            Host, new OwnCommandExecutor(OwnContext, Connections, sender.SendOwnAsync), options.CommandPatience, _time);
         _audit = new CommandAudit(line => sender.Log(new ClusterLogEntry("audit", "info", line)));
         _words = new AdminSocketWords(() => identity.CephVersion, () => TellWords.With(_dispatcher.Table));
-        _steering = new PoolSteering(AskMonitorsAsync, loggers.CreateLogger<PoolSteering>());
+        _steering = new PoolSteering(sender.SendOwnAsync, loggers.CreateLogger<PoolSteering>());
         _metadata = new MetadataFetcher(monitors, _daemons, Post, _logger, _stopping.Token);
         _watch = new MonitorWatch(_state, Backend.Apply, _logger);
         _reporter = new MonitorReporter(monitors, Backend, _state, _daemons, _services, _logger);
@@ -128,6 +126,8 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     }
 
     public ManagerBackend Backend { get; }
+
+    public TermFence Fence { get; }
 
     public ModuleHost Host { get; }
 
@@ -235,12 +235,12 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync();
-        _listening?.Dispose();
         _running.Changed -= Reconfigure;
         await (_timer?.DisposeAsync() ?? ValueTask.CompletedTask);
         await _server.DisposeAsync();
         await _endpoint.DisposeAsync();
         await Host.DisposeAsync();
+        _listening?.Dispose(); // Only now, because a write in a module's shutdown waits for its echo.
         _inputs.Complete();
         await _loop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // Who runs the term has seen it.
         await _commandLearner.Reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

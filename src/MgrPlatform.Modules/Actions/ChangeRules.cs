@@ -38,15 +38,9 @@ internal static class ChangeRules
 
     public static bool IsChange(HostContext context, CommandTarget target, CommandRequest request)
     {
-        if (IsForDaemon(target))
+        if (IsBuiltInChange(target, request) is { } isChange)
         {
-            // Since 20.2 any such command can write its output to a file on the daemon's host.
-            return !DaemonReads.Contains(request.Prefix) || request.Command.ContainsKey("output-file");
-        }
-
-        if (FindBuiltIn(request.Prefix) is { } builtIn)
-        {
-            return !OnlyReads(builtIn.Declaration);
+            return isChange;
         }
 
         if (context.Commands.Table.Find(request.Prefix) is not { } entry || context.FindModule(entry.Module)?.Plugin is not { } owner)
@@ -61,6 +55,18 @@ internal static class ChangeRules
 
         // An observed module must not get a command past this check by declaring a harmless one of the same name.
         return entry.Declaration.Permission != "r" || (target.Type == "mon" && context.Modes.IsObserved(owner.Name));
+    }
+
+    /// <summary>Null for a command that only a module can have declared.</summary>
+    public static bool? IsBuiltInChange(CommandTarget target, CommandRequest request)
+    {
+        if (IsForDaemon(target))
+        {
+            // Since 20.2 any such command can write its output to a file on the daemon's host.
+            return !DaemonReads.Contains(request.Prefix) || request.Command.ContainsKey("output-file");
+        }
+
+        return FindBuiltIn(request.Prefix) is { } builtIn ? !OnlyReads(builtIn.Declaration) : null;
     }
 
     /// <summary>Methods declare nothing about their effects. A module that calls itself stays in its own mode.</summary>

@@ -12,6 +12,9 @@ internal static class MonitorMetadata
     /// </summary>
     public const string TakesCommandTables = "mgrp_command_table";
 
+    /// <summary>This monitor refuses a change that names an ended <see cref="ManagerTerm"/>. Managers look for it.</summary>
+    public const string FencesManagers = "mgrp_fencing";
+
     public const string ProductVersion = "mgrp_version";
 
     /// <summary>The commit that this monitor was built from; empty when the build did not record it.</summary>
@@ -28,6 +31,7 @@ internal static class MonitorMetadata
             ["device_ids"] = string.Join(',', from disk in disks where disk.Id.Length > 0 select $"{disk.Name}={disk.Id}"),
             ["device_paths"] = string.Join(',', from disk in disks where disk.Path.Length > 0 select $"{disk.Name}={disk.Path}"),
             ["devices"] = string.Join(',', disks.Select(static disk => disk.Name)),
+            [FencesManagers] = "term",
             [ProductVersion] = MonitorVersion.Product,
             [TakesCommandTables] = "any beacon",
         };

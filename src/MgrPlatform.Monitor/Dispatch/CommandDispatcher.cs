@@ -297,7 +297,7 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
 
     private static string Text(MMonCommand message)
     {
-        var text = string.Concat(message.Command);
+        var text = ManagerTerm.Split(string.Concat(message.Command)).Command;
         return text.Length <= AuditedLength ? $"[{text}]" : $"[{text[..AuditedLength]}... and {text.Length - AuditedLength} more]";
     }
 

@@ -79,7 +79,7 @@ internal sealed class ManagerForwarder(MonitorContext monitor)
 
         (_target, _isConnected, _retryAt) = (manager, true, monitor.Elapsed + RetryInterval);
         monitor.Effects.Add(new MonitorEffect.ConnectToManager(++_connection, manager));
-        foreach (var (id, kept) in _underWay)
+        foreach (var (id, kept) in _underWay.ToList())
         {
             Send(id, kept);
         }
@@ -135,9 +135,20 @@ internal sealed class ManagerForwarder(MonitorContext monitor)
         return kept;
     }
 
-    // Without an fsid: to ceph-mgr that is a command for the cluster, not one for this manager by name.
-    private void Send(ulong id, Kept kept) => monitor.Effects.Add(
-        new MonitorEffect.SendToManager(new MMgrCommand(Guid.Empty, kept.Command.Command) { Data = kept.Command.Data }, id));
+    private void Send(ulong id, Kept kept)
+    {
+        var (text, term) = ManagerTerm.Split(string.Concat(kept.Command.Command));
+        if (term is not null && term != ManagerTerm.Of(monitor.Service<MgrService>().Map))
+        {
+            Remove(id); // A replaced manager must not make a change through its successor.
+            Reply(kept.Operation, kept.Command, ManagerTerm.Ended.Code, ManagerTerm.Ended.Status, default);
+            return;
+        }
+
+        // Without an fsid: to ceph-mgr that is a command for the cluster, not one for this manager by name.
+        var command = new MMgrCommand(Guid.Empty, term is null ? kept.Command.Command : [text]) { Data = kept.Command.Data };
+        monitor.Effects.Add(new MonitorEffect.SendToManager(command, id));
+    }
 
     private void Reply(MonitorOperation operation, MMonCommand command, int code, string status, ReadOnlyMemory<byte> output) =>
         monitor.Reply(operation, new MMonCommandAck(0, code, status, command.Command) { Data = output });

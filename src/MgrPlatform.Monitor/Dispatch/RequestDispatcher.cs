@@ -2,6 +2,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services;
 using MgrPlatform.Monitor.Services.Health;
+using MgrPlatform.Monitor.Services.Mgr;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Commands;
@@ -190,7 +191,7 @@ internal sealed class RequestDispatcher(
             return;
         }
 
-        switch (commands.Run(operation, message, write))
+        switch (Fence(message) ?? commands.Run(operation, message, write))
         {
             case CommandOutcome.Now now:
                 FinishUnchanged(operation, write.Service, Recorded(identity, now.Result), () => Reply(operation, message, now.Result));
@@ -208,6 +209,9 @@ internal sealed class RequestDispatcher(
                 break;
         }
     }
+
+    private CommandOutcome? Fence(MMonCommand message) =>
+        ManagerTerm.Split(string.Concat(message.Command)).Term is { } term ? monitor.Service<MgrService>().Fence(term) : null;
 
     private void ServeMessage(MonitorOperation operation)
     {

@@ -11,7 +11,10 @@ internal static partial class Alike
 {
     // They tell of the disks and the container under a monitor, of what only ours have, and of who happens to be connected to one of them.
     private static readonly string[] OfTheHost =
-        ["container_name", "container_image", "device_ids", "device_paths", "devices", "mgrp_command_table", "mgrp_version", "feature_map"];
+    [
+        "container_name", "container_image", "device_ids", "device_paths", "devices", "feature_map",
+        "mgrp_command_table", "mgrp_fencing", "mgrp_version",
+    ];
 
     // mgrp monitors also list always-on modules for the managers of releases that 16.2 does not know.
     private static readonly string[] LaterReleases = ["quincy", "reef", "squid", "tentacle", "umbrella"];

@@ -96,10 +96,26 @@ public sealed class ModuleListingTests
         Tell([Module("hello")]);
         var before = _scene.Beacons.Count();
 
-        _scene.Wait(60);
+        for (var beacon = 0; beacon < 30; beacon++)
+        {
+            _scene.Wait(2);
+            Tell([Module("hello")]);
+        }
 
         Assert.Equal(3, _scene.Beacons.Skip(before).Count(static beacon => beacon.Modules.Count == 2));
         Assert.Single(Listed());
+    }
+
+    [Fact]
+    public void Options_are_still_offered_after_a_monitor_outage()
+    {
+        _scene.MakeAvailable("a");
+        _scene.Do(new RoleInput.ModulesChanged([Module("hello", "place")]));
+        Tell([Module("hello")]);
+
+        _scene.Wait(60);
+
+        Assert.Contains(_scene.Beacons.TakeLast(2), static beacon => beacon.Modules.Count == 2);
     }
 
     private static MgrModule Module(string name, params string[] options) => new(

@@ -182,7 +182,7 @@ public sealed class RoleMachineTests
     }
 
     [Fact]
-    public void Monitors_that_take_a_table_at_any_time_are_sent_it_without_a_flip()
+    public void Monitors_that_take_a_table_at_any_time_are_sent_it_without_a_flip_until_they_confirm_it()
     {
         _scene.Do(new RoleInput.MonitorsKnown(TakeTables: true));
         _scene.MakeAvailable("a");
@@ -190,11 +190,33 @@ public sealed class RoleMachineTests
         var before = _scene.Beacons.Count();
         _scene.Do(new RoleInput.CommandsChanged([RoleScene.Command("b")]));
 
-        _scene.Wait(8);
+        var outdated = _scene.LastBeacon.Metadata;
+        _scene.Wait(600);
+        _scene.Do(new RoleInput.MetadataStored(outdated));
+        _scene.Wait(2);
 
         Assert.All(_scene.Beacons.Skip(before), static beacon => Assert.True(beacon.Available));
-        Assert.Contains(_scene.Beacons.Skip(before), static beacon => beacon.Commands.Any(static command => command.Signature == "b"));
+        Assert.Equal("b", Assert.Single(_scene.LastBeacon.Commands).Signature);
+        Assert.False(_scene.Machine.HasPublished([RoleScene.Command("b")]));
+        _scene.Do(new RoleInput.MetadataStored(_scene.LastBeacon.Metadata));
+        _scene.Wait(2);
         Assert.Empty(_scene.LastBeacon.Commands);
+        Assert.True(_scene.Machine.HasPublished([RoleScene.Command("b")]));
+    }
+
+    [Fact]
+    public void An_unconfirmed_table_is_published_with_a_flip_when_the_cluster_moves_to_ceph_mon()
+    {
+        _scene.Do(new RoleInput.MonitorsKnown(TakeTables: true));
+        _scene.MakeAvailable("a");
+        _scene.Do(new RoleInput.CommandsChanged([RoleScene.Command("b")]));
+        _scene.Wait(10);
+
+        _scene.Do(new RoleInput.MonitorsKnown(TakeTables: false));
+        _scene.Wait(1);
+
+        Assert.False(_scene.LastBeacon.Available);
+        Assert.Equal("b", Assert.Single(_scene.LastBeacon.Commands).Signature);
     }
 
     [Fact]

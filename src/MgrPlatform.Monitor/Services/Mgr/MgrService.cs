@@ -113,7 +113,7 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
         var after = MgrBeacons.Apply(_pending, beacon, Monitor.Now, out var verdict);
         if (verdict.Restarted is { } restarted)
         {
-            if (!TryBlocklist(before, out var epoch))
+            if (!TryEndTerm(before, out var epoch))
             {
                 return UpdateOutcome.Done; // The next beacon finds the OSD map ready.
             }
@@ -182,6 +182,12 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
         DropStandby(dropped);
         return true;
     }
+
+    /// <summary>Null if a change from this term may be made. It waits for a pending failover, which an election could discard.</summary>
+    internal CommandOutcome? Fence(ManagerTerm term) =>
+        ManagerTerm.Of(_pending) == term ? null
+        : ManagerTerm.Of(Map) == term ? CommandOutcome.Retry
+        : CommandOutcome.Answer(ManagerTerm.Ended);
 
     internal void Change(MgrMap map)
     {
@@ -360,7 +366,7 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
     /// <summary>False when the OSD map cannot be changed at this moment: the two maps must say it together.</summary>
     private bool DropActive(string reason = "")
     {
-        if (!TryBlocklist(_pending, out var epoch))
+        if (!TryEndTerm(_pending, out var epoch))
         {
             return false;
         }
@@ -379,8 +385,14 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
         return true;
     }
 
-    private bool TryBlocklist(MgrMap dropped, out uint epoch)
+    private bool TryEndTerm(MgrMap dropped, out uint epoch)
     {
+        // A change that was accepted from this manager must not be committed after its successor is activated.
+        foreach (var service in Monitor.PaxosServices.Where(static service => service is { IsPaced: true, ProposeAt: not null }))
+        {
+            service.Propose(immediately: true);
+        }
+
         epoch = dropped.LastFailureOsdEpoch;
         var addresses =
             dropped.ActiveAddresses.Addresses.Count > 0 ? [dropped.ActiveAddresses, .. dropped.ClientAddresses] : dropped.ClientAddresses;
