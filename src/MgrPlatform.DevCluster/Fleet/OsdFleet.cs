@@ -50,7 +50,7 @@ public sealed partial class OsdFleet : IAsyncDisposable
     private OsdFleet(FleetOptions options, ClusterModel model, MonitorClientOptions client, ILoggerFactory loggers)
     {
         var endpointLogger = loggers.CreateLogger<MessengerEndpoint>();
-        var entity = new LocalEntity(EntityType.Osd, EntityAddressVector.Empty, MessengerEndpoint.NewNonce());
+        var entity = new LocalEntity(EntityType.Osd, EntityAddressVector.Empty, MessengerEndpoint.NewNonce(), Supported: Features.Client);
         _endpoint = new MessengerEndpoint(entity, MessengerOptions.Default, _transport, options.Time, endpointLogger);
         _context = new FleetContext
         {

@@ -67,6 +67,9 @@ public enum Features : ulong
     /// <summary>What we advertise unless told otherwise: all three releases speak it, and write their maps almost alike for it.</summary>
     Default = Pacific,
 
-    /// <summary>What our tool and manager advertise: a cluster with an MSR rule admits no client without that feature.</summary>
-    Client = Default | CrushMsr,
+    /// <summary>
+    /// What mgrp advertises when it follows the OSD map. A cluster with an MSR rule admits no client without that feature. Without
+    /// <see cref="ServerTentacle"/>, pools lack their non-primary shards, which define the order of a <c>pg_temp</c>.
+    /// </summary>
+    Client = Default | CrushMsr | ServerTentacle,
 }

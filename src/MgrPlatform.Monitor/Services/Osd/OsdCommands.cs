@@ -152,9 +152,9 @@ internal sealed class OsdCommands(OsdMapService service)
 
     private CommandResult GetMap(CommandCall call)
     {
-        var map = MapOf(call);
-        var features = service.Context.QuorumFeatures | (call.Session.Features & Features.ServerTentacle);
-        return new CommandResult(0, WireWriter.Encode(map, features), $"got osdmap epoch {map.Epoch}");
+        // As stored: the file is for osdmaptool, so the features of the client that fetches it do not matter.
+        var epoch = MapOf(call).Epoch;
+        return new CommandResult(0, service.GetFull(epoch), $"got osdmap epoch {epoch}");
     }
 
     private CommandResult GetCrush(CommandCall call)

@@ -45,7 +45,7 @@ public static class OsdMapUpdate
         {
             Epoch = changes.Epoch,
             Modified = changes.Modified,
-            Pools = Patch(map.Pools, changes.NewPools.Select(pair => Touch(pair, changes.Epoch)), changes.OldPools),
+            Pools = ApplyPools(map.Pools, incremental),
             PoolNames = Patch(map.PoolNames, changes.NewPoolNames, changes.OldPools),
             PoolMax = changes.NewPoolMax == OsdIncrementalClientPart.Unchanged ? map.PoolMax : (int)changes.NewPoolMax,
             Flags = ApplyFlags(map.Flags, incremental),
@@ -105,6 +105,20 @@ public static class OsdMapUpdate
             AllowCrimson = map.AllowCrimson || changes.MutateAllowCrimson != 0,
         };
         return next with { StructVersion = VersionOf(next) };
+    }
+
+    private static IReadOnlyDictionary<long, PgPool> ApplyPools(IReadOnlyDictionary<long, PgPool> pools, OsdMapIncremental incremental)
+    {
+        // The epoch that requires 20.2 changes the encoding of all pools, but ceph-mon does not list them in the increment.
+        if (incremental.Daemons.EncodeFeatures.HasFlag(Features.ServerTentacle))
+        {
+            var upgraded = pools.Where(static pool => pool.Value.StructVersion < PgPool.TentacleVersion)
+                .Select(static pool => KeyValuePair.Create(pool.Key, pool.Value with { StructVersion = PgPool.TentacleVersion }));
+            pools = Patch(pools, upgraded, []);
+        }
+
+        var changes = incremental.Client;
+        return Patch(pools, changes.NewPools.Select(pair => Touch(pair, changes.Epoch)), changes.OldPools);
     }
 
     private static OsdMapFlags ApplyFlags(OsdMapFlags old, OsdMapIncremental incremental)
