@@ -8,6 +8,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Migration;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Maps.Mon;
+using MgrPlatform.Wire.Maps.Service;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -16,6 +17,9 @@ namespace MgrPlatform.Cli.Monitors;
 /// <summary>Finds what would prevent an import while the cluster still runs. It sends only commands that read.</summary>
 internal sealed class RunningClusterCheck(ClusterClient client, MigrationReport report)
 {
+    // The default of mon_osdmap_full_prune_min.
+    private const ulong EpochsBeforePruning = 10_000;
+
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     // They describe one host, so they are expected in ceph.conf.
@@ -68,7 +72,8 @@ internal sealed class RunningClusterCheck(ClusterClient client, MigrationReport 
 
         ImportRules.CheckMonMap(monMap, report);
         var osdMap = ImportRules.CheckOsdMap((await SendAsync(Json("osd getmap"))).Output.ToArray(), report);
-        report.RefuseIf(maps.ServiceMap!.Services.ContainsKey("nvmeof"), ImportRules.GatewaysReason);
+        await CheckOsdMapHistoryAsync();
+        await CheckStatusAsync(maps.ServiceMap!);
         var options = (await QueryAsync("config dump")).EnumerateArray().Select(static option => Text(option, "name"));
         ImportRules.CheckOptions(options, maps.MgrMap!, osdMap.Daemons.RequireOsdRelease, report);
         await CheckCapsAsync();
@@ -90,6 +95,33 @@ internal sealed class RunningClusterCheck(ClusterClient client, MigrationReport 
         {
             throw new MonitorStoreException(client.Monitors.Maps.Problem ?? "the monitors sent no maps; use the key of client.admin");
         }
+    }
+
+    private async Task CheckOsdMapHistoryAsync()
+    {
+        var (newest, oldest) = await client.Monitors.GetVersionAsync("osdmap", Timeout, CancellationToken.None);
+        var reply = await SendAsync(new JsonObject { ["prefix"] = "osd getmap", ["epoch"] = oldest }.ToJsonString());
+        ImportRules.CheckOldestOsdMap(oldest, reply.Output.ToArray(), report);
+        if (newest - oldest > EpochsBeforePruning)
+        {
+            report.Warn("the import must rebuild pruned OSD maps; test that with --check --from on a copy of a store");
+        }
+    }
+
+    private async Task CheckStatusAsync(ServiceMap services)
+    {
+        var status = await QueryAsync("status");
+
+        // A gateway that is down has left the service map, but it raises a health check.
+        var checks = status.GetProperty("health").GetProperty("checks").EnumerateObject();
+        var hasGatewayCheck = checks.Any(static check => check.Name.StartsWith("NVMEOF_", StringComparison.Ordinal));
+        report.RefuseIf(hasGatewayCheck || services.Services.ContainsKey("nvmeof"), ImportRules.GatewaysReason);
+
+        // 'osd force-create-pg' creates a PG without a flag on its pool.
+        var states = status.GetProperty("pgmap").GetProperty("pgs_by_state").EnumerateArray();
+        report.RefuseIf(
+            states.Any(static state => Text(state, "state_name").Contains("creating", StringComparison.Ordinal)),
+            "PGs are being created; wait until they are active");
     }
 
     private async Task CheckCapsAsync()
@@ -140,6 +172,8 @@ internal sealed class RunningClusterCheck(ClusterClient client, MigrationReport 
         {
             sessions.AddRange((await TellAsync(name, "sessions")).EnumerateArray());
             options.AddRange((await TellAsync(name, "config diff")).GetProperty("diff").EnumerateObject());
+            var counters = await TellAsync(name, "perf dump");
+            report.RefuseIf(counters.TryGetProperty("leveldb", out _), $"mon.{name}: {ImportRules.BackendReason}");
         }
 
         report.RefuseAny(sessions.Where(IsTooOld).Select(Describe), "these clients are older than Ceph 14.2 or Linux 4.13");

@@ -1,6 +1,11 @@
+using MgrPlatform.Consensus.Store;
+using MgrPlatform.Monitor.Services.Fs;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Cephx;
+using MgrPlatform.Wire.Encoding;
+using MgrPlatform.Wire.Maps.Fs;
 using MgrPlatform.Wire.Maps.Mon;
+using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Migration;
@@ -13,6 +18,23 @@ internal static class ExportRules
     // The oldest versions that are known to read these.
     private static readonly Version Aes256kSince = new(20, 2, 4);
     private static readonly Version PendingKeysSince = new(18, 2, 0);
+
+    /// <summary>
+    /// Earlier mgrp releases did not maintain the <see cref="DerivedMdsFields"/>. The repair is a new epoch, because running daemons
+    /// already have the current one.
+    /// </summary>
+    public static void Repair(StoreContents source, Version cephMon, UTime now)
+    {
+        var release = (Release)cephMon.Major;
+        var pending = new PendingFsMap(source.FsMap, () => now);
+        if (pending.UpdateDerivedFields(release))
+        {
+            source.Store.Apply(new MonitorTransaction()
+                .Put(StoreLayout.FsMap, pending.Epoch, WireWriter.Encode(pending.Complete(release)))
+                .Put(StoreLayout.FsMap, StoreKeys.LastCommitted, pending.Epoch));
+            source.Store.Sync();
+        }
+    }
 
     public static void Check(StoreContents source, Version cephMon, MigrationReport report)
     {
@@ -36,6 +58,7 @@ internal static class ExportRules
                 $"ceph-mon {cephMon} cannot store pending keys; run 'ceph auth commit-pending' for");
         }
 
+        CheckFsMap(source.FsMap, osdMap, report);
         ImportRules.CheckPoolsAreSettled(osdMap, report);
         report.RefuseIf(
             CountEntries(source, StoreLayout.Creating, StoreLayout.CreatingKey) > 0,
@@ -44,6 +67,14 @@ internal static class ExportRules
         {
             report.Warn($"{extended} blocklist entries that were extended will expire at their first time; add them again");
         }
+    }
+
+    private static void CheckFsMap(FsMap map, OsdMap osdMap, MigrationReport report)
+    {
+        report.RefuseAny(FsMapInvariants.Check(map), $"ceph-mon would abort on FS map epoch {map.Epoch}");
+        var withoutPool = map.Filesystems.Select(static filesystem => filesystem.MdsMap)
+            .Where(filesystem => !filesystem.DataPools.Append(filesystem.MetadataPool).All(osdMap.Client.Pools.ContainsKey));
+        report.RefuseAny(withoutPool.Select(static filesystem => filesystem.FsName), "these file systems use a pool that does not exist");
     }
 
     private static bool UsesAes256k(MonMap map, AuthDatabase auth)

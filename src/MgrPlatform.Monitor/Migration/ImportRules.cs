@@ -18,6 +18,9 @@ namespace MgrPlatform.Monitor.Migration;
 public static class ImportRules
 {
     public const string GatewaysReason = "mgrp monitors do not support NVMe-oF gateways";
+    public const string BackendReason = "the store does not use RocksDB; remove this monitor from the cluster and add it again";
+
+    private const string FinishUpgrade = "finish the upgrade with 'ceph osd require-osd-release'";
 
     private const MonFeatures KnownFeatures = QuorumFormat.Supported
         | MonFeatures.Quincy | MonFeatures.Reef | MonFeatures.Squid | MonFeatures.Tentacle | MonFeatures.NvmeofBeaconDiff;
@@ -47,9 +50,16 @@ public static class ImportRules
     /// <exception cref="MonitorStoreException">It cannot be decoded.</exception>
     public static OsdMap CheckOsdMap(byte[] bytes, MigrationReport report)
     {
-        var map = StoreReading.Decode(StoreLayout.OsdMap, "full", bytes, static (ref reader) => reader.Read<OsdMap>());
+        var map = TryDecode(bytes, out var problem)
+            ?? throw new MonitorStoreException($"cannot decode the current OSD map: {problem}. If it is too old, {FinishUpgrade}");
         var release = map.Daemons.RequireOsdRelease;
-        CheckRelease(release, "require_osd_release", report);
+        var isUpgraded = release >= ReleaseTraits.Oldest;
+        report.RefuseIf(!isUpgraded, $"require_osd_release is {release.ToName()}; {FinishUpgrade}");
+        if (isUpgraded)
+        {
+            CheckRelease(release, "require_osd_release", report);
+        }
+
         report.RefuseIf(map.Daemons.AllowCrimson, "the cluster allows Crimson OSDs, which mgrp monitors do not support");
         report.RefuseIf(map.Client.Crush?.HasMsrRules == true, "the CRUSH map has MSR rules, which mgrp monitors do not support");
         report.RefuseAny(PoolNames(map, static pool => pool.PeeringCrush?.BucketCount > 0), "mgrp monitors do not support stretch pools");
@@ -59,10 +69,15 @@ public static class ImportRules
 
         // Every later epoch is made from this map, so a field that mgrp does not know would be lost.
         report.RefuseIf(
-            !WireWriter.Encode(map, OsdReleases.Encoding(release)).AsSpan().SequenceEqual(bytes),
+            isUpgraded && !WireWriter.Encode(map, OsdReleases.Encoding(release)).AsSpan().SequenceEqual(bytes),
             $"OSD map epoch {map.Epoch} is damaged or has fields of an unknown release");
         return map;
     }
+
+    /// <summary>Every epoch is converted. Encodings only get newer, so if any epoch is too old, the first one is.</summary>
+    public static void CheckOldestOsdMap(ulong epoch, byte[] bytes, MigrationReport report) => report.RefuseIf(
+        TryDecode(bytes, out var problem) is null,
+        $"cannot decode OSD map epoch {epoch}: {problem}. Wait until the monitors have trimmed it, which needs all PGs to be clean");
 
     public static void CheckCaps(IEnumerable<KeyValuePair<string, IReadOnlyDictionary<string, string>>> entities, MigrationReport report)
     {
@@ -91,6 +106,8 @@ public static class ImportRules
         CheckMonMap(source.MonMap, report);
         report.ThrowIfRefused(); // The other maps of an unknown release may not decode.
         var map = CheckOsdMap(source.OsdMapBytes, report);
+        var oldest = source.First(StoreLayout.OsdMap);
+        CheckOldestOsdMap(oldest, source.Get(StoreLayout.OsdMap, StoreLayout.FullKey(oldest)), report);
         report.RefuseIf(HasGateways(source), GatewaysReason);
         report.RefuseIf(IsCreatingPgs(source), "PGs are being created; start the monitors and wait until all PGs are active");
 
@@ -105,6 +122,20 @@ public static class ImportRules
             .TakeWhile(static entry => entry.Key.StartsWith(OptionKeys, StringComparison.Ordinal))
             .Select(static entry => ConfigEntry.FromStore(entry.Key, "")?.Name);
         CheckOptions(options.OfType<string>(), source.MgrMap, map.Daemons.RequireOsdRelease, report);
+    }
+
+    private static OsdMap? TryDecode(byte[] bytes, out string problem)
+    {
+        try
+        {
+            problem = "";
+            return new WireReader(bytes).Read<OsdMap>();
+        }
+        catch (WireFormatException error)
+        {
+            problem = error.Message;
+            return null;
+        }
     }
 
     private static IEnumerable<string> PoolNames(OsdMap map, Func<PgPool, bool> condition) =>

@@ -27,6 +27,12 @@ public sealed class MonitorMigration(CephPrograms programs, MigrationProgress pr
         using var store = Lock(from, StoreKind.Ceph);
         var source = Read(store, work);
         ImportRules.CheckStore(source, Report);
+        if (Report.Obstacles.Count == 0)
+        {
+            // Only a conversion reads every epoch and rebuilds the pruned ones. The result is deleted with the work directory.
+            CreateMgrpStore(work, source, ReadKeyring(from));
+        }
+
         return Summarize(source);
     }
 
@@ -38,22 +44,7 @@ public sealed class MonitorMigration(CephPrograms programs, MigrationProgress pr
         var source = Read(store, work);
         ImportRules.CheckStore(source, Report);
         Report.ThrowIfRefused();
-
-        progress.Step("Converting the store");
-        var finished = NewDirectory(work);
-        MonitorMkfs.WriteSecret(finished.Keyring, keyring);
-        using (var target = SqliteMonitorStore.Create(finished.Store))
-        {
-            target.RaiseFormat(StoreFormat.Current);
-            new StoreConversion(source, StoreWriter.To(target), progress, Report).Run(NextMonMap(source));
-        }
-
-        progress.Step("Verifying the result");
-        using (var result = SqliteMonitorStore.Open(finished.Store))
-        {
-            new StoreVerification(source, new StoreContents(result, StoreKind.Mgrp), progress).Run();
-        }
-
+        var finished = CreateMgrpStore(work, source, keyring);
         return Finish(store, source, work, finished, to);
     }
 
@@ -64,6 +55,7 @@ public sealed class MonitorMigration(CephPrograms programs, MigrationProgress pr
         var keyring = ReadKeyring(from);
         var version = programs.FindMonitorVersion();
         var source = Read(store, work);
+        ExportRules.Repair(source, version, UTime.From(time.GetUtcNow()));
         ExportRules.Check(source, version, Report);
         Report.ThrowIfRefused();
 
@@ -169,6 +161,26 @@ public sealed class MonitorMigration(CephPrograms programs, MigrationProgress pr
         source.RequireCluster();
         source.CommitAcceptedChange();
         return source;
+    }
+
+    private MonitorDirectory CreateMgrpStore(WorkDirectory work, StoreContents source, string keyring)
+    {
+        progress.Step("Converting the store");
+        var finished = NewDirectory(work);
+        MonitorMkfs.WriteSecret(finished.Keyring, keyring);
+        using (var target = SqliteMonitorStore.Create(finished.Store))
+        {
+            target.RaiseFormat(StoreFormat.Current);
+            new StoreConversion(source, StoreWriter.To(target), progress, Report).Run(NextMonMap(source));
+        }
+
+        progress.Step("Verifying the result");
+        using (var result = SqliteMonitorStore.Open(finished.Store))
+        {
+            new StoreVerification(source, new StoreContents(result, StoreKind.Mgrp), progress).Run();
+        }
+
+        return finished;
     }
 
     private MonitorDirectory CreateCephStore(WorkDirectory work, MonMap map, string keyring)

@@ -117,9 +117,7 @@ internal sealed class StoppedStore : IDisposable
             ImportRules.CheckRelease((Release)release, "min_mon_release", report);
         }
 
-        report.RefuseIf(
-            ReadSetting("kv_backend") != "rocksdb",
-            "the store does not use RocksDB; remove this monitor from the cluster and add it again");
+        report.RefuseIf(ReadSetting("kv_backend") != "rocksdb", ImportRules.BackendReason);
         report.ThrowIfRefused();
     }
 

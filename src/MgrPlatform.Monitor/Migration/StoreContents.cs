@@ -1,6 +1,7 @@
 using MgrPlatform.Consensus.Store;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Encoding;
+using MgrPlatform.Wire.Maps.Fs;
 using MgrPlatform.Wire.Maps.Health;
 using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Maps.Mon;
@@ -24,6 +25,8 @@ internal sealed class StoreContents(IMonitorStore store, StoreKind kind)
     public ulong LastChange { get; } = store.GetNumber(StoreKeys.Paxos, StoreKeys.LastCommitted);
 
     public MonMap MonMap => StoredMonMap.Read(store);
+
+    public FsMap FsMap => store.Load<FsMap>(StoreLayout.FsMap, MonitorTransaction.Version(Last(StoreLayout.FsMap)));
 
     public MgrMap MgrMap => store.Load<MgrMap>(StoreLayout.MgrMap, MonitorTransaction.Version(Last(StoreLayout.MgrMap)));
 

@@ -12,7 +12,7 @@ namespace MgrPlatform.Monitor.Tests.Migration;
 
 public sealed class StoreConversionTests
 {
-    public static TheoryData<string> Releases => ["pacific", "reef", "tentacle"];
+    public static TheoryData<string> Releases => ["nautilus", "pacific", "reef", "tentacle"];
 
     [Theory]
     [MemberData(nameof(Releases))]
@@ -145,6 +145,28 @@ public sealed class StoreConversionTests
 
         var error = Assert.Throws<MonitorStoreException>(() => CephSample.Verify(ceph, CephSample.Convert(ceph)));
         Assert.Contains("OSD map", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_unfinished_upgrade_is_refused_with_the_command_that_finishes_it()
+    {
+        var report = new MigrationReport();
+
+        ImportRules.CheckOsdMap(CephSample.Load("nautilus").Get("osdmap", "full_1"), report);
+
+        Assert.Equal(["require_osd_release is nautilus; finish the upgrade with 'ceph osd require-osd-release'"], report.Obstacles);
+    }
+
+    [Fact]
+    public void The_check_finds_an_old_epoch_that_cannot_be_decoded()
+    {
+        var ceph = CephSample.Load();
+        ceph.Get("osdmap", "full_1")[6] = 7; // The version of the client part in 13.2.
+        var report = new MigrationReport();
+
+        ImportRules.CheckStore(ceph, report);
+
+        Assert.Matches("OSD map epoch 1: .*too old.*trimmed", Assert.Single(report.Obstacles));
     }
 
     [Fact]

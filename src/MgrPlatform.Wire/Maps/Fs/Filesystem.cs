@@ -14,10 +14,10 @@ public sealed record Filesystem(int Id, MdsMap MdsMap, MirrorInfo MirrorInfo) : 
 
     public static Filesystem Decode(ref WireReader reader)
     {
-        var scope = reader.BeginStruct(Version, Version);
+        var scope = reader.BeginStruct(OldestReader, Version);
         var id = reader.ReadInt32();
         var mdsMap = reader.ReadBlob(static (ref r) => r.Read<MdsMap>());
-        var mirrorInfo = reader.Read<MirrorInfo>();
+        var mirrorInfo = scope.Version >= Version ? reader.Read<MirrorInfo>() : MirrorInfo.None;
         reader.EndStruct(scope);
         return new Filesystem(id, mdsMap, mirrorInfo);
     }

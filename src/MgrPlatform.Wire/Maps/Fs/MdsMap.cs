@@ -16,6 +16,9 @@ public sealed partial record MdsMap : IWireType<MdsMap>
     public const ushort TentacleVersion = 19;
     private const ushort BalanceRankMaskVersion = 17;
 
+    // ceph-mon stores the FS map again only when it changes, so this encoding outlives an upgrade while no MDS runs.
+    private const ushort NautilusVersion = 14;
+
     public const string DefaultBalanceRankMask = "-1";
     public const ulong DefaultMaxXattrSize = 64 * 1024;
 
@@ -143,14 +146,14 @@ public sealed partial record MdsMap : IWireType<MdsMap>
     private static MdsMap DecodeExtended(ref WireReader reader, MdsMap map)
     {
         var version = reader.ReadUInt16();
-        if (version < PacificVersion)
+        if (version < NautilusVersion)
         {
-            throw new WireFormatException($"MDS map version {version} is too old; mgrp needs {PacificVersion} or newer", reader.Position);
+            throw new WireFormatException($"MDS map version {version} is too old; mgrp needs {NautilusVersion} or newer", reader.Position);
         }
 
-        return map with
+        map = map with
         {
-            StructVersion = Math.Min(version, TentacleVersion),
+            StructVersion = Math.Clamp(version, PacificVersion, TentacleVersion),
             Compat = reader.Read<CompatSet>(),
             MetadataPool = reader.ReadInt64(),
             Created = reader.ReadUTime(),
@@ -172,7 +175,10 @@ public sealed partial record MdsMap : IWireType<MdsMap>
             StandbyCountWanted = reader.ReadInt32(),
             OldMaxMds = reader.ReadInt32(),
             MinCompatClient = reader.ReadByte(),
-            RequiredClientFeatures = ReadBits(ref reader),
+        };
+        return map with
+        {
+            RequiredClientFeatures = version >= PacificVersion ? ReadBits(ref reader) : ClientFeaturesOf(map.MinCompatClient),
             BalanceRankMask = version >= BalanceRankMaskVersion ? reader.ReadString() : DefaultBalanceRankMask,
             MaxXattrSize = version >= ReefVersion ? reader.ReadUInt64() : DefaultMaxXattrSize,
             QuiesceDbLeader = version >= TentacleVersion ? reader.ReadUInt64() : 0,
@@ -221,6 +227,18 @@ public sealed partial record MdsMap : IWireType<MdsMap>
             writer.WriteList(QuiesceDbMembers, Codecs.UInt64);
         }
     }
+
+    // Before 16.2, a file system named the oldest release of its clients. Each release stands for one feature.
+    private static ulong[] ClientFeaturesOf(byte oldestRelease) => (Release)oldestRelease switch
+    {
+        Release.Jewel => [1 << 5],
+        Release.Kraken => [1 << 6],
+        Release.Luminous => [1 << 7],
+        Release.Mimic => [1 << 8],
+        Release.Nautilus => [1 << 12],
+        Release.Octopus => [1 << 13],
+        _ => [],
+    };
 
     private static ulong[] ReadBits(ref WireReader reader)
     {

@@ -19,6 +19,7 @@ public sealed record OsdExtraInfo(
 {
     private const float Whole = 4294967296f;
     private const uint MostLaggy = 0xffffff00;
+    private const byte NautilusVersion = 3;
     private const byte Version = 4;
     private const byte OldestReader = 1;
 
@@ -34,28 +35,34 @@ public sealed record OsdExtraInfo(
 
     public static OsdExtraInfo Decode(ref WireReader reader)
     {
-        var scope = reader.BeginStruct(Version, Version);
+        var scope = reader.BeginStruct(NautilusVersion, Version);
         var downStamp = reader.ReadUTime();
         var laggyProbability = Keep(reader.ReadUInt32());
         var laggyInterval = reader.ReadUInt32();
         var features = (Features)reader.ReadUInt64();
         var oldWeight = reader.ReadUInt32();
-        var lastPurgedSnapsScrub = reader.ReadUTime();
-        var deadEpoch = reader.ReadUInt32();
+        var lastPurgedSnapsScrub = scope.Version >= Version ? reader.ReadUTime() : UTime.Zero;
+        var deadEpoch = scope.Version >= Version ? reader.ReadUInt32() : 0;
         reader.EndStruct(scope);
         return new OsdExtraInfo(downStamp, laggyProbability, laggyInterval, features, oldWeight, lastPurgedSnapsScrub, deadEpoch);
     }
 
     public void Encode(WireWriter writer)
     {
-        var scope = writer.BeginStruct(Version, OldestReader);
+        // Monitors encode a map for require_osd_release, and its checksum depends on the version.
+        var version = writer.Features.HasFlag(Features.ServerOctopus) ? Version : NautilusVersion;
+        var scope = writer.BeginStruct(version, OldestReader);
         writer.WriteUTime(DownStamp);
         writer.WriteUInt32(LaggyProbability);
         writer.WriteUInt32(LaggyInterval);
         writer.WriteUInt64((ulong)Features);
         writer.WriteUInt32(OldWeight);
-        writer.WriteUTime(LastPurgedSnapsScrub);
-        writer.WriteUInt32(DeadEpoch);
+        if (version >= Version)
+        {
+            writer.WriteUTime(LastPurgedSnapsScrub);
+            writer.WriteUInt32(DeadEpoch);
+        }
+
         writer.EndStruct(scope);
     }
 
