@@ -39,6 +39,13 @@ internal static class PackageTrial
 
     private static async Task ReportAsync(Plugin plugin, LoadResult result)
     {
+        if (result.Misspellings.Count > 0)
+        {
+            throw new CommandLineException(
+                $"{plugin.Name} has misspelled properties, so its package was not written:\n{string.Join('\n', result.Misspellings)}",
+                ExitCode.Failure);
+        }
+
         var problem = result.Problem?.Replace(plugin.Folder, plugin.Name, StringComparison.Ordinal);
         if (problem is null)
         {
