@@ -231,7 +231,7 @@ internal sealed partial class ModuleCalls(HostContext context, ModuleAgent agent
         var arguments = parameters.TryGetProperty("args", out var given) && given.ValueKind == JsonValueKind.Object
             ? given.EnumerateObject().ToDictionary(argument => argument.Name, argument => argument.Value.ToString(), StringComparer.Ordinal)
             : [];
-        var needs = context.Commands.Table.Find(request.Prefix)?.Declaration.Permission ?? "rw"; // What the command itself needed.
+        var needs = request.Declaration?.Permission ?? "rw"; // What the command itself needed.
         var allowed = request.Caller.IsAllowed(new CommandPermission(agent.Name, "", arguments, needs));
         return writer => writer.WriteBoolean("allowed", allowed);
     }

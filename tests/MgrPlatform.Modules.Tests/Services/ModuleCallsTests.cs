@@ -344,7 +344,10 @@ public sealed class ModuleCallsTests : IAsyncDisposable
     {
         var agent = await _host.RunAsync("all", """{"commands":[{"cmd":"look","desc":"","perm":"r"}]}""", static _ => { });
         var reader = new CommandCaller("client.reader", static asked => asked.Permission == "r");
-        var session = _host.Context.Sessions.Open(new CommandRequest(new JsonObject { ["prefix"] = "look" }, default, reader));
+        var request = new CommandRequest(new JsonObject { ["prefix"] = "look" }, default, reader);
+        Assert.Null(CommandAdmission.Refuse(_host.Context.Commands.Table.Find("look")!, request, out var admitted));
+        var session = _host.Context.Sessions.Open(admitted);
+        _host.Context.Commands.SwitchCommands(agent, ModuleDeclarations.None); // A reload while the command runs.
 
         var answer = await _host.CallAsync(agent, "is_authorized", $$"""{"args":{"pool":"images"},"session":{{session}} }""");
 
