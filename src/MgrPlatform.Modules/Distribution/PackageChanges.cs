@@ -125,7 +125,7 @@ internal sealed partial class PackageChanges(
         {
             using var locked = await Locks.Trust.EnterAsync(cancellationToken);
             Admit(await store.ReadAsync(cancellationToken), wanted.Current.Sha256);
-            mirror.Have(wanted.Current.Sha256);
+            mirror.Have(module, wanted.Current.Sha256);
             await store.CommitAsync(module, wanted, cancellationToken);
         }
         catch (CommandException error) when (error.Errno is Errno.PermissionDenied or Errno.Busy)

@@ -18,7 +18,7 @@ internal sealed partial class PackageMirror(
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(5);
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, Fetch> _fetches = []; // By checksum.
+    private readonly Dictionary<(string Module, string Sha256), Fetch> _fetches = []; // A record can name another module's package.
     private readonly Dictionary<string, string> _present = []; // By module, the checksum of what it runs from.
     private readonly Dictionary<string, Installation> _wanted = [];
     private readonly Dictionary<string, string> _problems = [];
@@ -84,11 +84,12 @@ internal sealed partial class PackageMirror(
     }
 
     /// <summary>A command has brought it here.</summary>
-    public void Have(string sha256)
+    public void Have(string module, string sha256)
     {
         lock (_lock)
         {
-            _fetches[sha256] = new Fetch { IsThere = true, Work = _fetches.GetValueOrDefault(sha256)?.Work ?? Task.CompletedTask };
+            var work = _fetches.GetValueOrDefault((module, sha256))?.Work ?? Task.CompletedTask;
+            _fetches[(module, sha256)] = new Fetch { IsThere = true, Work = work };
         }
     }
 
@@ -109,7 +110,7 @@ internal sealed partial class PackageMirror(
             }
 
             _kept = kept;
-            foreach (var gone in _fetches.Keys.Except(kept))
+            foreach (var gone in _fetches.Keys.Where(key => !kept.Contains(key.Sha256)))
             {
                 _fetches.Remove(gone);
             }
@@ -173,9 +174,9 @@ internal sealed partial class PackageMirror(
 
     private Fetch Get(string module, StoredPackage package)
     {
-        if (!_fetches.TryGetValue(package.Sha256, out var fetch))
+        if (!_fetches.TryGetValue((module, package.Sha256), out var fetch))
         {
-            _fetches[package.Sha256] = fetch = new Fetch();
+            _fetches[(module, package.Sha256)] = fetch = new Fetch();
         }
 
         if (!fetch.IsThere && fetch.Work.IsCompleted && (context.Clock() >= fetch.Again || fetch.Source != package))

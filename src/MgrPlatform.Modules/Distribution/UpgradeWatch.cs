@@ -223,7 +223,7 @@ internal sealed partial class UpgradeWatch(
         try
         {
             await cache.EnsureAsync(module, previous, store, stopping);
-            mirror.Have(previous.Sha256);
+            mirror.Have(module, previous.Sha256);
         }
         catch (CommandException)
         {

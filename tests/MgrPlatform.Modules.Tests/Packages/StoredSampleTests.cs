@@ -35,6 +35,22 @@ public sealed class StoredSampleTests
     }
 
     [Fact]
+    public async Task A_copy_of_a_record_under_another_name_does_not_keep_the_package_from_its_module()
+    {
+        const string Key = PackageRecords.ModulePrefix + "old_py";
+        var records = Read("records-0.2.0.json");
+        await using var host = await PackageHost.StartAsync();
+        var upload = JsonNode.Parse(records[Key])!["current"]!["upload"];
+        host.Pieces[$"{PackageStore.PiecePrefix}{upload}/0"] =
+            await File.ReadAllBytesAsync($"{Folder}/old_py-0.1.0.mgrp", TestContext.Current.CancellationToken);
+
+        host.Test.Backend.SetStore([PackageRecords.ModulePrefix + "backup", Key], records[Key]);
+        host.Test.Backend.Enable("old_py");
+
+        Assert.Equal("0.1.0", (await host.Test.UntilRunningAsync("old_py")).Version);
+    }
+
+    [Fact]
     public void A_record_with_a_pending_watch_keeps_three_packages()
     {
         var record = new PackageRecords(KeySnapshot.Of(Read("records-0.3.0.json"))).Find("hello")!;

@@ -127,13 +127,19 @@ public sealed class MemoryBackend : IModuleBackend
 
     public Task SetStoreAsync(string key, string? value, CancellationToken cancellationToken)
     {
+        SetStore([key], value);
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Changes several keys in one commit.</summary>
+    public void SetStore(ImmutableArray<string> keys, string? value)
+    {
         lock (_lock)
         {
-            Store = Store.With(key, value);
+            Store = keys.Aggregate(Store, (store, key) => store.With(key, value));
         }
 
-        Raise(new BackendEvent.StoreChanged([key]));
-        return Task.CompletedTask;
+        Raise(new BackendEvent.StoreChanged(keys));
     }
 
     public Task<KeySnapshot> ReadStoreAsync(string prefix, CancellationToken cancellationToken) => Task.FromResult(Store);
