@@ -95,7 +95,29 @@ class BaseMgrStandbyModule(_Base):
         return services.get(current().module, "")
 
 
+def _accept_announced_options(validate: Callable[[Any, str], None]) -> Callable[[Any, str], None]:
+    """The host adds options to every module, such as `sandbox`, and the dashboard reads all that the manager map lists.
+
+    They cannot be added to MODULE_OPTIONS, because many modules make an attribute of each entry.
+    """
+    def checked(module: Any, key: str) -> None:
+        try:
+            validate(module, key)
+        except RuntimeError:
+            host = current()
+            announced = host.announced_option(host.module, key)
+            if not announced:
+                raise
+            host.options.declare([announced])
+    return checked
+
+
 class BaseMgrModule(_Base):
+    def __init_subclass__(cls, **kwargs: Any) -> None:
+        super().__init_subclass__(**kwargs)
+        if "_validate_module_option" in vars(cls):  # Ceph's own MgrModule
+            setattr(cls, "_validate_module_option", _accept_announced_options(vars(cls)["_validate_module_option"]))
+
     def __init__(self, py_modules_ptr: Any = None, this_ptr: Any = None):
         pass
 
@@ -171,7 +193,7 @@ class BaseMgrModule(_Base):
     def _ceph_get_module_option(self, module: str, key: str, localized_prefix: Optional[str] = None) -> Any:
         host = current()
         if module == host.module:
-            if key in _HOST_OPTIONS:
+            if key in _HOST_OPTIONS and localized_prefix is not None:  # get_module_option_ex, which fills a form, passes none
                 return False
             return host.options.value(key, bool(localized_prefix), real_times=host.is_ceph_module)
         return host.foreign_option(module, key)

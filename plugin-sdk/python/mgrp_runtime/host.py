@@ -169,17 +169,18 @@ class Host:
         if text is None:
             return None
         try:
-            return typed(answer.get("type") or self._announced_type(module, name), stored_text(text, answer.get("normalized")))
+            kind = answer.get("type") or self.announced_option(module, name.rpartition("/")[2]).get("type") or "str"
+            return typed(kind, stored_text(text, answer.get("normalized")))
         except ValueError:
             return text
 
-    def _announced_type(self, module: str, name: str) -> str:
-        """The type of an option of a module that does not run, as the monitors know it."""
+    def announced_option(self, module: str, name: str) -> "Mapping[str, Any]":
+        """An option's declaration as the monitors know it, also for a module that does not run; empty if there is none."""
         if self.is_ceph_module:
             for known in (self.get("mgr_map") or {}).get("available_modules") or ():
                 if known.get("name") == module:
-                    return ((known.get("module_options") or {}).get(name.rpartition("/")[2]) or {}).get("type") or "str"
-        return "str"
+                    return (known.get("module_options") or {}).get(name) or {}
+        return {}
 
     def set_option(self, module: str, name: str, value: "Optional[str]") -> None:
         """`name` may be `<mgr id>/<name>` for the value of this manager alone, as ceph-mgr writes it."""

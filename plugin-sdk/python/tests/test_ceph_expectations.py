@@ -108,6 +108,16 @@ class Probe(unittest.TestCase):
         self.assertEqual(self.ask("self.set_module_option_ex('dashboard', 'ssl', 'maybe')"),
                          ("ValueError", "option ssl of module dashboard: not a flag"))
 
+    def test_a_module_reads_and_writes_the_options_that_the_host_announces_for_it(self):
+        self.cluster.set_document("mgr_map", {"available_modules": [
+            {"name": "probe", "module_options": {"memory_mib": {"name": "memory_mib", "type": "uint"}}}]})
+        self.cluster._do_set_module_option = lambda **params: {"value": params["value"]}
+        self.assertEqual(self.ask("self.get_module_option_ex('probe', 'memory_mib', '')"), ("''", ""))
+        for name, value in (("memory_mib", "512"), ("log_to_cluster", "True")):
+            self.assertEqual(self.ask("self.set_module_option_ex('probe', %r, %s)" % (name, value)), ("None", ""))
+            self.assertEqual(self.ask("self.get_module_option_ex('probe', %r)" % name), (value, ""))
+        self.assertEqual(self.ask("self.get_module_option('unknown')")[0], "RuntimeError")
+
     def test_what_ceph_mgr_only_logs_does_not_end_a_module(self):
         def refuse(**params):
             raise HostError("the monitors say no", errno.EFBIG)

@@ -138,17 +138,18 @@ internal sealed class HostContext(
     public async Task<string?> SetOptionAsync(
         string module, string name, string? value, bool localized, bool isLoading, CancellationToken cancellationToken)
     {
+        var option = localized ? $"{Backend.Identity.ManagerId}/{name}" : name;
         if (!isLoading)
         {
-            var declared = FindModule(module)?.Options
-                ?? throw new ModuleCallException(-Errno.NotFound, $"module '{module}' is not running, so its options are not known");
-            if (value is not null)
+            var agent = FindModule(module) ?? throw OptionChange.NotKnown(module);
+            var change = OptionChange.Of(module, agent.Options, name, value, Backend.Options.GetValueOrDefault($"mgr/{module}/{option}"));
+            value = change.Text;
+            if (change.IsRedundant)
             {
-                value = declared.Parse(name, value, out var error)?.Text ?? throw new ModuleCallException(-Errno.Invalid, error);
+                return value;
             }
         }
 
-        var option = localized ? $"{Backend.Identity.ManagerId}/{name}" : name;
         await (Secrets.IsSecret(module, FindModule(module)?.Declarations, option)
             ? Secrets.SetAsync(module, option, value, Time.GetUtcNow(), cancellationToken)
             : Backend.SetOptionAsync($"mgr/{module}/{option}", value, cancellationToken));
