@@ -40,12 +40,15 @@ internal sealed class CrashReports(ClusterIdentity identity, TimeProvider time)
         // Python names the exception last, the others first.
         var isPython = lines[0].StartsWith("Traceback", StringComparison.Ordinal);
         var backtrace = isPython ? lines.Skip(1).TakeLast(MostLines) : lines.Take(MostLines);
+
+        // The crash module of 16.2 ignores mgr_module, and would report that the manager has crashed.
+        var entity = identity.Release == "pacific" ? $"mgr.{identity.ManagerId} module {module}" : $"mgr.{identity.ManagerId}";
         var report = new JsonObject
         {
             ["crash_id"] = $"{stamp}_{Guid.NewGuid()}",
             ["timestamp"] = stamp,
             ["process_name"] = "mgrp",
-            ["entity_name"] = $"mgr.{identity.ManagerId}",
+            ["entity_name"] = entity,
             ["ceph_version"] = identity.CephVersion.Split(' ').ElementAtOrDefault(2),
             ["utsname_hostname"] = Environment.MachineName,
             ["mgr_module"] = module,

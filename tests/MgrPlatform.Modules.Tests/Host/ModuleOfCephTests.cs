@@ -48,6 +48,7 @@ public sealed class ModuleOfCephTests
         var log = await Eventually.SeeAsync(() => test.Logs("plain"), static log => log.Contains("crash_id"), "a report comes", Token);
         var report = JsonElement.Parse(Assert.Single(log.Split('\n'), static line => line.Contains("crash_id")).Split("got ")[1]);
         Assert.Equal("faulty", report.GetProperty("mgr_module").GetString());
+        Assert.Equal("mgr.x module faulty", report.GetProperty("entity_name").GetString()); // 16.2 shows only this field.
         Assert.Equal("ZeroDivisionError", report.GetProperty("mgr_python_exception").GetString());
     }
 
