@@ -50,6 +50,10 @@ internal sealed class IgnoreFile
         return Excludes(_rules.Where(rule => rule.Pattern.StartsWith(libraries, StringComparison.Ordinal)), path, isDirectory);
     }
 
+    /// <summary>A library's build for another platform is excluded, unless a negated pattern names its directory.</summary>
+    public bool ExcludesAsForeign(string path, bool isDirectory) =>
+        isDirectory && ForeignBuilds.Contains(path) && !_rules.Exists(rule => rule.IsNegated && rule.Expression.IsMatch(path));
+
     private static bool Excludes(IEnumerable<Rule> rules, string path, bool isDirectory) =>
         rules.LastOrDefault(rule => (isDirectory || !rule.IsForDirectories) && rule.Expression.IsMatch(path)) is { IsNegated: false };
 

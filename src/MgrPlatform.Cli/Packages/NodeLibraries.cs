@@ -157,6 +157,7 @@ internal sealed class NodeLibraries(string pluginFolder, FileSet files, IgnoreFi
             inner == $"{path}/{Modules}"
             || entry.Name is ".bin" or ".cache" or ".git" or ".env" or ".npmrc"
             || (isAuthors && PluginFiles.IsLocal(entry))
+            || ignored.ExcludesAsForeign(inner, entry is DirectoryInfo)
             || ignored.ExcludesFromLibrary(inner, entry is DirectoryInfo));
     }
 

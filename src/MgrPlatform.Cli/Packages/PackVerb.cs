@@ -59,6 +59,18 @@ internal sealed class PackVerb
         }
     }
 
+    /// <summary>Groups by two levels of the path, which is one library or one platform.</summary>
+    private static string DescribeLargest(IReadOnlyDictionary<string, string> files)
+    {
+        var lines = files.GroupBy(static file => string.Join('/', file.Key.Split('/').Take(2)))
+            .Select(static part => (Path: part.Key, Bytes: part.Sum(static file => new FileInfo(file.Value).Length)))
+            .OrderByDescending(static part => part.Bytes)
+            .Take(5)
+            .Select(static part => $"{(part.Bytes + 1023) / 1024,9} KiB  {part.Path}");
+        return $"The monitors store up to {PackageContents.MostStoredBytes >> 20} MiB. List what the module does not need in "
+            + $"{IgnoreFile.Name}. The largest parts, uncompressed:\n{string.Join('\n', lines)}";
+    }
+
     private async Task<string> PackAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         var plugin = SinglePlugin.Read(parsed.GetRequiredValue(_path));
@@ -84,6 +96,7 @@ internal sealed class PackVerb
         Directory.CreateDirectory(folder);
         File.Move(package, destination + ".new", overwrite: true); // This may be a copy, and the directory may be served meanwhile.
         File.Move(destination + ".new", destination, overwrite: true);
-        return PackageVerbs.Describe(destination, $"{found.Count} files");
+        var summary = PackageVerbs.Describe(destination, $"{found.Count} files");
+        return new FileInfo(destination).Length > PackageContents.MostStoredBytes ? $"{summary}\n\n{DescribeLargest(found)}" : summary;
     }
 }

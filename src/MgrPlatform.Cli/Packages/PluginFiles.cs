@@ -33,7 +33,8 @@ internal sealed class PluginFiles(Plugin plugin) : IDisposable
             var project = File.Exists(In($"{plugin.Name}.csproj")) ? In($"{plugin.Name}.csproj") : first;
             var published = Path.Combine(Scratch, "published");
             await BuildTools.RunAsync(plugin, "dotnet", ["publish", project, "--nologo", "-v", "q", "-o", published], cancellationToken);
-            _files.Add(published, "", (path, entry) => ignored.Excludes(path, entry is DirectoryInfo));
+            _files.Add(published, "", (path, entry) =>
+                ignored.Excludes(path, entry is DirectoryInfo) || ignored.ExcludesAsForeign(path, entry is DirectoryInfo));
         }
         else
         {

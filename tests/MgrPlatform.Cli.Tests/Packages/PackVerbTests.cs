@@ -25,6 +25,21 @@ public sealed class PackVerbTests
         """;
 
     [Fact]
+    public async Task The_largest_parts_of_a_package_that_the_monitors_cannot_store_are_named()
+    {
+        using var plugin = new PluginFolder("python");
+        plugin.Write("module.py");
+        plugin.Write("site-packages/large/data");
+        var noise = new byte[9 << 20];
+        new Random(1).NextBytes(noise);
+        await File.WriteAllBytesAsync($"{plugin.Path}/site-packages/large/data", noise, TestContext.Current.CancellationToken);
+
+        var run = await plugin.PackAsync("--no-check");
+
+        Assert.Matches(@"\.mgrpignore.*\n +9216 KiB  site-packages/large\n", run.Output);
+    }
+
+    [Fact]
     public async Task A_package_that_does_not_load_is_not_written_unless_the_check_is_off()
     {
         using var plugin = new PluginFolder("python");
