@@ -94,6 +94,10 @@ rpms() {
   local root=$work/rpm top=$work/rpmbuild
   cp -al "$work/common" "$root"
   install -D -m 644 -t "$root/usr/lib/systemd/system" packaging/systemd/*.service
+  for daemon in "$root"/usr/lib/mgrp/bin/ceph-{mgr,mon}; do
+    rm "$daemon"
+    install -m 755 packaging/rpm/start-daemon.sh "$daemon"
+  done
   put "$root/usr/lib/sysusers.d/mgrp.conf" < packaging/rpm/sysusers.conf
   "${mgrp[@]}" completion zsh | put "$root/usr/share/zsh/site-functions/_mgrp"
   cat packaging/systemd/ceph-mgr.conf packaging/rpm/exec-start.conf | put "$root/usr/lib/systemd/system/ceph-mgr@.service.d/mgrp.conf"

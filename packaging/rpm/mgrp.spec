@@ -18,7 +18,7 @@ Summary:        Manager and monitor for Ceph clusters
 License:        Apache-2.0
 # The bundled .NET runtime must not provide libraries to other packages, and its optional tracing library would require LTTng.
 AutoReqProv:    no
-Requires:       glibc >= 2.34, libgcc, libstdc++, openssl-libs
+Requires:       bash, coreutils, glibc >= 2.34, libgcc, libstdc++, openssl-libs
 Requires(posttrans): coreutils, grep
 Requires(preun): coreutils, grep
 Recommends:     ca-certificates, logrotate, python3, tzdata

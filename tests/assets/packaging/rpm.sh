@@ -17,6 +17,10 @@ step "payload"
 for package in "$main" "$drop_in"; do rpm2archive - < "$package" | tar -xz; done
 says '^u ceph 167 ' grep ^u usr/lib/sysusers.d/mgrp.conf
 says 'ExecStart=.ExecStart=/usr/lib/mgrp/bin/ceph-mgr ' cat usr/lib/systemd/system/ceph-mgr@.service.d/mgrp.conf
+for daemon in usr/lib/mgrp/bin/ceph-{mgr,mon}; do
+  [ ! -L "$daemon" ] # SELinux would use the label of the link's target.
+  says '^ceph version ' "$daemon" --version
+done
 mgrp=$PWD/usr/bin/mgrp
 dev_up "$mgrp"
 says 'fsstatus +python +running.*rest +dotnet +running.*webhook +javascript +running' "$mgrp" ceph module ls
