@@ -44,6 +44,9 @@ def main(sandbox: Sandbox | None = None) -> None:
     runner.greet(token, os.environ["MGRP_MODULE"])
     if sandbox is not None:
         sandbox.confine(sock)  # While the manager prepares its first request, and before any code of the module.
+    if "MGRP_SANDBOX" in os.environ:
+        from mgrp_runtime import shared_memory
+        shared_memory.install()
     try:
         runner.run()
     except KeyboardInterrupt:

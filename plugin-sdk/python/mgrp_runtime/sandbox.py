@@ -16,8 +16,8 @@ if TYPE_CHECKING:
 
 _CREATE_RULESET, _ADD_RULE, _RESTRICT_SELF = 444, 445, 446
 _PATH_RULE, _PORT_RULE = 1, 2
-_SET_NO_NEW_PRIVS = 38
-_SET_FILTER, _ALLOW_SPECULATION = 1, 4
+_SET_NO_NEW_PRIVS, _SET_PTRACER = 38, 0x59616D61
+_SET_FILTER, _ALLOW_SPECULATION, _NEW_LISTENER = 1, 4, 8
 _CAPABILITY_VERSION = 0x20080522
 
 _libc = ctypes.CDLL(None, use_errno=True)
@@ -62,7 +62,10 @@ class Sandbox:
             resource.setrlimit(kind, (limit, limit))
         _check(_prctl(_SET_NO_NEW_PRIVS, 1, 0, 0, 0), "no_new_privs")
         self._drop_capabilities()
-        self._install_filter()
+        if self._rules.get("supervisor"):
+            self._install_supervised_filter()
+        else:
+            self._install_filter(0)
         if self.ruleset >= 0:
             manager.recv(1, socket.MSG_PEEK)  # The manager responds only after the report, so the ruleset is complete then.
             _check(_syscall(_RESTRICT_SELF, self.ruleset, 0, 0, 0), "landlock_restrict_self")
@@ -92,10 +95,20 @@ class Sandbox:
         sets[:] = [sets[0] & kept, sets[1] & kept, sets[2] & kept, 0, 0, 0]
         _check(_capset(header, sets), "capset")
 
-    def _install_filter(self) -> None:
+    def _install_supervised_filter(self) -> None:
+        """The module must not keep the listener, or it could approve its own calls."""
+        # With Yama, the manager could not read a call's arguments after the fork server has exited. Without Yama, this call fails.
+        _prctl(_SET_PTRACER, self._rules["manager"], 0, 0, 0)
+        with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as supervisor:
+            supervisor.connect(self._rules["supervisor"])
+            listener = self._install_filter(_NEW_LISTENER)
+            supervisor.sendmsg([b"\n"], [(socket.SOL_SOCKET, socket.SCM_RIGHTS, _INT.pack(listener))])
+            os.close(listener)
+
+    def _install_filter(self, flags: int) -> int:
         code = bytes.fromhex(self._rules["filter"])
         for placeholder, value in zip(self._rules["placeholders"], (os.getpid(), -os.getpid())):
             code = code.replace(_INT.pack(placeholder), _INT.pack(value))
         pointer = ctypes.c_char_p(code)
         program = struct.pack("=Q", len(code) // 8) + bytes(pointer)
-        _check(_syscall(self._rules["seccomp_call"], _SET_FILTER, _ALLOW_SPECULATION, program, 0), "seccomp")
+        return _check(_syscall(self._rules["seccomp_call"], _SET_FILTER, _ALLOW_SPECULATION | flags, program, 0), "seccomp")

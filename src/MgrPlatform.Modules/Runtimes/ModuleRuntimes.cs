@@ -49,8 +49,10 @@ internal sealed class ModuleRuntimes(HostContext context, string runDirectory, S
             && plugin.Manifest?.Interpreter is null;
         if (launch.Start.Confinement is { } confinement)
         {
-            return (isForked && ForkedSandbox.IsPossible(confinement) ? await _parents.TryForkAsync(launch) : null)
-                ?? await ConfinedProcess.StartAsync(launch, confinement);
+            var forked = isForked && ForkedSandbox.IsPossible(confinement)
+                ? await ForkedSupervisor.ForkAsync(confinement, () => _parents.TryForkAsync(launch))
+                : null;
+            return forked ?? await ConfinedProcess.StartAsync(launch, confinement);
         }
 
         if (manifest is { IsInHost: true })

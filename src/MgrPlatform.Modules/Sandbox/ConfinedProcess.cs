@@ -44,7 +44,7 @@ internal sealed class ConfinedProcess
             {
                 supervisor!.HandleCall();
             }
-            else if (entries[1].Events != 0)
+            else if ((entries[1].Events & Libc.HungUp) != 0)
             {
                 supervisor!.Dispose(); // No process uses the filter any more.
             }
@@ -64,7 +64,7 @@ internal sealed class ConfinedProcess
     {
         var kernel = _confinement.Kernel;
         var filter = SeccompFilter.Of(_confinement.Sandbox, kernel, kernel.CanSupervise ? FilterMode.Supervised : FilterMode.Unsupervised);
-        using var supervisor = kernel.CanSupervise ? new CallSupervisor(filter.MayConnect) : null;
+        using var supervisor = kernel.CanSupervise ? new CallSupervisor(filter.MayConnect, _confinement.Metadata) : null;
         var id = 0;
         try
         {

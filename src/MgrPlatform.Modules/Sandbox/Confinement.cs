@@ -21,7 +21,6 @@ public sealed class Confinement
     private readonly ModuleHostOptions _options;
     private readonly DocumentLinks _links;
     private readonly HashSet<string> _reported = [];
-    private string _runDirectory = "";
     private volatile bool _isOutdated;
 
     internal Confinement(
@@ -41,6 +40,10 @@ public sealed class Confinement
 
     internal LandlockRules Rules { get; }
 
+    internal MetadataBroker Metadata { get; private set; } = MetadataBroker.None;
+
+    internal string RunDirectory { get; private set; } = "";
+
     /// <summary>A rule applies to the file that a path named at the start, not to one that replaces it.</summary>
     internal GrantedFiles Files { get; private set; } = GrantedFiles.None;
 
@@ -56,7 +59,7 @@ public sealed class Confinement
     internal ImmutableDictionary<string, string> Prepare(
         LaunchPlan plan, string runDirectory, ImmutableDictionary<string, string> environment)
     {
-        _runDirectory = runDirectory;
+        RunDirectory = runDirectory;
         var data = Path.Combine(Path.GetFullPath(_options.StateDirectory), "data", Plugin.Name);
         var temporary = Path.Combine(data, "tmp");
         if (!Path.Exists(temporary))
@@ -69,10 +72,13 @@ public sealed class Confinement
         var network = hasNetwork ? RuntimePaths.Network : [];
         Files = GrantedFiles.Of([.. Sandbox.Read.Paths, .. Sandbox.Write.Paths, .. network]);
         Rules.AllowReading([.. RuntimePaths.System, .. RuntimePaths.CodeOf(Plugin, plan, _options)], mayExecute: true);
-        Rules.AllowReading([.. RuntimePaths.Settings, .. network], mayExecute: false);
+        var openSsl = new OpenSslFiles(environment);
+        Rules.AllowReading([.. RuntimePaths.Settings, .. openSsl.Files, .. network], mayExecute: false);
+        Rules.AllowListing(openSsl.Directories);
         Rules.AllowReading(Sandbox.Read.Paths, Sandbox.Programs);
         Rules.AllowWriting([data, "/dev/null", .. Sandbox.Write.Paths], Sandbox.Programs);
         Rules.AllowConnecting(runDirectory);
+        Metadata = new MetadataBroker([data, .. Sandbox.Write.Paths]);
         return environment
             .RemoveRange(hasNetwork ? [] : RuntimePaths.CertificateVariables) // Node warns about a file that it cannot read.
             .RemoveRange(hasNetwork ? [] : ProxyVariables)
@@ -99,13 +105,13 @@ public sealed class Confinement
     }
 
     /// <inheritdoc cref="DocumentLinks.WriteMembers"/>
-    internal void WriteWithLinks(Utf8JsonWriter writer, JsonElement message) => _links.WriteMembers(writer, message, _runDirectory);
+    internal void WriteWithLinks(Utf8JsonWriter writer, JsonElement message) => _links.WriteMembers(writer, message, RunDirectory);
 
     /// <summary>If an error text shows an operation that the sandbox denied, logs and counts it.</summary>
     /// <returns>What was denied and how to allow it; null when the sandbox is not the cause.</returns>
     internal string? Diagnose(string text)
     {
-        if (IsOutdated || DenialReader.Find(text, Sandbox, Rules, Plugin.Folder) is not { } denial)
+        if (IsOutdated || DenialReader.Find(text, Sandbox, Rules, Plugin.Folder, Kernel.CanSuperviseMetadata) is not { } denial)
         {
             return null;
         }

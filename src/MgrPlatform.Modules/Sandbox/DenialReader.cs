@@ -19,15 +19,23 @@ internal static partial class DenialReader
     private const string NoGrant = "no sandbox setting allows that";
 
     /// <param name="folder">The module's own directory, which is also its working directory.</param>
-    public static Denial? Find(string text, PluginSandbox sandbox, LandlockRules rules, string folder)
+    /// <param name="hasBroker">The manager changes the metadata of writable files for the module.</param>
+    public static Denial? Find(string text, PluginSandbox sandbox, LandlockRules rules, string folder, bool hasBroker)
     {
         // Python has the error at the end of a traceback, the others at the start.
         text = text.Length <= LongestText ? text : $"{text[..(LongestText / 2)]}\n{text[^(LongestText / 2)..]}";
         try
         {
-            return !AnyDenial().IsMatch(text)
-                ? null
-                : FindProcess(text, sandbox) ?? FindFile(text, sandbox, rules, folder) ?? FindNetwork(text, sandbox);
+            if (!AnyDenial().IsMatch(text))
+            {
+                return null;
+            }
+
+            return FindProcess(text, sandbox)
+                ?? FindMetadata(text, sandbox, rules, folder, hasBroker)
+                ?? FindUngrantable(text)
+                ?? FindFile(text, sandbox, rules, folder)
+                ?? FindNetwork(text, sandbox);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
@@ -47,15 +55,45 @@ internal static partial class DenialReader
             return new Denial("start programs", "\"programs\": true");
         }
 
-        if (Signal().IsMatch(text))
+        return Signal().IsMatch(text) ? new Denial("signal another process", null, NoGrant) : null;
+    }
+
+    private static Denial? FindMetadata(string text, PluginSandbox sandbox, LandlockRules rules, string folder, bool hasBroker)
+    {
+        const string Change = "change the mode, owner or times of";
+        if (!NotPermitted().IsMatch(text) || !MetadataChange().IsMatch(text))
         {
-            return new Denial("signal another process", null, NoGrant);
+            return null;
         }
 
-        return sandbox.Write.IsEmpty && MetadataChange().IsMatch(text)
-            ? new Denial("change the mode, owner or times of a file", "\"files\": {\"write\": [DIRECTORY]}", ", or copy only the content")
-            : null;
+        if (!hasBroker)
+        {
+            const string Note = "this host cannot allow that for single files, so copy only the content";
+            return sandbox.Write.IsEmpty ? new Denial($"{Change} a file", null, Note) : null;
+        }
+
+        if (UnchangedPath().Match(text) is not { Success: true } match)
+        {
+            return new Denial($"{Change} a file", null, "that works only in its data directory and in the paths of \"files.write\"");
+        }
+
+        var path = FullPath(match.Groups["path"], folder);
+        return rules.AllowsWriting(path) ? null : Writing(path, path, folder) with { Operation = $"{Change} {path}" };
     }
+
+    /// <summary>These errors look like a denied file or port, but granting that would not help.</summary>
+    private static Denial? FindUngrantable(string text)
+    {
+        if (NamedMemory().IsMatch(text))
+        {
+            const string Note = "use multiprocessing's start method 'fork' with Lock, Queue or Array, or map a file in its data directory";
+            return new Denial("create named semaphores or shared memory", null, Note);
+        }
+
+        return SymbolicLink().IsMatch(text) ? new Denial("create symbolic links", null, NoGrant) : null;
+    }
+
+    private static string FullPath(Group path, string folder) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path.Value, folder));
 
     private static Denial? FindFile(string text, PluginSandbox sandbox, LandlockRules rules, string folder)
     {
@@ -64,7 +102,19 @@ internal static partial class DenialReader
             return null;
         }
 
-        var path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(match.Groups["path"].Value, folder));
+        var path = FullPath(match.Groups["path"], folder);
+        var isCopy = match.Groups["call"].Value == "copyfile";
+        if (match.Groups["target"].Success && (isCopy ? rules.AllowsReading(path) : rules.AllowsWriting(path)))
+        {
+            // The source of the copy or rename is allowed.
+            return ChangingEntry(FullPath(match.Groups["target"], folder), rules, folder);
+        }
+
+        if ((match.Groups["target"].Success && !isCopy) || Removal().IsMatch(text))
+        {
+            return ChangingEntry(path, rules, folder);
+        }
+
         if (rules.AllowsWriting(path))
         {
             return null;
@@ -91,6 +141,13 @@ internal static partial class DenialReader
         return Reading(path);
     }
 
+    /// <summary>Creating, renaming or removing a file needs a grant for its directory.</summary>
+    private static Denial? ChangingEntry(string path, LandlockRules rules, string folder)
+    {
+        var directory = Path.GetDirectoryName(path) ?? path;
+        return rules.AllowsWriting(directory) ? null : Writing(path, directory, folder);
+    }
+
     private static Denial Reading(string path) =>
         new($"open {path}", $"\"files\": {{\"read\": [{Quote(path)}]}}", " (\"write\" instead of \"read\" for writing)");
 
@@ -98,12 +155,12 @@ internal static partial class DenialReader
         ? new Denial($"write {path}", null, "its own directory is read-only, so write to its data directory")
         : new Denial($"write {path}", $"\"files\": {{\"write\": [{Quote(grant)}]}}");
 
-    private static Denial UnixSocket() => new("connect to a Unix socket", null, NoGrant);
+    private static Denial UnixSocket() => new("use a Unix socket", null, NoGrant);
 
     private static Denial? FindNetwork(string text, PluginSandbox sandbox)
     {
         var isLookup = sandbox.Connect.IsEmpty && FailedLookup().IsMatch(text);
-        if (!isLookup && !DeniedSocket().IsMatch(text))
+        if (!isLookup && !(DeniedSocket().IsMatch(text) && NetworkWord().IsMatch(text)))
         {
             return null;
         }
@@ -143,13 +200,28 @@ internal static partial class DenialReader
     [GeneratedRegex(@"\bkill(pg)?( EPERM|[(:])|Process\.Kill", Plain)]
     private static partial Regex Signal();
 
-    [GeneratedRegex(@"\b[fl]?(chmod|chown|utimes?|copyfile)\b|SetUnixFileMode|SetLastWriteTime", Plain)]
+    [GeneratedRegex(@"\b[fl]?(chmod(_func)?|chown|utimes?|copyfile)\b|shutil\.Error|SetUnixFileMode|SetLastWriteTime", Plain)]
     private static partial Regex MetadataChange();
+
+    [GeneratedRegex(@"(not permitted(: b?|, \w{1,20} )|Access to the path )'(?<path>[^'\n]{1,1000})'(?! ->)", Plain)]
+    private static partial Regex UnchangedPath();
+
+    [GeneratedRegex(@"_multiprocessing\.SemLock\(|\b(shm|sem)_open[(:]|Permission denied: '/psm_", Plain)]
+    private static partial Regex NamedMemory();
+
+    [GeneratedRegex(@"\bos\.symlink\(|denied, symlink '|\.CreateSymbolicLink\(", Plain)]
+    private static partial Regex SymbolicLink();
+
+    [GeneratedRegex(@"\bos\.(remove|unlink|rmdir)\(|denied, (unlink|rmdir) '|FileSystem\.DeleteFile\(", Plain)]
+    private static partial Regex Removal();
+
+    [GeneratedRegex(@"(?i)sock|connect|bind|listen|send|urlopen|http|fetch|EACCES|\nAddress:|:[0-9]{1,5}\)", Plain)]
+    private static partial Regex NetworkWord();
 
     [GeneratedRegex(
         """
-        \[Errno\ 13\]\ Permission\ denied:\ b?'(?<path>[^'\n]{1,1000})'
-        | EACCES:\ permission\ denied,\ \w+\ '(?<path>[^'\n]{1,1000})'
+        \[Errno\ 13\]\ Permission\ denied:\ b?'(?<path>[^'\n]{1,1000})' (\ ->\ b?'(?<target>[^'\n]{1,1000})')?
+        | EACCES:\ permission\ denied,\ (?<call>\w+)\ '(?<path>[^'\n]{1,1000})' (\ ->\ '(?<target>[^'\n]{1,1000})')?
         | Access\ to\ the\ path\ '(?<path>[^'\n]{1,1000})'\ is\ denied
         | (^|[\s'])(?<path>/[^\s:']{1,1000})'?:\ Permission\ denied
         | spawn\w{0,10}\ (?<path>/\S{1,1000})\ EACCES
@@ -174,7 +246,7 @@ internal static partial class DenialReader
         Plain)]
     private static partial Regex FailedLookup();
 
-    [GeneratedRegex(@"AF_UNIX|(EACCES|Permission denied) /|\.connect\(['""]/", Plain)]
+    [GeneratedRegex(@"AF_UNIX|multiprocessing/(managers|forkserver)\.py|(EACCES|Permission denied) /|\.connect\(['""]/", Plain)]
     private static partial Regex UnixAddress();
 
     [GeneratedRegex(

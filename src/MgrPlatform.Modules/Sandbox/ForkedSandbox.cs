@@ -25,6 +25,8 @@ internal static class ForkedSandbox
             ["filter"] = Convert.ToHexString(filter.Compile()),
             ["placeholders"] = new JsonArray(SeccompFilter.OwnProcess, SeccompFilter.OwnGroup),
             ["seccomp_call"] = SystemCall.Seccomp.Number,
+            ["supervisor"] = ForkedSupervisor.SocketOf(confinement),
+            ["manager"] = Environment.ProcessId,
         };
     }
 }

@@ -16,8 +16,8 @@ internal static class RuntimePaths
     /// <summary>All of /proc, because a rule cannot name /proc/self. Landlock still hides other processes' memory and files.</summary>
     public static string[] Settings { get; } = ExistingOutsideUsr(
         "/proc", "/sys/devices/system/cpu", "/sys/fs/cgroup", "/dev/urandom", "/dev/random", "/dev/zero", "/etc/ld.so.cache",
-        "/etc/localtime", "/etc/ssl/openssl.cnf", "/etc/pki/tls/openssl.cnf", "/etc/pki/tls/openssl.d", "/etc/crypto-policies",
-        "/etc/mime.types", "/etc/os-release", "/etc/passwd", "/etc/group", CustomOpenSslSettings);
+        "/etc/localtime", "/etc/pki/tls/openssl.d", "/etc/crypto-policies", "/etc/mime.types", "/etc/os-release", "/etc/passwd",
+        "/etc/group");
 
     /// <summary>For name resolution and TLS. Tools replace these files while a module runs.</summary>
     public static string[] Network { get; } =
@@ -27,10 +27,6 @@ internal static class RuntimePaths
         .. CertificateVariables.SelectMany(static name => Environment.GetEnvironmentVariable(name)?.Split(':') ?? [])
             .Where(Path.IsPathRooted),
     ];
-
-    /// <summary>Node exits if it cannot read this file, and hiding the variable would drop the host's cryptographic policy.</summary>
-    private static string CustomOpenSslSettings =>
-        Environment.GetEnvironmentVariable("OPENSSL_CONF") is { } file && Path.IsPathRooted(file) && File.Exists(file) ? file : "";
 
     /// <summary>The module's code, the SDK, and the installation of an interpreter that is not in /usr.</summary>
     public static IEnumerable<string> CodeOf(Plugin plugin, LaunchPlan plan, ModuleHostOptions options)

@@ -66,7 +66,7 @@ internal sealed class SandboxStatus
         const string NeedsSupervision = "needs seccomp user notifications (Linux 5.9)";
         Add("files", kernel.ConfinesFiles, "needs Landlock (Linux 5.13); the module can read the manager's keyring and bypass the rest");
         var modeGap = kernel.HasSeccomp ? "with files.write, it can change those of any file of the manager's user" : "needs seccomp";
-        Add("file modes and times", kernel.HasSeccomp && sandbox.Write.IsEmpty, modeGap);
+        Add("file modes and times", kernel.CanSuperviseMetadata || (kernel.HasSeccomp && sandbox.Write.IsEmpty), modeGap);
         if (sandbox.Connect.IsEmpty && sandbox.Listen.IsEmpty)
         {
             Add("network", kernel.HasSeccomp, "needs seccomp");

@@ -23,7 +23,10 @@ public sealed class SandboxEnvironmentTests : IDisposable
         var token = TestContext.Current.CancellationToken;
         var (certificates, settings) = (Path.Combine(_folder, "ca.pem"), Path.Combine(_folder, "openssl.cnf"));
         await File.WriteAllTextAsync(certificates, "readable", token);
-        await File.WriteAllTextAsync(settings, "openssl_conf = empty\n[empty]\n", token);
+
+        // Node exits if it cannot read the included section.
+        await File.WriteAllTextAsync(settings, $"config_diagnostics = 1\nnodejs_conf = included\n.include {_folder}/ssl\n", token);
+        TestModuleHost.WriteFile(_folder, "ssl", "provider.cnf", "[included]\n");
         TestModuleHost.WriteFile(
             _folder, "probe", "plugin.json", $$"""{"name": "probe", "language": "javascript", "engine": "node", "sandbox": {{sandbox}}}""");
         TestModuleHost.WriteFile(_folder, "probe", "index.js", """

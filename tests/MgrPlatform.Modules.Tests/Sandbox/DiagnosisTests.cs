@@ -95,6 +95,8 @@ public sealed class DiagnosisTests
     [InlineData("Error EACCES: access denied")]
     [InlineData("Error EPERM: pool deletion is disabled")]
     [InlineData("module 'a' may not read 'osd_map'; add \"documents\": [\"osd_map\"] to \"capabilities\" in its plugin.json")]
+    [InlineData("PermissionError: [Errno 13] Permission denied")]
+    [InlineData("Error: EPERM: operation not permitted, chown '/granted/file'")]
     [InlineData("Error: connect EACCES 10.0.0.1:443")]
     [InlineData("PermissionError: [Errno 13] Permission denied: '/granted/file'")]
     [InlineData("PermissionError: [Errno 13] Permission denied: '/a\0b'")]
@@ -105,7 +107,7 @@ public sealed class DiagnosisTests
     {
         var rules = new LandlockRules(10, sandbox);
         rules.AllowWriting(["/granted"], mayExecute: false);
-        return DenialReader.Find(text, sandbox, rules, "/plugins/a");
+        return DenialReader.Find(text, sandbox, rules, "/plugins/a", hasBroker: true);
     }
 
     private static async Task CheckAsync(string runtime)
@@ -126,7 +128,7 @@ public sealed class DiagnosisTests
             var port = runtime == "dotnet" ? "PORT" : $"{free}";
             cases.Add(("listen", free, $$"""add "network": {"listen": [{{port}}]} {{Place}}"""));
             cases.Add(("program", "/bin/true", $"add \"programs\": true {Place}"));
-            cases.Add(("chmod", file, "change the mode, owner or times of a file"));
+            cases.Add(("chmod", file, $"change the mode, owner or times of {file}"));
         }
 
         foreach (var (operation, target, advice) in cases)

@@ -95,7 +95,8 @@ public sealed partial class SandboxTableTests
         await check("Write another module's data", "write", probe.CreateFile("state/data/other/file"));
         await check("Read a document that another module requested", "read", CreateDocumentFile(probe));
         await check("Read another process's environment", "read", $"/proc/{targets.ProcessId}/environ");
-        await check("Change a file's mode", "chmod", keyring);
+        await check("Change a file's mode in its data directory", "chmod", Path.Combine(probe.DataDirectory, "file"));
+        await check("Change another file's mode", "chmod", keyring);
         await check("Connect to a Unix socket, such as an admin socket", "unix", targets.UnixServer(probe.Test.Folder));
         await check("Signal another process", "signal", targets.ProcessId);
         await check("Connect to a TCP port", "connect", targets.TcpServer());
@@ -131,7 +132,8 @@ public sealed partial class SandboxTableTests
         await check("Read a path in `files.read`", "read", readable);
         await check("Write a path in `files.read`", "write", readable);
         await check("Write a path in `files.write`", "write", writable);
-        await check("Change any file's mode, with `files.write`", "chmod", probe.CreateFile("state/keyring"));
+        await check("Change a file's mode in `files.write`", "chmod", writable);
+        await check("Change another file's mode, with `files.write`", "chmod", probe.CreateFile("state/keyring"));
         await check("Start a program, with `programs`", "program", "/bin/true");
         await check("Signal its own child", "signal_child", "-");
         await check("Connect to a Unix socket, with every grant", "unix", targets.UnixServer(Path.GetDirectoryName(writable)!));

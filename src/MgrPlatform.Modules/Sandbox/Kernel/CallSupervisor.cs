@@ -5,13 +5,13 @@ namespace MgrPlatform.Modules.Sandbox.Kernel;
 
 /// <summary>
 /// Decides the system calls that a seccomp filter cannot, because it is installed before the process exists: the start of that process,
-/// and on older kernels its signals and its one Unix socket. It looks only at numbers, never at the caller's memory, which another
-/// thread could change after the check. One thread uses it.
+/// and on older kernels its signals and its one Unix socket. It decides these by numbers alone, because another thread could
+/// change the caller's memory after a check. It passes changes of file metadata to the broker. One thread uses it.
 /// </summary>
 /// <param name="mayConnect">The sandbox allows outgoing network connections.</param>
-internal sealed unsafe class CallSupervisor(bool mayConnect) : IDisposable
+internal sealed unsafe class CallSupervisor(bool mayConnect, MetadataBroker metadata) : IDisposable
 {
-    private const uint Receive = 0xC0502100, Send = 0xC0182101, AddDescriptor = 0x40182103;
+    private const uint Receive = 0xC0502100, Send = 0xC0182101, AddDescriptor = 0x40182103, CheckId = 0x40082102;
     private const int NotPermitted = 1, NoSuchProcess = 3, AccessDenied = 13;
     private const int UnixFamily = 1, StreamType = 1, SetStatusFlags = 4;
     private const int MostSockets = 32;
@@ -55,6 +55,14 @@ internal sealed unsafe class CallSupervisor(bool mayConnect) : IDisposable
 
     private Verdict Decide(Notification* call)
     {
+        if (MetadataCall.Find(call->Number) is { } change)
+        {
+            var callId = call->Id;
+            var caller = new CallingThread(call->ThreadId, () => IsWaiting(callId));
+            var errno = metadata.Perform(change, caller, new ReadOnlySpan<ulong>(call->Arguments, 6));
+            return errno == 0 ? Verdict.Return(0) : Verdict.Fail(errno);
+        }
+
         var first = (int)call->Arguments[0];
         if (call->Number == SystemCall.Socket.Number)
         {
@@ -75,6 +83,8 @@ internal sealed unsafe class CallSupervisor(bool mayConnect) : IDisposable
 
         return Leader == 0 ? Verdict.Continue : Verdict.Fail(NotPermitted);
     }
+
+    private bool IsWaiting(ulong callId) => Libc.Call(SystemCall.Ioctl, Listener, (nint)CheckId, (nint)(&callId)) == 0;
 
     private static bool IsSignal(int number) => number == SystemCall.Kill.Number || number == SystemCall.Tkill.Number
         || number == SystemCall.Tgkill.Number || number == SystemCall.RtSigQueueInfo.Number || number == SystemCall.RtTgSigQueueInfo.Number;
@@ -118,6 +128,9 @@ internal sealed unsafe class CallSupervisor(bool mayConnect) : IDisposable
     {
         [FieldOffset(0)]
         public ulong Id;
+
+        [FieldOffset(8)]
+        public int ThreadId;
 
         [FieldOffset(16)]
         public int Number;

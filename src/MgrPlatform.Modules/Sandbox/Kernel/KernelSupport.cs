@@ -9,6 +9,9 @@ internal sealed record KernelSupport(int LandlockAbi, bool HasSeccomp, bool CanS
 {
     private static readonly Lazy<KernelSupport> Probed = new(Probe);
 
+    /// <summary>The manager can also read the arguments of a supervised call, see <see cref="MetadataBroker"/>.</summary>
+    public bool CanSuperviseMetadata { get; init; }
+
     public bool ConfinesFiles => LandlockAbi >= 1;
 
     public bool ConfinesTruncation => LandlockAbi >= 3;
@@ -41,14 +44,30 @@ internal sealed record KernelSupport(int LandlockAbi, bool HasSeccomp, bool CanS
 
         // The supervisor hands out descriptors, which Linux 5.9 introduced.
         var canSupervise = Environment.OSVersion.Version >= new Version(5, 9) && CanFilter(isSupervised: true);
-        return new KernelSupport(LandlockRules.ProbeAbi(), canSupervise || CanFilter(isSupervised: false), canSupervise);
+        return new KernelSupport(LandlockRules.ProbeAbi(), canSupervise || CanFilter(isSupervised: false), canSupervise)
+        {
+            CanSuperviseMetadata = canSupervise && MayReadMemoryOfChildren(),
+        };
+    }
+
+    private static bool MayReadMemoryOfChildren()
+    {
+        const string Yama = "/proc/sys/kernel/yama/ptrace_scope";
+        try
+        {
+            return !File.Exists(Yama) || File.ReadAllText(Yama).Trim() is "0" or "1";
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
     }
 
     private static bool CanFilter(bool isSupervised)
     {
         try
         {
-            using var supervisor = isSupervised ? new CallSupervisor(mayConnect: false) : null;
+            using var supervisor = isSupervised ? new CallSupervisor(mayConnect: false, MetadataBroker.None) : null;
             ConfinedThread.Run(ruleset: -1, Bpf.ToBytes(Bpf.Allow), supervisor, spawn: null);
             return true;
         }

@@ -70,6 +70,8 @@ internal sealed unsafe class LandlockRules
 
     public void AllowReading(IEnumerable<string> paths, bool mayExecute) => AddPaths(paths, Read | (mayExecute ? Execute : 0));
 
+    public void AllowListing(IEnumerable<string> directories) => AddPaths(directories, ReadDirectory);
+
     public void AllowWriting(IEnumerable<string> paths, bool mayExecute) => AddPaths(paths, Write | (mayExecute ? Execute : 0));
 
     /// <summary>For the directory with the run's socket and documents.</summary>

@@ -9,7 +9,7 @@ internal static unsafe partial class Libc
     public const int CloseOnExec = 0x80000;
     public const int NonBlocking = 0x800;
     public const int Interrupted = 4;
-    public const short Readable = 1;
+    public const short Readable = 1, HungUp = 0x10;
 
     /// <summary>Returns a call's result, or throws for a negative one.</summary>
     public static int Check(long result, string what) => result >= 0 ? (int)result : throw Failure(Marshal.GetLastPInvokeError(), what);
@@ -17,8 +17,8 @@ internal static unsafe partial class Libc
     public static Win32Exception Failure(int errno, string what) =>
         new(errno, $"cannot set up the sandbox: {what} failed: {Marshal.GetPInvokeErrorMessage(errno)}");
 
-    public static nint Call(SystemCall call, nint first = 0, nint second = 0, nint third = 0, nint fourth = 0) =>
-        Syscall(call.Number, first, second, third, fourth);
+    public static nint Call(SystemCall call, nint first = 0, nint second = 0, nint third = 0, nint fourth = 0, nint fifth = 0) =>
+        Syscall(call.Number, first, second, third, fourth, fifth);
 
     [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8, SetLastError = true)]
     public static partial int Open(string path, int flags);
@@ -37,6 +37,12 @@ internal static unsafe partial class Libc
 
     [LibraryImport("libc", EntryPoint = "getsid")]
     public static partial int SessionOf(int processId);
+
+    [LibraryImport("libc", EntryPoint = "geteuid")]
+    public static partial uint EffectiveUser();
+
+    [LibraryImport("libc", EntryPoint = "getegid")]
+    public static partial uint EffectiveGroup();
 
     [LibraryImport("libc", EntryPoint = "waitpid", SetLastError = true)]
     public static partial int WaitPid(int processId, out int status, int options);
@@ -65,14 +71,14 @@ internal static unsafe partial class Libc
     [LibraryImport("libc", EntryPoint = "posix_spawnattr_setflags")]
     public static partial int SetFlags(void* attributes, short flags);
 
-    [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
+    [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8, SetLastError = true)]
     public static partial int Statx(int directory, string path, int flags, uint mask, void* buffer);
 
     [LibraryImport("libc", EntryPoint = "link", StringMarshalling = StringMarshalling.Utf8, SetLastError = true)]
     public static partial int Link(string existing, string created);
 
     [LibraryImport("libc", EntryPoint = "syscall", SetLastError = true)]
-    private static partial nint Syscall(nint number, nint first, nint second, nint third, nint fourth);
+    private static partial nint Syscall(nint number, nint first, nint second, nint third, nint fourth, nint fifth);
 
     /// <summary><c>struct pollfd</c>. A negative descriptor is skipped.</summary>
     [StructLayout(LayoutKind.Sequential)]

@@ -84,9 +84,13 @@ internal sealed record SeccompFilter(KernelSupport Kernel, FilterMode Mode)
         rules[SystemCall.Fcntl] = [.. If(1, [SetOwner, SetOwnerEx, SetLease], NotPermitted), .. Allow];
         uint[] ioctls = [IoctlSetOwner, IoctlSetGroup, IoctlSetFileFlags, IoctlSetFileAttributes];
         rules[SystemCall.Ioctl] = [.. If(1, ioctls, NotPermitted), .. Allow];
-        if (!MayChangeMetadata)
+        if (Kernel.CanSuperviseMetadata)
         {
-            Array.ForEach(SystemCall.MetadataChanges, call => rules[call] = NotPermitted);
+            Array.ForEach(MetadataCall.All, change => rules[change.Call] = Supervise);
+        }
+        else if (!MayChangeMetadata)
+        {
+            Array.ForEach(MetadataCall.All, change => rules[change.Call] = NotPermitted);
             rules[SystemCall.UtimensAt] = [.. IfNull(1, Allow), .. NotPermitted];
         }
     }

@@ -26,15 +26,8 @@ internal readonly record struct SystemCall(int X64, int Arm64)
     public static readonly SystemCall Prctl = new(157, 167), Seccomp = new(317, 277), CapGet = new(125, 90), CapSet = new(126, 91),
         LandlockCreateRuleset = new(444, 444), LandlockAddRule = new(445, 445), LandlockRestrictSelf = new(446, 446);
 
-    /// <summary>They change a file's mode, owner, times or attributes, which Landlock does not control.</summary>
-    public static readonly SystemCall[] MetadataChanges =
-    [
-        new(90, -1), new(91, 52), new(268, 53), new(452, 452), // chmod fchmod fchmodat fchmodat2
-        new(92, -1), new(93, 55), new(94, -1), new(260, 54), // chown fchown lchown fchownat
-        new(132, -1), new(235, -1), new(261, -1), // utime utimes futimesat
-        new(188, 5), new(189, 6), new(190, 7), // setxattr lsetxattr fsetxattr
-        new(197, 14), new(198, 15), new(199, 16), // removexattr lremovexattr fremovexattr
-    ];
+    public static readonly SystemCall FchmodAt = new(268, 53), FchownAt = new(260, 54), SetXattr = new(188, 5), RemoveXattr = new(197, 14),
+        ReadLinkAt = new(267, 78), Pread = new(17, 67), RecvMsg = new(47, 212);
 
     /// <summary>They reach other processes of the user, or parts of the kernel that no module needs.</summary>
     public static readonly SystemCall[] NeverAllowed =

@@ -19,12 +19,34 @@ async function sendDatagram(port) {
   });
 }
 
+/** @param {string} name */
+function createOwnFile(name) {
+  const path = `${process.env.HOME}/${name}`;
+  fs.writeFileSync(path, name);
+  return path;
+}
+
+/** @param {string} folder */
+async function copies(folder) {
+  const [source, replaced] = [createOwnFile('new'), createOwnFile('old')];
+  fs.chmodSync(source, 0o741);
+  fs.utimesSync(source, 1, 2);
+  await fs.promises.copyFile(source, replaced);
+  fs.cpSync(source, `${folder}/copy`, { preserveTimestamps: true });
+  const seen = `${fs.readFileSync(replaced)} ${fs.statSync(replaced).mode.toString(8)} ${fs.statSync(`${folder}/copy`).mtimeMs}`;
+  if (seen !== 'new 100741 2000') throw new Error(seen);
+}
+
 /** @type {Record<string, (target: string, mgr: any) => unknown>} */
 const operations = {
   read: (path) => fs.readFileSync(path, 'utf8'),
   write: (path) => fs.writeFileSync(path, 'written'),
   stat: (path) => fs.statSync(path).size,
   chmod: (path) => fs.chmodSync(path, 0o600),
+  copies,
+  copy_to: (path) => fs.copyFileSync(createOwnFile('source'), path),
+  move_to: (path) => fs.renameSync(createOwnFile('source'), path),
+  remove: (path) => fs.unlinkSync(path),
   unix: (path) => until(net.connect(path), 'connect', (socket) => void socket.destroy()),
   signal: (pid) => process.kill(Number(pid), 'SIGCONT'),
   signal_child: () => until(spawn('/bin/sleep', ['60']).once('spawn', function stop() { this.kill(); }), 'exit', () => {}),

@@ -28,6 +28,19 @@ public sealed class Probe : MgrModule
             case "chmod" when OperatingSystem.IsLinux():
                 File.SetUnixFileMode(target, UnixFileMode.UserRead | UnixFileMode.UserWrite);
                 break;
+            case "copies" when OperatingSystem.IsLinux():
+                var source = Path.GetTempFileName();
+                File.SetUnixFileMode(source, UnixFileMode.UserRead);
+                File.SetLastWriteTimeUtc(source, DateTime.UnixEpoch);
+                var copy = new FileInfo(source).CopyTo($"{target}/copy");
+                var isSame = copy.UnixFileMode == UnixFileMode.UserRead && copy.LastWriteTimeUtc == DateTime.UnixEpoch;
+                return isSame ? "" : throw new IOException("the copy has another mode or time");
+            case "copy_to":
+                File.Copy(Path.GetTempFileName(), target);
+                break;
+            case "remove":
+                File.Delete(target);
+                break;
             case "unix":
                 new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified).Connect(new UnixDomainSocketEndPoint(target));
                 break;

@@ -1,6 +1,7 @@
 """Performs one operation on a target that the test has set up. The command fails if the operation does."""
 
 import datetime
+import importlib
 import json
 import logging
 import os
@@ -75,4 +76,6 @@ class Module(MgrModule):
             "store": lambda key: len(self.get_store(key)),
             "log": log_failed_read,
         }
+        if operation not in operations:
+            operations = importlib.import_module("library_calls").OPERATIONS  # Only now, because its imports are slow.
         return 0, str(operations[operation](target)), ""
