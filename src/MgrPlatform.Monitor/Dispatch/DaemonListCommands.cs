@@ -6,23 +6,25 @@ using MgrPlatform.Monitor.Services;
 namespace MgrPlatform.Monitor.Dispatch;
 
 /// <summary><c>versions</c> and <c>node ls</c>, from a snapshot of the metadata of all daemons.</summary>
-internal sealed class DaemonListCommands(MonitorContext monitor)
+internal sealed class DaemonListCommands(MonitorContext monitor, bool onlyRunning)
 {
     private static readonly string[] Kinds = ["mon", "mgr", "osd", "mds"];
 
     private readonly Dictionary<string, IEnumerable<KeyValuePair<string, IReadOnlyDictionary<string, string>>>> _byKind =
         monitor.PaxosServices.Where(static service => service.DaemonKind.Length > 0)
-            .ToDictionary(static service => service.DaemonKind, static service => service.SnapshotDaemonMetadata());
+            .ToDictionary(
+                static service => service.DaemonKind,
+                service => onlyRunning ? RunningDaemons.Snapshot(service) : service.SnapshotDaemonMetadata());
 
     public static Func<CommandResult> Versions(MonitorContext monitor, CommandCall call)
     {
-        var daemons = new DaemonListCommands(monitor);
+        var daemons = new DaemonListCommands(monitor, onlyRunning: true);
         return () => call.Json(daemons.WriteVersions, prettyByDefault: true);
     }
 
     public static Func<CommandResult> Nodes(MonitorContext monitor, CommandCall call)
     {
-        var daemons = new DaemonListCommands(monitor);
+        var daemons = new DaemonListCommands(monitor, onlyRunning: false);
         return () => call.Json(json => daemons.WriteNodes(json, call.Arguments.String("type", "all")), prettyByDefault: true);
     }
 

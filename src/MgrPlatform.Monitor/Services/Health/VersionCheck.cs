@@ -33,7 +33,7 @@ internal sealed partial class VersionCheck(MonitorContext monitor)
     {
         var kind = service.DaemonKind;
         Dictionary<(string Ceph, string? Mgrp), Version?> parsed = []; // Thousands of daemons share a few versions.
-        return service.DaemonMetadata
+        return RunningDaemons.Snapshot(service)
             .GroupBy(daemon => Find(daemon.Value), daemon => $"{kind}.{daemon.Key}")
             .Where(static daemons => daemons.Key is not null).OrderBy(static daemons => daemons.Key).SkipLast(1)
             .Select(static daemons => $"{daemons.Count()} running an older version, {daemons.Key}: {string.Join(' ', daemons.Take(20))}");

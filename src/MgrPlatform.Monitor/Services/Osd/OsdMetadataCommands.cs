@@ -44,7 +44,8 @@ internal static class OsdMetadataCommands
 
     private static Func<CommandResult> Count(OsdMapService service, CommandCall call, string property)
     {
-        var osds = Snapshot(service).Select(static osd => osd.Metadata);
+        var map = service.Map;
+        var osds = Snapshot(service).Where(entry => map.IsUp(entry.Osd)).Select(static osd => osd.Metadata);
         return () => call.Json(json => DaemonMetadata.WriteCounts(json, DaemonMetadata.Counts(osds, property)), prettyByDefault: true);
     }
 
