@@ -11,6 +11,10 @@ internal static class CapProfiles
     private static readonly ArgumentConstraint MirrorKey = ArgumentConstraint.Fits("rbd/mirror/[^/]+");
     private static readonly ArgumentConstraint AddressWithNonce = ArgumentConstraint.Fits("[^/]+/[0-9]+");
 
+    // Under mClock, an OSD reverts changes of these options by removing them.
+    private static readonly ArgumentConstraint MClockOption =
+        ArgumentConstraint.Fits("osd_(max_backfills|recovery_max_active.*|mclock_scheduler_.*)");
+
     // RBD's caps for OSDs, as a bootstrap key may ask for them.
     private static readonly ArgumentConstraint RbdOsdCaps =
         ArgumentConstraint.Fits(@"([ ,]*profile(=|[ ]+)['""]?rbd[^ ,'""]*['""]?([ ]+pool(=|[ ]+)['""]?[^,'""]+['""]?)?)+");
@@ -23,6 +27,7 @@ internal static class CapProfiles
         [
             Of("osd", All), Of("mon", Read), Of("pg", Read | Write), Of("log", Write),
             CapGrant.ForCommand("config set", ("who", ArgumentConstraint.BeginsWith("osd.")), ("name", Capacity)),
+            CapGrant.ForCommand("config rm", ("name", MClockOption)),
             .. Private(request),
         ],
         "mds" =>
@@ -35,6 +40,7 @@ internal static class CapProfiles
             Of("mgr", All), Of("log", Read | Write), Of("mon", Read | Write), Of("mds", Read | Write), Of("fs", Read | Write),
             Of("osd", Read | Write), Of("auth", All), Of("config-key", Read | Write), Of("config", Read | Write),
             CapGrant.ForCommand("osd blocklist"), CapGrant.ForCommand("pg force-recovery"), .. Private(request),
+            CapGrant.ForCommand("config show"), CapGrant.ForCommand("config diff"), // Tell commands, for 'ceph config show mon.X'.
         ],
         "bootstrap-osd" =>
         [
