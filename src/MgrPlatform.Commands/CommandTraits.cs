@@ -26,4 +26,7 @@ public enum CommandTraits
 
     /// <summary>It stores what a monitor of format 1 would misread, and waits for the last of those to be upgraded.</summary>
     Format2 = 1 << 6,
+
+    /// <summary>It belongs to a Ceph feature that mgrp lacks. It has no handler, and fails with its help text as the reason.</summary>
+    Unsupported = 1 << 7,
 }

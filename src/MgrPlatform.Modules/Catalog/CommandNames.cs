@@ -19,15 +19,12 @@ public static class CommandNames
         device query-daemon-health-metrics, device scrape-daemon-health-metrics, device scrape-health-metrics, dirfrag
         diskprediction_local, dump, dump_blocked_ops, dump_blocked_ops_count, dump_historic_ops, dump_historic_ops_by_duration
         dump_historic_slow_ops, dump_mempools, dump_ops_in_flight, dump_osd_network, dump_pool_statfs, export, flush, flush_journal
-        flush_path, flush_pg_stats, fs clone, fs lsflags, fs perf, fs quiesce, fs rename, fs snap-schedule, fs snapshot, fs status
-        fs subvolume, fs subvolumegroup, fs swap, fs volume, get subtrees, get_heap_property, healthcheck, heap, influx, injectargs
-        insights, iostat, k8sevents, list_devices, list_unfound, lock, mark_unfound_lost, mds freeze, mds last-seen, messenger
-        mgr module force, mgr self-test, mgr set, mon disable_stretch_mode, mon enable_stretch_mode, mon scrub, mon set-rank
-        mon set_location, mon set_new_tiebreaker, nfs, nvme-gw, objecter_requests, op, ops, orch, osd force_healthy_stretch_mode
-        osd force_recovery_stretch_mode, osd perf counters, osd perf query, osd pool autoscale-status
-        osd pool clear-availability-status, osd pool force-remove-snap, osd pool get noautoscale, osd pool get threshold
-        osd pool set noautoscale, osd pool set threshold, osd pool stretch, osd pool unset, osd rm-primary-temp, osd set-allow-crimson
-        osd status, osdmap, perf histogram, perf reset, progress, prometheus, query, quiesce, rbd, restful, rgw, schedule-deep-scrub
+        flush_path, flush_pg_stats, fs clone, fs perf, fs quiesce, fs snap-schedule, fs snapshot, fs status, fs subvolume
+        fs subvolumegroup, fs volume, get subtrees, get_heap_property, healthcheck, heap, influx, injectargs, insights, iostat
+        k8sevents, list_devices, list_unfound, lock, mark_unfound_lost, mds freeze, messenger, mgr self-test, mon scrub, mon set-rank
+        nfs, nvme-gw, objecter_requests, op, ops, orch, osd perf counters, osd perf query, osd pool autoscale-status
+        osd pool get noautoscale, osd pool get threshold, osd pool set noautoscale, osd pool set threshold, osd pool unset, osd status
+        osdmap, perf histogram, perf reset, progress, prometheus, query, quiesce, rbd, restful, rgw, schedule-deep-scrub
         schedule-scrub, scrub, scrub-abort, scrub_path, session, set_heap_property, smart, smb, tag, telegraf, telemetry, tell
         test_orchestrator, trim, zabbix
         """;

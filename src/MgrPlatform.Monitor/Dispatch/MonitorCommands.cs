@@ -11,7 +11,16 @@ namespace MgrPlatform.Monitor.Dispatch;
 /// <summary>The commands that belong to no service.</summary>
 internal static class MonitorCommands
 {
-    public static IReadOnlyList<MonitorCommand> Of(MonitorContext monitor) => new CommandHandlers()
+    public static IReadOnlyList<MonitorCommand> Of(MonitorContext monitor) => [.. General(monitor), .. Unsupported()];
+
+    private static IEnumerable<MonitorCommand> Unsupported() => CommandCatalog.Monitor.Declarations
+        .Where(static row => row.Traits.HasFlag(CommandTraits.Unsupported))
+        .Select(static row => new MonitorCommand(row.Prefix, row)
+        {
+            ReadHandler = _ => CommandResult.Failure(Errno.NotSupported, $"cannot run '{row.Prefix}': {row.Description}"),
+        });
+
+    private static IReadOnlyList<MonitorCommand> General(MonitorContext monitor) => new CommandHandlers()
         .Read("fsid", call => call.IsPlain
             ? CommandResult.Success($"{monitor.Fsid}\n")
             : call.Json(json =>

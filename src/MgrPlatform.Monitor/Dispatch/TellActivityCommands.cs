@@ -15,6 +15,9 @@ internal static class TellActivityCommands
     public static IReadOnlyList<MonitorCommand> Of(MonitorContext monitor) => new CommandHandlers(CommandCatalog.MonitorTell)
         .Read("ops", call => call.Json(Operations(monitor.Activity.Open, monitor.Now)))
         .Read("dump_historic_ops", call => call.Json(Operations(monitor.Activity.Last, monitor.Now)))
+        .Read("dump_ops_in_flight", call => call.Json(Operations(monitor.Activity.Open, monitor.Now)))
+        .Read("dump_historic_ops_by_duration", call => call.Json(
+            Operations(monitor.Activity.Last.OrderByDescending(static operation => operation.Took), monitor.Now)))
         .Read("dump_historic_slow_ops", call => call.Json(Operations(monitor.Activity.Slow, monitor.Now)))
         .Read("perf dump", call => call.Json(Values(monitor, call)))
         .Read("perf schema", call => call.Json(Schemas(monitor, call)))

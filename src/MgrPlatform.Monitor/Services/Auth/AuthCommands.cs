@@ -18,6 +18,7 @@ internal static class AuthCommands
         .Read("auth print_key", call => Key(auth, call))
         .Read("auth list", call => List(auth, call))
         .Read("auth ls", call => List(auth, call))
+        .SlowRead("auth dump-keys", call => KeyDump.Snapshot(auth, call))
         .Write("auth import", call => Import(auth, call))
         .Write("auth add", call => Add(auth, call))
         .Write("auth get-or-create-key", call => GetOrCreate(auth, call, keyOnly: true))
@@ -211,7 +212,7 @@ internal static class AuthCommands
                     + $"remove {name} from configuration files, execute 'ceph auth rm {name}', then execute this command again.");
         }
 
-        var entity = new EntityAuth(auth.NewKey(null), caps);
+        var entity = new EntityAuth(auth.NewKey(WantedType(call)), caps);
         auth.Set(name, entity);
         return CommandOutcome.AfterCommit(Authorized(call, name, entity));
     }
@@ -261,7 +262,7 @@ internal static class AuthCommands
 
     private static KeyType? WantedType(CommandCall call) => call.Arguments.Find("key_type") switch
     {
-        null => null,
+        null or "preferred" => null,
         "aes" => KeyType.Aes,
         "aes256k" => KeyType.Aes256k,
         var other => throw new CommandException(Errno.Invalid, $"unknown key type {other}"),

@@ -24,6 +24,8 @@ internal sealed class FsChangeCommands(FsMapService service)
             .Write("fs rm", words.Remove)
             .Write("fs fail", words.FailFilesystem)
             .Write("fs reset", words.Reset)
+            .Write("fs rename", call => FsRenameCommands.Rename(service, call))
+            .Write("fs swap", call => FsRenameCommands.Swap(service, call))
             .Write("fs set", words.Set)
             .Write("fs flag set", words.SetFlag)
             .Write("fs add_data_pool", words.AddDataPool)
@@ -69,7 +71,7 @@ internal sealed class FsChangeCommands(FsMapService service)
 
         foreach (var (pool, poolName) in ((long, string)[])[(metadata, metadataName), (data, dataName)])
         {
-            if (UserOf(pool) is { } user && !call.Arguments.Flag("force"))
+            if (UserOf(pool) is { } user && !call.Arguments.Flag("force") && !call.Arguments.Flag("allow_dangerous_metadata_overlay"))
             {
                 throw new CommandException(Errno.Invalid, $"pool '{poolName}' is already in use by filesystem '{user}'");
             }
@@ -78,13 +80,57 @@ internal sealed class FsChangeCommands(FsMapService service)
         CheckPool(data, dataName, FsPools.Use.DefaultData, call);
         CheckPool(metadata, metadataName, FsPools.Use.Metadata, call);
         Refuse.If(metadata == data, Errno.Invalid, "data and metadata pools must not be the same");
-        Mark(metadata, "metadata", name);
-        Mark(data, "data", name);
+        var id = WantedId(call);
+        var settings = InitialSettings(call, name);
+        FsPools.Tag(service.Osds, metadata, "metadata", name);
+        FsPools.Tag(service.Osds, data, "data", name);
         TuneMetadata(metadata);
-        Pending.Create(name, metadata, data, service.Options, (int?)call.Arguments.FindInteger("fscid"));
+        var created = Pending.Create(name, metadata, data, service.Options, id);
+        settings.ForEach(change => Pending.ChangeFilesystem(created.Id, change));
         StandbyChoice.Apply(Pending); // As in Ceph: with a standby at hand a new file system is never without a server.
         return CommandOutcome.AfterCommit($"{BulkHint(data, dataName)}new fs with metadata pool {metadata} and data pool {data}");
     }
+
+    private int? WantedId(CommandCall call)
+    {
+        if (call.Arguments.FindInteger("fscid") is not { } id)
+        {
+            return null;
+        }
+
+        Refuse.If(id is < 0 or >= int.MaxValue, Errno.Invalid, $"fscid must be between 0 and {int.MaxValue - 1}");
+        Refuse.If(Pending.Find((int)id) is not null, Errno.Invalid, $"filesystem already exists with id '{id}'");
+        return (int)id;
+    }
+
+    /// <summary>Reads <c>--recover</c> and <c>set VARIABLE VALUE...</c>, and checks them before anything is changed.</summary>
+    private List<Func<MdsMap, MdsMap>> InitialSettings(CommandCall call, string name)
+    {
+        var words = call.Arguments.Strings("set");
+        Refuse.If(
+            words.Length > 0 && (words is not ["set", _, _, ..] || words.Length % 2 == 0),
+            Errno.Invalid,
+            "give the settings after the pools, as 'set VARIABLE VALUE [VARIABLE VALUE...]'");
+        List<Func<MdsMap, MdsMap>> changes = [];
+        var trial = new MdsMap { FsName = name, MaxMds = 1 };
+        for (var i = 1; i < words.Length; i += 2)
+        {
+            var (change, _) = ReadSetting(call, trial, words[i], words[i + 1]);
+            trial = change(trial);
+            changes.Add(change);
+        }
+
+        if (call.Arguments.Flag("recover"))
+        {
+            // An MDS replays a failed rank. For a new rank, it would write an empty root directory over the existing one.
+            changes.Add(static map => map with { In = [0], Failed = [0], Flags = map.Flags | MdsMapFlags.NotJoinable });
+        }
+
+        return changes;
+    }
+
+    private (Func<MdsMap, MdsMap> Change, string Said) ReadSetting(CommandCall call, MdsMap map, string variable, string value) =>
+        FsSettings.Read(map, variable, value, call.Arguments.Flag("yes_i_really_really_mean_it"), service.Context.Version.Release);
 
     private long FindPool(string name) => service.Osds.Pending.FindPool(name)
         ?? (long.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out var id)
@@ -104,21 +150,6 @@ internal sealed class FsChangeCommands(FsMapService service)
 
     private string? UserOf(long pool) => Pending.Map.Filesystems
         .FirstOrDefault(filesystem => filesystem.MdsMap.MetadataPool == pool || filesystem.MdsMap.DataPools.Contains(pool))?.MdsMap.FsName;
-
-    private void Mark(long id, string key, string name)
-    {
-        var osds = service.Osds.Pending;
-        var pool = osds.FindPool(id)!;
-        var applications = new SortedDictionary<string, OrderedDictionary<string, string>>(
-            pool.Applications.ToDictionary(), StringComparer.Ordinal);
-        var metadata = applications.TryGetValue(FsPools.Application, out var known)
-            ? new SortedDictionary<string, string>(known.ToDictionary(), StringComparer.Ordinal)
-            : new SortedDictionary<string, string>(StringComparer.Ordinal);
-        metadata[key] = name;
-        applications[FsPools.Application] = new OrderedDictionary<string, string>(metadata);
-        osds.NewPools[id] = pool with { Applications = applications };
-        service.Osds.Propose(immediately: true); // Both maps change in one proposal.
-    }
 
     // Metadata are few and precious: more groups than their size asks for, and recovered first.
     private void TuneMetadata(long id)
@@ -223,8 +254,7 @@ internal sealed class FsChangeCommands(FsMapService service)
     {
         var filesystem = Find(Pending, call);
         var variable = call.Arguments.String("var");
-        var (change, said) = FsSettings.Read(
-            filesystem.MdsMap, variable, call.Arguments.String("val"), call.Arguments.Flag("yes_i_really_really_mean_it"));
+        var (change, said) = ReadSetting(call, filesystem.MdsMap, variable, call.Arguments.String("val"));
         var changed = change(filesystem.MdsMap);
         if (!changed.Flags.HasFlag(MdsMapFlags.AllowStandbyReplay))
         {
@@ -272,7 +302,7 @@ internal sealed class FsChangeCommands(FsMapService service)
         }
 
         CheckPool(pool, name, FsPools.Use.Data, call);
-        Mark(pool, "data", filesystem.MdsMap.FsName);
+        FsPools.Tag(service.Osds, pool, "data", filesystem.MdsMap.FsName);
         Pending.ChangeFilesystem(filesystem.Id, map => map with { DataPools = [.. map.DataPools, pool] });
         return CommandOutcome.AfterCommit($"{BulkHint(pool, name)}added data pool {pool} to fsmap");
     }
@@ -384,9 +414,9 @@ internal sealed class FsChangeCommands(FsMapService service)
             : throw new CommandException(Errno.Invalid, $"invalid role '{role}'");
     }
 
-    public static Filesystem Find(PendingFsMap pending, CommandCall call)
+    public static Filesystem Find(PendingFsMap pending, CommandCall call, string argument = "fs_name")
     {
-        var name = call.Arguments.String("fs_name");
+        var name = call.Arguments.String(argument);
         return FsSubscriptions.VisibleTo(call.Session, pending.Map).Filesystems.FirstOrDefault(
             filesystem => filesystem.MdsMap.FsName == name)
             ?? throw new CommandException(Errno.NotFound, $"Filesystem not found: '{name}'");

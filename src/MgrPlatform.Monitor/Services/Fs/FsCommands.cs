@@ -2,6 +2,7 @@ using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Wire.Maps.Fs;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Fs;
 
@@ -15,13 +16,15 @@ internal sealed class FsCommands(FsMapService service)
             .Read("fs ls", words.List)
             .Read("fs dump", words.Dump)
             .Read("fs get", words.Get)
+            .Read("fs lsflags", words.ListFlags)
+            .Read("mds last-seen", words.LastSeen)
             .Read("mds stat", words.Stat)
             .Read("mds metadata", words.Metadata)
             .Read("mds count-metadata", call => words.Count(call, call.Arguments.String("property")))
             .Read("mds versions", call => words.Count(call, "ceph_version"))
             .Read("mds compat show", words.ShowCompat)
             .Read("fs compat show", words.ShowFsCompat)
-            .Read("fs feature ls", ListFeatures)
+            .Read("fs feature ls", words.ListFeatures)
             .Read("mds ok-to-stop", words.OkToStop)
             .Commands;
     }
@@ -97,6 +100,59 @@ internal sealed class FsCommands(FsMapService service)
             ? CommandResult.Success(FsText.Filesystem(filesystem))
             : call.Json(json => filesystem.Dump(json, service.Context.Release));
     }
+
+    private CommandResult ListFlags(CommandCall call)
+    {
+        var flags = Find(call).MdsMap.FlagStates();
+        if (call.IsPlain)
+        {
+            return CommandResult.Success(string.Concat(flags.Where(static flag => flag.IsSet).Select(static flag => $" {flag.Name}")));
+        }
+
+        return call.Json(json =>
+        {
+            json.WriteStartObject();
+            foreach (var (name, isSet) in flags)
+            {
+                json.WriteBoolean(name, isSet);
+            }
+
+            json.WriteEndObject();
+        });
+    }
+
+    // An MDS was last seen when the first map without it was made.
+    private CommandResult LastSeen(CommandCall call)
+    {
+        ReleaseRequirement.Check(service.Context.Version.Release, ReleaseTraits.FileSystemBirthTime, "'mds last-seen'");
+        var (name, now) = (call.Arguments.String("id"), service.Context.Now);
+        var leftAt = now;
+        for (var map = service.Map; map is not null && !leftAt.IsZero; map = service.FindMap(map.Epoch - 1))
+        {
+            if (PendingFsMap.All(FsSubscriptions.VisibleTo(call.Session, map)).FirstOrDefault(mds => mds.Name == name) is { } info)
+            {
+                var seconds = (long)(now.ToTimeSpan() - leftAt.ToTimeSpan()).TotalSeconds;
+                return ShowLastSeen(call, info, map.Epoch, $"{Math.Max(0, seconds)}s");
+            }
+
+            leftAt = map.BirthTime;
+        }
+
+        return CommandResult.Failure(Errno.NotFound, $"mds.{name} is in none of the recent file system maps");
+    }
+
+    private static CommandResult ShowLastSeen(CommandCall call, MdsInfo info, uint epoch, string age) => call.IsPlain
+        ? CommandResult.Success(age)
+        : call.Json(json =>
+        {
+            json.WriteStartObject();
+            json.WriteStartObject("info");
+            info.DumpMembers(json);
+            json.WriteEndObject();
+            json.WriteString("last-seen", age);
+            json.WriteNumber("epoch", epoch);
+            json.WriteEndObject();
+        });
 
     private CommandResult Stat(CommandCall call) => call.IsPlain
         ? CommandResult.Success(FsText.Stat(service.Map) + "\n")
@@ -177,16 +233,21 @@ internal sealed class FsCommands(FsMapService service)
         return call.IsPlain ? CommandResult.Success(MdsCompat.Text(compat) + "\n") : call.Json(json => compat.Dump(json));
     }
 
-    private static CommandResult ListFeatures(CommandCall call)
+    private CommandResult ListFeatures(CommandCall call)
     {
-        const int Known = 19; // Of Pacific.
+        var known = service.Context.Version.Release switch
+        {
+            >= Release.Tentacle => 24,
+            >= Release.Reef => 22,
+            _ => 19,
+        };
         return call.IsPlain
             ? CommandResult.Success(
-                string.Concat(Enumerable.Range(0, Known).Select(static bit => $"{bit} {MdsMap.ClientFeatureName(bit)}\n")))
-            : call.Json(static json =>
+                string.Concat(Enumerable.Range(0, known).Select(static bit => $"{bit} {MdsMap.ClientFeatureName(bit)}\n")))
+            : call.Json(json =>
             {
                 json.WriteStartArray();
-                for (var bit = 0; bit < Known; bit++)
+                for (var bit = 0; bit < known; bit++)
                 {
                     json.WriteStartObject();
                     json.WriteNumber("index", bit);

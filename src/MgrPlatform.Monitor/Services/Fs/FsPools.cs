@@ -6,7 +6,7 @@ using MgrPlatform.Wire.Maps.Osd;
 
 namespace MgrPlatform.Monitor.Services.Fs;
 
-/// <summary>Which pools a file system can live in, judged as by a monitor of 16.2.15. Pure.</summary>
+/// <summary>Which pools a file system can live in, judged as by a monitor of 16.2.15, and how they are tagged.</summary>
 internal static class FsPools
 {
     public const string Application = "cephfs";
@@ -39,6 +39,22 @@ internal static class FsPools
         {
             throw new CommandException(Errno.Invalid, $" pool '{name}' (id '{id}') has a non-CephFS application enabled.");
         }
+    }
+
+    /// <summary>Records the file system's name in a pool's application metadata, to which OSD capabilities refer.</summary>
+    public static void Tag(OsdMapService service, long id, string key, string name)
+    {
+        var osds = service.Pending;
+        var pool = osds.FindPool(id)!;
+        var applications = new SortedDictionary<string, OrderedDictionary<string, string>>(
+            pool.Applications.ToDictionary(), StringComparer.Ordinal);
+        var metadata = applications.TryGetValue(Application, out var known)
+            ? new SortedDictionary<string, string>(known.ToDictionary(), StringComparer.Ordinal)
+            : new SortedDictionary<string, string>(StringComparer.Ordinal);
+        metadata[key] = name;
+        applications[Application] = new OrderedDictionary<string, string>(metadata);
+        osds.NewPools[id] = pool with { Applications = applications };
+        service.Propose(immediately: true); // Both maps change in one proposal.
     }
 
     public static bool CanOverwrite(PgPool pool) => pool.Type != PoolType.Erasure || (pool.Flags & PoolFlags.EcOverwrites) != 0;

@@ -1,19 +1,38 @@
 using System.Globalization;
 using MgrPlatform.Commands;
+using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Wire.Maps.Fs;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Fs;
 
-/// <summary>The variables of <c>fs set</c>: what they take, and what a monitor of 16.2.15 says to it. Pure.</summary>
+/// <summary>The variables of <c>fs set</c>: their values and the replies. Pure.</summary>
 internal static class FsSettings
 {
     private const int RankLimit = 256;
     private const long LeastFileSize = 64 * 1024; // A file's smallest stripe.
     private const long LeastSeconds = 30;
+    private const MdsMapFlags LaterFlags =
+        MdsMapFlags.RefuseClientSession | MdsMapFlags.RefuseStandbyForAnotherFs | MdsMapFlags.BalanceAutomate;
 
     /// <param name="isMeant">Said with <c>--yes-i-really-really-mean-it</c>.</param>
+    /// <param name="release">The release that the monitor reports.</param>
     /// <exception cref="CommandException">There is no such variable, or it does not take the value.</exception>
-    public static (Func<MdsMap, MdsMap> Change, string Said) Read(
+    public static (Func<MdsMap, MdsMap> Change, string Said) Read(MdsMap now, string variable, string value, bool isMeant, Release release)
+    {
+        // Imported state can be changed even if the cluster's upgrade was not finished.
+        var isNewInReef = variable
+            is "refuse_client_session" or "refuse_standby_for_another_fs" or "balance_automate" or "bal_rank_mask" or "max_xattr_size";
+        if (isNewInReef && now.StructVersion == MdsMap.PacificVersion && (now.Flags & LaterFlags) == 0)
+        {
+            ReleaseRequirement.Check(release, Release.Reef, variable);
+        }
+
+        return Parse(now, variable, value, isMeant);
+    }
+
+    private static (Func<MdsMap, MdsMap> Change, string Said) Parse(
         MdsMap now, string variable, string value, bool isMeant) => variable switch
     {
         "max_mds" => (SetMaxMds(value), ""),
@@ -45,6 +64,13 @@ internal static class FsSettings
         "down" => (
             map => map with { MaxMds = Math.Max(1, map.OldMaxMds), OldMaxMds = 0 },
             $"{now.FsName} marked up, max_mds = {Math.Max(1, now.OldMaxMds)}"),
+        "min_compat_client" => (SetOldestClient(value), "min_compat_client is deprecated; use 'ceph fs required_client_features'"),
+        "refuse_client_session" => (
+            Flag(MdsMapFlags.RefuseClientSession, IsTrue(value)), $"new client sessions are {(IsTrue(value) ? "refused" : "allowed")}"),
+        "refuse_standby_for_another_fs" => (Flag(MdsMapFlags.RefuseStandbyForAnotherFs, IsTrue(value)), ""),
+        "balance_automate" => (Flag(MdsMapFlags.BalanceAutomate, IsTrue(value)), ""),
+        "bal_rank_mask" => (SetRankMask(value), ""),
+        "max_xattr_size" => (map => map with { MaxXattrSize = (ulong)Whole(variable, value, 0, "must be non-negative") }, ""),
         _ => throw new CommandException(Errno.Invalid, $"unknown variable {variable}"),
     };
 
@@ -56,6 +82,34 @@ internal static class FsSettings
     };
 
     private static Func<MdsMap, MdsMap> SetMaxFileSize(long size) => map => map with { MaxFileSize = (ulong)size };
+
+    private static Func<MdsMap, MdsMap> SetRankMask(string value)
+    {
+        var digits = value.StartsWith("0x", StringComparison.OrdinalIgnoreCase) ? value[2..] : value;
+        var isMask = digits.Length <= RankLimit / 4 && digits.All(char.IsAsciiHexDigit) && digits.Any(static digit => digit != '0');
+        Refuse.If(
+            !isMask && value is not ("all" or "-1" or "0" or "0x0"),
+            Errno.Invalid,
+            $"bal_rank_mask must be 'all', -1, 0 or a hexadecimal mask of at most {RankLimit} ranks, not '{value}'");
+        return map => map with { BalanceRankMask = value };
+    }
+
+    // The required features are replaced by the one that marks the release; see 'fs feature ls'.
+    private static Func<MdsMap, MdsMap> SetOldestClient(string value)
+    {
+        var features = OsdReleases.Find(value) switch
+        {
+            null => throw new CommandException(Errno.Invalid, $"version {value} is not recognized"),
+            >= Release.Octopus => 1UL << 13,
+            Release.Nautilus => 1UL << 12,
+            Release.Mimic => 1UL << 8,
+            Release.Luminous => 1UL << 7,
+            Release.Kraken => 1UL << 6,
+            Release.Jewel => 1UL << 5,
+            _ => 0UL,
+        };
+        return map => map with { RequiredClientFeatures = features == 0 ? [] : [features] };
+    }
 
     private static Func<MdsMap, MdsMap> SetMaxMds(string value)
     {

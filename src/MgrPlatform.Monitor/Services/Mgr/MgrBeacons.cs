@@ -9,6 +9,13 @@ internal static class MgrBeacons
 {
     private const ulong DownFlag = 1;
 
+    /// <summary>Whether <c>mgr set down</c> keeps all managers on standby.</summary>
+    public static bool IsDown(MgrMap map) => (map.Flags & DownFlag) != 0;
+
+    public static MgrMap WithDown(MgrMap map, bool isDown) => isDown
+        ? map with { Flags = map.Flags | DownFlag, StructVersion = Math.Max(map.StructVersion, MgrMap.ReefVersion) }
+        : map with { Flags = map.Flags & ~DownFlag };
+
     public static MgrMap Apply(MgrMap map, MMgrBeacon beacon, UTime now, out BeaconVerdict verdict)
     {
         verdict = default;
@@ -29,7 +36,7 @@ internal static class MgrBeacons
             return ApplyActive(map, beacon, ref verdict);
         }
 
-        if (map.ActiveGid == 0 && (map.Flags & DownFlag) == 0)
+        if (map.ActiveGid == 0 && !IsDown(map))
         {
             verdict = verdict with { Activated = true };
             return Activate(WithoutStandby(map, beacon.Gid), Standby(beacon), now);

@@ -1,5 +1,6 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Monitor.Services.Fs;
 
 namespace MgrPlatform.Monitor.Services.Mgr;
 
@@ -10,10 +11,12 @@ internal static class MgrCommands
         .Read("mgr stat", call => Stat(mgr, call))
         .Read("mgr dump", call => Dump(mgr, call))
         .Write("mgr fail", call => Fail(mgr, call))
+        .Write("mgr set", call => Set(mgr, call))
         .Read("mgr module ls", call => MgrModuleCommands.List(mgr, call))
         .Read("mgr services", call => Services(mgr, call))
         .Write("mgr module enable", call => MgrModuleCommands.Enable(mgr, call))
         .Write("mgr module disable", call => MgrModuleCommands.Disable(mgr, call))
+        .Write("mgr module force disable", call => MgrModuleCommands.ForceDisable(mgr, call))
         .Read("mgr metadata", call => Metadata(mgr, call))
         .Read("mgr count-metadata", call => DaemonMetadata.Count(call, mgr, call.Arguments.String("property")))
         .Read("mgr versions", call => DaemonMetadata.Count(call, mgr, DaemonMetadata.Version))
@@ -53,6 +56,17 @@ internal static class MgrCommands
             false => CommandOutcome.Answer(CommandResult.Said($"Daemon not found '{who}', already failed?")),
             null => CommandOutcome.Retry,
         };
+    }
+
+    private static CommandOutcome Set(MgrService mgr, CommandCall call)
+    {
+        var variable = call.Arguments.String("var");
+        Refuse.If(variable != "down", Errno.Invalid, $"unknown variable '{variable}'; only 'down' can be set");
+        var isDown = FsSettings.IsTrue(call.Arguments.String("val"));
+
+        // The flag comes first, so that no standby takes over. Once it is cleared, the next tick or beacon promotes one.
+        mgr.Change(MgrBeacons.WithDown(mgr.Pending, isDown));
+        return isDown && mgr.Fail("") is null ? CommandOutcome.Retry : CommandOutcome.AfterCommit(CommandResult.Done);
     }
 
     private static CommandResult Services(MgrService mgr, CommandCall call) => call.Json(

@@ -2,6 +2,7 @@ using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Wire.Maps.Mgr;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Mgr;
 
@@ -13,6 +14,11 @@ internal static class MgrModuleCommands
         {
             json.WriteStartObject();
             WriteNames(json, "always_on_modules", AlwaysOnModules.Current);
+            if (mgr.Context.Version.Release >= ReleaseTraits.ForceDisabledModules || mgr.Map.ForceDisabledModules.Count > 0)
+            {
+                WriteNames(json, "force_disabled_modules", mgr.Map.ForceDisabledModules);
+            }
+
             WriteNames(json, "enabled_modules", mgr.Map.Modules.Where(static name => !AlwaysOnModules.Current.Contains(name)));
             MgrMap.DumpModules(
                 json, "disabled_modules",
@@ -27,7 +33,13 @@ internal static class MgrModuleCommands
     public static CommandOutcome Enable(MgrService mgr, CommandCall call)
     {
         var name = call.Arguments.String("module");
-        var force = call.Arguments.Find("force") == "--force" || call.Arguments.Flag("force");
+        var force = call.Arguments.Flag("force");
+        if (mgr.Pending.ForceDisabledModules.Contains(name) || mgr.Map.ForceDisabledModules.Contains(name))
+        {
+            mgr.Change(mgr.Pending with { ForceDisabledModules = [.. mgr.Pending.ForceDisabledModules.Where(other => other != name)] });
+            return CommandOutcome.AfterCommit(CommandResult.Done);
+        }
+
         if (AlwaysOnModules.Current.Contains(name))
         {
             return CommandOutcome.Answer(CommandResult.Said($"module '{name}' is already enabled (always-on)"));
@@ -69,6 +81,29 @@ internal static class MgrModuleCommands
         }
 
         mgr.Change(mgr.Pending with { Modules = [.. mgr.Pending.Modules.Where(other => other != name)] });
+        return CommandOutcome.AfterCommit(CommandResult.Done);
+    }
+
+    public static CommandOutcome ForceDisable(MgrService mgr, CommandCall call)
+    {
+        var name = call.Arguments.String("module");
+        ReleaseRequirement.Check(mgr.Context.Version.Release, ReleaseTraits.ForceDisabledModules, "'mgr module force disable'");
+        Refuse.If(!AlwaysOnModules.Current.Contains(name), Errno.Invalid, $"'{name}' is not an always-on module; use 'mgr module disable'");
+        if (mgr.Pending.ForceDisabledModules.Contains(name))
+        {
+            return CommandOutcome.AfterCommit($"module '{name}' is already disabled");
+        }
+
+        Refuse.If(
+            !call.Arguments.Flag("yes_i_really_mean_it"),
+            Errno.PermissionDenied,
+            $"other tools rely on the module '{name}' and its commands; pass --yes-i-really-mean-it to disable it");
+        mgr.Change(mgr.Pending with
+        {
+            StructVersion = MgrMap.TentacleVersion,
+            Modules = [.. mgr.Pending.Modules.Where(other => other != name)],
+            ForceDisabledModules = [.. mgr.Pending.ForceDisabledModules.Append(name).Order(StringComparer.Ordinal)],
+        });
         return CommandOutcome.AfterCommit(CommandResult.Done);
     }
 

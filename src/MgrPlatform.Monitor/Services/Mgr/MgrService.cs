@@ -420,7 +420,7 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
 
     private void Promote()
     {
-        if (_pending.Standbys.Count == 0)
+        if (_pending.Standbys.Count == 0 || MgrBeacons.IsDown(_pending))
         {
             return;
         }

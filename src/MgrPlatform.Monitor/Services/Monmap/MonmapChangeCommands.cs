@@ -16,6 +16,7 @@ internal static class MonmapChangeCommands
         .Write("mon remove", call => Remove(monmap, call))
         .Write("mon set-addrs", call => SetAddresses(monmap, call))
         .Write("mon set-weight", call => SetWeight(monmap, call))
+        .Write("mon set_location", call => SetLocation(monmap, call))
         .Write("mon enable-msgr2", call => CommandOutcome.Answer(CommandResult.Done))
         .Write("mon feature set", call => SetFeature(monmap, call.Arguments.String("feature_name")))
         .Write("mon set", call => Set(monmap, call))
@@ -53,7 +54,9 @@ internal static class MonmapChangeCommands
                 + "the monitors that are down; see 'ceph mon stat'");
         }
 
-        monmap.Change(MonMapEdit.Add(monmap.Pending, name, addresses, monmap.Context.Now));
+        var location = ParseLocation(call.Arguments.Strings("location"));
+        var map = MonMapEdit.Add(monmap.Pending, name, addresses, monmap.Context.Now);
+        monmap.Change(MonMapEdit.Replace(map, map.Monitors[name] with { CrushLocation = location }));
         return CommandOutcome.AfterCommit(CommandResult.Said(
             $"adding mon.{name} at {addresses}" + (members == 2 ? "; there is no quorum until it is started" : "")));
     }
@@ -111,6 +114,31 @@ internal static class MonmapChangeCommands
 
         monmap.Change(MonMapEdit.Replace(monmap.Pending, monitor with { Weight = (ushort)weight }));
         return CommandOutcome.AfterCommit(CommandResult.Done);
+    }
+
+    private static CommandOutcome SetLocation(MonmapService monmap, CommandCall call)
+    {
+        var monitor = Existing(monmap, call);
+        var location = ParseLocation(call.Arguments.Strings("args"));
+        Refuse.If(location.Count == 0, Errno.Invalid, "give the location as TYPE=NAME, such as datacenter=east");
+        monmap.Change(MonMapEdit.Replace(monmap.Pending, monitor with { CrushLocation = location }));
+        return CommandOutcome.AfterCommit(CommandResult.Done);
+    }
+
+    private static SortedDictionary<string, string> ParseLocation(string[] pairs)
+    {
+        var location = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        foreach (var pair in pairs)
+        {
+            if (pair.Split('=', 2) is not [{ Length: > 0 } type, { Length: > 0 } name])
+            {
+                throw new CommandException(Errno.Invalid, $"'{pair}' is not a CRUSH location; use TYPE=NAME");
+            }
+
+            location[type] = name;
+        }
+
+        return location;
     }
 
     /// <summary>A leader sets each feature as soon as all members have it: there is none that could be set and is not.</summary>

@@ -53,7 +53,8 @@ internal sealed class CrushCommands(OsdMapService service)
 
     private CommandResult Tree(CommandCall call)
     {
-        var tree = new OsdTree(service.Map, []) { IsCrushOnly = true, HasShadows = call.Arguments.Has("shadow") };
+        var hasShadows = call.Arguments.Flag("show_shadow") || call.Arguments.Has("shadow"); // The latter is its name in 16.2.
+        var tree = new OsdTree(service.Map, []) { IsCrushOnly = true, HasShadows = hasShadows };
         return call.IsPlain ? CommandResult.Success(tree.ToText()) : call.Json(json => tree.Write(json));
     }
 

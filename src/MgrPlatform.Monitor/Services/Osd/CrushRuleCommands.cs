@@ -231,7 +231,7 @@ internal sealed class CrushRuleCommands(OsdMapService service)
     {
         var (name, isForced) = (call.Arguments.String("name"), call.Arguments.Flag("force"));
 
-        // Later releases require this flag with --force. The signature of 16.2 does not have it, so it arrives as a profile key.
+        // The flag arrives as a profile key if the client got its command table from an older monitor.
         var pairs = call.Arguments.Strings("profile").Where(static word => word != "--yes-i-really-mean-it").ToList();
         var typed = ErasureCodeProfile.Parse(pairs, service.Options);
         if (typed.TryGetValue("crush-failure-domain", out var domain) && Pending.Crush.FindType(domain) is null)

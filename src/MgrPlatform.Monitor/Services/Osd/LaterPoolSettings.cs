@@ -9,6 +9,7 @@ internal static class LaterPoolSettings
     private static readonly Dictionary<string, Release> Releases = new(StringComparer.Ordinal)
     {
         ["eio"] = Release.Quincy, ["read_ratio"] = Release.Squid, ["allow_ec_optimizations"] = Release.Tentacle,
+        ["pct_update_delay"] = Release.Tentacle,
     };
 
     public static Release Since(string variable) => Releases.GetValueOrDefault(variable);

@@ -32,7 +32,8 @@ internal sealed class OsdChangeCommands(OsdMapService service)
             .Write("osd require-osd-release", call => OsdReleases.Require(service, call))
             .Write("osd set-require-min-compat-client", words.RequireMinCompatClient)
             .Write("osd pg-temp", words.PgTemp)
-            .Write("osd primary-temp", words.PrimaryTemp)
+            .Write("osd primary-temp", call => words.PrimaryTemp(call, call.Arguments.Osd()))
+            .Write("osd rm-primary-temp", call => words.PrimaryTemp(call, -1))
             .Commands;
         return [.. commands, .. BlocklistCommands.Of(service), .. UpmapCommands.Of(service), .. PgRepairCommands.Of(service)];
     }
@@ -152,10 +153,9 @@ internal sealed class OsdChangeCommands(OsdMapService service)
         return CommandOutcome.AfterCommit($"set {pg} pg_temp mapping to [{string.Join(',', osds)}]");
     }
 
-    private CommandOutcome PrimaryTemp(CommandCall call)
+    private CommandOutcome PrimaryTemp(CommandCall call, int osd)
     {
         var pg = Pending.Group(call.Arguments);
-        var osd = call.Arguments.Osd();
         if (osd != -1)
         {
             RequireOsds([osd]);

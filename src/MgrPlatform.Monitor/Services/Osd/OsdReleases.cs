@@ -41,9 +41,11 @@ internal static class OsdReleases
             {
                 var up = Up(pending).ToList();
                 var old = string.Join(", ", up.Where(osd => service.ReleaseOf(osd) < release).Take(10).Select(static osd => $"osd.{osd}"));
+
+                // cephadm looks for "no OSDs are up" in this error.
                 Refuse.If(
                     up.Count == 0, Errno.PermissionDenied,
-                    "cannot check the OSDs' release because none is up; pass --yes-i-really-mean-it");
+                    "cannot check the OSDs' release because no OSDs are up; pass --yes-i-really-mean-it");
                 Refuse.If(old.Length > 0, Errno.PermissionDenied, $"not all up OSDs are {name}: first upgrade {old}");
             }
 

@@ -32,6 +32,7 @@ internal sealed class PoolCommands(OsdMapService service)
             .Write("osd pool application rm", words.RemoveApplication)
             .Write("osd pool mksnap", words.MakeSnap)
             .Write("osd pool rmsnap", words.RemoveSnap)
+            .Write("osd pool force-remove-snap", call => service.Snapshots.ForceRemove(call.Arguments))
             .Commands;
     }
 
@@ -211,6 +212,7 @@ internal sealed class PoolCommands(OsdMapService service)
             throw new CommandException(Errno.Exists, $"pool '{to}' already exists");
         }
 
+        PoolCreation.CheckName(to);
         Pending.NewPoolNames[source.Value] = to;
         return CommandOutcome.AfterCommit($"pool '{from}' renamed to '{to}'");
     }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
+using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services.Osd.Crush;
 using MgrPlatform.Monitor.Services.Osd.ErasureCode;
@@ -38,6 +39,7 @@ internal static class PoolCreation
         /// </summary>
         public static Wish Read(CommandArguments arguments, OsdMapOptions options)
         {
+            Refuse.If(arguments.Flag("crimson"), Errno.NotSupported, "mgrp monitors do not support pools for Crimson OSDs");
             var isErasure = Word("pool_type") is { } type ? type == "erasure" : options.Config.Get(MonitorKeys.PoolIsErasure);
             var (profile, rule) = (Word("erasure_code_profile"), Word("rule"));
             var objects = arguments.FindInteger("expected_num_objects") ?? 0;
@@ -77,11 +79,7 @@ internal static class PoolCreation
     /// <returns>The new pool's id.</returns>
     public static long Create(PendingOsdMap map, PgCreations creations, Wish wish, OsdMapOptions options, UTime now)
     {
-        if (wish.Name.Length == 0 || wish.Name.Contains('\0', StringComparison.Ordinal))
-        {
-            throw new CommandException(Errno.Invalid, "pool names must not be empty");
-        }
-
+        CheckName(wish.Name);
         var profileName = wish.IsErasure ? wish.Profile ?? ErasureCodeProfile.Default : "";
         var profile = wish.IsErasure ? FindProfile(map, profileName, options) : null;
         profile = profile is null ? null : ErasureCodeProfile.Read(profile.Parameters, options.Config.Get(MonitorKeys.StripeUnit));
@@ -141,6 +139,15 @@ internal static class PoolCreation
         creations.Enqueue(id);
         return id;
     }
+
+    public static void CheckName(string name) =>
+        Refuse.If(name.Length == 0 || name.Contains('\0', StringComparison.Ordinal), Errno.Invalid, "pool names must not be empty");
+
+    /// <summary>Outside its rule's range, a pool's PGs map to no OSD.</summary>
+    public static void CheckRuleSize(CrushRule rule, int id, long size) => Refuse.If(
+        size < rule.MinSize || size > rule.MaxSize,
+        Errno.Invalid,
+        $"pool size {size} is outside the range {rule.MinSize} to {rule.MaxSize} of crush rule {id}");
 
     public static void CheckPgCount(string name, uint count, uint max)
     {
@@ -225,11 +232,7 @@ internal static class PoolCreation
                     + "choose another rule, or omit it");
         }
 
-        if (size < rule.MinSize || size > rule.MaxSize)
-        {
-            throw new CommandException(
-                Errno.Invalid, $"pool size {size} is outside the range {rule.MinSize} to {rule.MaxSize} of crush rule {id}");
-        }
+        CheckRuleSize(rule, id, size);
     }
 
     private static int? FirstReplicatedRule(CrushMap crush)

@@ -32,7 +32,7 @@ internal static class PoolOptionValues
         ("pg_autoscale_bias", 18, PoolOptionKind.Real), ("read_lease_interval", 19, PoolOptionKind.Real),
         ("dedup_tier", 20, PoolOptionKind.Integer), ("dedup_chunk_algorithm", 21, PoolOptionKind.Text),
         ("dedup_cdc_chunk_size", 22, PoolOptionKind.Integer), ("pg_num_max", PgCountMax, PoolOptionKind.Integer),
-        ("read_ratio", 24, PoolOptionKind.Integer),
+        ("read_ratio", 24, PoolOptionKind.Integer), ("pct_update_delay", 25, PoolOptionKind.Integer),
     ];
 
     // Numbered from 1.

@@ -25,7 +25,7 @@ internal sealed class PoolSetCommands(OsdMapService service)
         "compression_algorithm", "compression_required_ratio", "compression_max_blob_size", "compression_min_blob_size", "csum_type",
         "csum_max_block", "csum_min_block", "fingerprint_algorithm", "pg_autoscale_mode", "pg_num_min", "target_size_bytes",
         "target_size_ratio", "dedup_tier", "dedup_chunk_algorithm", "dedup_cdc_chunk_size", "pg_autoscale_bias", "pg_num_max", "bulk",
-        "eio", "read_ratio", "allow_ec_optimizations", .. TierSettings.Names,
+        "eio", "read_ratio", "pct_update_delay", "allow_ec_optimizations", .. TierSettings.Names,
     ];
 
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
@@ -130,6 +130,11 @@ internal sealed class PoolSetCommands(OsdMapService service)
                 Errno.PermissionDenied,
                 "WARNING: setting pool size 1 could lead to data loss without recovery. "
                 + "If you are *ABSOLUTELY CERTAIN* that is what you want, pass the flag --yes-i-really-mean-it.");
+        }
+
+        if (Pending.Crush.Rules.ElementAtOrDefault(pool.CrushRule) is { } rule)
+        {
+            PoolCreation.CheckRuleSize(rule, pool.CrushRule, size);
         }
 
         if (size > pool.Size)
@@ -306,10 +311,11 @@ internal sealed class PoolSetCommands(OsdMapService service)
 
     private PgPool SetRule(PgPool pool, string name)
     {
-        var rule = Pending.Crush.FindRule(name) ?? throw new CommandException(Errno.NotFound, $"crush rule {name} does not exist");
-        return Pending.Crush.Rules[rule]!.Type == (byte)pool.Type
-            ? pool with { CrushRule = (byte)rule }
-            : throw new CommandException(Errno.Invalid, $"crush rule {name} type does not match pool");
+        var id = Pending.Crush.FindRule(name) ?? throw new CommandException(Errno.NotFound, $"crush rule {name} does not exist");
+        var rule = Pending.Crush.Rules[id]!;
+        Refuse.If(rule.Type != (byte)pool.Type, Errno.Invalid, $"crush rule {name} type does not match pool");
+        PoolCreation.CheckRuleSize(rule, id, pool.Size);
+        return pool with { CrushRule = (byte)id };
     }
 
     private static PgAutoscaleMode AutoscaleMode(string value) =>

@@ -102,6 +102,6 @@ internal static class PoolSnapshots
     private static void Add(SortedDictionary<long, SnapInterval[]> sets, long pool, ulong id) =>
         sets[pool] = SnapIntervals.Union(sets.GetValueOrDefault(pool, []), [new SnapInterval(id, 1)]);
 
-    private static void RequireNoTier(PgPool pool) =>
+    public static void RequireNoTier(PgPool pool) =>
         Refuse.If(pool.TierOf >= 0, Errno.Invalid, "this pool is a cache tier: manage snapshots on its base pool");
 }

@@ -97,8 +97,8 @@ internal sealed class PurgedSnaps(IMonitorStore store, string prefix)
         }
     }
 
-    // The runs that end with this snapshot or after it.
-    private IEnumerable<SnapInterval> From(long pool, ulong snap)
+    /// <summary>The runs that end with this snapshot or after it.</summary>
+    public IEnumerable<SnapInterval> From(long pool, ulong snap)
     {
         foreach (var (key, value) in store.Read(prefix, SnapKey(pool, new SnapInterval(snap, 1))))
         {

@@ -7,6 +7,7 @@ using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Messages.Mon;
 using MgrPlatform.Wire.Messages.Osd;
 
@@ -105,6 +106,34 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
         return PoolOpOutcome.Changed([]);
     }
 
+    /// <summary>Queues a range of snapshot IDs for trimming, for IDs that a client has leaked.</summary>
+    public CommandOutcome ForceRemove(CommandArguments arguments)
+    {
+        var name = arguments.String("pool");
+        var (id, pool) = Pending.Pool(name);
+        PoolSnapshots.RequireNoTier(pool);
+        Refuse.If((pool.Flags & PoolFlags.SnapModes) == 0, Errno.Invalid, $"pool '{name}' has never had a snapshot");
+        var lower = checked((ulong)(arguments.FindInteger("lower_snapid_bound") ?? 1));
+        var upper = checked((ulong?)arguments.FindInteger("upper_snapid_bound")) ?? pool.SnapSequence;
+        Refuse.If(lower > upper, Errno.NotFound, $"the lower bound {lower} is above the upper bound {upper}");
+
+        var removed = FindRemovable(id, pool, Math.Max(lower, 1), Math.Min(upper, pool.SnapSequence));
+        var ranges = removed.Select(static run => $"[{run.Start},{SnapIntervals.EndOf(run)})").DefaultIfEmpty("none");
+        var summary = $"snapshot IDs of pool '{name}': {string.Join(' ', ranges)}";
+        if (arguments.Flag("dry_run"))
+        {
+            return CommandOutcome.Answer(CommandResult.Said($"would remove {summary}"));
+        }
+
+        if (removed.Length > 0)
+        {
+            Pending.NewRemovedSnaps[id] = SnapIntervals.Union(Pending.NewRemovedSnaps.GetValueOrDefault(id, []), removed);
+            Pending.NewPools[id] = pool with { SnapEpoch = Pending.Epoch };
+        }
+
+        return CommandOutcome.AfterCommit($"removed {summary}");
+    }
+
     // Metadata servers number the snapshots of file systems themselves, and OSDs keep nothing for them once their pool has its own.
     public void CheckNotOfFilesystem(long pool)
     {
@@ -184,6 +213,24 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
         }
 
         return any;
+    }
+
+    // No ID may be queued twice, and a pool snapshot that is still listed must keep its data.
+    private SnapInterval[] FindRemovable(long id, PgPool pool, ulong start, ulong end)
+    {
+        if (start >= end)
+        {
+            return [];
+        }
+
+        SnapInterval[] skipped =
+        [
+            .. purgedSnaps.From(id, start).TakeWhile(run => run.Start < end),
+            .. Pending.SpentSnaps.GetValueOrDefault(id, []),
+            .. pool.Snaps.Keys.Select(static snap => new SnapInterval(snap, 1)),
+        ];
+        var queued = Map.Daemons.RemovedSnapsQueue.GetValueOrDefault(id, []);
+        return SnapIntervals.Subtract([new SnapInterval(start, end - start)], SnapIntervals.Union(queued, skipped));
     }
 
     private bool HasSnapshot(long pool, string name) =>

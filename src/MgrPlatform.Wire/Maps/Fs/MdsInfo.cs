@@ -98,7 +98,7 @@ public sealed record MdsInfo : IWireType<MdsInfo>
         writer.EndStruct(scope);
     }
 
-    internal void DumpMembers(Utf8JsonWriter json)
+    public void DumpMembers(Utf8JsonWriter json)
     {
         json.WriteNumber("gid", Gid);
         json.WriteString("name", Name);

@@ -11,11 +11,23 @@ public sealed partial record MdsMap
     [
         "reserved", "reserved", "reserved", "reserved", "reserved", "jewel", "kraken", "luminous", "mimic", "reply_encoding",
         "reclaim_client", "lazy_caps_wanted", "multi_reconnect", "deleg_ino", "metric_collect", "alternate_name", "notify_session_state",
-        "op_getvxattr", "32bits_retry_fwd", "new_snaprealm_info", "has_owner_uidgid", "client_mds_auth_caps", "charmap",
+        "op_getvxattr", "32bits_retry_fwd", "new_snaprealm_info", "has_owner_uidgid", "client_mds_auth_caps", "charmap", "blockdiff",
     ];
 
     /// <summary>Ceph's word for a feature that clients may be required to have; <c>unknown</c> past those of our releases.</summary>
     public static string ClientFeatureName(int bit) => bit >= 0 && bit < ClientFeatureNames.Length ? ClientFeatureNames[bit] : "unknown";
+
+    /// <summary>The flags as <c>ceph fs lsflags</c> names them.</summary>
+    public IReadOnlyList<(string Name, bool IsSet)> FlagStates() =>
+    [
+        ("joinable", !Flags.HasFlag(MdsMapFlags.NotJoinable)),
+        ("allow_snaps", Flags.HasFlag(MdsMapFlags.AllowSnaps)),
+        ("allow_multimds_snaps", Flags.HasFlag(MdsMapFlags.AllowMultimdsSnaps)),
+        ("allow_standby_replay", Flags.HasFlag(MdsMapFlags.AllowStandbyReplay)),
+        ("refuse_client_session", Flags.HasFlag(MdsMapFlags.RefuseClientSession)),
+        ("refuse_standby_for_another_fs", Flags.HasFlag(MdsMapFlags.RefuseStandbyForAnotherFs)),
+        ("balance_automate", Flags.HasFlag(MdsMapFlags.BalanceAutomate)),
+    ];
 
     /// <summary>As the key <c>mdsmap</c> of <c>ceph fs dump</c>.</summary>
     public void Dump(Utf8JsonWriter json, Release release)
@@ -69,13 +81,11 @@ public sealed partial record MdsMap
     private void DumpFlags(Utf8JsonWriter json)
     {
         json.WriteStartObject("flags_state");
-        json.WriteBoolean("joinable", !Flags.HasFlag(MdsMapFlags.NotJoinable));
-        json.WriteBoolean("allow_snaps", Flags.HasFlag(MdsMapFlags.AllowSnaps));
-        json.WriteBoolean("allow_multimds_snaps", Flags.HasFlag(MdsMapFlags.AllowMultimdsSnaps));
-        json.WriteBoolean("allow_standby_replay", Flags.HasFlag(MdsMapFlags.AllowStandbyReplay));
-        json.WriteBoolean("refuse_client_session", Flags.HasFlag(MdsMapFlags.RefuseClientSession));
-        json.WriteBoolean("refuse_standby_for_another_fs", Flags.HasFlag(MdsMapFlags.RefuseStandbyForAnotherFs));
-        json.WriteBoolean("balance_automate", Flags.HasFlag(MdsMapFlags.BalanceAutomate));
+        foreach (var (name, isSet) in FlagStates())
+        {
+            json.WriteBoolean(name, isSet);
+        }
+
         json.WriteEndObject();
     }
 

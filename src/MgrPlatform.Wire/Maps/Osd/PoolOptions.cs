@@ -20,7 +20,7 @@ public sealed record PoolOptions(IReadOnlyDictionary<int, PoolOption> Values) : 
         "compression_mode", "compression_algorithm", "compression_required_ratio", "compression_max_blob_size", "compression_min_blob_size",
         "csum_type", "csum_max_block", "csum_min_block", "fingerprint_algorithm", "pg_num_min", "target_size_bytes", "target_size_ratio",
         "pg_autoscale_bias", "read_lease_interval", "dedup_tier", "dedup_chunk_algorithm", "dedup_cdc_chunk_size", "pg_num_max",
-        "read_ratio",
+        "read_ratio", "pct_update_delay",
     ];
 
     public static int MinimumSize => 6;

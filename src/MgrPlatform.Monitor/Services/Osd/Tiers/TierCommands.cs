@@ -39,7 +39,7 @@ internal sealed class TierCommands(OsdMapService service)
         var (slow, fast) = (Find(call, "pool"), Find(call, "tierpool"));
         if (fast.Pool.TierOf != slow.Id)
         {
-            CheckJoin(slow, fast, call.Arguments.Has("force_nonempty"));
+            CheckJoin(slow, fast, call.Arguments.Flag("force_nonempty"));
             Join(slow, fast);
         }
 
