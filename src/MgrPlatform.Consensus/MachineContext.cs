@@ -2,6 +2,7 @@ using MgrPlatform.Consensus.Members;
 using MgrPlatform.Consensus.Messages;
 using MgrPlatform.Consensus.Probing;
 using MgrPlatform.Consensus.Store;
+using MgrPlatform.Consensus.Timing;
 
 namespace MgrPlatform.Consensus;
 
@@ -25,6 +26,11 @@ internal sealed class MachineContext(QuorumIdentity identity, QuorumOptions opti
     public StoreView Store { get; } = new(store, codec);
 
     public PeerTracker Peers { get; } = new(options);
+
+    public RoundTimeouts Rounds { get; } = new();
+
+    /// <summary>The number of the last write that is known to be on disk.</summary>
+    public long LastStored { get; private set; }
 
     public QuorumMap Map { get; set; } = new(0, [], []);
 
@@ -66,15 +72,19 @@ internal sealed class MachineContext(QuorumIdentity identity, QuorumOptions opti
     }
 
     /// <summary>Writes, and goes on when it is on the disk, unless <see cref="Forget"/> comes between.</summary>
-    public void WriteDurably(StoreTransaction transaction, Action then)
+    public void WriteDurably(StoreTransaction transaction, Action then) => _waiting.Enqueue((WriteDurably(transaction), then));
+
+    /// <summary>Returns the write's number, to compare with <see cref="LastStored"/>.</summary>
+    public long WriteDurably(StoreTransaction transaction)
     {
         Store.Remember(transaction);
         Emit(new QuorumEffect.Write(++_writes, transaction, Durable: true));
-        _waiting.Enqueue((_writes, then));
+        return _writes;
     }
 
     public void Stored(long number)
     {
+        LastStored = Math.Max(LastStored, number);
         while (_waiting.TryPeek(out var waiting) && waiting.Number <= number)
         {
             _waiting.Dequeue();
@@ -92,7 +102,30 @@ internal sealed class MachineContext(QuorumIdentity identity, QuorumOptions opti
     }
 
     /// <summary>A timer after which others are given up on.</summary>
-    public void AwaitOthers(QuorumTimer timer, TimeSpan wait) => SetTimer(timer, wait * Peers.Patience);
+    public void AwaitOthers(QuorumTimer timer, TimeSpan wait, int steps = RoundTimeouts.MaxSteps) =>
+        BeginRound(timer, wait * Math.Max(Peers.Patience, Rounds.Backoff(timer)), steps);
+
+    /// <summary>Sets a timer that slow hardware extends by the time of this many syncs or round trips.</summary>
+    public void BeginRound(QuorumTimer timer, TimeSpan wait, int steps)
+    {
+        Rounds.Begin(timer, Now + wait, steps);
+        SetTimer(timer, wait);
+    }
+
+    /// <summary>Starts over, with a longer timeout for the next round of this kind.</summary>
+    public void FailRound(QuorumTimer timer, string reason)
+    {
+        Rounds.BackOff(timer);
+        Want(Transition.Bootstrap, reason);
+    }
+
+    public void CancelRoleTimers()
+    {
+        foreach (var timer in _timers.Keys.Except([QuorumTimer.Ping, QuorumTimer.ProviderSweep]).Order().ToList())
+        {
+            CancelTimer(timer);
+        }
+    }
 
     public bool IsSet(QuorumTimer timer) => _timers.ContainsKey(timer);
 
@@ -110,6 +143,13 @@ internal sealed class MachineContext(QuorumIdentity identity, QuorumOptions opti
         late = TimeSpan.Zero;
         if (!_timers.TryGetValue(timer, out var due) || Now < due)
         {
+            return false;
+        }
+
+        var extension = Rounds.Deadline(timer, Peers.QuorumLatency) - Now;
+        if (extension > TimeSpan.Zero)
+        {
+            SetTimer(timer, Durations.Min(extension, Options.PingInterval)); // The latency may fall again.
             return false;
         }
 

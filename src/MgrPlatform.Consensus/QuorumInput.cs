@@ -26,7 +26,9 @@ public abstract record QuorumInput
     public sealed record TimerFired(QuorumTimer Timer) : QuorumInput;
 
     /// <summary>The write of this number, and with it each one before it, is on the disk.</summary>
-    public sealed record Stored(long Number) : QuorumInput;
+    /// <param name="Number">0 after a sync of only lazy writes.</param>
+    /// <param name="Blocked">How long the sync kept the driver from delivering inputs.</param>
+    public sealed record Stored(long Number, TimeSpan Blocked = default) : QuorumInput;
 
     /// <summary>A write failed. The member leaves: what it would promise from now on it could not keep.</summary>
     public sealed record StoreFailed(string Reason) : QuorumInput;

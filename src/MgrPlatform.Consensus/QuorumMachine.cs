@@ -20,6 +20,7 @@ public sealed class QuorumMachine
     private readonly Membership _membership;
     private readonly Elector _elector;
     private readonly LeaseKeeper _lease;
+    private readonly LeasePromise _promise;
     private readonly LeaseHolders _holders;
     private readonly ProposalQueue _proposals;
     private readonly PaxosLeader _leader;
@@ -42,11 +43,12 @@ public sealed class QuorumMachine
         _log = new PaxosLog(_context);
         _elector = new Elector(_context);
         _membership = new Membership(_context, _log, _elector);
-        _lease = new LeaseKeeper(_context);
+        _promise = new LeasePromise(_context);
+        _lease = new LeaseKeeper(_context, _promise);
         _holders = new LeaseHolders(_context);
         _proposals = new ProposalQueue(_context);
-        _leader = new PaxosLeader(_context, _log, _lease, _proposals);
-        _peon = new PaxosPeon(_context, _log, _lease);
+        _leader = new PaxosLeader(_context, _log, _lease, _promise, _proposals);
+        _peon = new PaxosPeon(_context, _log, _lease, _promise);
         _prober = new Prober(_context);
         _requester = new SyncRequester(_context, _log);
         _provider = new SyncProvider(_context, _log);
@@ -54,7 +56,7 @@ public sealed class QuorumMachine
         var witness = new Witness(_context, _log, _membership);
         _probes = new ProbeRoutes(_context, _log, _membership, witness, _prober, _requester, this);
         _syncs = new SyncRoutes(_context, _membership, witness, _requester, _provider, this);
-        _watch = new PeerWatch(_context, _requester, _elections, this);
+        _watch = new PeerWatch(_context, _requester, _elections, _promise, this);
     }
 
     public QuorumRole Role { get; private set; } = QuorumRole.Probing;
@@ -90,6 +92,9 @@ public sealed class QuorumMachine
     /// <summary>Members of which nothing is heard now.</summary>
     public IEnumerable<QuorumMember> Silent => _context.Map.Members.Where(
         member => member.Address != _context.Identity.Address && !_context.Peers.IsReachable(member.Address, _context.Now));
+
+    /// <summary>How long this member's recent syncs took. Zero on a healthy disk, also after a single slow sync.</summary>
+    public TimeSpan DiskLatency => _context.Peers.Disk.Value;
 
     internal bool IsTrusted => _membership.IsTrusted;
 
@@ -148,6 +153,7 @@ public sealed class QuorumMachine
                 OnTimer(fired.Timer, late);
                 break;
             case QuorumInput.Stored stored:
+                _watch.OnSynced(stored.Blocked);
                 _context.Stored(stored.Number);
                 break;
             case QuorumInput.Slowed slowed:
@@ -281,6 +287,7 @@ public sealed class QuorumMachine
         }
 
         _elector.Load();
+        _promise.Load();
         foreach (var hint in started.Hints)
         {
             _prober.AddHint(hint);
@@ -308,8 +315,11 @@ public sealed class QuorumMachine
             case SyncMessage sync:
                 _syncs.OnSync(from, sync);
                 break;
+            case PingMessage ping when rank != QuorumMap.NoRank && rank != _context.Rank:
+                _watch.OnPing(from, ping);
+                break;
             default:
-                break; // A ping says what hearing it says; joining is the monmap service's business.
+                break; // Joining is the monmap service's business.
         }
 
         if (isBack && Role == QuorumRole.Probing)
@@ -369,14 +379,17 @@ public sealed class QuorumMachine
 
                 _leader.OnTimer(timer);
                 break;
+            case QuorumTimer.LeaseHold:
+                _promise.EndHold();
+                break;
             case QuorumTimer.LeaseTimeout:
-                _context.Want(Transition.Bootstrap, "the leader did not renew the lease in time");
+                _context.FailRound(timer, "the leader did not renew the lease in time");
                 break;
             case QuorumTimer.LeaseAckTimeout or QuorumTimer.AcceptTimeout:
-                _context.Want(Transition.Bootstrap, "a peon did not respond to the leader in time");
+                _context.FailRound(timer, "a peon did not respond to the leader in time");
                 break;
             case QuorumTimer.Sync:
-                _context.Want(Transition.Bootstrap, "the sync provider did not respond in time");
+                _context.FailRound(timer, "the sync provider did not respond in time");
                 break;
             case QuorumTimer.ProviderSweep:
                 _provider.Sweep();
@@ -451,9 +464,10 @@ public sealed class QuorumMachine
 
     private void EnterQuorum(QuorumRole role, int leader)
     {
-        LeaveTimers();
+        _context.CancelRoleTimers();
         Role = role;
         Leader = leader;
+        _promise.EnterQuorum(_holders.MayRemain(Epoch, Quorum));
         _prober.InQuorum();
         _elector.ForgetEarly();
     }
@@ -461,10 +475,11 @@ public sealed class QuorumMachine
     private void LeaveRole()
     {
         _context.Forget();
-        LeaveTimers();
+        _context.CancelRoleTimers();
         _leader.Stop();
         _peon.Stop();
         _lease.Reset();
+        _promise.LeaveQuorum();
         _requester.Abort();
         _elector.Reset();
         _proposals.GiveUp();
@@ -472,18 +487,4 @@ public sealed class QuorumMachine
         _traits = MemberTraits.None;
         _leaderCommands = [];
     }
-
-    private void LeaveTimers()
-    {
-        foreach (var timer in RoleTimers)
-        {
-            _context.CancelTimer(timer);
-        }
-    }
-
-    private static readonly QuorumTimer[] RoleTimers =
-    [
-        QuorumTimer.Probe, QuorumTimer.Election, QuorumTimer.Settle, QuorumTimer.LeaseRenew, QuorumTimer.LeaseTimeout,
-        QuorumTimer.LeaseGrant, QuorumTimer.LeaseAckTimeout, QuorumTimer.AcceptTimeout, QuorumTimer.OldLease, QuorumTimer.Sync,
-    ];
 }

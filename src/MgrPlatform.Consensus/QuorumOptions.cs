@@ -108,6 +108,9 @@ public sealed record QuorumOptions
     /// <summary>A planted bug sets it to nothing.</summary>
     internal double OldLeaseFactor { get; init; } = 1;
 
+    /// <summary>An injected bug clears it.</summary>
+    internal bool EnforcesLongLeases { get; init; } = true;
+
     /// <summary>In a map of so many members each is in every majority. A planted bug sets it higher.</summary>
     internal int WitnessedMembers { get; init; } = 2;
 

@@ -21,4 +21,7 @@ public enum QuorumTimer
     OldLease,
     Sync,
     ProviderSweep,
+
+    /// <summary>A member waits until the long lease that it promised to an earlier quorum has expired.</summary>
+    LeaseHold,
 }

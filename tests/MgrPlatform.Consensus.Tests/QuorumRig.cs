@@ -36,6 +36,9 @@ internal sealed class QuorumRig
     /// <summary>Directions in which nothing passes.</summary>
     public HashSet<(string From, string To)> Cuts { get; } = [];
 
+    /// <summary>Changes a message of this sender in transit.</summary>
+    public Func<RigNode, QuorumMessage, QuorumMessage> Alter { get; set; } = static (_, message) => message;
+
     public RigNode this[string name] => Nodes.First(node => node.Name == name);
 
     public RigNode Leader => Nodes.Single(static node => node.IsUp && node.Machine.Role == QuorumRole.Leader);
@@ -57,7 +60,7 @@ internal sealed class QuorumRig
     {
         if (Nodes.FirstOrDefault(node => node.Address == to) is { } receiver && !Cuts.Contains((from.Name, receiver.Name)))
         {
-            _messages.Enqueue((from, to, message));
+            _messages.Enqueue((from, to, Alter(from, message)));
         }
     }
 

@@ -4,6 +4,7 @@ using MgrPlatform.Consensus.Store;
 using MgrPlatform.Simulation.Checkers;
 using MgrPlatform.Simulation.Clients;
 using MgrPlatform.Simulation.Disk;
+using MgrPlatform.Simulation.Faults;
 using MgrPlatform.Simulation.Members;
 using MgrPlatform.Simulation.Network;
 using MgrPlatform.Simulation.Scheduling;
@@ -31,6 +32,7 @@ public sealed class Cluster
         Events = new EventQueue(_random.Fork());
         Network = new VirtualNetwork(this, Events, _random.Fork());
         Checker = new InvariantChecker(() => Events.Now);
+        Hardware = options.IsSlow ? new SlowHardware(_random.Fork()) : null;
         _quorumOptions = ChooseOptions() with { GrantDelay = PauseOf(seed), GrantInterval = 10 * PauseOf(seed) };
         ThinkTime = TimeSpan.FromMilliseconds(_random.Pick([500, 2000, 5000]));
         if (_random.Chance(0.3))
@@ -60,6 +62,9 @@ public sealed class Cluster
     public VirtualNetwork Network { get; }
 
     public InvariantChecker Checker { get; }
+
+    /// <summary>Null unless <see cref="SimulationOptions.IsSlow"/>.</summary>
+    public SlowHardware? Hardware { get; }
 
     public QuorumMap SeedMap { get; }
 
@@ -139,13 +144,13 @@ public sealed class Cluster
     /// How long a pause between two commits lets all members read. These clients write so seldom that only a long one lets a majority
     /// commit alone, as under load.
     /// </summary>
-    private static TimeSpan PauseOf(ulong seed) => TimeSpan.FromMilliseconds(seed % 2 == 0 ? 2000 : 5);
+    private TimeSpan PauseOf(ulong seed) => TimeSpan.FromMilliseconds(seed % 2 == 0 && !_options.IsSlow ? 2000 : 5);
 
     /// <summary>Small numbers, so that trims and syncs happen within minutes; of a young cluster more has to be copied at once.</summary>
     private QuorumOptions ChooseOptions()
     {
         var kept = _random.Pick<int>(_options.AreFaultsAimed ? [5, 20, 50, Young] : [5, 20, 50]);
-        return ChooseOptions(kept, kept == Young ? 100 : 1);
+        return ChooseOptions(kept, kept == Young || _options.IsSlow ? 100 : 1);
     }
 
     private QuorumOptions ChooseOptions(int kept, int chunk) => new()
@@ -157,7 +162,7 @@ public sealed class Cluster
         PaxosMaxJoinDrift = (ulong)_random.Pick([3, 10]),
         SyncMaxPayloadKeys = chunk * _random.Pick([2, 5, 30]),
         SyncMaxPayloadSize = chunk * _random.Pick([64, 4096]),
-        SyncTimeout = TimeSpan.FromSeconds(3),
+        SyncTimeout = TimeSpan.FromSeconds(_options.IsSlow ? 10 : 3),
         LargeValueSize = kept == 20 ? int.MaxValue : 0, // Commits without their value, and with it as for a peon of an older release.
         EmitFailpoints = true,
     };

@@ -15,6 +15,7 @@ public static class Program
         --fault-interval N    virtual seconds between two faults (8)
         --bug NAME|all        plants a bug, and tells how many seeds it took to find it
         --strategies          with other election strategies than the classic one
+        --slow                on slow disks and links
         --stop                at the first seed that is broken
         --trace               tells all that happens
         """;
@@ -34,6 +35,7 @@ public static class Program
             Duration = TimeSpan.FromMinutes(Number(arguments, "--minutes", 5)),
             FaultInterval = TimeSpan.FromSeconds(Number(arguments, "--fault-interval", 8)),
             VariesStrategy = arguments.Contains("--strategies"),
+            IsSlow = arguments.Contains("--slow"),
         };
         if (arguments.Contains("--trace"))
         {

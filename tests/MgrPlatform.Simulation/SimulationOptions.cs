@@ -20,6 +20,9 @@ public sealed record SimulationOptions
     /// <summary>Whether the seed also chooses an election strategy, and members that should not lead.</summary>
     public bool VariesStrategy { get; init; }
 
+    /// <summary>Whether the seed also chooses slow disks and links, which are never repaired.</summary>
+    public bool IsSlow { get; init; }
+
     /// <summary>What a seed must have borne to count: 20 faults in five minutes, and as many for each minute otherwise.</summary>
     public int LeastFaults => (int)(Duration.TotalMinutes * 4);
 

@@ -28,6 +28,11 @@ public static class Simulator
             }
 
             RunUntil(cluster, options.Duration + Recovery);
+            if (cluster.Hardware is { } hardware)
+            {
+                new SlowLiveness(cluster, hardware).Check();
+            }
+
             Liveness.CheckQuorum(cluster);
             var completed = cluster.Clients.Select(static client => client.Completed).ToList();
             foreach (var client in cluster.Clients)
@@ -35,7 +40,7 @@ public static class Simulator
                 client.IsStopped = true;
             }
 
-            RunUntil(cluster, options.Duration + Recovery + Convergence);
+            RunUntil(cluster, cluster.Events.Now + Convergence);
             Liveness.CheckConvergence(cluster, completed);
             violation = LinearizabilityChecker.Check(cluster.History);
         }
@@ -57,7 +62,7 @@ public static class Simulator
             faults.Kinds);
     }
 
-    private static void RunUntil(Cluster cluster, TimeSpan end)
+    internal static void RunUntil(Cluster cluster, TimeSpan end)
     {
         while (cluster.Events.RunNext(end))
         {

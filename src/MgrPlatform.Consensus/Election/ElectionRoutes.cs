@@ -50,7 +50,7 @@ internal sealed class ElectionRoutes(
         {
             // Ceph begins the next election at once. Probing first costs a round trip and keeps a member that nobody answers from raising
             // its epoch for ever.
-            context.Want(Transition.Bootstrap, "the election timed out");
+            context.FailRound(timer, "the election timed out");
         }
     }
 
@@ -183,6 +183,8 @@ internal sealed class ElectionRoutes(
     {
         if (machine.Role == QuorumRole.Leader && ack.Epoch + 1 == elector.Epoch && !machine.Quorum.Contains(from))
         {
+            context.Rounds.BackOff(QuorumTimer.Settle);
+            context.Rounds.BackOff(QuorumTimer.Election);
             context.Want(Transition.Elect, $"the vote of mon.{context.Map.Members[from].Name} came late");
         }
         else if (machine.Role != QuorumRole.Electing || ack.Epoch != elector.Epoch)

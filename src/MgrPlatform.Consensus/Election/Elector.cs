@@ -1,6 +1,7 @@
 using MgrPlatform.Consensus.Members;
 using MgrPlatform.Consensus.Messages;
 using MgrPlatform.Consensus.Store;
+using MgrPlatform.Consensus.Timing;
 
 namespace MgrPlatform.Consensus.Election;
 
@@ -11,6 +12,10 @@ namespace MgrPlatform.Consensus.Election;
 /// </summary>
 internal sealed class Elector(MachineContext context)
 {
+    // On slow hardware too, a voter decides before the candidate stops waiting for it, and that before the election times out.
+    private const int VoterSettleSteps = RoundTimeouts.MaxSteps / 2;
+    private const int CandidateSettleSteps = RoundTimeouts.MaxSteps - 1;
+
     private readonly SortedDictionary<int, MemberTraits> _acks = []; // Not empty only while we stand.
     private readonly SortedDictionary<int, uint> _early = [];        // Proposals that came while we were probing.
     private int? _vote;
@@ -239,7 +244,7 @@ internal sealed class Elector(MachineContext context)
         _vote = context.Rank;
         _acks[context.Rank] = context.Identity.Traits;
         context.AwaitOthers(QuorumTimer.Election, context.Options.ElectionTimeout);
-        context.AwaitOthers(QuorumTimer.Settle, context.Options.SettleTime);
+        context.AwaitOthers(QuorumTimer.Settle, context.Options.SettleTime, CandidateSettleSteps);
         context.WriteDurably(EpochWrite(), Propose);
     }
 
@@ -278,7 +283,7 @@ internal sealed class Elector(MachineContext context)
         _held = Order.Best([_held ?? from, from]);
         if (!IsStanding)
         {
-            context.AwaitOthers(QuorumTimer.Settle, context.Options.SettleTime / 2);
+            context.AwaitOthers(QuorumTimer.Settle, context.Options.SettleTime / 2, VoterSettleSteps);
         }
     }
 

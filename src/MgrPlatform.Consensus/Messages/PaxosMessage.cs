@@ -30,6 +30,9 @@ public sealed record PaxosMessage : QuorumMessage
 
     public TimeSpan Lease { get; init; }
 
+    /// <summary>In a peon's reply, the length of its promise. Zero, which older releases always send, means <c>mon_lease</c>.</summary>
+    public TimeSpan LeaseLength { get; init; }
+
     public TimeSpan Sent { get; init; }
 
     /// <summary>By version, encoded transactions.</summary>

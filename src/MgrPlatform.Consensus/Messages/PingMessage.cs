@@ -1,5 +1,4 @@
 namespace MgrPlatform.Consensus.Messages;
 
-/// <summary>MMonPing: "I am here". Not answered, for everybody sends it to everybody.</summary>
-/// <param name="Stamp">The sender's monotonic clock; of no consequence.</param>
-public sealed record PingMessage(TimeSpan Stamp) : QuorumMessage;
+/// <summary>MMonPing. Every member sends pings to every other member.</summary>
+public sealed record PingMessage(TimeSpan Stamp, PingKind Kind = PingKind.Alive) : QuorumMessage;

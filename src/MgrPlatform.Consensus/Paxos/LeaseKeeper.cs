@@ -1,3 +1,5 @@
+using MgrPlatform.Consensus.Timing;
+
 namespace MgrPlatform.Consensus.Paxos;
 
 /// <summary>
@@ -6,9 +8,9 @@ namespace MgrPlatform.Consensus.Paxos;
 /// is left of it, counted from the peon's last word. So every lease ends, by any clock, before the promises that it rests on; and clocks
 /// that are set have no part in it.
 /// </summary>
-internal sealed class LeaseKeeper(MachineContext context)
+internal sealed class LeaseKeeper(MachineContext context, LeasePromise promise)
 {
-    private readonly Dictionary<int, TimeSpan> _promisedSince = []; // Our clock.
+    private readonly Dictionary<int, TimeSpan> _promisedUntil = []; // Our clock.
     private readonly Dictionary<int, TimeSpan> _lastWord = [];      // The peon's clock.
     private IReadOnlyList<int> _peons = [];
     private bool _isLeader;
@@ -31,7 +33,7 @@ internal sealed class LeaseKeeper(MachineContext context)
 
     public void Reset()
     {
-        _promisedSince.Clear();
+        _promisedUntil.Clear();
         _lastWord.Clear();
         _peons = [];
         _isLeader = false;
@@ -43,7 +45,7 @@ internal sealed class LeaseKeeper(MachineContext context)
     {
         if (_peons.Count > 0)
         {
-            _promisedSince.Clear();
+            _promisedUntil.Clear();
             End = TimeSpan.Zero;
         }
     }
@@ -54,26 +56,25 @@ internal sealed class LeaseKeeper(MachineContext context)
     /// <summary>
     /// A peon answers what we asked at <paramref name="asked"/> (our clock); it said so at <paramref name="said"/> (its own).
     /// </summary>
-    public bool Promised(int peon, TimeSpan asked, TimeSpan said)
+    public bool Promised(int peon, TimeSpan asked, TimeSpan said, TimeSpan length)
     {
         if (!_isLeader || asked < TimeSpan.Zero || asked > context.Now || said < TimeSpan.Zero)
         {
             return false;
         }
 
-        if (!_promisedSince.TryGetValue(peon, out var since) || asked > since)
-        {
-            _promisedSince[peon] = asked;
-        }
+        // The leader promises as much itself, because it may be the only member that this quorum shares with the next.
+        var until = asked + Durations.Max(promise.Make(length), context.Options.Lease);
+        _promisedUntil[peon] = Durations.Max(until, _promisedUntil.GetValueOrDefault(peon));
 
         if (!_lastWord.TryGetValue(peon, out var word) || said > word)
         {
             _lastWord[peon] = said;
         }
 
-        if (_peons.Count > 0 && _peons.All(_promisedSince.ContainsKey))
+        if (_peons.Count > 0 && _peons.All(_promisedUntil.ContainsKey))
         {
-            End = _peons.Min(member => _promisedSince[member]) + context.Options.Lease;
+            End = _peons.Min(member => _promisedUntil[member]);
         }
 
         return true;

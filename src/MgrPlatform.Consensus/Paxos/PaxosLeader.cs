@@ -8,7 +8,7 @@ namespace MgrPlatform.Consensus.Paxos;
 /// them. A value is committed when a majority has accepted it, and everybody who could still serve old reads: so leases are granted when
 /// there is a pause, and while there is none a commit waits only for the faster ones. The others may be one value behind.
 /// </summary>
-internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKeeper lease, ProposalQueue proposals)
+internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKeeper lease, LeasePromise promise, ProposalQueue proposals)
 {
     private readonly HashSet<int> _answered = []; // Who answered the question under way: collect, begin or lease.
     private readonly HashSet<int> _leaseAcks = [];
@@ -59,7 +59,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
     public void OnMessage(int from, PaxosMessage message)
     {
         if (message.Operation is PaxosOperation.Last or PaxosOperation.Accept or PaxosOperation.LeaseAck
-            && !lease.Promised(from, message.Lease, message.Sent))
+            && !lease.Promised(from, message.Lease, message.Sent, message.LeaseLength))
         {
             context.Drop(DropReason.Malformed);
             return;
@@ -131,8 +131,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
             context.Send(peon, log.Message(_epoch, PaxosOperation.Collect));
         }
 
-        _answered.Add(context.Rank);
-        FinishCollect();
+        promise.AfterHold(log.UnderThisNumber(() => FinishCollect(context.Rank)));
     }
 
     private void OnLast(int from, PaxosMessage last)
@@ -189,8 +188,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
             _uncommitted.Add(new PendingValue(last.LastCommitted + 1, last.UncommittedPn, bytes, transaction));
         }
 
-        _answered.Add(from);
-        FinishCollect();
+        FinishCollect(from);
     }
 
     /// <summary>Sends to every peon that has answered what it lacks. False when one lacks what we no longer have.</summary>
@@ -214,8 +212,9 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
         return true;
     }
 
-    private void FinishCollect()
+    private void FinishCollect(int answered)
     {
+        _answered.Add(answered);
         if (_answered.Count < _quorum.Count)
         {
             return;

@@ -189,7 +189,7 @@ internal sealed class PaxosLog(MachineContext context)
     /// What is said then names the number of then. If another has been promised meanwhile, that one is not on the disk yet, and who asked
     /// for this one has asked anew.
     /// </summary>
-    private Action UnderThisNumber(Action then)
+    public Action UnderThisNumber(Action then)
     {
         var pn = AcceptedPn;
         return () =>

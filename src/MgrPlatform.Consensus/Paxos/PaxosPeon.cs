@@ -3,7 +3,7 @@ using MgrPlatform.Consensus.Messages;
 namespace MgrPlatform.Consensus.Paxos;
 
 /// <summary>Paxos as a peon: promises, accepts and carries out what the leader says.</summary>
-internal sealed class PaxosPeon(MachineContext context, PaxosLog log, LeaseKeeper lease)
+internal sealed class PaxosPeon(MachineContext context, PaxosLog log, LeaseKeeper lease, LeasePromise promise)
 {
     private uint _epoch;
     private int _leader;
@@ -71,10 +71,15 @@ internal sealed class PaxosPeon(MachineContext context, PaxosLog log, LeaseKeepe
         }
     }
 
-    private void Answer(PaxosMessage collect)
+    private void Answer(PaxosMessage collect) => promise.AfterHold(log.UnderThisNumber(() => SendLast(collect)));
+
+    private PaxosMessage Reply(PaxosOperation operation, PaxosMessage request) =>
+        log.Message(_epoch, operation) with { Lease = request.Sent, LeaseLength = promise.Make(promise.WantedLength) };
+
+    private void SendLast(PaxosMessage collect)
     {
         var values = log.Values(collect.LastCommitted + 1, log.Last);
-        var last = log.Message(_epoch, PaxosOperation.Last) with { Lease = collect.Sent };
+        var last = Reply(PaxosOperation.Last, collect);
         if (log.Pending is { } pending && collect.LastCommitted <= log.Last)
         {
             values[pending.Version] = pending.Bytes;
@@ -118,10 +123,9 @@ internal sealed class PaxosPeon(MachineContext context, PaxosLog log, LeaseKeepe
         {
             context.Pass(Failpoint.Paxos5BeginAccepted);
             // Which value this accepts is said as of then: a repeated begin must not come out as the acceptance of the value after it.
-            context.Send(_leader, log.Message(_epoch, PaxosOperation.Accept) with
+            context.Send(_leader, Reply(PaxosOperation.Accept, begin) with
             {
                 LastCommitted = begin.LastCommitted,
-                Lease = begin.Sent,
                 UncommittedPn = bytes.Length >= context.Options.LargeValueSize ? begin.Pn : 0,
             });
         });
@@ -184,7 +188,7 @@ internal sealed class PaxosPeon(MachineContext context, PaxosLog log, LeaseKeepe
         }
 
         AwaitLeader();
-        context.Send(_leader, log.Message(_epoch, PaxosOperation.LeaseAck) with { Lease = grant.Sent });
+        context.Send(_leader, Reply(PaxosOperation.LeaseAck, grant));
         BeReadable(grant.Lease);
     }
 

@@ -1,13 +1,45 @@
+using MgrPlatform.Consensus.Timing;
+
 namespace MgrPlatform.Consensus.Probing;
 
-/// <summary>Whom this member has heard lately, and whom it told that it lives.</summary>
+/// <summary>When this member last heard from each peer and sent to it, and how slow their disks and links are.</summary>
 internal sealed class PeerTracker(QuorumOptions options)
 {
+    private static readonly TimeSpan MaxRoundTrip = TimeSpan.FromSeconds(3);
+
+    private readonly Dictionary<string, LatencyEstimate> _roundTrips = [];
+    private readonly Dictionary<string, TimeSpan> _reported = [];
     private readonly Dictionary<string, TimeSpan> _heard = [];
     private readonly Dictionary<string, TimeSpan> _told = [];
 
     /// <summary>Stretches every wait for another member.</summary>
     public double Patience { get; set; } = 1;
+
+    public LatencyEstimate Disk { get; } = new(SyncPings.MaxTimeout);
+
+    /// <summary>The latency of this member's disk or of its slowest working link, whichever is higher.</summary>
+    public TimeSpan OwnLatency { get; private set; }
+
+    /// <summary>The highest <see cref="OwnLatency"/> of this member and its reachable peers.</summary>
+    public TimeSpan QuorumLatency { get; private set; }
+
+    public void AddRoundTrip(string address, TimeSpan sample)
+    {
+        if (!_roundTrips.TryGetValue(address, out var estimate))
+        {
+            _roundTrips[address] = estimate = new LatencyEstimate(MaxRoundTrip);
+        }
+
+        estimate.Add(sample);
+    }
+
+    public void NoteLatency(string address, TimeSpan latency) => _reported[address] = Durations.Min(latency, SyncPings.MaxTimeout);
+
+    public void UpdateLatencies()
+    {
+        OwnLatency = _heard.Keys.Select(RoundTrip).Append(Disk.Value).Max();
+        QuorumLatency = _heard.Keys.Select(address => _reported.GetValueOrDefault(address)).Append(OwnLatency).Max();
+    }
 
     /// <summary>True when it was not reachable before.</summary>
     public bool Heard(string address, TimeSpan now)
@@ -22,7 +54,7 @@ internal sealed class PeerTracker(QuorumOptions options)
     public void Lost(string address) => _heard.Remove(address);
 
     public bool IsReachable(string address, TimeSpan now) =>
-        _heard.TryGetValue(address, out var heard) && now - heard <= options.PingGrace * Patience;
+        _heard.TryGetValue(address, out var heard) && now - heard <= (options.PingGrace * Patience) + RoundTrip(address);
 
     /// <summary>Whether it was told nothing for most of an interval.</summary>
     public bool NeedsPing(string address, TimeSpan now) =>
@@ -37,16 +69,30 @@ internal sealed class PeerTracker(QuorumOptions options)
         }
     }
 
-    public void KeepOnly(IReadOnlySet<string> addresses)
+    /// <summary>This member could not read messages for so long, so that time does not count as the peers' silence.</summary>
+    public void Discount(TimeSpan blocked, TimeSpan now)
     {
-        foreach (var address in _heard.Keys.Where(address => !addresses.Contains(address)).ToList())
+        foreach (var (address, heard) in _heard.ToList())
         {
-            _heard.Remove(address);
-        }
-
-        foreach (var address in _told.Keys.Where(address => !addresses.Contains(address)).ToList())
-        {
-            _told.Remove(address);
+            _heard[address] = Durations.Min(heard + blocked, now);
         }
     }
+
+    public void KeepOnly(IReadOnlySet<string> addresses)
+    {
+        KeepOnly(_heard, addresses);
+        KeepOnly(_told, addresses);
+        KeepOnly(_roundTrips, addresses);
+        KeepOnly(_reported, addresses);
+    }
+
+    private static void KeepOnly<T>(Dictionary<string, T> byAddress, IReadOnlySet<string> addresses)
+    {
+        foreach (var address in byAddress.Keys.Where(address => !addresses.Contains(address)).ToList())
+        {
+            byAddress.Remove(address);
+        }
+    }
+
+    private TimeSpan RoundTrip(string address) => _roundTrips.GetValueOrDefault(address)?.Value ?? TimeSpan.Zero;
 }

@@ -1,15 +1,61 @@
 using MgrPlatform.Consensus.Election;
 using MgrPlatform.Consensus.Members;
 using MgrPlatform.Consensus.Messages;
+using MgrPlatform.Consensus.Paxos;
 using MgrPlatform.Consensus.Sync;
+using MgrPlatform.Consensus.Timing;
 
 namespace MgrPlatform.Consensus.Probing;
 
 /// <summary>
 /// Tells every member that we live, and draws the consequences when one of them falls silent: faster than a lease runs out.
+/// The pings also measure and report latencies.
 /// </summary>
-internal sealed class PeerWatch(MachineContext context, SyncRequester requester, ElectionRoutes elections, QuorumMachine machine)
+internal sealed class PeerWatch(
+    MachineContext context, SyncRequester requester, ElectionRoutes elections, LeasePromise promise, QuorumMachine machine)
 {
+    // Longer than the ping grace, so that a paused peer yields only one slow sample.
+    private static readonly TimeSpan EchoInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan StableQuorumAge = TimeSpan.FromSeconds(10);
+
+    private TimeSpan _nextEcho;
+    private TimeSpan _stableAt;
+    private uint _epoch;
+
+    public void OnPing(string address, PingMessage ping)
+    {
+        switch (ping.Kind)
+        {
+            case PingKind.EchoRequest:
+                context.SendTo(address, ping with { Kind = PingKind.EchoReply });
+                break;
+            case PingKind.EchoReply when ping.Stamp >= TimeSpan.Zero && ping.Stamp <= context.Now:
+                context.Peers.AddRoundTrip(address, context.Now - ping.Stamp);
+                break;
+            case PingKind.Latency:
+                context.Peers.NoteLatency(address, ping.Stamp);
+                break;
+            case PingKind.Alive:
+                context.Peers.NoteLatency(address, TimeSpan.Zero);
+                break;
+            case PingKind.Stalled:
+                context.Rounds.NoteStall(ping.Stamp);
+                break;
+            default:
+                break;
+        }
+    }
+
+    public void OnSynced(TimeSpan blocked)
+    {
+        context.Peers.Disk.Add(blocked);
+        if (blocked >= SyncPings.Negligible)
+        {
+            context.Peers.Discount(blocked, context.Now);
+            context.Rounds.NoteStall(blocked);
+        }
+    }
+
     public void OnReset(string address)
     {
         context.Peers.Lost(address);
@@ -23,26 +69,69 @@ internal sealed class PeerWatch(MachineContext context, SyncRequester requester,
             context.Peers.Excuse(context.Now);
         }
 
-        var ping = new PingMessage(context.Now);
-        foreach (var member in context.Map.Members)
+        var peers = context.Map.Members.Select(static member => member.Address).Where(peer => peer != context.Identity.Address).ToList();
+        foreach (var peer in peers.Where(peer => !context.Peers.IsReachable(peer, context.Now)))
         {
-            if (member.Address == context.Identity.Address)
-            {
-                continue;
-            }
-
-            if (!context.Peers.IsReachable(member.Address, context.Now))
-            {
-                OnUnreachable(member.Address, "timed out");
-            }
-
-            if (context.Peers.NeedsPing(member.Address, context.Now))
-            {
-                context.SendTo(member.Address, ping);
-            }
+            context.Peers.Lost(peer); // Otherwise the next late timer would excuse it.
+            OnUnreachable(peer, "timed out");
         }
 
+        RequestEchoes(peers);
+        ReportHold(peers);
+        SendPings(peers);
+        promise.UpdateBound();
+        ResetBackoffIfStable();
         context.SetTimer(QuorumTimer.Ping, context.Options.PingInterval);
+    }
+
+    private void RequestEchoes(List<string> peers)
+    {
+        if (context.Now < _nextEcho)
+        {
+            return;
+        }
+
+        _nextEcho = context.Now + EchoInterval;
+        foreach (var peer in peers.Where(peer => context.Peers.IsReachable(peer, context.Now)))
+        {
+            context.SendTo(peer, new PingMessage(context.Now, PingKind.EchoRequest));
+        }
+    }
+
+    /// <summary>Extends every member's recovery timeout by the time for which this one holds the recovery up.</summary>
+    private void ReportHold(List<string> peers)
+    {
+        var stall = promise.RemainingHold / RoundTimeouts.MaxSteps;
+        if (stall > TimeSpan.Zero)
+        {
+            context.Rounds.NoteStall(stall);
+            peers.ForEach(peer => context.SendTo(peer, new PingMessage(stall, PingKind.Stalled)));
+        }
+    }
+
+    private void SendPings(List<string> peers)
+    {
+        var wasSlow = context.Peers.OwnLatency > TimeSpan.Zero;
+        context.Peers.UpdateLatencies();
+        var reportsLatency = wasSlow || context.Peers.OwnLatency > TimeSpan.Zero;
+        var ping = reportsLatency ? new PingMessage(context.Peers.OwnLatency, PingKind.Latency) : new PingMessage(context.Now);
+        foreach (var peer in peers.Where(peer => reportsLatency || context.Peers.NeedsPing(peer, context.Now)))
+        {
+            context.SendTo(peer, ping);
+        }
+    }
+
+    private void ResetBackoffIfStable()
+    {
+        if (!machine.IsInQuorum || machine.Epoch != _epoch)
+        {
+            _epoch = machine.Epoch;
+            _stableAt = context.Now + StableQuorumAge;
+        }
+        else if (context.Now >= _stableAt)
+        {
+            context.Rounds.ResetBackoff();
+        }
     }
 
     private void OnUnreachable(string address, string what)

@@ -47,7 +47,7 @@ internal sealed class Prober(MachineContext context)
         }
 
         _hints.RemoveAll(hint => context.Map.RankOf(hint) != QuorumMap.NoRank);
-        context.SetTimer(QuorumTimer.Probe, context.Options.ProbeTimeout);
+        context.BeginRound(QuorumTimer.Probe, context.Options.ProbeTimeout, steps: 2); // No backoff: a late reply counts in the next round.
         foreach (var member in context.Map.Members.Where(member => member.Address != context.Identity.Address))
         {
             context.SendTo(member.Address, probe);

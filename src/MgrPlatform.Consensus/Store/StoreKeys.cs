@@ -20,6 +20,9 @@ public static class StoreKeys
     /// </summary>
     public const string CaughtUp = "caught_up";
 
+    /// <summary>Not Ceph's: an upper bound of the leases that this member has promised. Absent if none exceeds <c>mon_lease</c>.</summary>
+    public const string MaxLeaseMilliseconds = "max_lease_ms";
+
     public const string MonSync = "mon_sync";
     public const string InSync = "in_sync";
     public const string ForceSync = "force_sync";

@@ -51,7 +51,7 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
             Operation = isFull ? SyncOperation.GetCookieFull : SyncOperation.GetCookieRecent,
             LastCommitted = known,
         });
-        context.SetTimer(QuorumTimer.Sync, context.Options.SyncTimeout);
+        context.AwaitOthers(QuorumTimer.Sync, context.Options.SyncTimeout);
         context.Pass(Failpoint.SyncRequester2CookieAsked);
     }
 
@@ -245,7 +245,7 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
     /// <summary>Says what it has: where the chunk before ended.</summary>
     private void AskForChunk(SyncMessage before)
     {
-        context.SetTimer(QuorumTimer.Sync, context.Options.SyncTimeout);
+        context.AwaitOthers(QuorumTimer.Sync, context.Options.SyncTimeout);
         context.SendTo(_provider, before with { Operation = SyncOperation.GetChunk, Cookie = _cookie, Chunk = [] });
     }
 

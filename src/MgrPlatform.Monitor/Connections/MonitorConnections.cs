@@ -60,6 +60,16 @@ internal sealed class MonitorConnections(
         }
     }
 
+    /// <summary>Unlike the other methods that send, this may be called from any thread.</summary>
+    public void SendIfConnected(string monitor, Message message)
+    {
+        if (_monitors.TryGetValue(monitor, out var connection) && connection.IsReady)
+        {
+            connection.Queue(message, 0, HighPriority);
+            connection.Flush();
+        }
+    }
+
     /// <summary>After an election: peons send their requests again.</summary>
     public void DiscardUnsent() => _lanes.Clear();
 

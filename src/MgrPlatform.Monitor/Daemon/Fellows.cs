@@ -37,6 +37,8 @@ internal sealed class Fellows
         return isOurs ?? (!isKnown || wasOurs);
     }
 
+    public bool IsMgrp(string address) => _isOurs.GetValueOrDefault(address);
+
     public bool MaySend(string address, QuorumMessage message) =>
         _isOurs.TryGetValue(address, out var isOurs) ? isOurs : message is ProbeMessage or SyncMessage;
 

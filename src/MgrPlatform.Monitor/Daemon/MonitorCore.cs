@@ -87,6 +87,9 @@ public sealed class MonitorCore
         AnnounceTick();
     }
 
+    /// <summary>The monitors that the driver pings while it waits for the disk.</summary>
+    internal IReadOnlyList<string> ListPingTargets() => _quorum.ListPingTargets();
+
     private void Take(MonitorInput input)
     {
         switch (input)
@@ -119,7 +122,8 @@ public sealed class MonitorCore
                 _quorum.Step(new QuorumInput.TimerFired(fired.Timer));
                 break;
             case MonitorInput.Stored stored:
-                _quorum.Step(new QuorumInput.Stored(stored.Number));
+                _quorum.Step(new QuorumInput.Stored(stored.Number, stored.Blocked));
+                _monitor.Service<HealthService>().Disk.Note(_quorum.DiskLatency);
                 break;
             case MonitorInput.StoreFailed failed:
                 _quorum.Step(new QuorumInput.StoreFailed(failed.Reason));

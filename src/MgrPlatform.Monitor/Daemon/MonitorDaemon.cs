@@ -31,6 +31,8 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
     private const int InputsPerSync = 128;
     // Timers and finished writes wait for no more than this, whatever clients ask for.
     private static readonly TimeSpan TurnLimit = TimeSpan.FromMilliseconds(20);
+    // Before a slow sync, so that one commit takes along what has queued up during the previous one.
+    private static readonly TimeSpan SlowTurnLimit = TimeSpan.FromMilliseconds(100);
     // For as long it may go on where it was woken, which spares two changes of threads.
     private static readonly TimeSpan HoldLimit = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan FlushAgain = TimeSpan.FromMilliseconds(2);
@@ -51,6 +53,7 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
     private readonly PeerKeys _peers;
     private readonly MonitorTimers _timers = new();
     private readonly MachineLoad _load = new();
+    private readonly SyncPinger _syncs;
     private readonly ITimer _wake;
     private readonly long _started;
     private readonly EntityAddressVector _addresses;
@@ -90,6 +93,7 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
         _connections.Use(_endpoint);
         _manager = new ManagerConnection(
             _endpoint, _connections.PostAsync, () => _peers.ManagerAuthenticator(_core.Keys, Now(), RandomNumberGenerator.Fill));
+        _syncs = new SyncPinger(time, _logger, (peer, age) => _connections.SendIfConnected(peer, WireMapping.StalledPing(age)));
         _wake = time.CreateTimer(_ => OnWake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
@@ -161,6 +165,7 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
 
         await _stopping.CancelAsync();
         await _loop;
+        _syncs.Dispose();
         await _endpoint.DisposeAsync();
         await _wake.DisposeAsync();
         _store.Dispose();
@@ -196,6 +201,7 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
         var legacy = _addresses.Addresses.Where(address => speaksLegacy && address.Type == EntityAddressType.Legacy);
         var bound = legacy.Prepend(_addresses.Msgr2!).Select(address => MonitorAddresses.ToBind(address, _options.BindAddress));
         await _endpoint.ListenAsync([.. bound], accept, cancellationToken, _addresses);
+        _syncs.Start();
         _loop = RunAsync();
     }
 
@@ -210,10 +216,15 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
             TimeSpan? busySince = null;
             while (_exit is null && await WaitAsync())
             {
+                if (_syncs.WasSlow)
+                {
+                    await Task.Yield(); // A slow sync must not block the thread that reads the sockets, or handshakes would time out.
+                }
+
                 busySince ??= Elapsed();
-                var end = Elapsed() + TurnLimit;
+                var end = Elapsed() + (_syncs.WasSlow ? SlowTurnLimit : TurnLimit);
                 var taken = 0;
-                while (taken < InputsPerSync && _exit is null && Elapsed() < end && TryNext(out var input))
+                while ((taken < InputsPerSync || _syncs.WasSlow) && _exit is null && Elapsed() < end && TryNext(out var input))
                 {
                     // The core only queues these while more inputs wait, and a heartbeat may be behind thousands of them.
                     taken += input is MonitorInput.MonitorMessage { Message: MForward } ? 0 : 1;
@@ -311,10 +322,9 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
             Step(due);
         }
 
-        if (_syncBy <= Elapsed())
+        if (_syncBy <= Elapsed() && _exit is null)
         {
-            _store.Sync();
-            _syncBy = null;
+            SyncOnce();
         }
 
         if (_measureAt <= Elapsed())
@@ -328,12 +338,16 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
     {
         while (_unsynced > 0 && _exit is null)
         {
-            var number = _unsynced;
-            _unsynced = 0;
-            _store.Sync();
-            _syncBy = null;
-            Step(new MonitorInput.Stored(number));
+            SyncOnce();
         }
+    }
+
+    private void SyncOnce()
+    {
+        var number = _unsynced;
+        _unsynced = 0;
+        _syncBy = null;
+        Step(new MonitorInput.Stored(number, _syncs.Run(_store.Sync, _core.ListPingTargets())));
     }
 
     private void Step(MonitorInput input)

@@ -22,6 +22,9 @@ internal sealed partial class QuorumDriver
     private TimeSpan _nextStranger;
     private TimeSpan _nextMissing;
 
+    public IReadOnlyList<string> ListPingTargets() =>
+        _monitor.IsWithdrawn ? [] : [.. _machine.Map.Members.Select(static member => member.Address).Where(_fellows.IsMgrp)];
+
     public void OnMessage(string address, Message message)
     {
         // One of another cluster is the machine's to drop and count, whatever it is.

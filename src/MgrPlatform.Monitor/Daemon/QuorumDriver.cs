@@ -43,6 +43,8 @@ internal sealed partial class QuorumDriver
         _answers = answers;
     }
 
+    public TimeSpan DiskLatency => _machine.DiskLatency;
+
     /// <summary>The rank of the monitor at this address; -1 if the map has none.</summary>
     public int RankOf(string address) => _machine.Map.RankOf(address);
 

@@ -54,6 +54,7 @@ internal static class WireMapping
             Pn = paxos.Pn,
             UncommittedPn = paxos.UncommittedPn,
             Lease = paxos.Lease.ToTimeSpan(),
+            LeaseLength = TimeSpan.FromMilliseconds((long)Math.Min(paxos.LatestVersion, int.MaxValue)),
             Sent = paxos.Sent.ToTimeSpan(),
             Values = paxos.Values,
         },
@@ -66,7 +67,7 @@ internal static class WireMapping
             LastKey = sync.LastKey,
             Chunk = sync.Chunk,
         },
-        MMonPing ping => new PingMessage(ping.Stamp.ToTimeSpan()),
+        MMonPing ping => new PingMessage(ping.Stamp.ToTimeSpan(), (PingKind)ping.Operation),
         _ => null,
     };
 
@@ -111,16 +112,19 @@ internal static class WireMapping
             Pn = paxos.Pn,
             UncommittedPn = paxos.UncommittedPn,
             Lease = UTime.From(paxos.Lease),
+            LatestVersion = (ulong)paxos.LeaseLength.TotalMilliseconds, // No release uses this field otherwise.
             Sent = UTime.From(paxos.Sent),
             Values = new ReadOnlyDictionary<ulong, byte[]>(new SortedDictionary<ulong, byte[]>(paxos.Values.ToDictionary())),
         },
         SyncMessage sync => new MMonSync(
             (MonSyncOperation)sync.Operation, sync.Cookie, sync.LastCommitted, sync.LastPrefix, sync.LastKey, sync.Chunk,
             new EntityInstance(EntityType.Monitor, -1), EntityAddress.None),
-        PingMessage ping => new MMonPing(MonPingOperation.Ping, UTime.From(ping.Stamp), null, 0),
+        PingMessage ping => new MMonPing((MonPingOperation)ping.Kind, UTime.From(ping.Stamp), null, 0),
         JoinMessage join => new MMonJoin(0, join.Fsid, join.Name, us, new SortedDictionary<string, string>(), ForceLocation: false),
         _ => throw new InvalidOperationException($"{message.GetType().Name} has no message of Ceph's"),
     };
+
+    public static Message StalledPing(TimeSpan age) => ToWire(new PingMessage(age, PingKind.Stalled), EntityAddressVector.Empty);
 
     private static QuorumMap? Map(MonMap? map) => map is null ? null : QuorumCodec.ToQuorum(map);
 

@@ -51,8 +51,8 @@ public abstract record MonitorInput
     /// <summary>Time has passed.</summary>
     public sealed record Tick : MonitorInput;
 
-    /// <summary>The sync of this number is done.</summary>
-    public sealed record Stored(long Number) : MonitorInput;
+    /// <inheritdoc cref="QuorumInput.Stored"/>
+    public sealed record Stored(long Number, TimeSpan Blocked = default) : MonitorInput;
 
     /// <summary>The store takes no writes.</summary>
     public sealed record StoreFailed(string Reason) : MonitorInput;

@@ -12,6 +12,8 @@ public interface ISimulatedMember
     /// <summary>What the checkers look at.</summary>
     MemberView View { get; }
 
+    long ReadsServed { get; }
+
     void Start(TimeSpan now);
 
     void Receive(string from, object message, TimeSpan now);
@@ -20,7 +22,7 @@ public interface ISimulatedMember
 
     void TimerFired(int timer, TimeSpan now);
 
-    void Stored(long number, TimeSpan now);
+    void Stored(long number, TimeSpan blocked, TimeSpan now);
 
     void StoreFailed(string reason, TimeSpan now);
 

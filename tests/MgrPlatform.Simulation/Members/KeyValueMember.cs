@@ -46,6 +46,8 @@ public sealed class KeyValueMember : ISimulatedMember
 
     public MemberView View { get; }
 
+    public long ReadsServed { get; private set; }
+
     public void Start(TimeSpan now) => Feed(new QuorumInput.Started([]), now);
 
     public void Receive(string from, object message, TimeSpan now)
@@ -81,7 +83,7 @@ public sealed class KeyValueMember : ISimulatedMember
 
     public void TimerFired(int timer, TimeSpan now) => Feed(new QuorumInput.TimerFired((QuorumTimer)timer), now);
 
-    public void Stored(long number, TimeSpan now) => Feed(new QuorumInput.Stored(number), now);
+    public void Stored(long number, TimeSpan blocked, TimeSpan now) => Feed(new QuorumInput.Stored(number, blocked), now);
 
     public void StoreFailed(string reason, TimeSpan now) => Feed(new QuorumInput.StoreFailed(reason), now);
 
@@ -266,6 +268,7 @@ public sealed class KeyValueMember : ISimulatedMember
             _setup.Host.Reply(new ClientReply(read.Client, read.Id, read.Attempt, value is null ? null : Encoding.UTF8.GetString(value)));
         }
 
+        ReadsServed += _reads.Count;
         _reads.Clear();
     }
 

@@ -57,6 +57,9 @@ public sealed class MemberProcess(string name, int index, Cluster cluster, Rando
 
     public double DiskSlowness { get; set; } = 1;
 
+    /// <summary>Null while it is down, and in runs whose members go on working during a sync.</summary>
+    public BlockingDisk? Disk { get; private set; }
+
     public double NetworkSlowness { get; set; } = 0.5;
 
     /// <summary>How often it died at a failpoint at which it was to die.</summary>
@@ -101,6 +104,7 @@ public sealed class MemberProcess(string name, int index, Cluster cluster, Rando
         LastSeen = 0;
         PnSeen = 0;
         cluster.Checker.Restarts(this);
+        Disk = cluster.Hardware is { } hardware ? new BlockingDisk(this, cluster, () => hardware.SyncTime(this)) : null;
         Member = cluster.CreateMember(this);
         cluster.Trace($"{Name} starts");
         Deliver(3, _life, life => life.Start(LocalTime));
@@ -157,13 +161,8 @@ public sealed class MemberProcess(string name, int index, Cluster cluster, Rando
 
     public void Resume()
     {
-        if (!IsPaused)
-        {
-            return;
-        }
-
         IsPaused = false;
-        while (IsRunning && _inbox.TryDequeue(out var waiting))
+        while (IsRunning && Disk is not { IsBusy: true } && _inbox.TryDequeue(out var waiting))
         {
             waiting();
         }
@@ -201,7 +200,7 @@ public sealed class MemberProcess(string name, int index, Cluster cluster, Rando
             return;
         }
 
-        if (IsPaused)
+        if (IsPaused || Disk is { IsBusy: true })
         {
             _inbox.Enqueue(() => DeliverNow(life, kind, detail, give));
         }
@@ -251,7 +250,11 @@ public sealed class MemberProcess(string name, int index, Cluster cluster, Rando
 
         cluster.Checker.Writes(this, transaction);
         Store.Write(number, transaction);
-        if (isDurable)
+        if (Disk is not null)
+        {
+            Disk.Write(number, isDurable);
+        }
+        else if (isDurable)
         {
             _lastDurable = number;
             if (!_isSyncing)
@@ -380,6 +383,7 @@ public sealed class MemberProcess(string name, int index, Cluster cluster, Rando
     private void End()
     {
         Member = null;
+        Disk = null;
         IsPaused = false;
         _life++;
         _timers.Clear();
@@ -436,7 +440,7 @@ public sealed class MemberProcess(string name, int index, Cluster cluster, Rando
                 Sync();
             }
 
-            Deliver(7, number, member => member.Stored(number, LocalTime));
+            Deliver(7, number, member => member.Stored(number, TimeSpan.Zero, LocalTime));
         });
     }
 

@@ -61,7 +61,7 @@ public sealed class VirtualNetwork(Cluster cluster, EventQueue events, Randomnes
         for (var copy = 0; copy < copies; copy++)
         {
             var delay = random.Skewed(LeastDelay, MostDelay) * (from.NetworkSlowness + to.NetworkSlowness);
-            var arrival = events.Now + delay;
+            var arrival = events.Now + delay + (cluster.Hardware?.LinkDelay(from, to) ?? TimeSpan.Zero);
             if (arrival <= direction.LastArrival)
             {
                 arrival = direction.LastArrival + TimeSpan.FromTicks(1);

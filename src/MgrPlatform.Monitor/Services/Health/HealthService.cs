@@ -22,7 +22,7 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
     private IReadOnlyDictionary<string, HealthCheck> _leaderChecks = new SortedDictionary<string, HealthCheck>();
     private SortedDictionary<string, string> _logged = new(StringComparer.Ordinal);
     private string? _loggedStatus;
-    private MemberReport _own = new(StoreSpace.Unknown, default);
+    private MemberReport _own = new(StoreSpace.Unknown, default, 0);
 
     /// <summary>By name, what the members of our quorum have told us, the leader, of themselves.</summary>
     private readonly SortedDictionary<string, MemberReport> _members = new(StringComparer.Ordinal);
@@ -30,6 +30,8 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
     public IReadOnlyDictionary<string, HealthMute> Mutes { get; private set; } = new SortedDictionary<string, HealthMute>();
 
     public override IReadOnlyList<MonitorCommand> Commands => [.. HealthCommands.Of(this), .. MemberReport.Of(Monitor, _members)];
+
+    internal SlowDisk Disk { get; } = new(monitor);
 
     internal MonitorContext Context => Monitor;
 
@@ -64,7 +66,7 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
     /// </summary>
     internal void Measured(StoreSpace space)
     {
-        _own = new MemberReport(space, SlowOperations.Of(Monitor));
+        _own = _own with { Space = space, Slow = SlowOperations.Of(Monitor) };
         Report();
     }
 
@@ -75,9 +77,10 @@ public sealed class HealthService(MonitorContext monitor) : PaxosService(monitor
     public override void Tick()
     {
         // Their age alone can wait for the next measurement: each change of a check is a commit and a line in the log.
-        if (SlowOperations.Of(Monitor) is var slow && slow.Count != _own.Slow.Count)
+        var slow = SlowOperations.Of(Monitor);
+        if (slow.Count != _own.Slow.Count || Disk.SyncMilliseconds != _own.SlowSyncMilliseconds)
         {
-            _own = _own with { Slow = slow };
+            _own = _own with { Slow = slow, SlowSyncMilliseconds = Disk.SyncMilliseconds };
             Report();
         }
 

@@ -8,7 +8,7 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Services.Health;
 
 /// <summary>What a member tells the leader of its own health: a command among monitors, hidden from clients.</summary>
-internal sealed record MemberReport(StoreSpace Space, SlowOperations Slow)
+internal sealed record MemberReport(StoreSpace Space, SlowOperations Slow, long SlowSyncMilliseconds)
 {
     /// <summary>Members of 0.1.0 know it by this name, and neither send nor read more than the space.</summary>
     private const string Prefix = "mon space";
@@ -18,6 +18,7 @@ internal sealed record MemberReport(StoreSpace Space, SlowOperations Slow)
         {
             ["prefix"] = Prefix, ["rank"] = monitor.Rank, ["store"] = Space.StoreBytes, ["disk"] = Space.DiskBytes,
             ["available"] = Space.AvailableBytes, ["slow"] = Slow.Count, ["oldest"] = Slow.OldestSeconds,
+            ["sync_ms"] = SlowSyncMilliseconds,
         }.ToJsonString(),
     ]);
 
@@ -35,7 +36,8 @@ internal sealed record MemberReport(StoreSpace Space, SlowOperations Slow)
 
         members[monitor.MonMap.Ranks[(int)rank]] = new MemberReport(
             new StoreSpace(told.Integer("store"), told.Integer("disk"), told.Integer("available")),
-            new SlowOperations(told.FindInteger("slow") ?? 0, told.FindInteger("oldest") ?? 0));
+            new SlowOperations(told.FindInteger("slow") ?? 0, told.FindInteger("oldest") ?? 0),
+            told.FindInteger("sync_ms") ?? 0);
         return CommandOutcome.Answer(CommandResult.Done);
     }
 }

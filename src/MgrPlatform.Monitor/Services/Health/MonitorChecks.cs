@@ -1,6 +1,5 @@
 using System.Globalization;
 using MgrPlatform.Monitor.Services.TimeCheck;
-using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Maps.Health;
 
 namespace MgrPlatform.Monitor.Services.Health;
@@ -13,7 +12,7 @@ internal static class MonitorChecks
     {
         var checks = new SortedDictionary<string, HealthCheck>(StringComparer.Ordinal);
         AddMissing(monitor, checks);
-        AddSpace(monitor, members, checks);
+        AddDisks(monitor, members, checks);
         AddSkew(monitor, clocks, checks);
         if (SlowOperations.Check(members) is { } slow)
         {
@@ -53,31 +52,35 @@ internal static class MonitorChecks
             missing.Count);
     }
 
-    private static void AddSpace(
+    private static void AddDisks(
         MonitorContext monitor, IReadOnlyDictionary<string, MemberReport> members, SortedDictionary<string, HealthCheck> checks)
     {
         var options = monitor.Options;
-        Add("MON_DISK_CRIT", HealthSeverity.Error, "very low on available space", Available, space =>
-            space.AvailablePercent <= options.DataAvailableCritical);
-        Add("MON_DISK_LOW", HealthSeverity.Warning, "low on available space", Available, space =>
-            space.AvailablePercent <= options.DataAvailableWarn && space.AvailablePercent > options.DataAvailableCritical);
-        Add("MON_DISK_BIG", HealthSeverity.Warning, "using a lot of disk space", Taken, space => space.StoreBytes > options.DataSizeWarn);
+        Add("MON_DISK_CRIT", HealthSeverity.Error, "very low on available space", Available, report =>
+            report.Space.AvailablePercent <= options.DataAvailableCritical);
+        Add("MON_DISK_LOW", HealthSeverity.Warning, "low on available space", Available, report =>
+            report.Space.AvailablePercent <= options.DataAvailableWarn && report.Space.AvailablePercent > options.DataAvailableCritical);
+        Add("MON_DISK_BIG", HealthSeverity.Warning, "using a lot of disk space", Taken, report =>
+            report.Space.StoreBytes > options.DataSizeWarn);
+        Add("MON_DISK_SLOW", HealthSeverity.Warning, "slow to write to disk", SyncTime, static report => report.SlowSyncMilliseconds > 0);
 
-        string Available(StoreSpace space) => $"has {space.AvailablePercent}% avail";
+        static string SyncTime(MemberReport report) => $"takes about {report.SlowSyncMilliseconds} ms to sync its store";
 
-        string Taken(StoreSpace space) =>
-            $"is {space.StoreBytes >> 20} MiB >= mon_data_size_warn ({options.DataSizeWarn >> 20} MiB)";
+        string Available(MemberReport report) => $"has {report.Space.AvailablePercent}% avail";
 
-        void Add(string code, HealthSeverity severity, string what, Func<StoreSpace, string> detail, Func<StoreSpace, bool> isWrong)
+        string Taken(MemberReport report) =>
+            $"is {report.Space.StoreBytes >> 20} MiB >= mon_data_size_warn ({options.DataSizeWarn >> 20} MiB)";
+
+        void Add(string code, HealthSeverity severity, string what, Func<MemberReport, string> detail, Func<MemberReport, bool> isWrong)
         {
-            var found = members.Where(member => isWrong(member.Value.Space)).ToList();
+            var found = members.Where(member => isWrong(member.Value)).ToList();
             if (found.Count > 0)
             {
                 var (plural, verb) = found.Count == 1 ? ("", "is") : ("s", "are");
                 checks[code] = new HealthCheck(
                     severity,
                     $"mon{plural} {string.Join(',', found.Select(static member => member.Key))} {verb} {what}",
-                    [.. found.Select(member => $"mon.{member.Key} {detail(member.Value.Space)}")],
+                    [.. found.Select(member => $"mon.{member.Key} {detail(member.Value)}")],
                     found.Count);
             }
         }

@@ -1,0 +1,92 @@
+using MgrPlatform.Consensus.Messages;
+using MgrPlatform.Monitor.Daemon;
+using MgrPlatform.Monitor.Events;
+using MgrPlatform.Monitor.Tests.Harness;
+using MgrPlatform.TestKit;
+using MgrPlatform.Wire.Encoding;
+using MgrPlatform.Wire.Messages.Quorum;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Monitor.Tests.Daemon;
+
+public sealed class SlowDiskTests
+{
+    [Theory]
+    [InlineData("a")]
+    [InlineData("b")]
+    public void Health_names_a_monitor_with_repeated_slow_syncs_until_they_are_fast_again(string name)
+    {
+        var cluster = new TestCluster(3).Start();
+        var slowSync = new MonitorInput.Stored(0, TimeSpan.FromMilliseconds(800));
+        cluster.Give(name, slowSync);
+        Assert.DoesNotContain("MON_DISK_SLOW", HealthAfter(3), StringComparison.Ordinal);
+
+        cluster.Give(name, slowSync);
+        cluster.Give(name, slowSync);
+        Assert.Contains(
+            $"[WRN] MON_DISK_SLOW: mon {name} is slow to write to disk\n    mon.{name} takes about 800 ms to sync its store",
+            HealthAfter(3),
+            StringComparison.Ordinal);
+
+        Assert.DoesNotContain("MON_DISK_SLOW", HealthAfter(35), StringComparison.Ordinal);
+
+        string HealthAfter(int seconds)
+        {
+            cluster.Pass(TimeSpan.FromSeconds(seconds));
+            return cluster.Connect("c").Run("health", "detail", "detail").Output;
+        }
+    }
+
+    [Fact]
+    public void Peers_are_pinged_during_a_sync_until_it_counts_as_hung()
+    {
+        var time = new SecondsClock();
+        List<(string, double)> pings = [];
+        using var hung = new ManualResetEventSlim();
+        using var logger = new CallbackLogger { Logged = (_, _) => hung.Set() };
+        using var pinger = new SyncPinger(time, logger, (peer, age) =>
+        {
+            pings.Add((peer, age.TotalSeconds));
+            time.Advance(2);
+        });
+        pinger.Start();
+
+        var blocked = pinger.Run(Sync, ["b"]);
+
+        Assert.Equal([("b", 1.0), ("b", 3.0)], pings);
+        Assert.Equal(TimeSpan.FromSeconds(5), blocked);
+
+        void Sync()
+        {
+            time.Advance(1);
+            Assert.True(hung.Wait(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken));
+        }
+    }
+
+    [Fact]
+    public void Stalls_and_lease_lengths_travel_in_fields_that_older_releases_ignore()
+    {
+        var length = TimeSpan.FromSeconds(3);
+        var ping = WireMapping.StalledPing(length);
+        var writer = new WireWriter();
+        ping.EncodeFront(writer);
+        var ack = new PaxosMessage { Epoch = 2, Operation = PaxosOperation.LeaseAck, LeaseLength = length };
+        var sent = Assert.IsType<MMonPaxos>(WireMapping.ToWire(ack, EntityAddressVector.Empty));
+
+        Assert.Equal("05" + "0300000000000000" + "00000000" + "00000000", Convert.ToHexString(writer.ToArray()));
+        Assert.Equal(new PingMessage(length, PingKind.Stalled), WireMapping.FromWire(ping));
+        Assert.Equal(3000UL, sent.LatestVersion);
+        Assert.Equal(length, Assert.IsType<PaxosMessage>(WireMapping.FromWire(sent)).LeaseLength);
+    }
+
+    private sealed class SecondsClock : TimeProvider
+    {
+        private long _seconds;
+
+        public override long TimestampFrequency => 1;
+
+        public override long GetTimestamp() => Interlocked.Read(ref _seconds);
+
+        public void Advance(int seconds) => Interlocked.Add(ref _seconds, seconds);
+    }
+}

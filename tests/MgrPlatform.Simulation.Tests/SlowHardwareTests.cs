@@ -1,0 +1,31 @@
+using MgrPlatform.Simulation.Bugs;
+
+namespace MgrPlatform.Simulation.Tests;
+
+public sealed class SlowHardwareTests
+{
+    private static readonly SimulationOptions Slow = new()
+    {
+        IsSlow = true, Duration = TimeSpan.FromMinutes(1), FaultInterval = TimeSpan.FromSeconds(5),
+    };
+
+    [Fact]
+    public void A_quorum_on_slow_disks_and_links_is_safe_and_stable_and_fails_over() => Assert.Empty(Violations(1, 25, Slow));
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public void That_holds_for_many_seeds() => Assert.Empty(Violations(26, 500, Slow));
+
+    [Fact]
+    public void A_quorum_that_ignores_long_leases_is_caught_with_a_stale_read()
+    {
+        var violation = Violations(1, 200, Slow with { Bug = static () => new NoWaitForLongLease() }).FirstOrDefault();
+
+        Assert.Contains("(g)", violation, StringComparison.Ordinal);
+    }
+
+    private static IEnumerable<string> Violations(int first, int seeds, SimulationOptions options) => Enumerable.Range(first, seeds)
+        .Select(seed => Simulator.Run((ulong)seed, options))
+        .Where(static report => report.Violation is not null)
+        .Select(static report => $"seed {report.Seed}: {report.Violation}");
+}
