@@ -24,10 +24,10 @@ internal static class HealthFilter
         .. Pseudonyms.StandardTypes.Select(static type => $"OSD_{type.ToUpperInvariant()}_DOWN"),
     ];
 
-    /// <summary>Ceph's checks whose summary can name a daemon.</summary>
+    /// <summary>Checks whose summary can name a daemon.</summary>
     private static readonly HashSet<string> Naming =
     [
-        "MON_DOWN", "MON_CLOCK_SKEW", "MON_DISK_LOW", "MON_DISK_CRIT", "MON_DISK_BIG", "MON_MSGR2_NOT_ENABLED", "SLOW_OPS",
+        "MON_DOWN", "MON_CLOCK_SKEW", "MON_DISK_LOW", "MON_DISK_CRIT", "MON_DISK_BIG", "MON_DISK_SLOW", "MON_MSGR2_NOT_ENABLED", "SLOW_OPS",
         "DAEMON_OLD_VERSION", "AUTH_INSECURE_GLOBAL_ID_RECLAIM", "AUTH_INSECURE_GLOBAL_ID_RECLAIM_ALLOWED",
     ];
 
