@@ -1,10 +1,13 @@
 using System.Net;
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Daemon;
 using MgrPlatform.Monitor.Services.Mgr;
+using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Monitor.Tests.Harness;
 using MgrPlatform.Wire.Cephx;
 using MgrPlatform.Wire.Maps.Mgr;
+using MgrPlatform.Wire.Messages.Commands;
 using MgrPlatform.Wire.Messages.Mgr;
 using MgrPlatform.Wire.Primitives;
 
@@ -263,6 +266,67 @@ public sealed class MgrServiceTests
         Assert.InRange(manager.All<MMgrDigest>().Count, 3, 4);
     }
 
+    [Fact]
+    public void A_change_from_an_ended_term_is_refused_even_if_the_same_process_is_active_again()
+    {
+        var cluster = new TestCluster(3).Start();
+        var (admin, manager) = (cluster.Connect("a"), Connect(cluster, "b", "x", First));
+        Beat(cluster, manager, "x", First);
+        var term = TermOf(cluster);
+        Assert.Equal(0, manager.Run("config-key set", "key", "mgr/m/k", "val", "kept", "mgrp_term", term).Code);
+
+        admin.Ask("mgr fail"); // Still uncommitted when the next change arrives.
+        Assert.Equal(-Errno.Stale, manager.Run("config-key set", "key", "mgr/m/k", "val", "late", "mgrp_term", term).Code);
+        cluster.Pass(TimeSpan.FromSeconds(1));
+        Beat(cluster, manager, "x", First);
+
+        Assert.Equal(-Errno.Stale, manager.Run("osd set", "key", "noout", "mgrp_term", term).Code);
+        Assert.Equal(0, manager.Run("osd set", "key", "noin", "mgrp_term", TermOf(cluster)).Code);
+        Assert.Equal("kept", admin.Run("config-key get", "key", "mgr/m/k").Output);
+        Assert.DoesNotContain("noout", admin.Run("osd dump").Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_accepted_change_of_the_osd_map_is_committed_no_later_than_the_failover()
+    {
+        var cluster = new TestCluster(1).Start();
+        var (admin, manager) = (cluster.Connect("a"), Connect(cluster, "a", "x", First));
+        Beat(cluster, manager, "x", First);
+        admin.Run("osd set", "key", "noin");
+        var osds = cluster.Leader.Service<OsdMapService>();
+        var epoch = osds.Map.Epoch;
+        manager.Ask(new { prefix = "osd set", key = "noout", mgrp_term = TermOf(cluster) });
+        cluster.Settle();
+        Assert.Equal(epoch, osds.Map.Epoch);
+
+        admin.Ask("mgr fail");
+        cluster.Settle();
+
+        Assert.Equal((0UL, epoch + 1), (cluster.Leader.Service<MgrService>().Map.ActiveGid, osds.Map.Epoch));
+    }
+
+    [Fact]
+    public void A_managers_command_for_a_module_is_not_forwarded_to_its_successor()
+    {
+        var cluster = new TestCluster(1).Start();
+        var (first, second) = (Connect(cluster, "a", "x", First), Connect(cluster, "a", "y", Second));
+        Beat(cluster, first, "x", First, isAvailable: true);
+        Beat(cluster, first, "x", First, isAvailable: true, commands: [Command("balancer on")]);
+        Beat(cluster, second, "y", Second);
+        var request = first.Ask(new { prefix = "balancer on", mgrp_term = TermOf(cluster) });
+        cluster.Settle();
+        var forwarded = Assert.IsType<MMgrCommand>(Assert.Single(cluster.Leader.ToManager).Message);
+        Assert.Equal(["""{"prefix":"balancer on"}"""], forwarded.Command);
+
+        cluster.Connect("a").Run("mgr fail");
+        Beat(cluster, second, "y", Second, isAvailable: true, nonce: 78);
+
+        Assert.Equal(-Errno.Stale, first.Answer(request)?.Result);
+        Assert.Empty(cluster.Leader.ToManager);
+    }
+
+    private static string TermOf(TestCluster cluster) => ManagerTerm.Of(cluster.Leader.Service<MgrService>().Map).Id;
+
     private static MonCommand Command(string signature) => new(signature, "", "mgr", "r", MonCommand.Everywhere, MonCommandFlags.None);
 
     private static TestClient Connect(TestCluster cluster, string monitor, string name, ulong gid) =>
@@ -275,7 +339,8 @@ public sealed class MgrServiceTests
         ulong gid,
         bool isAvailable = false,
         IReadOnlyList<MonCommand>? commands = null,
-        EntityAddressVector? client = null)
+        EntityAddressVector? client = null,
+        uint nonce = 77)
     {
         manager.Send(new MMgrBeacon
         {
@@ -284,7 +349,7 @@ public sealed class MgrServiceTests
             Gid = gid,
             Available = isAvailable,
             ServerAddresses = isAvailable
-                ? new EntityAddressVector([new EntityAddress(EntityAddressType.Msgr2, 77, new IPEndPoint(IPAddress.Loopback, 6800))])
+                ? new EntityAddressVector([new EntityAddress(EntityAddressType.Msgr2, nonce, new IPEndPoint(IPAddress.Loopback, 6800))])
                 : EntityAddressVector.Empty,
             Commands = commands ?? [],
             Features = Features.Default,
