@@ -209,11 +209,11 @@ internal sealed class HostContext(
         var text = ControlCharacters.ReplaceForLog(line.Text);
         if (agent.Plugin is not { IsCephPlugin: true })
         {
-            Backend.WriteClusterLog(new ClusterLogEntry("cluster", level, $"{agent.Name}: {text}"));
+            agent.Log.Cluster.WriteOrDrop(Backend, new ClusterLogEntry("cluster", level, $"{agent.Name}: {text}"));
         }
         else if (line.Source is not (ModuleLog.HostSource or ModuleLog.ReloadSource or "stdout" or "stderr"))
         {
-            Backend.WriteClusterLog(new ClusterLogEntry(agent.Name, level, text));
+            agent.Log.Cluster.WriteOrDrop(Backend, new ClusterLogEntry(agent.Name, level, text));
         }
     }
 

@@ -52,8 +52,8 @@ public sealed class DebuggingTests
 
         await test.CallAsync("mine say");
 
-        await Eventually.SeeAsync(
-            test.Backend.ClusterLog.ToArray, static log => log.Contains(new ClusterLogEntry("mine", "warning", "said")), "logged", Token);
+        var expected = new ClusterLogEntry("mine", "warning", "said", Module: "mine");
+        await Eventually.SeeAsync(test.Backend.ClusterLog.ToArray, log => log.Contains(expected), "logged", Token);
     }
 
     private static async Task<TestModuleHost> StartAsync(int deadline, params string[] names)
