@@ -119,8 +119,7 @@ public sealed class RpcConnection : IAsyncDisposable
     {
         End("");
         await _stream.DisposeAsync();
-        await _loops;
-        _ended.Dispose();
+        await _loops; // The token source has no timer and is not disposed, because End may still use it on another thread.
     }
 
     private void Enqueue(ReadOnlyMemory<byte> line)
