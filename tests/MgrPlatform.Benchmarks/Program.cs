@@ -34,7 +34,7 @@ IBenchmark[] all =
     new CommandRoundTrip(), new AdminSocketRoundTrip(), new DocumentRead(), new ReloadTime(), new StartUp(), new IdleMemory(),
     new ManagerRoundTrip(), new WholeProcess(), new RealStatus(), new OsdMapDump(), new CrushMapping(), new PgReports(),
     new MessengerThroughput(), new ConnectionSetUp(),
-    new QuorumWrites(), new LeaderLoss(), new ManagerLoss(), new MonthOfEpochs(),
+    new QuorumWrites(), new LeaderLoss(), new ManagerLoss(), new MonthOfEpochs(), new StoreWrite(),
     ScaleComparison.OfMonitors, ScaleComparison.OfManager, new ScaleGrowth(), new ReplicaStart(),
     new DaemonLoad(), new ScrapeCost(), new ConsoleSpeed(), new HundredModules(), new LongRun(), .. SandboxCost.All,
 ];

@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using MgrPlatform.Benchmarks.Ceph;
 using MgrPlatform.Benchmarks.Commands;
 using MgrPlatform.Benchmarks.Quorum.Servers;
+using MgrPlatform.Benchmarks.Scale;
 using MgrPlatform.Client;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Client.Monitors;
@@ -30,6 +31,12 @@ internal sealed class ManagerFleet : IAsyncDisposable
     public ClusterClient Client => _client ?? throw new InvalidOperationException("not started");
 
     public MgrMap Map => Client.Monitors.Maps.MgrMap ?? new MgrMap();
+
+    /// <summary>A plugin path of all managers, if it exists when they start.</summary>
+    public string Plugins => Path.Combine(_monitors.Folder, "plugins");
+
+    /// <summary>The monitors, the managers and their modules.</summary>
+    public ProcessTree Processes => new([.. _monitors.ProcessIds, .. _managers.Values.Select(static manager => manager.Process.Id)]);
 
     public async Task StartAsync(IEnumerable<string> names, IEnumerable<string> modules)
     {
@@ -71,6 +78,7 @@ internal sealed class ManagerFleet : IAsyncDisposable
         await File.WriteAllTextAsync(keyring, key);
         _managers[name] = new Manager(Tool.Start(new ProcessStartInfo(_program, [
             "mgr", "run", "--id", name, "-c", _monitors.Conf, "-k", keyring, "--state", Path.Combine(folder, "state"),
+            .. Directory.Exists(Plugins) ? (string[])["--plugin-path", Plugins] : [],
         ])
         {
             RedirectStandardOutput = true,
