@@ -149,7 +149,7 @@ internal sealed class OsdChangeCommands(OsdMapService service)
             pool.NonPrimaryShards != 0 && osds.Length > 0 && osds.Length < pool.Size,
             Errno.Invalid,
             $"a pool with allow_ec_optimizations needs an OSD for each of its {pool.Size} shards");
-        Pending.NewPgTemp[pg] = pool.ToPgTemp(osds);
+        Pending.NewPgTemp[pg] = osds; // As in Ceph, the arguments are in the stored order, not by shard.
         return CommandOutcome.AfterCommit($"set {pg} pg_temp mapping to [{string.Join(',', osds)}]");
     }
 

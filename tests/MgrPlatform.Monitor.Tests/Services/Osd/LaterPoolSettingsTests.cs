@@ -4,6 +4,7 @@ using MgrPlatform.Monitor.Tests.Harness;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages;
+using MgrPlatform.Wire.Messages.Commands;
 using MgrPlatform.Wire.Messages.Osd;
 using MgrPlatform.Wire.Primitives;
 
@@ -57,8 +58,23 @@ public sealed class LaterPoolSettingsTests
         _admin.Type("osd pool set plain allow_ec_optimizations true", Errno.Invalid);
     }
 
+    [Fact]
+    public void A_pg_temp_is_stored_as_typed_and_an_old_client_fetches_it_with_the_shards()
+    {
+        _admin.TypeAll(Upgrade, "osd pool set coded allow_ec_optimizations true", "osd create", "osd create", "osd create", "osd create");
+        _admin.Type("osd pg-temp 2.0 0 1 2 3");
+
+        _admin.Run("osd getmap");
+
+        var map = new WireReader(_admin.All<MMonCommandAck>()[^1].Data.Span).Read<OsdMap>();
+        var stored = Assert.Single(map.Client.PgTemp).Value;
+        Assert.Equal([0, 1, 2, 3], stored);
+        Assert.Equal([0, 3, 1, 2], map.Pool("coded").Pool.FromPgTemp([.. stored]));
+    }
+
     [Theory]
     [InlineData(Features.Pacific, PgPool.PacificVersion)]
+    [InlineData(Features.Client, PgPool.TentacleVersion)]
     [InlineData(Features.Tentacle, PgPool.TentacleVersion)]
     public void Each_client_gets_pools_in_a_form_that_it_reads(Features client, byte version)
     {
