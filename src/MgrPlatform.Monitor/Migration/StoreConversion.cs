@@ -22,7 +22,8 @@ internal sealed class StoreConversion(StoreContents source, StoreWriter target, 
     /// <summary>The next epoch of the monmap, with the features of the other kind of monitor.</summary>
     public static MonMap NextMonMap(StoreContents source, UTime now)
     {
-        var map = source.MonMap with { Epoch = (uint)source.Last(StoreKeys.MonMap) + 1, Modified = now };
+        // ceph-mon renumbers its peers for each removed rank, so a removal must not appear in a second epoch.
+        var map = source.MonMap with { Epoch = (uint)source.Last(StoreKeys.MonMap) + 1, Modified = now, RemovedRanks = [] };
         if (source.Kind == StoreKind.Mgrp)
         {
             // ceph-mon exits on a feature that it does not know, and adds those of its own release after the first election.

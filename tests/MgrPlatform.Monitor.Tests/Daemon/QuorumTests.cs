@@ -135,6 +135,10 @@ public sealed class QuorumTests
         Assert.Equal(0, client.Run("mon rm", "name", "d").Code);
         cluster.Until(() => !added.IsRunning && cluster.Leader.Context.Quorum.Count == 3, seconds: 60);
         Assert.Contains("e3: 3 mons", client.Run("mon stat").Output, StringComparison.Ordinal);
+        Assert.Equal([3u], cluster.Leader.Context.MonMap.RemovedRanks);
+
+        client.Type("mon set-weight a 5");
+        Assert.Matches("e4: .*removed_ranks: {}", client.Run("mon stat").Output);
     }
 
     [Fact]

@@ -39,6 +39,16 @@ public sealed class ExportRulesTests : MdsScenario
     }
 
     [Fact]
+    public void The_exported_monmap_does_not_repeat_the_removal_of_a_rank()
+    {
+        var source = StoreWith(Map);
+        var map = source.MonMap with { RemovedRanks = [0] };
+        source.Store.Apply(new MonitorTransaction().Put("monmap", map.Epoch, WireWriter.Encode(map)));
+
+        Assert.Empty(CephSample.Convert(source).MonMap.RemovedRanks);
+    }
+
+    [Fact]
     public void An_export_on_which_ceph_mon_would_abort_is_refused()
     {
         var report = new MigrationReport();

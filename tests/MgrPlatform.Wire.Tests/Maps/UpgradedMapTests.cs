@@ -1,5 +1,6 @@
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Fs;
+using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
 
@@ -27,6 +28,16 @@ public sealed class UpgradedMapTests
 
         Assert.Equal(("old", MdsMap.PacificVersion), (map.FsName, map.StructVersion));
         Assert.Equal(features, map.RequiredClientFeatures.SingleOrDefault());
+    }
+
+    [Fact]
+    public void A_manager_map_of_early_pacific_keeps_the_client_names_of_a_later_manager()
+    {
+        var old = new MgrMap { StructVersion = MgrMap.EarlyPacificVersion, ClientAddresses = [EntityAddressVector.Empty] };
+
+        var stored = WireWriter.Encode(old with { ClientNames = ["volumes"] });
+
+        Assert.Equal(["volumes"], new WireReader(stored).Read<MgrMap>().ClientNames);
     }
 
     [Fact]

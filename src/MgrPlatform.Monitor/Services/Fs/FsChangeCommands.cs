@@ -242,7 +242,9 @@ internal sealed class FsChangeCommands(FsMapService service)
         {
             In = [0],
             Failed = [0],
-            Stopped = [],
+
+            // A rank that is created again gets a new inode table, and would reuse the inode numbers of existing files.
+            Stopped = [.. map.In.Union(map.Stopped).Where(static rank => rank != 0).Order()],
             Damaged = [],
             MaxMds = 1,
             Flags = map.Flags & ~MdsMapFlags.NotJoinable,

@@ -176,7 +176,7 @@ public sealed class MonmapService(MonitorContext monitor) : PaxosService(monitor
 
     protected override void CreatePending()
     {
-        _pending = Map;
+        _pending = Map with { RemovedRanks = [] }; // They describe the change of one epoch.
         _isPendingChanged = false;
         _pendingMetadata = null;
     }

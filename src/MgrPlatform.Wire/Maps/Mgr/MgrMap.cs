@@ -88,7 +88,9 @@ public sealed record MgrMap : IWireType<MgrMap>
 
     public void Encode(WireWriter writer)
     {
-        var scope = writer.BeginStruct(StructVersion, OldestReader);
+        // An imported map can be older than the manager. Without the names, each of its beacons would look like a change.
+        var version = ClientNames.Any(static name => name.Length > 0) ? Math.Max(StructVersion, PacificVersion) : StructVersion;
+        var scope = writer.BeginStruct(version, OldestReader);
         writer.WriteUInt32(Epoch);
         writer.Write(ActiveAddresses);
         writer.WriteUInt64(ActiveGid);
@@ -103,17 +105,17 @@ public sealed record MgrMap : IWireType<MgrMap>
         writer.WriteUInt64((ulong)ActiveFeatures);
         writer.WriteUInt32(LastFailureOsdEpoch);
         writer.WriteList(ClientAddresses);
-        if (StructVersion >= PacificVersion)
+        if (version >= PacificVersion)
         {
             writer.WriteList(NameEachClient(ClientAddresses, ClientNames), Codecs.String);
         }
 
-        if (StructVersion >= ReefVersion)
+        if (version >= ReefVersion)
         {
             writer.WriteUInt64(Flags);
         }
 
-        if (StructVersion >= TentacleVersion)
+        if (version >= TentacleVersion)
         {
             writer.WriteList(ForceDisabledModules, Codecs.String);
         }

@@ -38,6 +38,24 @@ public sealed class StandbyTests : MdsScenario
     }
 
     [Fact]
+    public void A_reset_remembers_the_ranks_that_have_existed()
+    {
+        Boot(11, "m");
+        Boot(12, "n", port: 6810);
+        MakeFilesystem();
+        Set("max_mds", "2");
+        Beacon(11, MdsState.Active);
+        Pass(1);
+        Beacon(12, MdsState.Active);
+
+        Leader.Command("fs fail", ("fs_name", "cephfs"));
+        Leader.Command("fs reset", ("fs_name", "cephfs"), ("yes_i_really_mean_it", true));
+
+        Assert.Equal([0], Fs.In);
+        Assert.Equal([1], Fs.Stopped);
+    }
+
+    [Fact]
     public void A_newer_server_takes_no_rank_beside_older_ones_that_serve()
     {
         Boot(11, "m");
