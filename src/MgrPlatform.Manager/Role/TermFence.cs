@@ -75,7 +75,7 @@ internal sealed class TermFence
         CancellationToken cancellationToken)
     {
         // A standby stores its own version report. The module host refuses the changes of its modules.
-        var text = command.ToJsonString();
+        var text = CommandEncoder.Encode(command);
         if (_activation is not { } activation || !FenceRules.IsFenced(target, command))
         {
             return send(text, cancellationToken);
