@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Lifecycle;
@@ -7,6 +8,7 @@ using MgrPlatform.Modules.Runtimes.Sharing;
 using MgrPlatform.Modules.Schedules;
 using MgrPlatform.Modules.Secrets;
 using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules;
 
@@ -20,6 +22,10 @@ internal sealed class HostHealth(HostContext context, VersionWatch versions, Sha
     private static readonly TimeSpan RecentLoss = TimeSpan.FromMinutes(1);
     private const int MostLeaks = 100;
 
+    private readonly RecordCheck _records = new([
+        PackageRecords.Installations, PackageRecords.Reports, ScheduleStore.Runs, ScheduleStore.Pauses, StoredSecret.Records,
+        ActionPage.Records, ModuleModes.Records,
+    ]);
     private readonly Lock _lock = new();
     private readonly Lock _reporting = new();
     private readonly Queue<string> _leaks = new();
@@ -115,6 +121,8 @@ internal sealed class HostHealth(HostContext context, VersionWatch versions, Sha
         Add(checks, "MGR_MODULE_SCHEDULE", HealthSeverity.Warning, "have a failing schedule", schedules);
         Add(checks, "MGR_MODULE_SECRET", HealthSeverity.Warning, "have an exposed secret", agents.SelectMany(
             agent => SecretCommands.FindExposed(context, agent)));
+        var unreadable = _records.FindProblems(context.Backend.Store).Select(static text => ("", text));
+        Add(checks, "MGR_MODULE_RECORD", HealthSeverity.Warning, "have an unreadable record", unreadable);
         var missing = context.Commands.Missing.Select(DescribeMissing);
         Add(checks, "MGR_MODULE_MISSING", HealthSeverity.Warning, "are enabled but missing", missing);
         Add(checks, "MGR_MODULE_SHARED", HealthSeverity.Warning, "may have crashed their shared process", group.Culprits);

@@ -9,8 +9,6 @@ namespace MgrPlatform.Modules.Actions;
 /// </summary>
 internal sealed partial class ActionLog(IModuleBackend backend, TimeProvider time, ILogger logger) : IDisposable
 {
-    public const string Prefix = "mgr/.actions/";
-
     /// <summary>The actions of a burst, and their results, share a write.</summary>
     private static readonly TimeSpan SaveDelay = TimeSpan.FromMilliseconds(500);
 
@@ -50,7 +48,7 @@ internal sealed partial class ActionLog(IModuleBackend backend, TimeProvider tim
     {
         lock (_lock)
         {
-            return _rings.ContainsKey(module) || backend.Store.Below($"{Prefix}{module}/").Any();
+            return _rings.ContainsKey(module) || ActionPage.Records.NamesOf(backend.Store, module).Any();
         }
     }
 
@@ -83,9 +81,9 @@ internal sealed partial class ActionLog(IModuleBackend backend, TimeProvider tim
     public async Task PurgeAsync(string module, CancellationToken cancellationToken)
     {
         await SaveNext().WaitAsync(cancellationToken); // A write in progress would bring a page back.
-        foreach (var (slot, _) in backend.Store.Below($"{Prefix}{module}/"))
+        foreach (var name in ActionPage.Records.NamesOf(backend.Store, module))
         {
-            await backend.SetStoreAsync($"{Prefix}{module}/{slot}", null, cancellationToken);
+            await ActionPage.Records.RemoveAsync(backend, name, cancellationToken);
         }
 
         lock (_lock)
@@ -110,7 +108,7 @@ internal sealed partial class ActionLog(IModuleBackend backend, TimeProvider tim
     {
         if (!_rings.TryGetValue(module, out var ring))
         {
-            var pages = backend.Store.Below($"{Prefix}{module}/").Select(static page => page.Value);
+            var pages = ActionPage.Records.List(backend.Store, $"{module}/").Select(static page => page.Record);
             _rings[module] = ring = new ActionRing(pages);
         }
 
@@ -179,7 +177,8 @@ internal sealed partial class ActionLog(IModuleBackend backend, TimeProvider tim
     {
         try
         {
-            await backend.SetStoreAsync($"{Prefix}{module}/{page.Key}", ActionPage.Write(page.Actions), stopping);
+            var record = new ActionPage(ActionPage.CurrentFormat, page.Actions);
+            await ActionPage.Records.PutAsync(backend, $"{module}/{page.Key}", record, stopping);
             return true;
         }
 #pragma warning disable CA1031 // Whatever went wrong, the page is still in memory and is written again.

@@ -1,5 +1,5 @@
-using System.Text.Json;
 using System.Text.Json.Serialization;
+using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Actions;
 
@@ -9,23 +9,12 @@ internal sealed record ActionPage(int Format, ModuleAction[] Actions)
     /// <summary>A page stays below the monitors' 64 KiB for a value even if every character of its texts needs an escape.</summary>
     public const int Length = 10;
 
-    private const int CurrentFormat = 1;
+    public const int CurrentFormat = 1;
 
-    public static string Write(ModuleAction[] actions) =>
-        JsonSerializer.Serialize(new ActionPage(CurrentFormat, actions), ActionJson.Default.ActionPage);
-
-    /// <returns>Nothing for a page that is damaged or has a later format. The other pages are still good.</returns>
-    public static IEnumerable<ModuleAction> Read(string json)
+    /// <summary>Named <c>MODULE/SLOT</c>.</summary>
+    public static readonly RecordSet<ActionPage> Records = new("mgr/.actions/", CurrentFormat, ActionJson.Default.ActionPage)
     {
-        try
-        {
-            return JsonSerializer.Deserialize(json, ActionJson.Default.ActionPage) is { Format: CurrentFormat } page
-                ? page.Actions.Where(static action => action is { Number: > 0 and < long.MaxValue / 2 })
-                : [];
-        }
-        catch (JsonException)
-        {
-            return [];
-        }
-    }
+        Fallback = "The action log omits these entries; remove the key with 'ceph config-key rm'",
+        IsPurged = true,
+    };
 }

@@ -17,10 +17,11 @@ internal sealed class ActionRing
     private readonly HashSet<int> _unsaved = [];
     private long _last;
 
-    /// <param name="pages">The values of the module's keys, in any order.</param>
-    public ActionRing(IEnumerable<string> pages)
+    /// <param name="pages">In any order.</param>
+    public ActionRing(IEnumerable<ActionPage> pages)
     {
-        foreach (var action in pages.SelectMany(ActionPage.Read).OrderBy(static action => action.Number))
+        var actions = pages.SelectMany(static page => page.Actions).Where(static one => one is { Number: > 0 and < long.MaxValue / 2 });
+        foreach (var action in actions.OrderBy(static action => action.Number))
         {
             _actions[IndexOf(action.Number)] = action;
             _last = action.Number;

@@ -2,6 +2,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Actions;
 
@@ -15,8 +16,16 @@ internal sealed class ModuleModes(IModuleBackend backend, ToldByRuns told)
     public const string Observe = "observe";
     public const string Act = "act";
 
+    /// <summary>Named after the module. Format 1 is the plain word <c>observe</c>.</summary>
+    public static readonly RecordSet<string> Records = new(Prefix, static text => new(text), static mode => mode)
+    {
+        IsValid = static (_, mode) => mode == Observe,
+        Fallback = "The module is in observe mode; set its mode with 'ceph module mode'",
+        IsPurged = true,
+    };
+
     /// <summary>Any value counts, so that a damaged key cannot let a module act.</summary>
-    public bool IsObserved(string module) => backend.Store.ContainsKey(Prefix + module);
+    public bool IsObserved(string module) => Records.Find(backend.Store, module).Exists;
 
     public string NameOf(string module) => IsObserved(module) ? Observe : Act;
 
@@ -40,7 +49,7 @@ internal sealed class ModuleModes(IModuleBackend backend, ToldByRuns told)
             throw new CommandException(Errno.NotSupported, obstacle);
         }
 
-        await backend.SetStoreAsync(Prefix + plugin.Name, Observe, cancellationToken);
+        await Records.PutAsync(backend, plugin.Name, Observe, cancellationToken);
         if (FindConnection(plugin.Name) is { } opened)
         {
             // It connected while the key was written.
@@ -50,7 +59,7 @@ internal sealed class ModuleModes(IModuleBackend backend, ToldByRuns told)
     }
 
     public Task ActAsync(string module, CancellationToken cancellationToken) =>
-        IsObserved(module) ? backend.SetStoreAsync(Prefix + module, null, cancellationToken) : Task.CompletedTask;
+        IsObserved(module) ? Records.RemoveAsync(backend, module, cancellationToken) : Task.CompletedTask;
 
     private static string Obstacle(string module, string evidence) =>
         $"module '{module}' cannot be observed: it uses its own librados connection ({evidence}), "

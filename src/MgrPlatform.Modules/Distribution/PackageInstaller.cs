@@ -102,7 +102,7 @@ internal sealed class PackageInstaller(
             review.Enforce(isGranted);
             await changes.TryAsync(module, previous.Sha256, client.Token);
             client.ThrowIfGone();
-            var wanted = new Installation(PackageContents.CurrentFormat, previous, RolledBack: true);
+            var wanted = new Installation(Installation.CurrentFormat, previous, RolledBack: true);
             await changes.ChangeAsync(module, old, wanted, cancellationToken);
             outcome = new PackageOutcome($"{module} was rolled back from {old.Current.Version} to {previous.Version}", review.Difference);
         }
@@ -285,7 +285,7 @@ internal sealed class PackageInstaller(
             : await store.UploadAsync(package, await File.ReadAllBytesAsync(cache.ArchiveOf(sha256), cancellationToken), cancellationToken);
         var wanted = isSame
             ? old! with { Current = package }
-            : new Installation(PackageContents.CurrentFormat, package, old?.Current, Watch: NewWatch(order, module, old));
+            : new Installation(Installation.CurrentFormat, package, old?.Current, Watch: NewWatch(order, module, old));
         await (order.Observes
             ? changes.ChangeObservedAsync(module, old, wanted, cancellationToken)
             : changes.ChangeAsync(module, old, wanted, cancellationToken));

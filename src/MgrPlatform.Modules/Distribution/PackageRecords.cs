@@ -1,6 +1,4 @@
 using System.Buffers.Text;
-using System.Text;
-using System.Text.Json.Serialization.Metadata;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Storage;
@@ -21,7 +19,22 @@ internal sealed class PackageRecords(KeySnapshot keys)
     public const string SandboxRequiredKey = Prefix + "require_sandbox";
     public const string IndexKey = Prefix + "index";
 
-    public IEnumerable<string> Modules => keys.Below(ModulePrefix).Select(static module => module.Key);
+    public static readonly RecordSet<Installation> Installations =
+        new(ModulePrefix, Installation.CurrentFormat, PackageJson.Default.Installation)
+        {
+            // Both become paths.
+            IsValid = static (module, record) =>
+                PackageContents.IsName(module) && record.Packages.All(static package => PackageContents.IsChecksum(package.Sha256)),
+            Fallback = "A running module keeps its code; run 'ceph module remove' and install the package again",
+        };
+
+    public static readonly RecordSet<VersionReport> Reports =
+        new(ManagerPrefix, VersionReport.CurrentFormat, PackageJson.Default.VersionReport)
+        {
+            Fallback = "The module versions of that manager are unknown; remove the key with 'ceph config-key rm'",
+        };
+
+    public IEnumerable<string> Modules => Installations.Names(keys);
 
     public bool RequiresSignature => keys.ContainsKey(RequiredKey);
 
@@ -36,30 +49,15 @@ internal sealed class PackageRecords(KeySnapshot keys)
         select (trusted.Key, Base64.IsValid(trusted.Value) ? Convert.FromBase64String(trusted.Value) : []);
 
     /// <exception cref="CommandException">Its key cannot be read.</exception>
-    public Installation? Find(string module)
+    public Installation? Find(string module) => Installations.Find(keys, module) switch
     {
-        var key = ModulePrefix + module;
-        var found = Read(key, PackageJson.Default.Installation);
+        { Problem: { } problem, IsNewer: true } => throw new CommandException(Errno.NotSupported, problem),
+        { Problem: { } problem } => throw new CommandException(
+            Errno.Invalid, $"{problem}; run 'ceph module remove {module}' and install the package again"),
+        var stored => stored.Value,
+    };
 
-        // Both become paths.
-        return found is null
-            || (PackageContents.IsName(module) && found.Packages.All(static package => PackageContents.IsChecksum(package.Sha256)))
-            ? found
-            : throw new CommandException(
-                Errno.Invalid, $"the config-key {key} is damaged; run 'ceph module remove {module}' and install the package again");
-    }
-
-    public VersionReport? ReportOf(string manager)
-    {
-        try
-        {
-            return Read(ManagerPrefix + manager, PackageJson.Default.VersionReport);
-        }
-        catch (CommandException)
-        {
-            return null; // As of a manager that writes none.
-        }
-    }
+    public VersionReport? ReportOf(string manager) => Reports.Find(keys, manager).Value;
 
     /// <returns>What to tell of its signature, behind its name.</returns>
     /// <exception cref="CommandException">The cluster does not take it.</exception>
@@ -80,7 +78,4 @@ internal sealed class PackageRecords(KeySnapshot keys)
                 Errno.PermissionDenied,
                 "the package was changed after it was signed, or its key is not trusted; see 'ceph module trust ls' and 'trust add'");
     }
-
-    private T? Read<T>(string key, JsonTypeInfo<T> type) =>
-        keys.TryGetValue(key, out var json) ? PackageJson.Read(Encoding.UTF8.GetBytes(json), type, $"the config-key {key}") : default;
 }

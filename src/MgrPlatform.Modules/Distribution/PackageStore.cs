@@ -1,10 +1,8 @@
 using System.Security.Cryptography;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Distribution;
 
@@ -21,17 +19,12 @@ internal sealed class PackageStore(IModuleBackend backend, TimeProvider time)
     private static readonly TimeSpan Abandoned = TimeSpan.FromHours(1);
 
     /// <summary>From the monitors: what a manager that has just taken over was told may be a change behind.</summary>
-    public async Task<PackageRecords> ReadAsync(CancellationToken cancellationToken)
-    {
-        var keys = JsonNode.Parse((await KeyAsync("dump", PackageRecords.Prefix, default, cancellationToken)).Span)!.AsObject();
-        return new PackageRecords(KeySnapshot.Of(keys.Select(static key => KeyValuePair.Create(key.Key, (string)key.Value!))));
-    }
+    public async Task<PackageRecords> ReadAsync(CancellationToken cancellationToken) =>
+        new(await backend.ReadStoreAsync(PackageRecords.Prefix, cancellationToken));
 
     /// <param name="installation">Null removes it.</param>
-    public Task CommitAsync(string module, Installation? installation, CancellationToken cancellationToken) => backend.SetStoreAsync(
-        PackageRecords.ModulePrefix + module,
-        installation is null ? null : JsonSerializer.Serialize(installation, PackageJson.Default.Installation),
-        cancellationToken);
+    public Task CommitAsync(string module, Installation? installation, CancellationToken cancellationToken) =>
+        PackageRecords.Installations.PutAsync(backend, module, installation, cancellationToken);
 
     // --force: the monitors do not know yet that the standbys have it.
     public Task SetEnabledAsync(string module, bool isEnabled, CancellationToken cancellationToken) => AskAsync(

@@ -34,13 +34,13 @@ internal sealed class VersionWatch(HostContext context, CancellationToken stoppi
 
         _next = now + Interval;
         var own = new VersionReport(
-            PackageContents.CurrentFormat,
+            VersionReport.CurrentFormat,
             agents.Where(agent => agent.Version.Length > 0 && context.Backend.EnabledModules.Contains(agent.Name))
                 .OrderBy(static agent => agent.Name, StringComparer.Ordinal)
                 .ToDictionary(static agent => agent.Name, static agent => agent.Version),
             packages.Problems.OrderBy(static problem => problem.Key, StringComparer.Ordinal).ToDictionary());
         var key = PackageRecords.ManagerPrefix + context.Backend.Identity.ManagerId;
-        var json = own.Versions.Count + own.Problems.Count == 0 ? null : JsonSerializer.Serialize(own, PackageJson.Default.VersionReport);
+        var json = own.Versions.Count + own.Problems.Count == 0 ? null : PackageRecords.Reports.Encode(own);
         if (Writing.IsCompleted && context.Backend.Store.GetValueOrDefault(key) != json)
         {
             Writing = context.Backend.SetStoreAsync(key, json, stopping); // One that fails is tried at the next look.

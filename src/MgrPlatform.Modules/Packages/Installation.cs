@@ -9,6 +9,8 @@ namespace MgrPlatform.Modules.Packages;
 internal sealed record Installation(
     int Format, StoredPackage Current, StoredPackage? Previous = null, bool RolledBack = false, PendingWatch? Watch = null)
 {
+    public const int CurrentFormat = 1;
+
     [JsonIgnore]
     public IEnumerable<StoredPackage> Packages => new[] { Current, Previous, Watch?.Older }.OfType<StoredPackage>();
 }

@@ -34,7 +34,7 @@ public sealed partial record PackageContents(
     /// <exception cref="CommandException">It is no such list, or breaks a limit.</exception>
     internal static PackageContents Parse(ReadOnlySpan<byte> json)
     {
-        var contents = PackageJson.Read(json, PackageJson.Default.PackageContents, EntryName);
+        var contents = PackageJson.Read(json, PackageJson.Default.PackageContents, CurrentFormat, EntryName);
         contents.Check();
         return contents;
     }

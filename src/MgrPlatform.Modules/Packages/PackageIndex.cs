@@ -7,6 +7,8 @@ namespace MgrPlatform.Modules.Packages;
 /// <summary>The packages of a folder, in a file that lies beside them.</summary>
 public sealed record PackageIndex(int Format, IReadOnlyList<IndexEntry> Modules)
 {
+    public const int CurrentFormat = 1;
+
     public const string FileName = "index.json";
 
     internal const int MostBytes = 4 << 20;
@@ -19,7 +21,7 @@ public sealed record PackageIndex(int Format, IReadOnlyList<IndexEntry> Modules)
             ? throw new CommandException(
                 Errno.Exists,
                 $"{string.Join(" and ", twice.Select(static entry => entry.File))} have the same name and version; remove one")
-            : new PackageIndex(PackageContents.CurrentFormat, entries);
+            : new PackageIndex(CurrentFormat, entries);
     }
 
     public ReadOnlyMemory<byte> ToJson() =>
@@ -27,7 +29,8 @@ public sealed record PackageIndex(int Format, IReadOnlyList<IndexEntry> Modules)
 
     internal static PackageIndex Parse(ReadOnlyMemory<byte> file)
     {
-        var index = PackageJson.Read(Encoding.UTF8.GetBytes(SavedText.Of(file)), PackageJson.Default.PackageIndex, "the index");
+        var json = Encoding.UTF8.GetBytes(SavedText.Of(file));
+        var index = PackageJson.Read(json, PackageJson.Default.PackageIndex, CurrentFormat, "the index");
         return index.Modules.All(static entry => entry is not null && PackageContents.IsName(entry.Name)
             && entry.File.EndsWith(PackageContents.Extension, StringComparison.Ordinal) && entry.File.IndexOfAny(['/', '\0']) < 0)
             ? index

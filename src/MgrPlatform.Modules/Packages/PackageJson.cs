@@ -22,16 +22,16 @@ internal sealed partial class PackageJson : JsonSerializerContext
 {
     /// <param name="what">Its name in a message.</param>
     /// <exception cref="CommandException">It cannot be read, or is of a later format.</exception>
-    public static T Read<T>(ReadOnlySpan<byte> json, JsonTypeInfo<T> type, string what)
+    public static T Read<T>(ReadOnlySpan<byte> json, JsonTypeInfo<T> type, int expected, string what)
     {
         try
         {
             var format = (JsonSerializer.Deserialize(json, Default.FormatField) ?? throw new JsonException()).Format;
-            return format == Packages.PackageContents.CurrentFormat
+            return format == expected
                 ? JsonSerializer.Deserialize(json, type)!
                 : throw new CommandException(
                     Errno.NotSupported,
-                    $"{what} has format {format}, but this mgrp reads format {Packages.PackageContents.CurrentFormat}; upgrade mgrp");
+                    $"{what} has format {format}, but this mgrp reads format {expected}; upgrade mgrp");
         }
         catch (JsonException error)
         {

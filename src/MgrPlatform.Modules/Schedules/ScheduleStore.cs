@@ -1,8 +1,5 @@
 using System.Globalization;
-using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Schedules;
@@ -17,32 +14,47 @@ internal sealed class ScheduleStore(IClusterStore backend, string module, string
 
     private const string PauseKey = "pause";
 
-    private readonly string _prefix = $"{Prefix}{module}/{schedule}/";
+    /// <summary>Named <c>MODULE/SCHEDULE/EPOCH</c>.</summary>
+    public static readonly RecordSet<ScheduleRecord> Runs = new(Prefix, ScheduleRecord.CurrentFormat, ScheduleJson.Default.ScheduleRecord)
+    {
+        Includes = static name => !IsPauseKey(Prefix + name),
+        IsValid = static (_, record) => IsPlausible(record.Cursor),
+        Fallback = "The schedule counts from now; remove the key with 'ceph config-key rm'",
+        IsPurged = true,
+    };
+
+    /// <summary>Named <c>MODULE/SCHEDULE/pause</c>.</summary>
+    public static readonly RecordSet<PauseRecord> Pauses = new(Prefix, PauseRecord.CurrentFormat, ScheduleJson.Default.PauseRecord)
+    {
+        Includes = static name => IsPauseKey(Prefix + name),
+        IsValid = static (_, pause) => IsPlausible(pause.Since),
+        Fallback = "The schedule is paused; run 'ceph module schedule resume'",
+        IsPurged = true,
+    };
+
+    private readonly string _name = $"{module}/{schedule}/";
     private long _term;
     private Queue<long> _earlierTerms = [];
 
     /// <summary>A damaged key counts as a pause, so that it cannot start what an operator has stopped.</summary>
-    public PauseRecord? Pause => backend.Store.GetValueOrDefault(_prefix + PauseKey) is not { } json ? null
-        : Read(json, ScheduleJson.Default.PauseRecord) is { Format: PauseRecord.CurrentFormat } pause && IsPlausible(pause.Since) ? pause
-        : new PauseRecord(PauseRecord.CurrentFormat, IsPaused: true, default);
+    public PauseRecord? Pause => Pauses.Find(backend.Store, _name + PauseKey) is { Exists: true } stored
+        ? stored.Value ?? new PauseRecord(PauseRecord.CurrentFormat, IsPaused: true, default)
+        : null;
 
     public static bool IsPauseKey(string key) =>
         key.StartsWith(Prefix, StringComparison.Ordinal) && key.EndsWith($"/{PauseKey}", StringComparison.Ordinal);
 
     /// <summary>From the manager's copy of the store, which may be a moment behind. Only for display.</summary>
-    public ScheduleRecord? Peek() => Newest(Terms(backend.Store));
+    public ScheduleRecord? Peek() => Terms(backend.Store).Values.LastOrDefault();
 
-    public Task SetPausedAsync(bool isPaused, DateTimeOffset now, CancellationToken cancellationToken)
-    {
-        var json = JsonSerializer.Serialize(new PauseRecord(PauseRecord.CurrentFormat, isPaused, now), ScheduleJson.Default.PauseRecord);
-        return backend.SetStoreAsync(_prefix + PauseKey, json, cancellationToken);
-    }
+    public Task SetPausedAsync(bool isPaused, DateTimeOffset now, CancellationToken cancellationToken) =>
+        Pauses.PutAsync(backend, _name + PauseKey, new PauseRecord(PauseRecord.CurrentFormat, isPaused, now), cancellationToken);
 
     /// <returns>Null for a record that is missing or damaged, or has a later format. The schedule then counts from now.</returns>
     /// <exception cref="CommandException">This manager is not active.</exception>
     public async Task<ScheduleRecord?> LoadAsync(CancellationToken cancellationToken)
     {
-        var terms = Terms(await backend.ReadStoreAsync(_prefix, cancellationToken));
+        var terms = Terms(await backend.ReadStoreAsync(Prefix + _name, cancellationToken));
         var epoch = await backend.ConfirmActiveAsync(cancellationToken)
             ?? throw new CommandException(Errno.Stale, "this manager is no longer active");
 
@@ -50,13 +62,13 @@ internal sealed class ScheduleStore(IClusterStore backend, string module, string
         var highest = terms.Keys.LastOrDefault();
         _term = highest > epoch ? highest + 1 : epoch;
         _earlierTerms = new Queue<long>(terms.Keys.Where(term => term != _term));
-        return Newest(terms);
+        return terms.Values.LastOrDefault();
     }
 
     /// <returns>False when the record claims a run, and this manager has been replaced.</returns>
     public async Task<bool> SaveAsync(ScheduleRecord record, CancellationToken cancellationToken)
     {
-        await backend.SetStoreAsync(KeyOf(_term), JsonSerializer.Serialize(record, ScheduleJson.Default.ScheduleRecord), cancellationToken);
+        await Runs.PutAsync(backend, NameOf(_term), record, cancellationToken);
         if (record.IsRunning)
         {
             return await backend.ConfirmActiveAsync(cancellationToken) is not null;
@@ -64,46 +76,28 @@ internal sealed class ScheduleStore(IClusterStore backend, string module, string
 
         while (_earlierTerms.TryDequeue(out var term))
         {
-            await backend.SetStoreAsync(KeyOf(term), null, cancellationToken);
+            await Runs.RemoveAsync(backend, NameOf(term), cancellationToken);
         }
 
         return true;
     }
 
-    private string KeyOf(long term) => _prefix + term.ToString(CultureInfo.InvariantCulture);
+    private string NameOf(long term) => _name + term.ToString(CultureInfo.InvariantCulture);
 
-    private SortedDictionary<long, string> Terms(KeySnapshot keys)
+    private SortedDictionary<long, ScheduleRecord?> Terms(KeySnapshot keys)
     {
-        SortedDictionary<long, string> terms = [];
-        foreach (var (name, json) in keys.Below(_prefix))
+        SortedDictionary<long, ScheduleRecord?> terms = [];
+        foreach (var (name, _) in keys.Below(Prefix + _name))
         {
             if (uint.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out var term))
             {
-                terms[term] = json;
+                terms[term] = Runs.Find(keys, _name + name).Value;
             }
         }
 
         return terms;
     }
 
-    private static ScheduleRecord? Newest(SortedDictionary<long, string> terms) =>
-        terms.Count > 0 && Read(terms.Values.Last(), ScheduleJson.Default.ScheduleRecord) is { Format: ScheduleRecord.CurrentFormat } record
-            && IsPlausible(record.Cursor)
-            ? record
-            : null;
-
     /// <summary>Date arithmetic near the ends of the calendar would throw.</summary>
     private static bool IsPlausible(DateTimeOffset time) => time.Year is >= 1970 and < 2400;
-
-    private static T? Read<T>(string json, JsonTypeInfo<T> type)
-    {
-        try
-        {
-            return JsonSerializer.Deserialize(json, type);
-        }
-        catch (JsonException)
-        {
-            return default;
-        }
-    }
 }

@@ -59,7 +59,8 @@ internal sealed class ModuleSecrets(IModuleBackend backend)
     /// <summary>Stores or (null) removes a secret, and then removes the option's value from the configuration database.</summary>
     public async Task SetAsync(string module, string option, string? value, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        await backend.SetStoreAsync($"{Prefix}{module}/{option}", value is null ? null : StoredSecret.Write(value, now), cancellationToken);
+        var secret = value is null ? null : new StoredSecret(StoredSecret.CurrentFormat, value, now);
+        await StoredSecret.Records.PutAsync(backend, $"{module}/{option}", secret, cancellationToken);
         foreach (var key in ExposedKeys(module, option).ToList())
         {
             await backend.SetOptionAsync(key, null, cancellationToken);
@@ -73,13 +74,10 @@ internal sealed class ModuleSecrets(IModuleBackend backend)
         public View(KeySnapshot store, KeySnapshot plain)
         {
             (_store, Plain, Merged) = (store, plain, plain);
-            foreach (var (name, json) in store.Below(Prefix))
+            foreach (var (name, secret) in StoredSecret.Records.List(store))
             {
-                if (StoredSecret.Read(json) is { } secret)
-                {
-                    Secrets[StoreKey.Root + name] = secret;
-                    Merged = Merged.With(StoreKey.Root + name, secret.Value);
-                }
+                Secrets[StoreKey.Root + name] = secret;
+                Merged = Merged.With(StoreKey.Root + name, secret.Value);
             }
         }
 

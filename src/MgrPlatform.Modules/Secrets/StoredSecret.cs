@@ -1,28 +1,19 @@
-using System.Text.Json;
 using System.Text.Json.Serialization;
+using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Secrets;
 
 /// <summary>The stored form of a secret option: the value of one key.</summary>
 internal sealed record StoredSecret(int Format, string Value, DateTimeOffset Changed)
 {
-    private const int CurrentFormat = 1;
+    public const int CurrentFormat = 1;
 
-    public static string Write(string value, DateTimeOffset changed) =>
-        JsonSerializer.Serialize(new StoredSecret(CurrentFormat, value, changed), SecretJson.Default.StoredSecret);
-
-    /// <returns>Null for a value that is damaged or has a later format. The option then counts as not set.</returns>
-    public static StoredSecret? Read(string json)
+    /// <summary>Named <c>MODULE/OPTION</c>.</summary>
+    public static readonly RecordSet<StoredSecret> Records = new(ModuleSecrets.Prefix, CurrentFormat, SecretJson.Default.StoredSecret)
     {
-        try
-        {
-            return JsonSerializer.Deserialize(json, SecretJson.Default.StoredSecret) is { Format: CurrentFormat } secret ? secret : null;
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
+        Fallback = "The secret counts as not set; set it with 'ceph module secret set'",
+        IsPurged = true,
+    };
 
     public override string ToString() => nameof(StoredSecret);
 }

@@ -46,7 +46,7 @@ public sealed class ActionLogTests
         _time.Advance(TimeSpan.FromSeconds(1));
 
         await _backend.UntilAsync(static backend => !backend.Store.IsEmpty, "the page is stored", Eventually.Limit);
-        Assert.Equal(ModuleAction.Succeeded, Assert.Single(ActionPage.Read(_backend.Store["mgr/.actions/a/0"])).Result);
+        Assert.Equal(ModuleAction.Succeeded, Assert.Single(ActionPage.Records.Find(_backend.Store, "a/0").Value!.Actions).Result);
     }
 
     [Fact]
@@ -61,7 +61,7 @@ public sealed class ActionLogTests
 
         using var log = NewLog();
 
-        Assert.Equal(sample, ActionPage.Write(log.Of("a")));
+        Assert.Equal(sample, ActionPage.Records.Encode(new ActionPage(ActionPage.CurrentFormat, log.Of("a"))));
         Assert.Equal(13, log.Add("a", "serve", "osd set", ModuleAction.Sent).Number);
     }
 

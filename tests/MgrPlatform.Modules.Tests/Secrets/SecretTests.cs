@@ -105,7 +105,8 @@ public sealed class SecretTests
         var foreign = await host.CallAsync(host.Add("other", new() { Options = ["*"] }), "get_module_option", Get);
 
         Assert.Equal(("sample-value", null), ((string?)own["value"], (string?)foreign["value"]));
-        Assert.Equal(json, StoredSecret.Write("sample-value", new DateTimeOffset(2026, 1, 4, 10, 0, 0, TimeSpan.Zero)));
+        var secret = new StoredSecret(StoredSecret.CurrentFormat, "sample-value", new DateTimeOffset(2026, 1, 4, 10, 0, 0, TimeSpan.Zero));
+        Assert.Equal(json, StoredSecret.Records.Encode(secret));
     }
 
     [Fact]

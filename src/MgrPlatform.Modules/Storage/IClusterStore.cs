@@ -1,6 +1,4 @@
-using MgrPlatform.Modules.Storage;
-
-namespace MgrPlatform.Modules.Backend;
+namespace MgrPlatform.Modules.Storage;
 
 /// <summary>The part of the monitors' key-value store that belongs to the managers.</summary>
 public interface IClusterStore
