@@ -251,6 +251,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
     {
         var options = _context.Options;
         var watchdog = new ModuleWatchdog(_context);
+        using var guard = new LoopGuard(_context.Backend, _context.Time, _context.Logger);
         var nextScan = _context.Clock() + options.ScanInterval;
         var lastAccount = _context.Clock();
         while (!_stopping.IsCancellationRequested)
@@ -259,18 +260,18 @@ public sealed partial class ModuleHost : IAsyncDisposable
             var now = _context.Clock();
             if (options.ScanInterval > TimeSpan.Zero && now >= nextScan)
             {
-                _registry.Scan(isFirst: false);
+                guard.Run("scan", () => _registry.Scan(isFirst: false));
                 var end = _context.Clock();
                 var pause = (end - now) * PausePerScan;
                 nextScan = end + (pause > options.ScanInterval ? pause : options.ScanInterval);
             }
 
-            _registry.Apply();
+            guard.Run("modules", () => _registry.Apply());
             await _registry.ForgetGoneAsync();
-            _context.Sandboxes.Follow(_agents.Values, now);
-            _mirror.Sweep(_agents.Values.SelectMany(static agent => agent.Runs.Folders));
-            _upgrades.Follow(isActive: !_registry.IsStandby);
-            _versions.Look(_agents.Values, _mirror.State);
+            guard.Run("sandboxes", () => _context.Sandboxes.Follow(_agents.Values, now));
+            guard.Run("packages", () => _mirror.Sweep(_agents.Values.SelectMany(static agent => agent.Runs.Folders)));
+            guard.Run("upgrades", () => _upgrades.Follow(isActive: !_registry.IsStandby));
+            guard.Run("versions", () => _versions.Look(_agents.Values, _mirror.State));
             if (_context.Commands.IsTakingOver && AreModulesSettled())
             {
                 FinishTakeover();
@@ -279,10 +280,10 @@ public sealed partial class ModuleHost : IAsyncDisposable
             SignalChange(); // A package that fails to come changes no module.
             DescribeDisabled();
             _context.Crashes.Post(_context, _stopping.Token);
-            _context.Documents.RemoveOld();
+            guard.Run("documents", () => _context.Documents.RemoveOld());
             if (now - lastAccount >= options.AccountInterval)
             {
-                watchdog.Watch(_agents.Values, now, now - lastAccount);
+                guard.Run("limits", () => watchdog.Watch(_agents.Values, now, now - lastAccount));
                 lastAccount = now;
             }
 

@@ -230,7 +230,7 @@ internal sealed partial class UpgradeWatch(
             // The mirror keeps trying to fetch it, and health reports why it cannot.
         }
 
-        var restored = new Installation(PackageContents.CurrentFormat, previous, entry.Watch.Older, entry.Watch.WasRolledBack);
+        var restored = new Installation(Installation.CurrentFormat, previous, entry.Watch.Older, entry.Watch.WasRolledBack);
         await changes.RestoreAsync(module, restored, stopping);
         var news = $"{module} {entry.Version} failed after the upgrade, so it was rolled back to {previous.Version}: {reason}";
         context.FindModule(module)?.Log.Write(LogLevel.Warning, ModuleLog.HostSource, news);

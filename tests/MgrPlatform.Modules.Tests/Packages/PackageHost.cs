@@ -86,8 +86,6 @@ internal sealed class PackageHost : IAsyncDisposable
         var key = (string?)command["key"] ?? "";
         switch ((string)command["prefix"]!)
         {
-            case "config-key dump":
-                return CommandResult.Success(JsonSerializer.Serialize(backend.Store));
             case "config-key ls":
                 return CommandResult.Success(JsonSerializer.Serialize(Pieces.Keys.Concat(backend.Store.Keys)));
             case "config-key get":

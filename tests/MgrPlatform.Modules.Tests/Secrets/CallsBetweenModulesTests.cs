@@ -125,7 +125,7 @@ public sealed class CallsBetweenModulesTests
     private static async Task<FakeHost> WithSecretAsync()
     {
         var host = new FakeHost();
-        var record = StoredSecret.Write(Secret, DateTimeOffset.UnixEpoch);
+        var record = StoredSecret.Records.Encode(new(StoredSecret.CurrentFormat, Secret, DateTimeOffset.UnixEpoch));
         await host.Backend.SetStoreAsync("mgr/.secrets/pager/token", record, TestContext.Current.CancellationToken);
         return host;
     }

@@ -1,0 +1,44 @@
+using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit.Backend;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace MgrPlatform.Modules.Tests.Host;
+
+public sealed class LoopGuardTests
+{
+    private readonly MemoryBackend _backend = new();
+    private readonly ManualTimeProvider _time = new();
+
+    [Fact]
+    public void A_step_that_throws_is_named_in_health_until_it_succeeds()
+    {
+        using var guard = new LoopGuard(_backend, _time, NullLogger.Instance);
+
+        guard.Run("broken", static () => throw new FormatException());
+        guard.Run("other", static () => { });
+        Assert.Contains("'broken' fails with FormatException", _backend.Checks[LoopGuard.Code].Summary, StringComparison.Ordinal);
+
+        guard.Run("broken", static () => { });
+        Assert.Empty(_backend.Checks);
+    }
+
+    [Fact]
+    public void A_stalled_step_is_named_in_health_until_it_returns()
+    {
+        using var guard = new LoopGuard(_backend, _time, NullLogger.Instance);
+        var summary = "";
+
+        guard.Run("slow", () =>
+        {
+            for (var second = 0; second < LoopGuard.StallSeconds; second++)
+            {
+                _time.Advance(TimeSpan.FromSeconds(1));
+            }
+
+            summary = _backend.Checks[LoopGuard.Code].Summary;
+        });
+
+        Assert.Contains("'slow' has not returned", summary, StringComparison.Ordinal);
+        Assert.Empty(_backend.Checks);
+    }
+}
