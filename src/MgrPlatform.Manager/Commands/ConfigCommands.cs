@@ -25,8 +25,11 @@ internal static class ConfigCommands
 
         if (options is { Config: null, Defaults.Count: 0 } && call.Arguments.Find("key") != "fsid")
         {
-            var advice = who.StartsWith("mon.", StringComparison.Ordinal) ? $"; run 'ceph tell {who} config diff' instead" : "";
-            return OwnAnswer.Refuse(Errno.NotFound, $"{who} does not report its configuration to the manager{advice}");
+            return who[..dot] == "mon"
+                ? new OwnAnswer(
+                    CommandResult.Failure(Errno.NotFound, $"cannot get the options of {who}; run 'ceph tell {who} config diff' instead"),
+                    [new OwnEffect.FetchMonitorOptions(who[(dot + 1)..])])
+                : OwnAnswer.Refuse(Errno.NotFound, $"{who} does not report its configuration to the manager");
         }
 
         if (call.Prefix == "config show" && call.Arguments.Find("key") is { } key)

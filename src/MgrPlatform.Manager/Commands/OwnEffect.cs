@@ -12,6 +12,9 @@ public abstract record OwnEffect
     /// <summary>Send a message to an OSD, on each of its connections.</summary>
     public sealed record Send(int Osd, Message Message) : OwnEffect;
 
+    /// <summary>Fetch a monitor's options and run the command again with them. If that fails, the answer's result stands.</summary>
+    public sealed record FetchMonitorOptions(string Monitor) : OwnEffect;
+
     /// <summary>Ask the monitors; their code and both texts are the command's answer.</summary>
     /// <param name="Command">As JSON.</param>
     /// <param name="Output">The manager's own output, which goes before the monitors'.</param>

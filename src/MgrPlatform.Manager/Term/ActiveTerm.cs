@@ -107,8 +107,8 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         Backend = new ManagerBackend(identity, _state, _daemons, sender, _time) { ActiveCheck = fence.ConfirmActiveAsync };
         Host = new ModuleHost(TermOptions.Host(options), Backend, _time, loggers);
         _commandLearner = new CommandLearner(monitors, Host, _time, _logger, _stopping.Token);
-        _dispatcher = new CommandDispatcher(
-            Host, new OwnCommandExecutor(OwnContext, Connections, sender.SendOwnAsync), options.CommandPatience, _time);
+        var executor = new OwnCommandExecutor(OwnContext, Connections, sender.SendOwnAsync, new MonitorOptionFetcher(_tell).FetchAsync);
+        _dispatcher = new CommandDispatcher(Host, executor, options.CommandPatience, _time);
         _audit = new CommandAudit(line => sender.Log(new ClusterLogEntry("audit", "info", line)));
         _words = new AdminSocketWords(() => identity.CephVersion, () => TellWords.With(_dispatcher.Table));
         _steering = new PoolSteering(sender.SendOwnAsync, loggers.CreateLogger<PoolSteering>());

@@ -9,7 +9,8 @@ namespace MgrPlatform.Manager.Term;
 internal sealed class OwnCommandExecutor(
     Func<OwnContext> context,
     Func<int, IEnumerable<PeerConnection>> connectionsOf,
-    Func<string, CancellationToken, Task<CommandResult>> askMonitors)
+    Func<string, CancellationToken, Task<CommandResult>> askMonitors,
+    Func<string, CancellationToken, Task<DaemonOptions?>> fetchMonitorOptions)
 {
     // Listings of all PGs take hundreds of megabytes each in a large cluster, so they are built one at a time.
     private readonly TaskScheduler _listings = new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler;
@@ -46,6 +47,13 @@ internal sealed class OwnCommandExecutor(
                 case OwnEffect.AskMonitors ask:
                     result = await askMonitors(ask.Command, cancellationToken);
                     result = result with { Output = (byte[])[.. ask.Output.Span, .. result.Output.Span] };
+                    break;
+                case OwnEffect.FetchMonitorOptions fetch:
+                    if (await fetchMonitorOptions(fetch.Monitor, cancellationToken) is { } options)
+                    {
+                        result = OwnCommands.Answer(admitted.Command, context() with { OptionsOf = (_, _) => options })?.Result;
+                    }
+
                     break;
                 default:
                     throw new InvalidOperationException($"the manager does not know {effect.GetType().Name}");

@@ -138,7 +138,8 @@ public sealed class DaemonCommandTests
         var scene = PgScene.Load("healthy");
         var context = new OwnContext(scene.PlayAtRest().Current, scene.Now);
         var executor = new Manager.Term.OwnCommandExecutor(
-            () => context, static _ => [], static (_, _) => Task.FromResult(CommandResult.Success("", "from the monitors")));
+            () => context, static _ => [], static (_, _) => Task.FromResult(CommandResult.Success("", "from the monitors")),
+            static (_, _) => Task.FromResult<DaemonOptions?>(null));
 
         var real = await RunAsync("osd reweight-by-pg");
         var dry = await RunAsync("osd test-reweight-by-pg");

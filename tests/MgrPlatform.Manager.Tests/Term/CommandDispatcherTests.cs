@@ -146,7 +146,8 @@ public sealed class CommandDispatcherTests : IAsyncDisposable
         var own = new OwnCommandExecutor(
             static () => new OwnContext(PgMapSnapshot.Empty, UTime.Zero),
             static _ => [],
-            static (_, _) => Task.FromResult(CommandResult.Success("")));
+            static (_, _) => Task.FromResult(CommandResult.Success("")),
+            static (_, _) => Task.FromResult<DaemonOptions?>(null));
         return new CommandDispatcher(_host, own, patience, TimeProvider.System);
     }
 }
