@@ -126,7 +126,12 @@ internal sealed class MonitorInbox(SubscriptionTable subscriptions)
             case MMgrMap or MFSMap or MFSMapUser or MServiceMap or MMonSubscribeAck:
                 break; // Known already.
             case MKVData data:
-                subscriptions.Got("kv:" + data.Prefix, data.Version);
+                // Changes for a dropped subscription can still arrive. They must not stand in for the full list after a reconnect.
+                if (!data.Incremental || !subscriptions.AwaitsWhole("kv:" + data.Prefix))
+                {
+                    subscriptions.Got("kv:" + data.Prefix, data.Version);
+                }
+
                 Happened(new MonitorEvent.KeysChanged(data), effects);
                 break;
             case MMgrDigest digest:

@@ -40,6 +40,10 @@ public sealed class SubscriptionTable
         _sent.Remove(name);
     }
 
+    /// <summary>The newest version was requested in full, and has not arrived.</summary>
+    public bool AwaitsWhole(string name) =>
+        (_new.TryGetValue(name, out var wanted) || _sent.TryGetValue(name, out wanted)) && wanted.Start == 0;
+
     /// <summary>A version has come: from now on the next one is wanted.</summary>
     public void Got(string name, ulong version)
     {

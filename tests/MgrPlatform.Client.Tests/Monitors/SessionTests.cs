@@ -178,6 +178,21 @@ public sealed class SessionTests
         Assert.Single(harness.Receive(1, new MMgrMap(new MgrMap())).Last);
     }
 
+    [Theory]
+    [InlineData(true, 0UL)]
+    [InlineData(false, 10UL)]
+    public void After_a_reconnect_all_keys_are_requested_again_unless_the_full_list_has_arrived(bool isIncremental, ulong start)
+    {
+        var harness = new MachineHarness().Connect();
+        harness.Step(new MonitorClientInput.SubscriptionWanted("kv:mgr/", 0, Once: false));
+        harness.Receive(1, new MKVData(8, "mgr/", isIncremental, new OrderedDictionary<string, byte[]?>()));
+        harness.Receive(1, new MKVData(9, "mgr/", true, new OrderedDictionary<string, byte[]?>()));
+
+        harness.Pass(TimeSpan.FromSeconds(5)).Close(1).Open(2);
+
+        Assert.Equal(start, harness.Sent.OfType<MMonSubscribe>().Single().Wanted["kv:mgr/"].Start);
+    }
+
     [Fact]
     public void Of_the_log_only_one_level_is_subscribed_to()
     {
