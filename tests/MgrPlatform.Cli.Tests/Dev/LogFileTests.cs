@@ -36,6 +36,24 @@ public sealed class LogFileTests : IDisposable
     }
 
     [Fact]
+    public async Task A_fatal_error_is_not_dropped_in_a_flood()
+    {
+        var path = Path.Combine(_folder, "mgr.log");
+        await using (var log = new LogFile(path))
+        {
+            using var provider = new DaemonLogProvider(log, TimeProvider.System);
+            for (var line = 0; line < 200_000; line++)
+            {
+                log.Write("noise");
+            }
+
+            FatalErrors.Log(provider.CreateLogger("Manager"), new InvalidOperationException("the cause"));
+        }
+
+        Assert.Contains("InvalidOperationException: the cause", await File.ReadAllTextAsync(path, Token), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_daemon_that_logs_to_stderr_outlives_a_full_disk_there()
     {
         using var full = new FullWriter();
