@@ -57,7 +57,7 @@ internal sealed class ClusterCommands(
             "error" => LogLevel.Error,
             _ => LogLevel.Information,
         };
-        var sent = monitors.LogAsync(level, entry.Channel, entry.Message);
+        var sent = monitors.LogAsync(level, entry.Channel, entry.Message, entry.Module);
         if (!sent.IsCompleted)
         {
             sent.AsTask(); // The client's queue is full: it is taken when there is room, or dropped when the client ends.
