@@ -16,6 +16,7 @@ internal sealed class CuttableTransport : ITransport, IDisposable
 {
     private readonly SocketTransport _inner = new();
     private readonly ConcurrentDictionary<ConnectionContext, byte> _accepted = [];
+    private readonly ConcurrentDictionary<ConnectionContext, byte> _outgoing = [];
     private volatile Wall _wall = Wall.None;
 
     /// <summary>From now on nothing goes to these ports or comes from them.</summary>
@@ -30,12 +31,17 @@ internal sealed class CuttableTransport : ITransport, IDisposable
 
     /// <summary>Ends all connections that others have opened to us, without a word.</summary>
     /// <returns>How many there were.</returns>
-    public int BreakAccepted()
+    public int BreakAccepted() => Break(_accepted);
+
+    /// <summary>The same for the connections that this process has opened.</summary>
+    public int BreakOutgoing() => Break(_outgoing);
+
+    private static int Break(ConcurrentDictionary<ConnectionContext, byte> connections)
     {
         var broken = 0;
-        foreach (var connection in _accepted.Keys)
+        foreach (var connection in connections.Keys)
         {
-            if (_accepted.TryRemove(connection, out _))
+            if (connections.TryRemove(connection, out _))
             {
                 connection.Abort(new ConnectionAbortedException("the test broke it"));
                 broken++;
@@ -53,6 +59,7 @@ internal sealed class CuttableTransport : ITransport, IDisposable
         await PassAsync(endpoint).WaitAsync(cancellationToken);
         var far = await _inner.ConnectAsync(endpoint, cancellationToken);
         var near = new PipedConnection(far.LocalEndPoint, far.RemoteEndPoint);
+        _outgoing[far] = 0;
         _ = RelayAsync(far, near.Sent, near.ToProgram);
         return near;
     }
@@ -71,6 +78,7 @@ internal sealed class CuttableTransport : ITransport, IDisposable
         var up = PumpAsync(fromNear, far.Transport.Output, far.RemoteEndPoint);
         var down = PumpAsync(far.Transport.Input, toNear, far.RemoteEndPoint);
         await Task.WhenAny(up, down);
+        _outgoing.TryRemove(far, out _);
         far.Abort();
         await fromNear.CompleteAsync();
         await toNear.CompleteAsync();
