@@ -30,15 +30,14 @@ internal static class FsRenameCommands
             newName.Length == 0 || !newName.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.'),
             Errno.Invalid,
             $"'{newName}' is not a valid file system name; use letters, digits, '-', '_' and '.'");
-        CheckRenamable(filesystem, call, release);
+        CheckRenamable(filesystem, call, mustBeOffline: release >= Release.Squid); // Earlier releases rename it online.
         SetName(service, filesystem, newName);
         return CommandOutcome.AfterCommit($"renamed file system '{name}' to '{newName}'; authorize its clients for the new name");
     }
 
     public static CommandOutcome Swap(FsMapService service, CommandCall call)
     {
-        var release = service.Context.Version.Release;
-        ReleaseRequirement.Check(release, Release.Squid, "'fs swap'");
+        ReleaseRequirement.Check(service.Context.Version.Release, Release.Reef, "'fs swap'");
         if (!service.Osds.IsWriteable)
         {
             return CommandOutcome.Retry;
@@ -56,8 +55,8 @@ internal static class FsRenameCommands
         }
 
         Refuse.If(ids != (first.Id, second.Id), Errno.Invalid, $"wrong ID: '{firstName}' has {first.Id}, and '{secondName}' {second.Id}");
-        CheckRenamable(first, call, release);
-        CheckRenamable(second, call, release);
+        CheckRenamable(first, call, mustBeOffline: true);
+        CheckRenamable(second, call, mustBeOffline: true);
         SetName(service, first, secondName);
         SetName(service, second, firstName);
         if (swapsIds)
@@ -68,7 +67,7 @@ internal static class FsRenameCommands
         return CommandOutcome.AfterCommit($"swapped the {(swapsIds ? "names and IDs" : "names")} of '{firstName}' and '{secondName}'");
     }
 
-    private static void CheckRenamable(Filesystem filesystem, CommandCall call, Release release)
+    private static void CheckRenamable(Filesystem filesystem, CommandCall call, bool mustBeOffline)
     {
         var (map, name) = (filesystem.MdsMap, filesystem.MdsMap.FsName);
         Refuse.If(filesystem.MirrorInfo.Mirrored, Errno.PermissionDenied, $"file system '{name}' is mirrored; disable mirroring first");
@@ -76,9 +75,7 @@ internal static class FsRenameCommands
             !call.Arguments.Flag("yes_i_really_mean_it"),
             Errno.PermissionDenied,
             $"clients whose capabilities name '{name}' will lose access to its data; pass --yes-i-really-mean-it to continue");
-
-        // Earlier releases rename a file system while it is online.
-        if (release >= Release.Squid)
+        if (mustBeOffline)
         {
             Refuse.If(map.Daemons.Count > 0, Errno.PermissionDenied, $"file system '{name}' is online; run 'ceph fs fail {name}' first");
             Refuse.If(

@@ -30,6 +30,7 @@ public sealed class LaterPoolSettingsTests
     [Theory]
     [InlineData("plain", "eio", "true")]
     [InlineData("plain", "read_ratio", "70")]
+    [InlineData("plain", "pct_update_delay", "5")]
     [InlineData("coded", "allow_ec_optimizations", "true")]
     public void A_setting_waits_for_the_release_that_knows_it(string pool, string name, string value)
     {
