@@ -16,11 +16,27 @@ public sealed class SlowHardwareTests
     }
 
     [Fact]
+    public void Echoes_that_one_network_stall_delayed_are_not_taken_for_a_slow_link()
+    {
+        var rig = WithSlowSyncs(0);
+        rig.Alter = static (_, message) => message is PingMessage ping ? ping with { Kind = PingKind.Alive } : message;
+        rig.Advance(4 * Second);
+        foreach (var age in (int[])[3, 2, 1])
+        {
+            rig["a"].Step(new QuorumInput.Received(rig["b"].Address, new PingMessage(rig.Now - (age * Second), PingKind.EchoReply)));
+        }
+
+        rig.Advance(Second);
+
+        Assert.DoesNotContain(rig["a"].Sent<PingMessage>(), static ping => ping.Kind == PingKind.Latency);
+    }
+
+    [Fact]
     public void The_lease_is_long_only_while_a_disk_is_slow()
     {
         var rig = WithSlowSyncs(2);
         Assert.All(rig.Nodes, node => Assert.InRange(node.Machine.LeaseEnd - rig.Now, 3 * Second, 8 * Second));
-        Assert.Equal(rig.Codec.EncodeNumber(15_000), rig["b"].Store.Get("monitor", "max_lease_ms"));
+        Assert.Equal(rig.Codec.EncodeNumber(12_000), rig["b"].Store.Get("monitor", "max_lease_ms"));
 
         for (var sync = 0; sync < 5; sync++)
         {
@@ -50,7 +66,7 @@ public sealed class SlowHardwareTests
         var epoch = rig.Leader.Machine.Epoch;
         Assert.False(rig.Leader.Machine.IsRecovered);
 
-        rig.Advance(losesPower ? 13 * Second : Second);
+        rig.Advance(losesPower ? 10 * Second : Second);
         Assert.True(rig.Leader.Machine.IsWriteable(rig.Now));
         Assert.Equal(epoch, rig.Leader.Machine.Epoch);
     }

@@ -12,6 +12,10 @@ internal sealed class LeasePromise(MachineContext context)
 {
     // A grant arrives up to one sync and two round trips after the request that it counts from.
     private const int LatenciesPerLease = 4;
+
+    // The stored bound leaves room to grow, because raising it costs a sync.
+    private const double BoundFactor = 1.5;
+
     private static readonly TimeSpan MaxLength = TimeSpan.FromSeconds(15);
 
     private TimeSpan _writtenBound;
@@ -35,25 +39,20 @@ internal sealed class LeasePromise(MachineContext context)
         Make(_writtenBound);
     }
 
-    /// <summary>Stores a higher bound when the latency requires one, and removes it after the last long promise has expired.</summary>
+    /// <summary>Stores a higher bound when the latency requires one, and lowers it as the last long promise runs out.</summary>
     public void UpdateBound()
     {
         var wanted = WantedLength;
         var isNeeded = wanted > context.Options.Lease && context.Map.Members.Count > 1;
+        var remaining = Durations.Max(_promisedUntil - context.Now, TimeSpan.Zero);
         if (isNeeded && wanted > _writtenBound)
         {
-            // Twice as much, because each change costs a sync.
-            var milliseconds = (long)Durations.Min(wanted * 2, MaxLength).TotalMilliseconds;
-            _previousBound = DurableBound;
-            _writtenBound = TimeSpan.FromMilliseconds(milliseconds);
-            var value = context.Number((ulong)milliseconds);
-            var write = new StoreTransactionBuilder().Put(StoreKeys.Monitor, StoreKeys.MaxLeaseMilliseconds, value);
-            _boundWrite = context.WriteDurably(write.Build());
+            _boundWrite = context.WriteDurably(ChangeBound(Durations.Min(wanted * BoundFactor, MaxLength)));
         }
-        else if (!isNeeded && _writtenBound > TimeSpan.Zero && context.Now >= _promisedUntil)
+        else if (!isNeeded && remaining + context.Options.Lease < _writtenBound)
         {
-            _previousBound = _writtenBound = TimeSpan.Zero;
-            context.Write(new StoreTransactionBuilder().Erase(StoreKeys.Monitor, StoreKeys.MaxLeaseMilliseconds).Build());
+            // Otherwise each restart would assume the whole bound again. The next leader's own wait covers up to mon_lease.
+            context.Write(ChangeBound(remaining > context.Options.Lease ? remaining : TimeSpan.Zero));
         }
     }
 
@@ -98,5 +97,16 @@ internal sealed class LeasePromise(MachineContext context)
         var recover = _held;
         _held = null;
         recover?.Invoke();
+    }
+
+    private StoreTransaction ChangeBound(TimeSpan bound)
+    {
+        _previousBound = Durations.Min(DurableBound, bound);
+        _writtenBound = bound;
+        var write = new StoreTransactionBuilder();
+        var value = context.Number((ulong)Math.Ceiling(bound.TotalMilliseconds));
+        return bound > TimeSpan.Zero
+            ? write.Put(StoreKeys.Monitor, StoreKeys.MaxLeaseMilliseconds, value).Build()
+            : write.Erase(StoreKeys.Monitor, StoreKeys.MaxLeaseMilliseconds).Build();
     }
 }

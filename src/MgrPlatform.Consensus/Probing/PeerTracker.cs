@@ -5,10 +5,12 @@ namespace MgrPlatform.Consensus.Probing;
 /// <summary>When this member last heard from each peer and sent to it, and how slow their disks and links are.</summary>
 internal sealed class PeerTracker(QuorumOptions options)
 {
-    private static readonly TimeSpan MaxRoundTrip = TimeSpan.FromSeconds(3);
+    // Links alone thus never make a lease longer than Ceph's 5 s.
+    private static readonly TimeSpan MaxRoundTrip = TimeSpan.FromSeconds(1.25);
 
     private readonly Dictionary<string, LatencyEstimate> _roundTrips = [];
     private readonly Dictionary<string, TimeSpan> _reported = [];
+    private readonly Dictionary<string, TimeSpan> _sampled = [];
     private readonly Dictionary<string, TimeSpan> _heard = [];
     private readonly Dictionary<string, TimeSpan> _told = [];
 
@@ -23,14 +25,21 @@ internal sealed class PeerTracker(QuorumOptions options)
     /// <summary>The highest <see cref="OwnLatency"/> of this member and its reachable peers.</summary>
     public TimeSpan QuorumLatency { get; private set; }
 
-    public void AddRoundTrip(string address, TimeSpan sample)
+    public void AddRoundTrip(string address, TimeSpan requested, TimeSpan now)
     {
+        // One stall of the network or of a process delays all echoes in flight. Counting each would make it look like a slow link.
+        if (requested < _sampled.GetValueOrDefault(address) || requested > now)
+        {
+            return;
+        }
+
+        _sampled[address] = now;
         if (!_roundTrips.TryGetValue(address, out var estimate))
         {
             _roundTrips[address] = estimate = new LatencyEstimate(MaxRoundTrip);
         }
 
-        estimate.Add(sample);
+        estimate.Add(now - requested);
     }
 
     public void NoteLatency(string address, TimeSpan latency) => _reported[address] = Durations.Min(latency, SyncPings.MaxTimeout);
@@ -84,6 +93,7 @@ internal sealed class PeerTracker(QuorumOptions options)
         KeepOnly(_told, addresses);
         KeepOnly(_roundTrips, addresses);
         KeepOnly(_reported, addresses);
+        KeepOnly(_sampled, addresses);
     }
 
     private static void KeepOnly<T>(Dictionary<string, T> byAddress, IReadOnlySet<string> addresses)

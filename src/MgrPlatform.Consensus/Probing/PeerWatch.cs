@@ -14,7 +14,6 @@ namespace MgrPlatform.Consensus.Probing;
 internal sealed class PeerWatch(
     MachineContext context, SyncRequester requester, ElectionRoutes elections, LeasePromise promise, QuorumMachine machine)
 {
-    // Longer than the ping grace, so that a paused peer yields only one slow sample.
     private static readonly TimeSpan EchoInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan StableQuorumAge = TimeSpan.FromSeconds(10);
 
@@ -29,8 +28,8 @@ internal sealed class PeerWatch(
             case PingKind.EchoRequest:
                 context.SendTo(address, ping with { Kind = PingKind.EchoReply });
                 break;
-            case PingKind.EchoReply when ping.Stamp >= TimeSpan.Zero && ping.Stamp <= context.Now:
-                context.Peers.AddRoundTrip(address, context.Now - ping.Stamp);
+            case PingKind.EchoReply:
+                context.Peers.AddRoundTrip(address, ping.Stamp, context.Now);
                 break;
             case PingKind.Latency:
                 context.Peers.NoteLatency(address, ping.Stamp);
