@@ -11,6 +11,9 @@ public static class CommandDescriptions
     /// <summary>What clients ask of every daemon before they know a word; it needs no capabilities.</summary>
     public const string Prefix = "get_command_descriptions";
 
+    /// <summary>The key in a manager's metadata that identifies the command table that mgrp monitors have from it.</summary>
+    public const string VersionKey = "mgrp_commands_version";
+
     private const int MaximumCommands = 20_000;
 
     public static CommandResult Answer(CommandTable table) => CommandResult.Success(ToJson(table).ToJsonString());

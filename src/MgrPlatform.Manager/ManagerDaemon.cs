@@ -344,7 +344,7 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
             FollowReadiness(input, effects);
             if (input is RoleInput.Tick)
             {
-                _queries.Tick(_machine.HasUnconfirmedTable, _stopping.Token);
+                _queries.Tick(_machine, _stopping.Token);
             }
         }
     }

@@ -37,16 +37,16 @@ internal sealed class MonitorQueries(MonitorClient monitors, ClusterFacts facts,
     }
 
     /// <summary>Starts the queries that are due. Called by the manager's loop on each tick.</summary>
-    public void Tick(bool checksTable, CancellationToken cancellationToken)
+    public void Tick(RoleMachine role, CancellationToken cancellationToken)
     {
         if (_kindJob.IsIdle && Interlocked.Exchange(ref _isKindStale, false))
         {
             _kindJob.Start(() => ReadKindAsync(cancellationToken));
         }
 
-        if (_tableJob.IsIdle && checksTable)
+        if (_tableJob.IsIdle && role.HasUnconfirmedTable)
         {
-            _tableJob.Start(() => ReadOwnMetadataAsync(cancellationToken));
+            _tableJob.Start(() => ReadOwnMetadataAsync(role.MapEpoch, cancellationToken));
         }
     }
 
@@ -63,13 +63,13 @@ internal sealed class MonitorQueries(MonitorClient monitors, ClusterFacts facts,
         post(new RoleInput.MonitorsKnown(current.TakesTables));
     }
 
-    private async Task ReadOwnMetadataAsync(CancellationToken cancellationToken)
+    private async Task ReadOwnMetadataAsync(uint mapEpoch, CancellationToken cancellationToken)
     {
         var name = monitors.Name.Id;
         var reply = await monitors.CommandAsync(MetadataQuery.Command("mgr", name).ToJsonString(), default, Timeout, cancellationToken);
         foreach (var (_, metadata) in MetadataQuery.Read("mgr", name, reply.Output))
         {
-            post(new RoleInput.MetadataStored(metadata));
+            post(new RoleInput.MetadataStored(metadata, mapEpoch));
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using MgrPlatform.Commands;
 using MgrPlatform.Wire.Maps.Mgr;
 
 namespace MgrPlatform.Manager.Role;
@@ -11,8 +12,6 @@ namespace MgrPlatform.Manager.Role;
 /// </summary>
 internal sealed class CommandPublication(RoleOptions options)
 {
-    private const string VersionKey = "mgrp_commands_version";
-
     private IReadOnlyList<MonCommand> _wanted = [];
     private IReadOnlyList<MonCommand> _offered = []; // Ceph's monitors keep the list of the beacon with which we become available.
     private IReadOnlyList<MonCommand> _published = [];
@@ -20,7 +19,6 @@ internal sealed class CommandPublication(RoleOptions options)
     private TimeSpan _changedLast;
     private TimeSpan _publishedAt = TimeSpan.MinValue;
     private long _version;
-    private bool _repeatsOnce;
 
     /// <summary>The monitors may not have the table that was sent last.</summary>
     public bool IsUnconfirmed { get; private set; }
@@ -35,18 +33,17 @@ internal sealed class CommandPublication(RoleOptions options)
     {
         CommandPhase.Offered => _offered,
         CommandPhase.Withdrawn => _wanted,
-        _ => IsUnconfirmed || _repeatsOnce ? _published : [],
+        _ => IsUnconfirmed ? _published : [],
     };
-
-    private string Version => _version.ToString(CultureInfo.InvariantCulture);
 
     public bool HasPublished(IReadOnlyList<MonCommand> commands) =>
         Phase == CommandPhase.Published && !IsUnconfirmed && Same(commands, _published);
 
-    public IReadOnlyDictionary<string, string> AddVersion(IReadOnlyDictionary<string, string> metadata) =>
-        _version == 0 ? metadata : new Dictionary<string, string>(metadata) { [VersionKey] = Version };
+    public Dictionary<string, string> AddVersion(IReadOnlyDictionary<string, string> metadata, ulong gid) =>
+        new(metadata) { [CommandDescriptions.VersionKey] = VersionOf(gid) };
 
-    public void Confirm(IReadOnlyDictionary<string, string> stored) => IsUnconfirmed &= stored.GetValueOrDefault(VersionKey) != Version;
+    public void Confirm(IReadOnlyDictionary<string, string> stored, ulong gid) =>
+        IsUnconfirmed &= stored.GetValueOrDefault(CommandDescriptions.VersionKey) != VersionOf(gid);
 
     /// <summary>A term begins, or ends.</summary>
     public void Withhold()
@@ -55,13 +52,14 @@ internal sealed class CommandPublication(RoleOptions options)
         _published = [];
         _publishedAt = TimeSpan.MinValue;
         _changedFirst = null;
-        IsUnconfirmed = _repeatsOnce = false;
+        IsUnconfirmed = false;
     }
 
     public void Offer()
     {
         Phase = CommandPhase.Offered;
         _offered = _wanted;
+        _version++;
     }
 
     public void Want(IReadOnlyList<MonCommand> commands, TimeSpan now)
@@ -75,7 +73,7 @@ internal sealed class CommandPublication(RoleOptions options)
     public bool SeeMap(bool available, bool takeTables, TimeSpan now)
     {
         // The new epoch may come from a delayed beacon with an older table.
-        _repeatsOnce = takeTables;
+        IsUnconfirmed |= takeTables;
         if (Phase == CommandPhase.Withdrawn && !available)
         {
             Offer();
@@ -138,7 +136,7 @@ internal sealed class CommandPublication(RoleOptions options)
         return true;
     }
 
-    public void Sent() => _repeatsOnce = false;
+    private string VersionOf(ulong gid) => string.Create(CultureInfo.InvariantCulture, $"{gid}.{_version}");
 
     private static bool Same(IReadOnlyList<MonCommand> one, IReadOnlyList<MonCommand> other) =>
         one.Count == other.Count && one.ToHashSet().SetEquals(other);

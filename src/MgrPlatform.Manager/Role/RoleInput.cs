@@ -45,7 +45,8 @@ public abstract record RoleInput
     public sealed record Described(IReadOnlyDictionary<string, string> Metadata) : RoleInput;
 
     /// <summary>This manager's metadata as the monitors have it; see <see cref="RoleMachine.HasUnconfirmedTable"/>.</summary>
-    public sealed record MetadataStored(IReadOnlyDictionary<string, string> Metadata) : RoleInput;
+    /// <param name="MapEpoch">The machine's epoch when the query was sent.</param>
+    public sealed record MetadataStored(IReadOnlyDictionary<string, string> Metadata, uint MapEpoch) : RoleInput;
 
     /// <summary>Whether the monitors take a changed command table at any time; Ceph's take it only when we become available.</summary>
     public sealed record MonitorsKnown(bool TakeTables) : RoleInput;

@@ -104,7 +104,11 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
                 _metadata = described.Metadata;
                 break;
             case RoleInput.MetadataStored stored:
-                _commands.Confirm(stored.Metadata);
+                if (stored.MapEpoch == MapEpoch)
+                {
+                    _commands.Confirm(stored.Metadata, _gid);
+                }
+
                 break;
             case RoleInput.MonitorsKnown known:
                 _takeTables = known.TakeTables;
@@ -261,13 +265,12 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
             Fsid = fsid,
             ModuleNames = [.. modules.Select(static module => module.Name)],
             Commands = _commands.Listed,
-            Metadata = _commands.AddVersion(_metadata),
+            Metadata = _takeTables ? _commands.AddVersion(_metadata, _gid) : _metadata,
             Services = Role == ManagerRole.Active ? _services : ReadOnlyDictionary<string, string>.Empty,
             Modules = modules,
             Features = Features.Default,
             ClientAddresses = IsInCharge ? [.. _clients.Select(static client => client.Value)] : [],
             ClientNames = IsInCharge ? [.. _clients.Select(static client => client.Key)] : [],
         }));
-        _commands.Sent();
     }
 }

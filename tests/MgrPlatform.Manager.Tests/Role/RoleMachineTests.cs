@@ -192,16 +192,20 @@ public sealed class RoleMachineTests
 
         var outdated = _scene.LastBeacon.Metadata;
         _scene.Wait(600);
-        _scene.Do(new RoleInput.MetadataStored(outdated));
+        _scene.Do(new RoleInput.MetadataStored(outdated, _scene.Machine.MapEpoch));
         _scene.Wait(2);
 
         Assert.All(_scene.Beacons.Skip(before), static beacon => Assert.True(beacon.Available));
         Assert.Equal("b", Assert.Single(_scene.LastBeacon.Commands).Signature);
         Assert.False(_scene.Machine.HasPublished([RoleScene.Command("b")]));
-        _scene.Do(new RoleInput.MetadataStored(_scene.LastBeacon.Metadata));
+        _scene.Do(new RoleInput.MetadataStored(_scene.LastBeacon.Metadata, _scene.Machine.MapEpoch));
         _scene.Wait(2);
         Assert.Empty(_scene.LastBeacon.Commands);
         Assert.True(_scene.Machine.HasPublished([RoleScene.Command("b")]));
+
+        _scene.Map(RoleScene.Gid, available: true); // A delayed beacon may have replaced the table.
+        _scene.Do(new RoleInput.MetadataStored(_scene.LastBeacon.Metadata, _scene.Machine.MapEpoch - 1));
+        Assert.True(_scene.Machine.HasUnconfirmedTable);
     }
 
     [Fact]

@@ -48,7 +48,8 @@ internal sealed class HostHistory(int seed, TestCluster cluster)
     {
         if (!holds)
         {
-            Assert.Fail($"MGRP_SEED={seed}: {violation}\n{string.Join('\n', Trace.TakeLast(25))}");
+            var lines = Trace.Where((line, index) => index >= Trace.Count - 10 || !line.Contains("committed", StringComparison.Ordinal));
+            Assert.Fail($"MGRP_SEED={seed}: {violation}\n{string.Join('\n', lines.TakeLast(30))}");
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json.Nodes;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Manager.Role;
@@ -5,6 +6,7 @@ using MgrPlatform.Manager.Term;
 using MgrPlatform.Manager.Tests.Role;
 using MgrPlatform.Monitor.Tests.Harness;
 using MgrPlatform.Wire.Maps.Mgr;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Tests.Simulation;
 
@@ -109,7 +111,9 @@ internal sealed class SimulatedManager
             case RoleEffect.Start start:
                 if (await Term.StartAsync(start.Map))
                 {
-                    Post(new RoleInput.Started(RoleScene.Addresses));
+                    // Each term listens with a new nonce.
+                    var address = new EntityAddress(EntityAddressType.Msgr2, start.Map.Epoch, new IPEndPoint(IPAddress.Loopback, 6800));
+                    Post(new RoleInput.Started(new EntityAddressVector([address])));
                     Post(new RoleInput.Settled());
                 }
 
@@ -140,10 +144,11 @@ internal sealed class SimulatedManager
             await Task.Delay(TickInterval, _world.Time, CancellationToken.None);
             if (_role.HasUnconfirmedTable)
             {
+                var epoch = _role.MapEpoch;
                 var reply = await Client.CommandAsync(MetadataQuery.Command("mgr", Name).ToJsonString());
                 foreach (var (_, metadata) in MetadataQuery.Read("mgr", Name, reply.Output))
                 {
-                    Post(new RoleInput.MetadataStored(metadata));
+                    Post(new RoleInput.MetadataStored(metadata, epoch));
                 }
             }
         }

@@ -147,11 +147,7 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
             Take([.. beacon.Commands.Select(static command => command with { Flags = command.Flags | MonCommandFlags.Manager })]);
         }
 
-        if (beacon.Metadata.Count > 0 && !SameMetadata(beacon.Name, beacon.Metadata))
-        {
-            _pendingMetadata[beacon.Name] = beacon.Metadata;
-        }
-
+        TakeMetadata(beacon, verdict.TakesCommands);
         return ReferenceEquals(before, _pending) && _pendingMetadata.Count == 0 && _pendingCommands is null
             ? UpdateOutcome.Done
             : UpdateOutcome.AfterCommit();
@@ -446,10 +442,22 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
         }
     }
 
-    private bool SameMetadata(string name, IReadOnlyDictionary<string, string> metadata)
+    private void TakeMetadata(MMgrBeacon beacon, bool tookCommands)
     {
-        var known = Metadata(name);
-        return known.Count == metadata.Count && metadata.All(pair => known.TryGetValue(pair.Key, out var value) && value == pair.Value);
+        var known = _pendingMetadata.GetValueOrDefault(beacon.Name) ?? Metadata(beacon.Name);
+        var metadata = new Dictionary<string, string>(beacon.Metadata);
+
+        // The manager reads this key back to confirm its table, so it changes only together with the table.
+        const string Key = CommandDescriptions.VersionKey;
+        if (!tookCommands && metadata.Remove(Key) && known.TryGetValue(Key, out var version))
+        {
+            metadata[Key] = version;
+        }
+
+        if (metadata.Count > 0 && (known.Count != metadata.Count || metadata.Any(pair => known.GetValueOrDefault(pair.Key) != pair.Value)))
+        {
+            _pendingMetadata[beacon.Name] = metadata;
+        }
     }
 
     private void SendDigest(MonitorSession session)
