@@ -19,6 +19,12 @@ public sealed class MigrationTests
     [InlineData(CephRelease.Tentacle)]
     public Task Three_monitors_move_there_and_back_while_clients_write(CephRelease release) => RunAsync("migrate", release);
 
+    [Theory]
+    [Trait("matrix", "full")]
+    [InlineData(CephRelease.Pacific)]
+    [InlineData(CephRelease.Tentacle)]
+    public Task After_random_changes_and_an_export_ceph_mon_shows_the_same_maps(CephRelease release) => RunAsync("random-export", release);
+
     [Fact]
     [Trait("matrix", "full")]
     public Task A_rehearsal_shows_the_cluster_state_and_does_not_affect_the_cluster() => RunAsync("rehearsal", CephRelease.Pacific);
