@@ -1,5 +1,5 @@
-using MgrPlatform.Modules;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Hosting;
 using MgrPlatform.Modules.Packages;
 
 namespace MgrPlatform.Manager;

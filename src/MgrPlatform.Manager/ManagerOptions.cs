@@ -5,7 +5,7 @@ using MgrPlatform.Configuration;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.Server;
 using MgrPlatform.Messenger.Transport;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Settings;
 using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Manager;

@@ -1,6 +1,6 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Commands.AdminSocket;
-using MgrPlatform.Modules.Accounts;
+using MgrPlatform.Modules.Processes;
 using MgrPlatform.Monitor.Daemon;
 using Microsoft.Extensions.Logging;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using MgrPlatform.Client.Configuration;
-using MgrPlatform.Modules;
+using MgrPlatform.Modules.Settings;
 
 namespace MgrPlatform.Manager.Backend;
 

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules;
+using MgrPlatform.Modules.Hosting;
 using MgrPlatform.Wire.Maps.Mgr;
 
 namespace MgrPlatform.Manager.Role;

@@ -15,12 +15,13 @@ using MgrPlatform.Manager.State;
 using MgrPlatform.Manager.Tell;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Protocol;
-using MgrPlatform.Modules;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Hosting;
 using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages.Mgr;
 using MgrPlatform.Wire.Primitives;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Manager.Term;
@@ -46,6 +47,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     private readonly InputQueue<TermInput> _inputs = TermQueue.Create();
     private readonly StatsRoom _statsRoom = new();
     private readonly CancellationTokenSource _stopping = new();
+    private readonly ServiceProvider _container;
     private readonly ManagerOptions _options;
     private readonly MonitorClient _monitors;
     private readonly DaemonClient _tell;
@@ -105,7 +107,9 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         var sender = new ClusterCommands(monitors, _tell, _state, fence, ExecuteOwnAsync);
         _learner = new OptionLearner(running, options.StateDirectory, sender.SendOwnAsync, _logger);
         Backend = new ManagerBackend(identity, _state, _daemons, sender, _time) { ActiveCheck = fence.ConfirmActiveAsync };
-        Host = new ModuleHost(TermOptions.Host(options), Backend, _time, loggers);
+        _container = new ServiceCollection().AddModuleHost().AddSingleton(TermOptions.Host(options)).AddSingleton<IModuleBackend>(Backend)
+            .AddSingleton(_time).AddSingleton(loggers).BuildServiceProvider();
+        Host = _container.GetRequiredService<ModuleHost>();
         _commandLearner = new CommandLearner(monitors, Host, _time, _logger, _stopping.Token);
         var executor = new OwnCommandExecutor(OwnContext, Connections, sender.SendOwnAsync, new MonitorOptionFetcher(_tell).FetchAsync);
         _dispatcher = new CommandDispatcher(Host, executor, options.CommandPatience, _time);
@@ -239,7 +243,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         await (_timer?.DisposeAsync() ?? ValueTask.CompletedTask);
         await _server.DisposeAsync();
         await _endpoint.DisposeAsync();
-        await Host.DisposeAsync();
+        await _container.DisposeAsync();
         _listening?.Dispose(); // Only now, because a write in a module's shutdown waits for its echo.
         _inputs.Complete();
         await _loop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // Who runs the term has seen it.

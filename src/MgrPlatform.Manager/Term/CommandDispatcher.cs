@@ -1,5 +1,5 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules;
+using MgrPlatform.Modules.Hosting;
 
 namespace MgrPlatform.Manager.Term;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules;
+using MgrPlatform.Modules.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Manager.Term;

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Health;
 using MgrPlatform.Wire.Maps.Service;

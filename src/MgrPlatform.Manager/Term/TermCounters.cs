@@ -8,8 +8,8 @@ using MgrPlatform.Manager.Server;
 using MgrPlatform.Manager.Tell;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Protocol;
-using MgrPlatform.Modules;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Hosting;
 using MgrPlatform.Modules.Lifecycle;
 using Microsoft.Extensions.Logging;
 

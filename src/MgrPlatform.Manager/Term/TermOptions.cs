@@ -5,7 +5,7 @@ using MgrPlatform.Manager.Pg.Health;
 using MgrPlatform.Manager.Pg.Scaling;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.Server;
-using MgrPlatform.Modules;
+using MgrPlatform.Modules.Settings;
 using MgrPlatform.Wire.Handshake;
 
 namespace MgrPlatform.Manager.Term;

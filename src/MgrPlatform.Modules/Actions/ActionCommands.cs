@@ -2,32 +2,38 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Sandbox;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Tables;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
 namespace MgrPlatform.Modules.Actions;
 
 /// <summary>The commands <c>module mode</c> and <c>module actions</c>.</summary>
-internal static class ActionCommands
+internal sealed class ActionCommands(HostEnvironment env, ModuleDirectory modules, ModuleModes modes, ActionLog actionLog) : IHostFeature
 {
     private const int DefaultCount = 50;
     private const string UnconfinedNote =
         "the module has no sandbox, so it can still make changes without the manager, for example by running programs";
 
-    public static async Task<CommandResult> SetModeAsync(
-        HostContext context, ModuleAgent agent, CommandRequest request, CancellationToken cancellationToken)
+    public void Register(FeatureRegistry registry)
+    {
+        registry.AddCommands("module mode", (request, token) => SetModeAsync(modules.NamedBy(request), request, token));
+        registry.AddCommands("module actions", (request, _) => ListAsync(request));
+        registry.CommandFilters.Add((agent, execute) => modes.IsObserved(agent.Name) ? NoteObservedAsync(agent, execute) : execute());
+        registry.Records.AddRange(ActionPage.Records, ModuleModes.Records);
+        registry.AfterDrain.Add(actionLog.FlushAsync);
+    }
+
+    private async Task<CommandResult> SetModeAsync(ModuleAgent agent, CommandRequest request, CancellationToken cancellationToken)
     {
         try
         {
             return request.Command["mode"]!.GetValue<string>() == ModuleModes.Observe
-                ? await ObserveAsync(context, agent, cancellationToken)
-                : await ActAsync(context, agent, cancellationToken);
-        }
-        catch (CommandException error)
-        {
-            return CommandResult.Failure(error.Errno, error.Message);
+                ? await ObserveAsync(agent, cancellationToken)
+                : await ActAsync(agent, cancellationToken);
         }
         catch (ModuleCallException error)
         {
@@ -35,15 +41,17 @@ internal static class ActionCommands
         }
     }
 
-    public static async Task<CommandResult> ListAsync(HostContext context, string module, CommandRequest request)
+    private async Task<CommandResult> ListAsync(CommandRequest request)
     {
+        // The log of a module that was removed is still of interest.
+        var module = $"{request.Command["module"]}" is var name && actionLog.Has(name) ? name : modules.NamedBy(request).Name;
         var count = request.Command["count"] is JsonValue value && value.TryGetValue<long>(out var given) ? (int)given : DefaultCount;
-        var known = context.Actions.Of(module);
+        var known = actionLog.Of(module);
         var actions = known[Math.Max(0, known.Length - count)..];
-        await context.Actions.FlushAsync(); // What an operator has seen must still be there after a failover.
-        if (HostCommands.WantsJson(request))
+        await actionLog.FlushAsync(); // What an operator has seen must still be there after a failover.
+        if (CommandOutput.WantsJson(request))
         {
-            return HostCommands.Json(writer => JsonSerializer.Serialize(writer, actions, ActionJson.Default.Actions), request.Format);
+            return CommandOutput.Json(writer => JsonSerializer.Serialize(writer, actions, ActionJson.Default.Actions), request.Format);
         }
 
         if (actions.Length == 0)
@@ -51,17 +59,17 @@ internal static class ActionCommands
             return CommandResult.Said($"module '{module}' has sent no changing commands");
         }
 
-        var table = HostCommands.Table([["TIME", "TRIGGER", "RESULT", "COMMAND"], .. actions.Select(Row)]);
+        var table = CommandOutput.Table([["TIME", "TRIGGER", "RESULT", "COMMAND"], .. actions.Select(Row)]);
         var note = actions.Length < known.Length ? $"showing the last {actions.Length} of {known.Length}; give a count to see more" : "";
         return CommandResult.Success(table, note);
     }
 
     /// <summary>Runs a command or a schedule of a module. If observe mode held something back meanwhile, the result reports that.</summary>
-    public static async Task<CommandResult> NoteObservedAsync(HostContext context, ModuleAgent agent, Func<Task<CommandResult>> run)
+    public async Task<CommandResult> NoteObservedAsync(ModuleAgent agent, Func<Task<CommandResult>> run)
     {
-        var before = context.Actions.ObservedCount(agent.Name);
+        var before = actionLog.ObservedCount(agent.Name);
         var result = await run();
-        var held = context.Actions.ObservedCount(agent.Name) - before;
+        var held = actionLog.ObservedCount(agent.Name) - before;
         if (held <= 0)
         {
             return result;
@@ -72,24 +80,24 @@ internal static class ActionCommands
         return result with { Status = result.Status.Length == 0 ? note : $"{result.Status.TrimEnd()}\n{note}" };
     }
 
-    private static async Task<CommandResult> ObserveAsync(HostContext context, ModuleAgent agent, CancellationToken cancellationToken)
+    private async Task<CommandResult> ObserveAsync(ModuleAgent agent, CancellationToken cancellationToken)
     {
         if ((agent.Loaded?.Plugin ?? agent.Plugin) is not { } plugin)
         {
             return CommandResult.Failure(Errno.NotFound, $"this manager does not have the files of module '{agent.Name}'");
         }
 
-        await context.Modes.ObserveAsync(plugin, cancellationToken);
-        var isConfined = OperatorSandbox.Of(agent.Name, context.Backend.Options).ApplyTo(plugin.Manifest?.Sandbox) is not null;
+        await modes.ObserveAsync(plugin, cancellationToken);
+        var isConfined = OperatorSandbox.Of(agent.Name, env.Backend.Options).ApplyTo(plugin.Manifest?.Sandbox) is not null;
         return CommandResult.Success(
             $"module '{agent.Name}' is in observe mode: its changes are recorded and not sent; see 'ceph module actions {agent.Name}'\n",
             isConfined ? "" : UnconfinedNote);
     }
 
-    private static async Task<CommandResult> ActAsync(HostContext context, ModuleAgent agent, CancellationToken cancellationToken)
+    private async Task<CommandResult> ActAsync(ModuleAgent agent, CancellationToken cancellationToken)
     {
-        var wasObserved = context.Modes.IsObserved(agent.Name);
-        await context.Modes.ActAsync(agent.Name, cancellationToken);
+        var wasObserved = modes.IsObserved(agent.Name);
+        await modes.ActAsync(agent.Name, cancellationToken);
         if (wasObserved && agent.State is ModuleState.Failed or ModuleState.Unsupported)
         {
             agent.Post(new ModuleInput.Reload()); // The mode may have been the reason.

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Basics;
 
 namespace MgrPlatform.Modules.Actions;
 
@@ -16,8 +17,8 @@ internal readonly record struct ActionText(string Line, bool HidesSomething)
     {
         var isForDaemon = ChangeRules.IsForDaemon(target);
         var builtIn = isForDaemon ? null : ChangeRules.FindBuiltIn(request.Prefix);
-        var line = new StringBuilder(isForDaemon ? $"tell {Cut(target.Type, 16)}.{Cut(target.Id, 64)} " : "");
-        line.Append(Cut(request.Prefix, LongestLine));
+        var line = new StringBuilder(isForDaemon ? $"tell {ModuleText.Cut(target.Type, 16)}.{ModuleText.Cut(target.Id, 64)} " : "");
+        line.Append(ModuleText.Cut(request.Prefix, LongestLine));
         var hides = !request.Input.IsEmpty;
         foreach (var (name, value) in request.Command.Where(static argument => argument.Key is not ("prefix" or "format")))
         {
@@ -25,28 +26,17 @@ internal readonly record struct ActionText(string Line, bool HidesSomething)
             hides |= !isShown;
             if (line.Length <= LongestLine)
             {
-                line.Append(' ').Append(Cut(name, 64)).Append('=').Append(isShown ? Format(value) : SecretArguments.Mask);
+                line.Append(' ').Append(ModuleText.Cut(name, 64)).Append('=').Append(isShown ? Format(value) : SecretArguments.Mask);
             }
         }
 
         line.Append(request.Input.IsEmpty ? "" : $" (input: {request.Input.Length} bytes)");
-        return new ActionText(Cut(line.ToString(), LongestLine), hides);
+        return new ActionText(ModuleText.Cut(line.ToString(), LongestLine), hides);
     }
 
     /// <summary>The arguments of a method have no names by which to tell a secret, so none is shown.</summary>
-    public static ActionText OfRemoteCall(string module, string method) => new(Cut($"remote {module}.{method}", LongestLine), true);
-
-    /// <summary>One line of at most this many characters.</summary>
-    public static string Cut(string text, int length)
-    {
-        if (text.Length <= length)
-        {
-            return ModuleText.OneLine(text);
-        }
-
-        var kept = char.IsHighSurrogate(text[length - 4]) ? length - 4 : length - 3;
-        return ModuleText.OneLine(text[..kept]) + "...";
-    }
+    public static ActionText OfRemoteCall(string module, string method) =>
+        new(ModuleText.Cut($"remote {module}.{method}", LongestLine), true);
 
     private static bool IsShown(CommandEntry? builtIn, CommandRequest request, string name, JsonNode? value)
     {

@@ -1,7 +1,7 @@
 using System.Text.Json;
+using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Services;
-using static MgrPlatform.Modules.Services.CallParameters;
+using static MgrPlatform.Modules.Basics.CallParameters;
 
 namespace MgrPlatform.Modules.Actions;
 
@@ -9,7 +9,7 @@ namespace MgrPlatform.Modules.Actions;
 /// Finds out what a module was doing when it made a call. A runner may report the kind of work in <c>trigger</c>. Otherwise it is inferred
 /// from the requests that the module is handling. The details always come from the host. Safe from any thread.
 /// </summary>
-internal sealed class ActionTriggers(HostContext context)
+internal sealed class ActionTriggers(CallerSessions sessions, ModuleCommandTable commands)
 {
     private const int LongestTrigger = 120;
 
@@ -64,7 +64,7 @@ internal sealed class ActionTriggers(HostContext context)
             _ => Command(agent, 0) ?? ActivityOf(agent, "route") ?? RemoteCall(agent) ?? Notification(run)
                 ?? ActivityOf(agent, "schedule") ?? (run == agent.Current ? "serve" : "shutdown"),
         };
-        return ActionText.Cut(trigger, LongestTrigger);
+        return ModuleText.Cut(trigger, LongestTrigger);
     }
 
     private static string? Notification(ModuleRun run) => run.Notifications.Oldest() is { } oldest ? $"notification {oldest.Type}" : null;
@@ -72,10 +72,10 @@ internal sealed class ActionTriggers(HostContext context)
     /// <param name="session">0 for the oldest of the module's commands.</param>
     private string? Command(ModuleAgent agent, long session)
     {
-        var request = context.Sessions.InProgress()
+        var request = sessions.InProgress()
             .Where(command => session == 0 || command.Key == session)
             .Select(static command => command.Value)
-            .FirstOrDefault(command => context.Commands.Table.Find(command.Prefix)?.Owner == agent.Name);
+            .FirstOrDefault(command => commands.Table.Find(command.Prefix)?.Owner == agent.Name);
         return request is null ? null : $"command '{request.Prefix}' by {request.Caller.Entity}";
     }
 

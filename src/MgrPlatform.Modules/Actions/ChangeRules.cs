@@ -1,7 +1,7 @@
 using System.Collections.Frozen;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Lifecycle;
 
 namespace MgrPlatform.Modules.Actions;
 
@@ -36,14 +36,15 @@ internal static class ChangeRules
         "volumes.subvolume_ls", "volumes.subvolume_info", "volumes.subvolume_getpath",
     ];
 
-    public static bool IsChange(HostContext context, CommandTarget target, CommandRequest request)
+    public static bool IsChange(
+        ModuleCommandTable commands, ModuleDirectory modules, ModuleModes modes, CommandTarget target, CommandRequest request)
     {
         if (IsBuiltInChange(target, request) is { } isChange)
         {
             return isChange;
         }
 
-        if (context.Commands.Table.Find(request.Prefix) is not { } entry || context.FindModule(entry.Module)?.Plugin is not { } owner)
+        if (commands.Table.Find(request.Prefix) is not { } entry || modules.Find(entry.Module)?.Plugin is not { } owner)
         {
             return true;
         }
@@ -54,7 +55,7 @@ internal static class ChangeRules
         }
 
         // An observed module must not get a command past this check by declaring a harmless one of the same name.
-        return entry.Declaration.Permission != "r" || (target.Type == "mon" && context.Modes.IsObserved(owner.Name));
+        return entry.Declaration.Permission != "r" || (target.Type == "mon" && modes.IsObserved(owner.Name));
     }
 
     /// <summary>Null for a command that only a module can have declared.</summary>

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 
 namespace MgrPlatform.Modules.Actions;

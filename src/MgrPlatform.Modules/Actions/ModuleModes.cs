@@ -1,7 +1,8 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Reports;
 using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Actions;
@@ -10,7 +11,7 @@ namespace MgrPlatform.Modules.Actions;
 /// Which modules are in observe mode. The mode is a key that every manager follows, under a name that no module can have, so it outlives
 /// a failover, an upgrade and the removal of the module. Safe from any thread.
 /// </summary>
-internal sealed class ModuleModes(IModuleBackend backend, ToldByRuns told)
+internal sealed class ModuleModes(IModuleBackend backend, RunReports told)
 {
     public const string Prefix = "mgr/.modes/";
     public const string Observe = "observe";

@@ -1,4 +1,5 @@
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Basics;
 
 namespace MgrPlatform.Modules.Catalog;
 

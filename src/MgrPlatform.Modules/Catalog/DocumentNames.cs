@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Basics;
 
 namespace MgrPlatform.Modules.Catalog;
 

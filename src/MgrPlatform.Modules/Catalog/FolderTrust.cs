@@ -1,3 +1,5 @@
+using MgrPlatform.Modules.Basics;
+
 namespace MgrPlatform.Modules.Catalog;
 
 /// <summary>

@@ -2,12 +2,12 @@ using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Settings;
 
 namespace MgrPlatform.Modules.Distribution;
 
 /// <summary>What <c>module info</c> shows about a module's package. Safe from any thread.</summary>
-internal sealed class InstalledPackages(HostContext context, PackageCache cache)
+internal sealed class InstalledPackages(HostEnvironment env, PackageCache cache)
 {
     // By module. The console polls 'module info', and a package's list of files can have megabytes.
     private readonly ConcurrentDictionary<string, (string Inputs, PackageSigner Signer)> _signers = new(StringComparer.Ordinal);
@@ -46,7 +46,7 @@ internal sealed class InstalledPackages(HostContext context, PackageCache cache)
 
     private (Installation Installation, PackageSigner? Signer)? Find(string module)
     {
-        var records = new PackageRecords(context.Backend.Store);
+        var records = new PackageRecords(env.Backend.Store);
         try
         {
             return records.Find(module) is { } found ? (found, FindSigner(records, module, found.Current.Sha256)) : null;

@@ -2,12 +2,12 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Settings;
 
 namespace MgrPlatform.Modules.Distribution;
 
 /// <summary>Waits until a new module can be used, so that the next line of a script may be one of its commands.</summary>
-internal sealed class ModuleArrival(ModuleHost host, HostContext context)
+internal sealed class ModuleArrival(HostEnvironment env, ModuleDirectory modules, ModuleCommandTable commands)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
@@ -15,10 +15,10 @@ internal sealed class ModuleArrival(ModuleHost host, HostContext context)
     /// <returns>Where it is then, or when patience has ended.</returns>
     public async Task<ModuleStatus?> WaitAsync(string module, CancellationToken cancellationToken)
     {
-        for (var end = context.Clock() + Patience; ; await Task.Delay(Pause, context.Time, cancellationToken))
+        for (var end = env.Clock() + Patience; ; await Task.Delay(Pause, env.Time, cancellationToken))
         {
-            var status = host.FindAgent(module)?.Status();
-            if (context.Clock() > end
+            var status = modules.Find(module)?.Status();
+            if (env.Clock() > end
                 || status?.State is ModuleState.Failed or ModuleState.Backoff or ModuleState.Unsupported
                 || (status?.State == ModuleState.Running && await IsAnnouncedAsync(module, cancellationToken)))
             {
@@ -30,7 +30,7 @@ internal sealed class ModuleArrival(ModuleHost host, HostContext context)
     /// <summary>Tools look commands up with the monitors, which learn them a moment later.</summary>
     private async Task<bool> IsAnnouncedAsync(string module, CancellationToken cancellationToken)
     {
-        var answer = await context.Backend.SendCommandAsync(
+        var answer = await env.Backend.SendCommandAsync(
             new CommandTarget("mon", ""), new JsonObject { ["prefix"] = CommandDescriptions.Prefix }, default, cancellationToken);
         if (!answer.IsSuccess)
         {
@@ -39,6 +39,6 @@ internal sealed class ModuleArrival(ModuleHost host, HostContext context)
 
         using var described = JsonDocument.Parse(answer.Output);
         var known = CommandDescriptions.FromJson(described.RootElement).Table;
-        return host.Commands.Entries.All(entry => entry.Owner != module || known.Find(entry.Prefix) is not null);
+        return commands.Table.Entries.All(entry => entry.Owner != module || known.Find(entry.Prefix) is not null);
     }
 }

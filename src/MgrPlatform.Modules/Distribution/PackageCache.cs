@@ -1,9 +1,10 @@
 using System.Runtime.InteropServices;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Runtimes.Python;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Settings;
 
 namespace MgrPlatform.Modules.Distribution;
 
@@ -17,11 +18,9 @@ internal sealed class PackageCache(ModuleHostOptions options)
 
     private readonly Lock _placing = new();
 
-    public static string RootOf(ModuleHostOptions options) => Path.GetFullPath(Path.Combine(options.StateDirectory, "packages"));
+    public string ArchiveOf(string sha256) => Path.Combine(options.PackageDirectory, sha256, ArchiveName);
 
-    public string ArchiveOf(string sha256) => Path.Combine(RootOf(options), sha256, ArchiveName);
-
-    public string FolderOf(string sha256, string module) => Path.Combine(RootOf(options), sha256, module);
+    public string FolderOf(string sha256, string module) => Path.Combine(options.PackageDirectory, sha256, module);
 
     /// <summary>Makes sure that a package of the cluster is here.</summary>
     /// <exception cref="CommandException">It cannot be had, or cannot run here.</exception>
@@ -38,7 +37,7 @@ internal sealed class PackageCache(ModuleHostOptions options)
     public async Task<(PackageContents Contents, string Sha256)> AddAsync(
         Func<Stream, Task> write, string? expected, Action<PackageReader> admit, CancellationToken cancellationToken)
     {
-        var staging = PrivateFolder.Ensure(Path.Combine(PrivateFolder.Ensure(RootOf(options)), Path.GetRandomFileName()));
+        var staging = PrivateFolder.Ensure(Path.Combine(PrivateFolder.Ensure(options.PackageDirectory), Path.GetRandomFileName()));
         try
         {
             var archive = Path.Combine(staging, ArchiveName);
@@ -51,7 +50,7 @@ internal sealed class PackageCache(ModuleHostOptions options)
             if (expected is not null && !expected.Equals(sha256, StringComparison.OrdinalIgnoreCase))
             {
                 throw new CommandException(
-                    Errno.Invalid, $"the package's checksum is {sha256}, but {PackageContents.Printable(expected)} was expected");
+                    Errno.Invalid, $"the package's checksum is {sha256}, but {ModuleText.Printable(expected)} was expected");
             }
 
             using var package = PackageReader.Open(archive);
@@ -63,8 +62,8 @@ internal sealed class PackageCache(ModuleHostOptions options)
             {
                 if (FindIntact(sha256) is null)
                 {
-                    Delete(Path.Combine(RootOf(options), sha256));
-                    Directory.Move(staging, Path.Combine(RootOf(options), sha256));
+                    Delete(Path.Combine(options.PackageDirectory, sha256));
+                    Directory.Move(staging, Path.Combine(options.PackageDirectory, sha256));
                 }
             }
 
@@ -79,7 +78,7 @@ internal sealed class PackageCache(ModuleHostOptions options)
     /// <summary>Removes all other packages, and what a killed manager had half unpacked. Not while one is being added.</summary>
     public void Keep(IReadOnlySet<string> checksums)
     {
-        foreach (var folder in Directory.Exists(RootOf(options)) ? Directory.GetDirectories(RootOf(options)) : [])
+        foreach (var folder in Directory.Exists(options.PackageDirectory) ? Directory.GetDirectories(options.PackageDirectory) : [])
         {
             if (!checksums.Contains(Path.GetFileName(folder)))
             {

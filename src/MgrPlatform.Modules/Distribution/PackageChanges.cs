@@ -1,16 +1,19 @@
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Dispatch;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Settings;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Distribution;
 
 /// <summary>The steps that change a module's installed package. The caller holds the module's lock.</summary>
 internal sealed partial class PackageChanges(
-    ModuleHost host, HostContext context, PackageStore store, PackageCache cache, PackageMirror mirror)
+    HostEnvironment env, ModuleDirectory modules, ModuleRegistry plugins, ModuleCommandTable commands, AgentFactory agents,
+    ModuleModes modes, PackageStore store, PackageCache cache, PackageMirror mirror)
 {
     public PackageLocks Locks { get; } = new();
 
@@ -25,8 +28,7 @@ internal sealed partial class PackageChanges(
     public async Task TryAsync(string module, string sha256, CancellationToken cancellationToken)
     {
         var plugin = PluginCatalog.Read(cache.FolderOf(sha256, module));
-        await using var trial = new ModuleAgent(module, context);
-        trial.SetPlugin(plugin);
+        await using var trial = agents.Create(module, plugin);
         if (await trial.Runs.DescribeAsync(isUrgent: true, cancellationToken) is { } problem)
         {
             throw NotLoaded(module, plugin.Version, problem.Replace(plugin.Folder, module, StringComparison.Ordinal));
@@ -36,7 +38,7 @@ internal sealed partial class PackageChanges(
     /// <summary>Commits the new record and reloads the module. If the old code keeps running, the old record is restored.</summary>
     public async Task ChangeAsync(string module, Installation? old, Installation wanted, CancellationToken cancellationToken)
     {
-        var agent = host.FindAgent(module);
+        var agent = modules.Find(module);
         if (old?.Current.Sha256 != wanted.Current.Sha256)
         {
             agent?.Runs.Failures.Clear(); // This package may have failed in an earlier attempt.
@@ -44,10 +46,10 @@ internal sealed partial class PackageChanges(
         }
 
         await CommitIfTrustedAsync(module, wanted, cancellationToken);
-        var problem = await host.FollowPackagesAsync(module, cancellationToken);
+        var problem = await plugins.FollowPackagesAsync(module, cancellationToken);
 
         // Old code that runs is better than new code that does not, on the next manager too.
-        var isRefused = problem is not null && host.FindAgent(module)?.Current is { } running
+        var isRefused = problem is not null && modules.Find(module)?.Current is { } running
             && running.Plugin.Folder != cache.FolderOf(wanted.Current.Sha256, module);
         if (isRefused)
         {
@@ -64,10 +66,10 @@ internal sealed partial class PackageChanges(
     /// <summary>Like <see cref="ChangeAsync"/>, but the mode is stored first, so that no manager ever lets the new code act.</summary>
     public async Task ChangeObservedAsync(string module, Installation? old, Installation wanted, CancellationToken cancellationToken)
     {
-        var wasObserved = context.Modes.IsObserved(module);
+        var wasObserved = modes.IsObserved(module);
         try
         {
-            await context.Modes.ObserveAsync(PluginCatalog.Read(cache.FolderOf(wanted.Current.Sha256, module)), cancellationToken);
+            await modes.ObserveAsync(PluginCatalog.Read(cache.FolderOf(wanted.Current.Sha256, module)), cancellationToken);
             await ChangeAsync(module, old, wanted, cancellationToken);
         }
         catch (CommandException) when (!wasObserved)
@@ -75,7 +77,7 @@ internal sealed partial class PackageChanges(
             // A plugin folder of that name may still be running, and must not stay in observe mode.
             if ((await store.ReadAsync(cancellationToken)).Find(module)?.Current.Sha256 != wanted.Current.Sha256)
             {
-                await context.Modes.ActAsync(module, cancellationToken);
+                await modes.ActAsync(module, cancellationToken);
                 await SweepAsync(() => [wanted.Current], cancellationToken);
             }
 
@@ -87,7 +89,7 @@ internal sealed partial class PackageChanges(
     public async Task RestoreAsync(string module, Installation? installation, CancellationToken cancellationToken)
     {
         await store.CommitAsync(module, installation, cancellationToken);
-        await host.FollowPackagesAsync(module, cancellationToken);
+        await plugins.FollowPackagesAsync(module, cancellationToken);
     }
 
     /// <summary>Deletes these packages from the monitors, unless a record still refers to them.</summary>
@@ -99,20 +101,20 @@ internal sealed partial class PackageChanges(
         }
         catch (CommandException error)
         {
-            NotSwept(context.Logger, error.Message); // The change is made all the same.
+            NotSwept(env.Logger, error.Message); // The change is made all the same.
         }
     }
 
     /// <summary>Waits for an enabled module to start, and returns the end of a message about it.</summary>
     public async Task<string> StateAsync(string module, bool isEnabled, CancellationToken cancellationToken)
     {
-        var mode = context.Modes.IsObserved(module) ? " in observe mode" : "";
-        if (!isEnabled && !context.Backend.EnabledModules.Contains(module))
+        var mode = modes.IsObserved(module) ? " in observe mode" : "";
+        if (!isEnabled && !env.Backend.EnabledModules.Contains(module))
         {
             return $"; 'ceph mgr module enable {module}' starts it{mode}";
         }
 
-        var status = await new ModuleArrival(host, context).WaitAsync(module, cancellationToken);
+        var status = await new ModuleArrival(env, modules, commands).WaitAsync(module, cancellationToken);
         return status?.State == ModuleState.Running
             ? $" and runs{mode}"
             : $"{mode} but is not running yet{ModuleAgent.Because(status?.Reason ?? "")}; see 'ceph module logs {module}'";
@@ -136,7 +138,7 @@ internal sealed partial class PackageChanges(
     }
 
     private CommandException NotLoaded(string module, string version, string problem) => new(
-        Errno.Invalid, $"{module} {version} does not load on mgr.{context.Backend.Identity.ManagerId}, so nothing was changed: {problem}");
+        Errno.Invalid, $"{module} {version} does not load on mgr.{env.Backend.Identity.ManagerId}, so nothing was changed: {problem}");
 
     [LoggerMessage(
         EventId = 4042, Level = LogLevel.Warning, Message = "Cannot delete unused packages from the monitors: {Reason}")]

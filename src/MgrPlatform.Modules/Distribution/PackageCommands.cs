@@ -1,15 +1,19 @@
 using System.Collections.Immutable;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Sandbox;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Tables;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
 namespace MgrPlatform.Modules.Distribution;
 
 /// <summary><c>module install|upgrade|rollback|remove|search|index|trust</c>. Changes are written to the audit log.</summary>
-internal sealed class PackageCommands(HostContext context, PackageStore store, PackageMirror mirror, PackageInstaller installer)
+internal sealed class PackageCommands(
+    HostEnvironment env, PackageOptions options, ModuleDirectory modules, PackageStore store, PackageMirror mirror,
+    PackageInstaller installer) : IHostFeature
 {
     private static readonly TimeSpan SlotTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(20);
@@ -18,14 +22,19 @@ internal sealed class PackageCommands(HostContext context, PackageStore store, P
     private readonly Gate _searches = new(2, SlotTimeout, "too many searches are running; try again later");
     private readonly Gate _indexReads = new(4, SlotTimeout, "too many commands are reading an index; try again later");
 
-    public static bool Answers(CommandEntry entry) =>
-        entry.Signature.Words is ["module", "install" or "upgrade" or "rollback" or "remove" or "search" or "index" or "trust", ..];
+    public void Register(FeatureRegistry registry)
+    {
+        foreach (var word in (string[])["install", "upgrade", "rollback", "remove", "search", "index", "trust"])
+        {
+            registry.AddCommands($"module {word}", ExecuteAsync);
+        }
+    }
 
-    public async Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken)
+    private async Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(Patience);
-        await using var client = new ClientWatch(request, context.Time, limit.Token);
+        await using var client = new ClientWatch(request, env.Time, limit.Token);
         try
         {
             return request.Prefix switch
@@ -70,13 +79,13 @@ internal sealed class PackageCommands(HostContext context, PackageStore store, P
     private static CommandResult ListTrust(CommandRequest request, PackageRecords records)
     {
         // 'mgrp module show' verifies signatures with the keys, which are too long for a table.
-        string[] columns = HostCommands.WantsJson(request) ? ["name", "fingerprint", "public_key"] : ["name", "fingerprint"];
+        string[] columns = CommandOutput.WantsJson(request) ? ["name", "fingerprint", "public_key"] : ["name", "fingerprint"];
         var rows =
             from trusted in records.TrustedKeys
             let cells = new[] { trusted.Name, PackageSignature.Fingerprint(trusted.Key), Convert.ToBase64String(trusted.Key) }
             select cells[..columns.Length];
         var status = Policy(records.RequiresSignature) + (records.RequiresSandbox ? $"; {SandboxRule(isRequired: true)}" : "");
-        return HostCommands.Rows(request, columns, rows) with { Status = status };
+        return CommandOutput.Rows(request, columns, rows) with { Status = status };
     }
 
     private static string Policy(bool isRequired) => $"packages without a signature are {(isRequired ? "refused" : "accepted")}";
@@ -104,7 +113,7 @@ internal sealed class PackageCommands(HostContext context, PackageStore store, P
             _ => new PackageOutcome(await ChangeTrustAsync(request, client, cancellationToken)),
         };
         var line = $"{request.Caller.Entity}, {request.Prefix}: {outcome.ToAuditLine()}";
-        context.Backend.WriteClusterLog(new ClusterLogEntry("audit", "info", line));
+        env.Backend.WriteClusterLog(new ClusterLogEntry("audit", "info", line));
         return CommandResult.Success(outcome.ToText());
     }
 
@@ -119,11 +128,11 @@ internal sealed class PackageCommands(HostContext context, PackageStore store, P
             throw new CommandException(refusal.Errno, $"{refusal.Message}\n\n{review.Report.ToText()}");
         }
 
-        if (HostCommands.WantsJson(request))
+        if (CommandOutput.WantsJson(request))
         {
             var json = review.Report.ToJson();
             json["needs_grant"] = review.NeedsGrant;
-            return HostCommands.Json(json, request.Format);
+            return CommandOutput.Json(json, request.Format);
         }
 
         var grant = review.NeedsGrant && !order.Grants ? "; it requests more access, so the command needs --grant" : "";
@@ -135,13 +144,13 @@ internal sealed class PackageCommands(HostContext context, PackageStore store, P
         using var slot = await _indexReads.EnterAsync(client.Token);
         var index = await ReadIndexAsync(place, client.Token);
         client.ThrowIfGone();
-        await context.Backend.SetStoreAsync(PackageRecords.IndexKey, place.OriginalString, cancellationToken);
+        await env.Backend.SetStoreAsync(PackageRecords.IndexKey, place.OriginalString, cancellationToken);
         return $"using the index at {PackageLocation.Show(place)}; packages in it: {index.Modules.Count}";
     }
 
     private async Task<string> RemoveIndexAsync(CancellationToken cancellationToken)
     {
-        await context.Backend.SetStoreAsync(PackageRecords.IndexKey, null, cancellationToken);
+        await env.Backend.SetStoreAsync(PackageRecords.IndexKey, null, cancellationToken);
         return "using the index that is bundled with mgrp";
     }
 
@@ -180,7 +189,7 @@ internal sealed class PackageCommands(HostContext context, PackageStore store, P
                 throw new CommandException(Errno.Invalid, $"unknown command '{request.Prefix}'");
         }
 
-        Task SetAsync(string key, string? value) => context.Backend.SetStoreAsync(key, value, cancellationToken);
+        Task SetAsync(string key, string? value) => env.Backend.SetStoreAsync(key, value, cancellationToken);
     }
 
     private string WarnOfUnconfined(PackageRecords records)
@@ -188,8 +197,8 @@ internal sealed class PackageCommands(HostContext context, PackageStore store, P
         var unconfined = string.Join(", ", records.Modules.Where(IsUnconfined).Order(StringComparer.Ordinal));
         return unconfined.Length == 0 ? "" : $"; these installed packages have none, and will not start again without one: {unconfined}";
 
-        bool IsUnconfined(string module) => context.FindModule(module)?.Plugin?.Manifest is { } manifest
-            && OperatorSandbox.Of(module, context.Backend.Options).ApplyTo(manifest.Sandbox) is null;
+        bool IsUnconfined(string module) => modules.Find(module)?.Plugin?.Manifest is { } manifest
+            && OperatorSandbox.Of(module, env.Backend.Options).ApplyTo(manifest.Sandbox) is null;
     }
 
     private async Task<PackageOrder> OrderAsync(CommandRequest request, CancellationToken cancellationToken)
@@ -207,7 +216,7 @@ internal sealed class PackageCommands(HostContext context, PackageStore store, P
             Version = named?.ElementAtOrDefault(1),
             Grants = IsGranted(request),
             Observes = Flag(request, "observe"),
-            WatchSeconds = (int?)request.Command["watch_seconds"]?.GetValue<long>() ?? context.Options.UpgradeWatchSeconds,
+            WatchSeconds = (int?)request.Command["watch_seconds"]?.GetValue<long>() ?? options.UpgradeWatchSeconds,
         };
         switch (order)
         {
@@ -252,10 +261,10 @@ internal sealed class PackageCommands(HostContext context, PackageStore store, P
             where $"{entry.Name} {entry.Description}".Contains(Text(request, "text") ?? "", StringComparison.OrdinalIgnoreCase)
             let installed = mirror.State.Versions.GetValueOrDefault(entry.Name, "")
             select new[] { entry.Name, entry.Version, installed, entry.Language, entry.Description };
-        return HostCommands.Rows(request, ["name", "version", "installed", "language", "description"], rows);
+        return CommandOutput.Rows(request, ["name", "version", "installed", "language", "description"], rows);
     }
 
     private Uri IndexOf(PackageRecords records) => PackageLocation.Parse(
-        records.Index ?? (File.Exists(context.Options.BundledIndex) ? context.Options.BundledIndex : throw new CommandException(
+        records.Index ?? (File.Exists(options.BundledIndex) ? options.BundledIndex : throw new CommandException(
             Errno.NotFound, "no index is set; create one with 'mgrp module index FOLDER', then run 'ceph module index set'")));
 }

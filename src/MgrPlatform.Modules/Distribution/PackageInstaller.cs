@@ -1,8 +1,10 @@
 using System.Security.Cryptography;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Actions;
+using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Settings;
 
 namespace MgrPlatform.Modules.Distribution;
 
@@ -11,7 +13,8 @@ namespace MgrPlatform.Modules.Distribution;
 /// next, and one key last. Each step may be repeated: a client whose manager dies sends its command to the next one.
 /// </summary>
 internal sealed class PackageInstaller(
-    HostContext context, PackageStore store, PackageCache cache, PackageMirror mirror, PackageChanges changes, UpgradeWatch watch)
+    HostEnvironment env, ModuleModes modes, PackageStore store, PackageCache cache, PackageMirror mirror, PackageChanges changes,
+    PackageReviewer reviewer, UpgradeWatch watch)
 {
     private static readonly TimeSpan SlotTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan WatchPollInterval = TimeSpan.FromMilliseconds(200);
@@ -19,8 +22,6 @@ internal sealed class PackageInstaller(
     // Each may fill 768 MiB of the disk. They are separate so that stalled downloads do not block a package that is already here.
     private readonly Gate _downloads = new(4, SlotTimeout, "too many packages are being downloaded; try again later, or use -i FILE");
     private readonly Gate _unpacks = new(4, SlotTimeout, "too many packages are being unpacked; try again later");
-
-    private readonly PackageReviewer _reviewer = new(context, cache);
 
     public PackageLocks Locks => changes.Locks;
 
@@ -63,7 +64,7 @@ internal sealed class PackageInstaller(
         var effect = old is null ? "would be installed"
             : old.Current.Sha256 == sha256 ? "is installed already"
             : $"would replace {old.Current.Version}";
-        var mode = order.Observes || context.Modes.IsObserved(contents.Name) ? ", in observe mode" : "";
+        var mode = order.Observes || modes.IsObserved(contents.Name) ? ", in observe mode" : "";
         return (review, $"{contents.Name} {contents.Version} {effect}{mode}");
     }
 
@@ -98,7 +99,7 @@ internal sealed class PackageInstaller(
                 throw new CommandException(error.Errno, $"cannot roll back to {module} {previous.Version}: {error.Message}. {remedy}");
             }
 
-            var review = _reviewer.Review(records, module, previous.Sha256, old.Current);
+            var review = reviewer.Review(records, module, previous.Sha256, old.Current);
             review.Enforce(isGranted);
             await changes.TryAsync(module, previous.Sha256, client.Token);
             client.ThrowIfGone();
@@ -114,7 +115,7 @@ internal sealed class PackageInstaller(
     {
         using var locked = await Locks.LockAsync(module, client.Token);
         var records = await store.ReadAsync(client.Token);
-        var folder = PluginCatalog.Scan(context.Options.PluginPaths).GetValueOrDefault(module)?.Folder;
+        var folder = PluginCatalog.Scan(env.Options.PluginPaths).GetValueOrDefault(module)?.Folder;
         if (!records.Modules.Contains(module))
         {
             return folder is null ? $"no package '{module}' is installed" : throw new CommandException(
@@ -154,7 +155,7 @@ internal sealed class PackageInstaller(
         {
             throw new CommandException(
                 Errno.Invalid,
-                $"the package has version {contents.Version}, not {PackageContents.Printable(version)}; "
+                $"the package has version {contents.Version}, not {ModuleText.Printable(version)}; "
                     + "if it comes from an index, recreate the index with 'mgrp module index'");
         }
     }
@@ -234,7 +235,7 @@ internal sealed class PackageInstaller(
     /// <summary>Waits for the watch of an upgrade to another package, so that an unproven version never becomes the fallback.</summary>
     private async Task<IDisposable> LockAfterWatchAsync(string module, string sha256, CancellationToken cancellationToken)
     {
-        for (var end = context.Clock() + SlotTimeout; ; await Task.Delay(WatchPollInterval, context.Time, cancellationToken))
+        for (var end = env.Clock() + SlotTimeout; ; await Task.Delay(WatchPollInterval, env.Time, cancellationToken))
         {
             var locked = await Locks.LockAsync(module, cancellationToken);
             var watched = mirror.FindWatched().Find(pair => pair.Module == module).Installation;
@@ -244,7 +245,7 @@ internal sealed class PackageInstaller(
             }
 
             locked.Dispose();
-            if (context.Clock() > end)
+            if (env.Clock() > end)
             {
                 throw StillWatched(module, watched);
             }
@@ -258,10 +259,10 @@ internal sealed class PackageInstaller(
         {
             // A client repeats its command after a failover. The change was allowed then, but the client has not seen the difference.
             var replaced = old.Watch is null ? old.Current : old.Previous;
-            return _reviewer.Review(records, contents.Name, sha256, replaced, order.Observes) with { NeedsGrant = false };
+            return reviewer.Review(records, contents.Name, sha256, replaced, order.Observes) with { NeedsGrant = false };
         }
 
-        var review = _reviewer.Review(records, contents.Name, sha256, old?.Current, order.Observes);
+        var review = reviewer.Review(records, contents.Name, sha256, old?.Current, order.Observes);
         return review with { Refusal = RefuseReplacement(order, contents, old) ?? review.Refusal };
     }
 
@@ -301,10 +302,10 @@ internal sealed class PackageInstaller(
     }
 
     private PendingWatch? NewWatch(PackageOrder order, string module, Installation? old) =>
-        old is not null && order.WatchSeconds > 0 && context.Backend.EnabledModules.Contains(module)
+        old is not null && order.WatchSeconds > 0 && env.Backend.EnabledModules.Contains(module)
             ? new PendingWatch(RandomNumberGenerator.GetHexString(16, lowercase: true), order.WatchSeconds, old.Previous, old.RolledBack)
             {
-                FailingSchedules = string.Join(' ', UpgradeWatch.FindFailingSchedules(context, module)),
+                FailingSchedules = string.Join(' ', watch.FindFailingWork(module)),
             }
             : null;
 }

@@ -1,5 +1,5 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Basics;
 
 namespace MgrPlatform.Modules.Distribution;
 
@@ -61,7 +61,7 @@ internal static class PackageLocation
         }
         catch (Exception error) when (error is HttpRequestException or IOException or UnauthorizedAccessException)
         {
-            throw Failure(uri, PackageContents.Printable(error.GetBaseException().Message));
+            throw Failure(uri, ModuleText.Printable(error.GetBaseException().Message));
         }
 
         async Task PumpAsync(Stream source, long announced)

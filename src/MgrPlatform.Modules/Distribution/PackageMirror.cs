@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Settings;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Distribution;
@@ -10,9 +11,8 @@ namespace MgrPlatform.Modules.Distribution;
 /// Keeps a manager's packages as the cluster has them, active or standing by. Each is fetched by itself, so that one whose server hangs
 /// delays no other; until it is there the version before it goes on.
 /// </summary>
-/// <param name="wake">Asks for <see cref="Follow"/> to be called.</param>
 internal sealed partial class PackageMirror(
-    HostContext context, PackageStore store, PackageCache cache, Action wake, CancellationToken stopping)
+    HostEnvironment env, ModuleDirectory modules, PackageStore store, PackageCache cache, HostSignals signals) : IHostFeature
 {
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(5);
@@ -28,6 +28,14 @@ internal sealed partial class PackageMirror(
 
     /// <summary>As of the last <see cref="Follow"/>.</summary>
     public MirrorState State { get; private set; } = new([], [], [], []);
+
+    public void Register(FeatureRegistry registry)
+    {
+        registry.FollowPackages = Follow;
+        registry.Records.Add(PackageRecords.Installations);
+        registry.AddStep("packages", () => Sweep(modules.All.SelectMany(static agent => agent.Runs.Folders)));
+        registry.BeforeDrain.Add(WhenIdleAsync);
+    }
 
     /// <summary>The modules whose upgrade has not passed its watch yet, as of the last <see cref="Follow"/>.</summary>
     public List<(string Module, Installation Installation)> FindWatched()
@@ -94,7 +102,7 @@ internal sealed partial class PackageMirror(
     }
 
     /// <summary>Removes from the disk what the cluster has given up and no module runs from.</summary>
-    public void Sweep(IEnumerable<string> foldersInUse)
+    private void Sweep(IEnumerable<string> foldersInUse)
     {
         lock (_lock)
         {
@@ -121,12 +129,12 @@ internal sealed partial class PackageMirror(
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)
             {
-                NotSwept(context.Logger, error.Message);
+                NotSwept(env.Logger, error.Message);
             }
         }
     }
 
-    public Task WhenIdleAsync()
+    private Task WhenIdleAsync()
     {
         lock (_lock)
         {
@@ -144,7 +152,7 @@ internal sealed partial class PackageMirror(
 
     private void ReadRecords()
     {
-        var keys = context.Backend.Store;
+        var keys = env.Backend.Store;
         if (ReferenceEquals(keys, _keys))
         {
             return;
@@ -179,7 +187,7 @@ internal sealed partial class PackageMirror(
             _fetches[(module, package.Sha256)] = fetch = new Fetch();
         }
 
-        if (!fetch.IsThere && fetch.Work.IsCompleted && (context.Clock() >= fetch.Again || fetch.Source != package))
+        if (!fetch.IsThere && fetch.Work.IsCompleted && (env.Clock() >= fetch.Again || fetch.Source != package))
         {
             fetch.Source = package;
             fetch.Work = Task.Run(() => FetchAsync(module, package, fetch), CancellationToken.None);
@@ -193,7 +201,7 @@ internal sealed partial class PackageMirror(
         string? problem = null;
         try
         {
-            await cache.EnsureAsync(module, package, store, stopping);
+            await cache.EnsureAsync(module, package, store, signals.Stopping);
         }
         catch (OperationCanceledException)
         {
@@ -202,16 +210,16 @@ internal sealed partial class PackageMirror(
         catch (Exception error) when (error is CommandException or IOException or UnauthorizedAccessException)
         {
             problem = error.Message;
-            NotFetched(context.Logger, module, package.Version, problem, fetch.Pause.TotalSeconds);
+            NotFetched(env.Logger, module, package.Version, problem, fetch.Pause.TotalSeconds);
         }
 
         lock (_lock)
         {
-            (fetch.IsThere, fetch.Problem, fetch.Again) = (problem is null, problem, context.Clock() + fetch.Pause);
+            (fetch.IsThere, fetch.Problem, fetch.Again) = (problem is null, problem, env.Clock() + fetch.Pause);
             fetch.Pause = fetch.Pause * 2 < LongestPause ? fetch.Pause * 2 : LongestPause;
         }
 
-        wake();
+        signals.Wake();
     }
 
     [LoggerMessage(

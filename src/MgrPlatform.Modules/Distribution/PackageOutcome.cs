@@ -1,3 +1,4 @@
+using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Packages;
 
 namespace MgrPlatform.Modules.Distribution;

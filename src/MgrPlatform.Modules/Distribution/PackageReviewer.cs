@@ -1,14 +1,16 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Sandbox;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Settings;
 
 namespace MgrPlatform.Modules.Distribution;
 
 /// <summary>Checks a package's manifest against the cluster's policy, its requirements, and the version that it would replace.</summary>
-internal sealed class PackageReviewer(HostContext context, PackageCache cache)
+internal sealed class PackageReviewer(
+    HostEnvironment env, ModuleDirectory modules, ModuleModes modes, SandboxPlanner sandboxes, PackageCache cache)
 {
     /// <param name="sha256">A package in the cache.</param>
     /// <param name="replaced">The installed package to compare it with; null for a first installation.</param>
@@ -19,7 +21,7 @@ internal sealed class PackageReviewer(HostContext context, PackageCache cache)
         var manifest = plugin.Manifest ?? throw new CommandException(Errno.Invalid, $"cannot read the package: {plugin.Problem}");
         var before = FindAccess(module, replaced);
         var after = ModuleAccess.Of(manifest);
-        if (OperatorSandbox.IsImposed(module, context.Backend.Options))
+        if (OperatorSandbox.IsImposed(module, env.Backend.Options))
         {
             (before, after) = (before is null ? null : Confined(before), Confined(after));
         }
@@ -49,7 +51,7 @@ internal sealed class PackageReviewer(HostContext context, PackageCache cache)
             return ModuleAccess.Of(manifest);
         }
 
-        return context.FindModule(module)?.Plugin is { Problem: null } plugin
+        return modules.Find(module)?.Plugin is { Problem: null } plugin
             ? new ModuleAccess(plugin.Version, plugin.Capabilities, plugin.Manifest?.Sandbox)
             : null;
     }
@@ -61,7 +63,7 @@ internal sealed class PackageReviewer(HostContext context, PackageCache cache)
             return null;
         }
 
-        var setting = OperatorSandbox.Of(manifest.Name, context.Backend.Options);
+        var setting = OperatorSandbox.Of(manifest.Name, env.Backend.Options);
         var key = OperatorSandbox.KeyOf(manifest.Name);
         var sandbox = setting.ApplyTo(manifest.Sandbox);
         string? reason = null;
@@ -79,7 +81,7 @@ internal sealed class PackageReviewer(HostContext context, PackageCache cache)
                 ? $"the option {key} is 'off'; remove it with 'ceph config rm mgr {key}'"
                 : $"its manifest has no \"sandbox\"; add one, or impose one with 'ceph config set mgr {key} on'";
         }
-        else if (context.Sandboxes.Kernel.Shortcoming is { } missing)
+        else if (sandboxes.Kernel.Shortcoming is { } missing)
         {
             reason = $"this manager's host cannot enforce one: it lacks {missing}";
         }
@@ -92,7 +94,7 @@ internal sealed class PackageReviewer(HostContext context, PackageCache cache)
 
     private CommandException? RefuseUnobservable(Plugin plugin, bool observes)
     {
-        var isObserved = context.Modes.IsObserved(plugin.Name);
+        var isObserved = modes.IsObserved(plugin.Name);
         if (!(observes || isObserved) || ModuleModes.FindObstacle(plugin) is not { } obstacle)
         {
             return null;
@@ -119,14 +121,14 @@ internal sealed class PackageReviewer(HostContext context, PackageCache cache)
 
     private string? FindCephMismatch(VersionRange? range)
     {
-        var version = context.Backend.Identity.CephVersion;
+        var version = env.Backend.Identity.CephVersion;
         var number = version.Split(' ') is ["ceph", "version", var word, ..] ? word : version;
         return range?.Contains(number) == false ? $"it requires Ceph {range}, but the cluster runs Ceph {number}" : null;
     }
 
     private string? FindModuleMismatch(string name, VersionRange? range)
     {
-        if (context.FindModule(name) is not { Plugin: not null } agent)
+        if (modules.Find(name) is not { Plugin: not null } agent)
         {
             return $"it requires the module {name}, which is not installed";
         }
@@ -137,7 +139,7 @@ internal sealed class PackageReviewer(HostContext context, PackageCache cache)
             return $"it requires the module {name} {range}, but that has {found}";
         }
 
-        return context.Backend.EnabledModules.Contains(name)
+        return env.Backend.EnabledModules.Contains(name)
             ? null
             : $"it requires the module {name}, which is disabled (run 'ceph mgr module enable {name}')";
     }

@@ -1,10 +1,10 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Dispatch;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Schedules;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Settings;
 using Microsoft.Extensions.Logging;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
@@ -15,7 +15,8 @@ namespace MgrPlatform.Modules.Distribution;
 /// the command: it continues when the client disconnects, and starts over on the next active manager. Safe from any thread.
 /// </summary>
 internal sealed partial class UpgradeWatch(
-    HostContext context, PackageStore store, PackageCache cache, PackageMirror mirror, PackageChanges changes, CancellationToken stopping)
+    HostEnvironment env, FeatureRegistry features, ModuleDirectory modules, ModuleRegistry plugins, PackageStore store, PackageCache cache,
+    PackageMirror mirror, PackageChanges changes, CancellationToken stopping) : IHostFeature
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
@@ -29,21 +30,14 @@ internal sealed partial class UpgradeWatch(
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Entry> _entries = []; // By the watch's ID.
 
-    /// <summary>A run that a reload or a failover has interrupted is no evidence against the old code.</summary>
-    public static IEnumerable<string> FindFailingSchedules(HostContext context, string module)
+    public void Register(FeatureRegistry registry)
     {
-        foreach (var schedule in context.FindModule(module)?.Declarations.Schedules ?? [])
-        {
-            var record = new ScheduleStore(context.Backend, module, schedule.Name).Peek();
-            if (record is { Error: not ("" or ScheduleCall.Stopped or ScheduleMachine.Interrupted) })
-            {
-                yield return schedule.Name;
-            }
-        }
+        registry.AddStep("upgrades", () => Follow(isActive: !plugins.IsStandby));
+        registry.BeforeDrain.Add(WhenIdleAsync);
     }
 
     /// <summary>Starts the watches that the records ask for. For the host's loop.</summary>
-    public void Follow(bool isActive)
+    private void Follow(bool isActive)
     {
         var watched = isActive ? mirror.FindWatched() : [];
         lock (_lock)
@@ -84,7 +78,7 @@ internal sealed partial class UpgradeWatch(
     }
 
     /// <summary>After <c>stopping</c> was cancelled.</summary>
-    public Task WhenIdleAsync()
+    private Task WhenIdleAsync()
     {
         lock (_lock)
         {
@@ -92,8 +86,12 @@ internal sealed partial class UpgradeWatch(
         }
     }
 
+    /// <summary>The background work of the module that fails before an upgrade. The watch ignores it.</summary>
+    public IEnumerable<string> FindFailingWork(string module) =>
+        modules.Find(module) is { } agent ? features.BackgroundWork.SelectMany(work => work.FindFailing(agent)) : [];
+
     private bool IsAwaitingResend(Entry entry) =>
-        entry is { HasClient: false, Failure: not null } && context.Clock() - entry.FailedAt < ResendWindow;
+        entry is { HasClient: false, Failure: not null } && env.Clock() - entry.FailedAt < ResendWindow;
 
     private Entry Start(string module, Installation watched)
     {
@@ -120,7 +118,7 @@ internal sealed partial class UpgradeWatch(
                     return conclusion.Error;
                 }
 
-                await Task.Delay(RetryInterval, context.Time, stopping);
+                await Task.Delay(RetryInterval, env.Time, stopping);
             }
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
@@ -137,28 +135,27 @@ internal sealed partial class UpgradeWatch(
     {
         var folder = cache.FolderOf(entry.Sha256, entry.Module);
         var duration = TimeSpan.FromSeconds(entry.Watch.Seconds);
-        var end = context.Clock() + StartTimeout + duration;
+        var end = env.Clock() + StartTimeout + duration;
         var alreadyFailing = entry.Watch.FailingSchedules?.Split(' ');
-        var statistics = new StatisticsGate(context.Backend);
         TimeSpan? since = null;
         while (mirror.FindWatched().Exists(pair => pair.Installation.Watch!.Id == entry.Watch.Id))
         {
-            var agent = context.FindModule(entry.Module);
+            var agent = modules.Find(entry.Module);
             if (agent?.Runs.Failures.ReasonFor(folder) is { } reason)
             {
                 return new Observation(reason);
             }
 
-            if (alreadyFailing is not null && agent?.Runs.Failures.ScheduleReasonFor(folder, alreadyFailing) is { } scheduleReason)
+            if (alreadyFailing is not null && agent?.Runs.Failures.WorkReasonFor(folder, alreadyFailing) is { } workReason)
             {
-                return new Observation(scheduleReason);
+                return new Observation(workReason);
             }
 
             // The time counts from the start of the new 'serve', which waits for the old run to exit. A disabled module cannot fail.
             var isServing = agent?.Current is { ServeStarted: true, StateImported.IsCompleted: true } run && run.Plugin.Folder == folder;
-            var isHeldBack = agent is { Declarations.Schedules.IsEmpty: false } && statistics.IsCollecting();
-            var now = context.Clock();
-            since = (isServing && !isHeldBack) || !context.Backend.EnabledModules.Contains(entry.Module) ? since ?? now : null;
+            var isHeldBack = agent is not null && features.BackgroundWork.Exists(work => work.IsHeldBack(agent));
+            var now = env.Clock();
+            since = (isServing && !isHeldBack) || !env.Backend.EnabledModules.Contains(entry.Module) ? since ?? now : null;
             if (now - since >= duration)
             {
                 return new Observation(Failure: null);
@@ -170,7 +167,7 @@ internal sealed partial class UpgradeWatch(
                 return new Observation($"it did not start within {StartTimeout.TotalMinutes} minutes{ModuleAgent.Because(cause)}");
             }
 
-            await Task.Delay(PollInterval, context.Time, stopping);
+            await Task.Delay(PollInterval, env.Time, stopping);
         }
 
         return null;
@@ -209,7 +206,7 @@ internal sealed partial class UpgradeWatch(
             if (!entry.HasWarned)
             {
                 entry.HasWarned = true;
-                NotConcluded(context.Logger, entry.Module, error.Message);
+                NotConcluded(env.Logger, entry.Module, error.Message);
             }
 
             return null;
@@ -233,16 +230,16 @@ internal sealed partial class UpgradeWatch(
         var restored = new Installation(Installation.CurrentFormat, previous, entry.Watch.Older, entry.Watch.WasRolledBack);
         await changes.RestoreAsync(module, restored, stopping);
         var news = $"{module} {entry.Version} failed after the upgrade, so it was rolled back to {previous.Version}: {reason}";
-        context.FindModule(module)?.Log.Write(LogLevel.Warning, ModuleLog.HostSource, news);
-        context.Backend.WriteClusterLog(new ClusterLogEntry("audit", "info", $"module upgrade: {news}"));
-        context.Backend.WriteClusterLog(new ClusterLogEntry("cluster", "warning", $"Module {news}"));
+        modules.Find(module)?.Log.Write(LogLevel.Warning, ModuleLog.HostSource, news);
+        env.Backend.WriteClusterLog(new ClusterLogEntry("audit", "info", $"module upgrade: {news}"));
+        env.Backend.WriteClusterLog(new ClusterLogEntry("cluster", "warning", $"Module {news}"));
         await changes.SweepAsync(() => record.Packages, stopping);
         var state = await changes.StateAsync(module, isEnabled: false, stopping);
         var failure = new CommandException(
             Errno.Invalid, $"{module} {entry.Version} failed after the upgrade: {reason}\n{module} {previous.Version} was restored{state}");
         lock (_lock)
         {
-            (entry.Failure, entry.FailedAt) = (failure, context.Clock());
+            (entry.Failure, entry.FailedAt) = (failure, env.Clock());
         }
 
         return failure;

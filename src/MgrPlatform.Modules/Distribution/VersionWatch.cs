@@ -1,7 +1,8 @@
 using System.Text.Json;
+using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Packages;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Settings;
 
 namespace MgrPlatform.Modules.Distribution;
 
@@ -9,7 +10,9 @@ namespace MgrPlatform.Modules.Distribution;
 /// Finds managers that would not go on with what runs now. Each keeps a key with its versions: beacons have no field for them, and a
 /// standby has no session with the active one. For the host's loop.
 /// </summary>
-internal sealed class VersionWatch(HostContext context, CancellationToken stopping)
+internal sealed class VersionWatch(
+    HostEnvironment env, PackageOptions options, ModuleDirectory modules, ModuleCommandTable commands, PackageMirror mirror,
+    CancellationToken stopping) : IHostFeature
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
@@ -22,11 +25,20 @@ internal sealed class VersionWatch(HostContext context, CancellationToken stoppi
 
     /// <summary>Those that have lasted longer than it takes a package to arrive.</summary>
     public IEnumerable<(string Module, string Text)> Differences =>
-        _since.Where(found => context.Clock() - found.Value >= context.Options.VersionPatience).Select(static found => found.Key).Order();
+        _since.Where(found => env.Clock() - found.Value >= options.VersionPatience).Select(static found => found.Key).Order();
 
-    public void Look(IEnumerable<ModuleAgent> agents, MirrorState packages)
+    public void Register(FeatureRegistry registry)
     {
-        var now = context.Clock();
+        registry.Records.Add(PackageRecords.Reports);
+        registry.AddStep("versions", () => Look(modules.All, mirror.State));
+        registry.AddCheck(new("MGR_MODULE_VERSION", "differ between managers"), () => Differences.Select(static found => found.Text));
+        registry.AddCheck(new("MGR_MODULE_MISSING", "are enabled but missing"), () => commands.Missing.Select(DescribeMissing));
+        registry.BeforeDrain.Add(() => Writing);
+    }
+
+    private void Look(IEnumerable<ModuleAgent> agents, MirrorState packages)
+    {
+        var now = env.Clock();
         if (now < _next)
         {
             return;
@@ -35,15 +47,15 @@ internal sealed class VersionWatch(HostContext context, CancellationToken stoppi
         _next = now + Interval;
         var own = new VersionReport(
             VersionReport.CurrentFormat,
-            agents.Where(agent => agent.Version.Length > 0 && context.Backend.EnabledModules.Contains(agent.Name))
+            agents.Where(agent => agent.Version.Length > 0 && env.Backend.EnabledModules.Contains(agent.Name))
                 .OrderBy(static agent => agent.Name, StringComparer.Ordinal)
                 .ToDictionary(static agent => agent.Name, static agent => agent.Version),
             packages.Problems.OrderBy(static problem => problem.Key, StringComparer.Ordinal).ToDictionary());
-        var key = PackageRecords.ManagerPrefix + context.Backend.Identity.ManagerId;
+        var key = PackageRecords.ManagerPrefix + env.Backend.Identity.ManagerId;
         var json = own.Versions.Count + own.Problems.Count == 0 ? null : PackageRecords.Reports.Encode(own);
-        if (Writing.IsCompleted && context.Backend.Store.GetValueOrDefault(key) != json)
+        if (Writing.IsCompleted && env.Backend.Store.GetValueOrDefault(key) != json)
         {
-            Writing = context.Backend.SetStoreAsync(key, json, stopping); // One that fails is tried at the next look.
+            Writing = env.Backend.SetStoreAsync(key, json, stopping); // One that fails is tried at the next look.
         }
 
         _since = json is null ? [] : Compare(own, packages).ToDictionary(static text => text, text => _since.GetValueOrDefault(text, now));
@@ -51,13 +63,13 @@ internal sealed class VersionWatch(HostContext context, CancellationToken stoppi
 
     private IEnumerable<(string Module, string Text)> Compare(VersionReport own, MirrorState packages)
     {
-        var self = context.Backend.Identity.ManagerId;
+        var self = env.Backend.Identity.ManagerId;
         foreach (var (module, problem) in own.Problems)
         {
             yield return (module, $"Module '{module}' does not have the installed version on mgr.{self}: {problem}");
         }
 
-        var records = new PackageRecords(context.Backend.Store);
+        var records = new PackageRecords(env.Backend.Store);
         foreach (var (manager, listed) in Standbys().Where(standby => standby.Key != self))
         {
             var report = records.ReportOf(manager);
@@ -80,7 +92,7 @@ internal sealed class VersionWatch(HostContext context, CancellationToken stoppi
 
     private Dictionary<string, string[]> Standbys()
     {
-        if (context.Backend.FindDocument("mgr_map") is { } map && map.Version != _standbys.Version)
+        if (env.Backend.FindDocument("mgr_map") is { } map && map.Version != _standbys.Version)
         {
             using var json = JsonDocument.Parse(map.Json);
             _standbys = (map.Version, json.RootElement.GetProperty("standbys").EnumerateArray().DistinctBy(NameOf).ToDictionary(
@@ -90,5 +102,19 @@ internal sealed class VersionWatch(HostContext context, CancellationToken stoppi
         return _standbys.Modules;
 
         static string NameOf(JsonElement named) => named.GetProperty("name").GetString()!;
+    }
+
+    private string DescribeMissing(string name)
+    {
+        var manager = $"mgr.{env.Backend.Identity.ManagerId}";
+        if (mirror.State.Problems.TryGetValue(name, out var problem))
+        {
+            return $"Module '{name}' is installed as a package, but the active manager {manager} cannot use it: "
+                + $"{ModuleText.OneLine(problem)}. The manager keeps retrying";
+        }
+
+        return $"Module '{name}' is enabled, but the active manager {manager} does not have it. Install it on all managers with "
+            + $"'ceph module install', copy it to {string.Join(" or ", env.Options.PluginPaths)} on that host, "
+            + $"or run 'ceph mgr module disable {name}'";
     }
 }

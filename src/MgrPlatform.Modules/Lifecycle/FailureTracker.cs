@@ -8,7 +8,7 @@ namespace MgrPlatform.Modules.Lifecycle;
 /// </summary>
 internal sealed class FailureTracker
 {
-    private readonly ConcurrentDictionary<string, Failure> _schedules = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, Failure> _work = new(StringComparer.Ordinal);
     private volatile Candidate? _candidate;
     private volatile Failure? _failure;
 
@@ -16,7 +16,7 @@ internal sealed class FailureTracker
     public string? ReasonFor(string folder) => _failure is { } failure && failure.Folder == folder ? failure.Reason : null;
 
     /// <returns>Null unless a schedule that is not ignored has failed in this folder's code since <see cref="Clear"/>.</returns>
-    public string? ScheduleReasonFor(string folder, IReadOnlyCollection<string> ignored) => _schedules
+    public string? WorkReasonFor(string folder, IReadOnlyCollection<string> ignored) => _work
         .Where(failed => failed.Value.Folder == folder && !ignored.Contains(failed.Key))
         .Select(static failed => failed.Value.Reason)
         .FirstOrDefault();
@@ -24,11 +24,11 @@ internal sealed class FailureTracker
     public void Clear()
     {
         _failure = null;
-        _schedules.Clear();
+        _work.Clear();
     }
 
-    public void NoteScheduleFailure(string folder, string schedule, string reason) =>
-        _schedules[schedule] = new Failure(folder, $"the schedule '{schedule}' failed: {reason}");
+    public void NoteWorkFailure(string folder, string name, string reason) =>
+        _work[name] = new Failure(folder, reason);
 
     public void NoteStart(int run, string folder) => _candidate = new Candidate(run, folder);
 

@@ -1,4 +1,4 @@
-using MgrPlatform.Modules.Accounts;
+using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Runtimes.Rpc;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 

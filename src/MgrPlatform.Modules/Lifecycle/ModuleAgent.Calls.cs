@@ -1,7 +1,7 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Runtimes.Rpc;
-using MgrPlatform.Modules.Services;
 using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Modules.Lifecycle;
@@ -34,11 +34,11 @@ internal sealed partial class ModuleAgent
     /// <summary>Checks the command and its caller against the declaration of the run that executes it, and executes it.</summary>
     public async Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken)
     {
-        var listed = _context.Commands.Table.Find(request.Prefix);
+        var listed = _shared.Commands.Table.Find(request.Prefix);
         if (await EnterAsync() is not { } run)
         {
             var denied = listed is null ? null : CommandAdmission.Refuse(listed, request, out _, passesMisfits: !HasManifest);
-            return denied ?? (!_context.Backend.EnabledModules.Contains(Name)
+            return denied ?? (!_env.Backend.EnabledModules.Contains(Name)
                 ? CommandResult.Failure(Errno.NotSupported, NotEnabled(request.Prefix))
                 : CommandResult.Failure(AbsenceCode(), WhyUnavailable()));
         }
@@ -116,14 +116,14 @@ internal sealed partial class ModuleAgent
         }
 
         Secrets.Remember(entry.Declaration, bound.Command);
-        var session = _context.Sessions.Open(bound);
+        var session = _shared.Sessions.Open(bound);
         try
         {
             return await run.ExecuteAsync(bound, session, cancellationToken);
         }
         finally
         {
-            _context.Sessions.Close(session);
+            _shared.Sessions.Close(session);
         }
     }
 

@@ -1,4 +1,5 @@
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Options;
 using Microsoft.Extensions.Logging;
 
@@ -7,9 +8,6 @@ namespace MgrPlatform.Modules.Lifecycle;
 /// <content>What the module offers, known before it is enabled: its options can be set first, and its commands say what to do.</content>
 internal sealed partial class ModuleAgent
 {
-    /// <summary>Runs that are to stay count from 1.</summary>
-    public const int DescribingRun = 0;
-
     private Description? _description;
 
     /// <summary>Of what is loaded; else of what was loaded last.</summary>

@@ -1,11 +1,12 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using MgrPlatform.Modules.Accounts;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Secrets;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Settings;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Lifecycle;
@@ -16,7 +17,8 @@ namespace MgrPlatform.Modules.Lifecycle;
 /// </summary>
 internal sealed partial class ModuleAgent : IAsyncDisposable
 {
-    private readonly HostContext _context;
+    private readonly AgentFactory _shared;
+    private readonly HostEnvironment _env;
     private readonly ModuleMachine _machine;
     private readonly ModuleInbox _inbox = new();
     private readonly PendingReplies _replies = new();
@@ -32,17 +34,17 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     private DateTimeOffset _since;
     private (ModuleState, string, string, int, int?) _shown;
 
-    public ModuleAgent(string name, HostContext context)
+    public ModuleAgent(string name, AgentFactory shared)
     {
         Name = name;
-        _context = context;
-        var logger = context.Loggers.CreateLogger($"module.{name}");
-        Secrets = new SecretMask(() => context.Secrets.ValuesOf(name, Declarations));
+        (_shared, _env) = (shared, shared.Env);
+        var logger = _env.Loggers.CreateLogger($"module.{name}");
+        Secrets = new SecretMask(() => shared.Secrets.ValuesOf(name, Declarations));
         Account = new ModuleAccount { Mask = Secrets.Apply };
-        Log = new ModuleLog(name, logger, context.Time) { OnLine = line => context.RouteLogLine(this, line), Mask = Secrets.Apply };
-        _machine = new ModuleMachine(context.Options.Restarts);
-        _since = context.Time.GetUtcNow();
-        Runs = new RunSupervisor(this, context);
+        Log = new ModuleLog(name, logger, _env.Time) { OnLine = line => shared.Logs.Route(this, line), Mask = Secrets.Apply };
+        _machine = new ModuleMachine(_env.Options.Restarts);
+        _since = _env.Time.GetUtcNow();
+        Runs = new RunSupervisor(this, _env, shared);
         _loop = Task.Run(RunAsync);
     }
 
@@ -90,7 +92,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
 
     /// <summary>The folder's limits, but for those that an operator has set.</summary>
     public PluginLimits LimitsOf(Plugin plugin, ModuleDeclarations declarations) =>
-        OperatorLimits.Apply(plugin.Limits, Name, OperatorLimits.AreReserved(plugin) ? [] : declarations.Options, _context.Backend.Options);
+        OperatorLimits.Apply(plugin.Limits, Name, OperatorLimits.AreReserved(plugin) ? [] : declarations.Options, _env.Backend.Options);
 
     public void SetPlugin(Plugin? plugin) => Volatile.Write(ref _plugin, plugin);
 
@@ -103,12 +105,10 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     public Task<string?> RequestAsync(ModuleInput input, CancellationToken cancellationToken) =>
         _inbox.Add(input).WaitAsync(cancellationToken);
 
-    public void Notify(BackendEvent.Notified notified) => Current?.Notifications.Offer(notified);
-
     /// <summary>Ends a run that must not go on.</summary>
     public void Fault(int run, string reason)
     {
-        Account.SetLastError(reason, _context.Time.GetUtcNow());
+        Account.SetLastError(reason, _env.Time.GetUtcNow());
         Post(new ModuleInput.RunFaulted(run, ModuleText.OneLine(Secrets.Apply(reason))));
     }
 
@@ -155,7 +155,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             Declarations.Options,
             run?.Declarations.NotifyTypes ?? [])
         {
-            Engine = run?.Runner.Engine ?? "", IsShared = run?.Runner.IsShared ?? false, IsObserved = _context.Modes.IsObserved(Name),
+            Engine = run?.Runner.Engine ?? "", IsShared = run?.Runner.IsShared ?? false, 
             DataBytes = Account.DataBytes, Declarations = Declarations,
         };
     }
@@ -209,7 +209,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
                 input = Plugin is { Problem: { } problem } ? new ModuleInput.Refused(problem) : input;
             }
 
-            _machine.Step(input, _context.Clock(), effects);
+            _machine.Step(input, _env.Clock(), effects);
             if (!_isStandby)
             {
                 Runs.Failures.NoteStep(input, Current, effects);
@@ -222,7 +222,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         }
         catch (Exception error)
         {
-            Logs.StepFailed(_context.Logger, error, Name); // A mistake of ours costs this step; the module must still be stoppable.
+            Logs.StepFailed(_env.Logger, error, Name); // A mistake of ours costs this step; the module must still be stoppable.
         }
 
         effects.ForEach(CompleteReloads); // After the state is published, so that a caller with the result also sees its state.
@@ -253,7 +253,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         };
         if (State != former)
         {
-            _since = _context.Time.GetUtcNow();
+            _since = _env.Time.GetUtcNow();
             Log.WriteState($"{State}{(_machine.Reason.Length > 0 ? $": {_machine.Reason}" : "")}");
             if (State is ModuleState.Failed or ModuleState.Backoff)
             {
@@ -271,7 +271,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         if (shown != _shown)
         {
             _shown = shown;
-            _context.OnModuleChanged(this);
+            _shared.Features.ModuleChanged?.Invoke(this);
         }
     }
 
@@ -294,7 +294,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
                 Remember(run.Plugin, run.Declarations);
                 Volatile.Write(ref _held, null);
                 NoteSwitch(run);
-                _context.Commands.SwitchCommands(this, run.Declarations);
+                _shared.Commands.SwitchCommands(this, run.Declarations);
                 _handOver = StateHandOver.Begin(Current, run);
                 Volatile.Write(ref _route, new Route(run, ""));
                 break;
@@ -303,7 +303,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
                 Volatile.Write(ref _route, new Route(null, withdraw.Reason));
                 if (_machine.State is ModuleState.Disabled or ModuleState.Stopped or ModuleState.Draining or ModuleState.Unsupported)
                 {
-                    _context.Commands.WithdrawCommands(this);
+                    _shared.Commands.WithdrawCommands(this);
                 }
 
                 break;
@@ -321,7 +321,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
                 Runs.Arm(backoff);
                 break;
             case ModuleEffect.LoadFailed failed when _machine.CurrentRun is not null:
-                Account.SetLastError($"not reloaded: {failed.Reason}", _context.Time.GetUtcNow());
+                Account.SetLastError($"not reloaded: {failed.Reason}", _env.Time.GetUtcNow());
                 Log.Write(LogLevel.Error, ModuleLog.ReloadSource, $"the new code failed to load; the old code still runs: {failed.Reason}");
                 break;
             default:
@@ -334,7 +334,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     {
         var (previous, version) = (_switchedVersion, run.Plugin.Version);
         _switchedVersion = version;
-        _since = _context.Time.GetUtcNow();
+        _since = _env.Time.GetUtcNow();
         if (previous is not null && previous != version)
         {
             Log.Write(LogLevel.Information, ModuleLog.HostSource, $"run {run.Number} has version '{version}', which replaces '{previous}'");

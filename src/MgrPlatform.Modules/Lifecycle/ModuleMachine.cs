@@ -1,3 +1,4 @@
+using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Modules.Lifecycle;

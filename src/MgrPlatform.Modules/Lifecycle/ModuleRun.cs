@@ -1,14 +1,15 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Accounts;
-using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Logs;
-using MgrPlatform.Modules.Metrics;
 using MgrPlatform.Modules.Options;
+using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
 using Microsoft.Extensions.Logging;
 
@@ -103,7 +104,7 @@ internal sealed class ModuleRun
     /// <summary>Why it was shut down with commands still in progress, for their errors.</summary>
     public string? Interruption { get; set; }
 
-    public RunMetrics? Metrics { get; init; }
+    public ModuleCalls? Calls { get; init; }
 
     /// <summary>The stored options of all modules, as they were when it was loaded.</summary>
     public IReadOnlyDictionary<string, string>? OptionsAtLoad { get; init; }

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Options;
+using MgrPlatform.Modules.Processes;
 
 namespace MgrPlatform.Modules.Lifecycle;
 
@@ -54,10 +56,7 @@ public sealed record ModuleStatus(
     /// <summary>That lives in mgrp-shared.</summary>
     public bool IsShared { get; init; }
 
-    /// <summary>Its changes are recorded and not sent.</summary>
-    public bool IsObserved { get; init; }
-
-    /// <inheritdoc cref="Accounts.ModuleAccount.DataBytes"/>
+    /// <inheritdoc cref="ModuleAccount.DataBytes"/>
     public long? DataBytes { get; init; }
 
     /// <summary>Of the code that is loaded, or else was loaded last.</summary>

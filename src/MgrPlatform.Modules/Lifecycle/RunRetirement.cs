@@ -1,14 +1,15 @@
 using System.Text.Json;
+using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Runtimes.Rpc;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Lifecycle;
 
 /// <summary>Stops the runs of one module in an orderly way: drain, <c>shutdown</c>, state hand-over, kill.</summary>
-internal sealed class RunRetirement(ModuleLog log, HostContext context)
+internal sealed class RunRetirement(ModuleAgent agent, ModuleLog log, HostEnvironment env)
 {
     private const int NoRun = -1;
 
@@ -38,7 +39,7 @@ internal sealed class RunRetirement(ModuleLog log, HostContext context)
         finally
         {
             await Task.WhenAll(
-                handOver?.CompleteAsync(result, log, context.Time) ?? Task.CompletedTask,
+                handOver?.CompleteAsync(result, log, env.Time) ?? Task.CompletedTask,
                 run is null ? Task.CompletedTask : KillAsync(run, killReason, waitsForExit: result is not null));
         }
     }
@@ -68,7 +69,8 @@ internal sealed class RunRetirement(ModuleLog log, HostContext context)
     {
         await run.StateImported;
         var isCephFailover = reason == ShutdownReason.Failover && run.Plugin is { IsCephPlugin: true, Manifest: null };
-        var drainTimeout = isCephFailover && !run.Declarations.Schedules.Any() ? CephFailoverTimeout : context.Options.DrainPatience;
+        var hasWork = run.Declarations.All<IDeclaredItem>().Any(static item => item.IsBackgroundWork);
+        var drainTimeout = isCephFailover && !hasWork ? CephFailoverTimeout : env.Options.DrainPatience;
         await DrainAsync(run, reason, drainTimeout);
         if (reason == ShutdownReason.Reload && !exportsState)
         {
@@ -85,7 +87,7 @@ internal sealed class RunRetirement(ModuleLog log, HostContext context)
                 writer.WriteString("reason", NameOf(reason));
                 writer.WriteBoolean("export_state", exportsState);
             });
-            return (await call.Answer.WaitAsync(timeout, context.Time), killReason);
+            return (await call.Answer.WaitAsync(timeout, env.Time), killReason);
         }
         catch (Exception error) when (error is TimeoutException or OperationCanceledException)
         {
@@ -108,14 +110,14 @@ internal sealed class RunRetirement(ModuleLog log, HostContext context)
     /// <summary>A reload renews the timeout up to the commands' deadline, unless the module is stopped or hangs meanwhile.</summary>
     private async Task DrainAsync(ModuleRun run, ShutdownReason reason, TimeSpan timeout)
     {
-        var started = context.Time.GetTimestamp();
+        var started = env.Time.GetTimestamp();
         while (!await run.DrainAsync(timeout))
         {
-            var waited = context.Time.GetElapsedTime(started);
+            var waited = env.Time.GetElapsedTime(started);
             var deadline = run.Limits.HasDeadline ? run.Limits.CommandDeadline : MaxReloadDrain;
-            var hasSuccessor = context.FindModule(run.Plugin.Name)?.Current is not null;
+            var hasSuccessor = agent.Current is not null;
             var keepsWaiting = reason == ShutdownReason.Reload && waited < deadline && !run.IsAttached && hasSuccessor;
-            if (!keepsWaiting || run.FindFault(context.Options) is not null)
+            if (!keepsWaiting || run.FindFault(env.Options) is not null)
             {
                 run.Interruption = $"it was shut down ({NameOf(reason)}) after waiting {waited.TotalSeconds:0} s for its commands";
                 return;
@@ -127,7 +129,7 @@ internal sealed class RunRetirement(ModuleLog log, HostContext context)
     {
         if (waitsForExit)
         {
-            await Task.WhenAny(run.Runner.Ended, Task.Delay(ExitTimeout, context.Time, CancellationToken.None));
+            await Task.WhenAny(run.Runner.Ended, Task.Delay(ExitTimeout, env.Time, CancellationToken.None));
         }
 
         run.Runner.Kill(reason);

@@ -1,32 +1,38 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
+using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Runtimes.Child;
 using MgrPlatform.Modules.Runtimes.DotNet;
 using MgrPlatform.Modules.Runtimes.Rpc;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Lifecycle;
 
 /// <summary>The runs of a module: their start, their serve, their end.</summary>
-internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext context) : IAsyncDisposable
+internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment env, AgentFactory shared) : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<int, ModuleRun> _runs = new();
     private readonly ConcurrentDictionary<int, CancellationTokenSource> _starting = new();
-    private readonly RunningTasks _work = new(error => TaskFailed(context.Logger, error, agent.Name));
+    private readonly RunningTasks _work = new(error => TaskFailed(env.Logger, error, agent.Name));
     private readonly CancellationTokenSource _disposed = new();
 
     // A change that is pushed while a run's 'initialize' is being written must not be sent ahead of it: the runner would ignore it.
     private readonly Lock _pushOrder = new();
+    private ImmutableList<IRunner> _candidates = [];
+
+    /// <summary>The runners that are still loading.</summary>
+    public ImmutableList<IRunner> Candidates => Volatile.Read(ref _candidates);
 
     /// <summary>From which code runs, that which is being retired too.</summary>
     public IEnumerable<string> Folders => _runs.Values.Select(static run => run.Plugin.Folder);
 
-    public RunRetirement Retirement { get; } = new(agent.Log, context);
+    public RunRetirement Retirement { get; } = new(agent, agent.Log, env);
 
     public FailureTracker Failures { get; } = new();
 
@@ -52,10 +58,9 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
         lock (_pushOrder)
         {
             // Candidates first: a run is added to the runs before it is removed from the candidates.
-            IRunner[] candidates = [.. context.Candidates(agent.Name)];
-            foreach (var runner in candidates.Union(_runs.Values.Select(static run => run.Runner)))
+            foreach (var runner in Candidates.Union(_runs.Values.Select(static run => run.Runner)))
             {
-                var withheld = method == PairChanges.Options ? context.Sandboxes.FindUngrantedOptions(runner.Confinement) : [];
+                var withheld = method == PairChanges.Options ? shared.Sandboxes.FindUngrantedOptions(runner.Confinement) : [];
                 PairChanges.Send(runner, method, changes.Where(change => !withheld.Contains(change.Key)));
             }
         }
@@ -82,6 +87,13 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
         }
     }
 
+    /// <summary>Why this machine cannot load the plugin, such as a missing interpreter; null if it can.</summary>
+    public string? FindObstacle(Plugin plugin)
+    {
+        var start = DescribingStart(plugin);
+        return shared.Launcher.RuntimeFor(start).FindObstacle(start);
+    }
+
     /// <summary>Loads the module for a moment. One that does not load declares nothing, and the monitors refuse to enable it.</summary>
     /// <param name="isUrgent">Somebody waits for it.</param>
     /// <returns>Why it would not run; null when it would.</returns>
@@ -92,7 +104,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
             return "its folder no longer exists";
         }
 
-        await context.DescribeGate.WaitAsync(cancellationToken);
+        await shared.Launcher.DescribeGate.WaitAsync(cancellationToken);
         var declarations = ModuleDeclarations.None;
         string? problem = null;
         try
@@ -103,12 +115,8 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
                 return null;
             }
 
-            var start = new RunnerStart(
-                plugin, ModuleAgent.DescribingRun, new ModuleCalls(context, agent, plugin, ModuleAgent.DescribingRun), agent.Log)
-            {
-                Confinement = context.Sandboxes.Plan(agent, plugin),
-            };
-            var runtime = context.RuntimeFor(start);
+            var start = DescribingStart(plugin) with { Confinement = shared.Sandboxes.Plan(plugin, agent.Log, agent.Account) };
+            var runtime = shared.Launcher.RuntimeFor(start);
             if (runtime.FindObstacle(start) is { } obstacle)
             {
                 return problem = ModuleText.OneLine(obstacle);
@@ -120,7 +128,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
                 Posix.Defer(runner.ProcessId!.Value);
             }
 
-            context.AddCandidate(agent.Name, runner);
+            ImmutableInterlocked.Update(ref _candidates, runners => runners.Add(runner));
             try
             {
                 declarations = await InitializeAsync(runner, start, RunPurpose.Describe, cancellationToken);
@@ -128,7 +136,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
             }
             finally
             {
-                context.RemoveCandidate(agent.Name, runner);
+                ImmutableInterlocked.Update(ref _candidates, runners => runners.Remove(runner));
             }
         }
         catch (Exception error) when (error is RunnerStartException or IOException or UnauthorizedAccessException)
@@ -143,13 +151,13 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
-            TaskFailed(context.Logger, error, agent.Name);
+            TaskFailed(env.Logger, error, agent.Name);
             return Unexpected(error);
         }
         finally
         {
             agent.Remember(plugin, declarations, problem ?? ""); // Whatever it was: nobody looks twice.
-            context.DescribeGate.Release();
+            shared.Launcher.DescribeGate.Release();
         }
     }
 
@@ -166,11 +174,14 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
     private static string Unexpected(Exception error) =>
         ModuleText.OneLine($"internal error while starting the module: {error.GetType().Name}: {error.Message}");
 
+    private RunnerStart DescribingStart(Plugin plugin) =>
+        new(plugin, RunnerStart.DescribingRun, new ModuleCalls(shared.Features, agent, plugin, RunnerStart.DescribingRun), agent.Log);
+
     private async Task PostLaterAsync(ModuleEffect.ArmBackoff backoff)
     {
         try
         {
-            await Task.Delay(backoff.Delay, context.Time, _disposed.Token);
+            await Task.Delay(backoff.Delay, env.Time, _disposed.Token);
             agent.Post(new ModuleInput.BackoffElapsed(backoff.Number));
         }
         catch (OperationCanceledException)
@@ -189,7 +200,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
         {
             if (!attach)
             {
-                await context.StartGate.WaitAsync(cancel.Token); // Whoever starts a runner by hand takes his time.
+                await shared.Launcher.StartGate.WaitAsync(cancel.Token); // Whoever starts a runner by hand takes his time.
             }
 
             try
@@ -208,14 +219,14 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
                     return;
                 }
 
-                var calls = new ModuleCalls(context, agent, plugin, number) { IsStandbyRun = isStandby };
+                var calls = new ModuleCalls(shared.Features, agent, plugin, number) { IsStandbyRun = isStandby };
                 var start = new RunnerStart(plugin, number, calls, agent.Log, attach)
                 {
                     TellAttachLine = line => agent.Post(new ModuleInput.AttachReady(number, line)),
                     IsRestart = isRestart,
-                    Confinement = attach ? null : context.Sandboxes.Plan(agent, plugin),
+                    Confinement = attach ? null : shared.Sandboxes.Plan(plugin, agent.Log, agent.Account),
                 };
-                var runtime = context.RuntimeFor(start);
+                var runtime = shared.Launcher.RuntimeFor(start);
                 if (runtime.FindObstacle(start) is { } obstacle)
                 {
                     agent.Post(new ModuleInput.RunUnable(number, ModuleText.OneLine(obstacle)));
@@ -223,8 +234,8 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
                 }
 
                 runner = await runtime.StartAsync(start, cancel.Token);
-                var options = context.Secrets.Options;
-                context.AddCandidate(agent.Name, runner);
+                var options = shared.Secrets.GetOptions();
+                ImmutableInterlocked.Update(ref _candidates, runners => runners.Add(runner));
                 var declarations = await InitializeAsync(runner, start, isStandby ? RunPurpose.Standby : RunPurpose.Active, cancel.Token);
                 if (!declarations.CanRun && !declarations.RunsAnyway)
                 {
@@ -237,14 +248,14 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
                     agent.Log.Write(LogLevel.Warning, "host", warning);
                 }
 
-                calls.Metrics.Declare(declarations.Metrics);
+                shared.Features.RunLoaded?.Invoke(calls, declarations);
                 var run = new ModuleRun(
-                    number, plugin, runner, declarations, agent.Account, agent.Log, context.Time, () =>
+                    number, plugin, runner, declarations, agent.Account, agent.Log, env.Time, () =>
                         agent.LimitsOf(plugin, declarations))
                 {
                     IsAttached = attach,
-                    Crashed = (caller, traceback) => context.Crashes.Add(agent.Name, caller, agent.Secrets.Apply(traceback)),
-                    Metrics = calls.Metrics,
+                    Crashed = (caller, traceback) => shared.Features.Crashed?.Invoke(agent.Name, caller, agent.Secrets.Apply(traceback)),
+                    Calls = calls,
                     OptionsAtLoad = options,
                 };
                 cancel.Token.ThrowIfCancellationRequested();
@@ -261,12 +272,12 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
             {
                 if (!attach)
                 {
-                    context.StartGate.Release();
+                    shared.Launcher.StartGate.Release();
                 }
 
                 if (runner is not null)
                 {
-                    context.RemoveCandidate(agent.Name, runner);
+                    ImmutableInterlocked.Update(ref _candidates, runners => runners.Remove(runner));
                 }
             }
         }
@@ -293,7 +304,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
         }
         catch (Exception error)
         {
-            TaskFailed(context.Logger, error, agent.Name);
+            TaskFailed(env.Logger, error, agent.Name);
             agent.Post(new ModuleInput.RunNotStarted(number, Unexpected(error), IsPermanent: false));
         }
         finally
@@ -303,7 +314,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
             if (runner is not null && !registered)
             {
                 await runner.DisposeAsync();
-                context.Told.Forget(agent.Name, number);
+                shared.Features.RunEnded?.Invoke(agent.Name, number);
             }
         }
     }
@@ -324,11 +335,12 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
             lock (_pushOrder)
             {
                 IEnumerable<KeyValuePair<string, string>> remaining = [];
-                call = runner.Begin("initialize", writer => remaining = context.WriteInitialize(writer, start.Plugin, entry, purpose));
+                call = runner.Begin(
+                    "initialize", writer => remaining = shared.Launcher.WriteInitialize(writer, start.Plugin, entry, purpose));
                 PairChanges.Send(runner, PairChanges.Store, remaining!);
             }
 
-            var declarations = ModuleDeclarations.Read(await call.WaitAsync(deadline.Token));
+            var declarations = DeclarationReader.Read(await call.WaitAsync(deadline.Token), shared.Features.Sections);
             if (purpose != RunPurpose.Standby && declarations.CanRun
                 && PagesReader.FindMismatch(start.Plugin.Manifest?.Pages ?? [], declarations.Commands) is { } mismatch)
             {
@@ -349,7 +361,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
                 agent.Log.Write(purpose == RunPurpose.Describe ? LogLevel.Debug : LogLevel.Error, "host", traceback);
                 if (purpose == RunPurpose.Active && agent is { Current: null, IsStandby: false })
                 {
-                    context.Crashes.Add(agent.Name, "load", agent.Secrets.Apply(traceback));
+                    shared.Features.Crashed?.Invoke(agent.Name, "load", agent.Secrets.Apply(traceback));
                 }
             }
 
@@ -373,7 +385,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
             await run.StateImported;
             await run.Runner.Begin("start", static _ => { }).Answer;
             run.HasStarted = true;
-            context.OnRunStarted();
+            shared.Features.RunStarted?.Invoke();
         }
         catch (ModuleCallException error)
         {
@@ -397,7 +409,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostContext conte
         {
             // Even if the cleanup failed: the machine starts no successor until it has this input.
             _runs.TryRemove(run.Number, out _);
-            context.Told.Forget(agent.Name, run.Number);
+            shared.Features.RunEnded?.Invoke(agent.Name, run.Number);
             agent.Log.Write(LogLevel.Information, "host", $"run {run.Number} exited{ModuleAgent.Because(reason)}");
             agent.Post(new ModuleInput.RunEnded(run.Number, reason.Length > 0 ? reason : "it exited", run.Runner.IsBlameless));
         }

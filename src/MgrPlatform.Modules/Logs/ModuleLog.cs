@@ -1,4 +1,5 @@
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Basics;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Logs;

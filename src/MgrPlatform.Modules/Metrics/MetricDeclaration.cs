@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using static MgrPlatform.Modules.Lifecycle.DeclarationFields;
+using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Declarations;
+using static MgrPlatform.Modules.Basics.DeclarationFields;
 
 namespace MgrPlatform.Modules.Metrics;
 
@@ -9,13 +11,19 @@ namespace MgrPlatform.Modules.Metrics;
 /// <param name="Type"><c>counter</c>, <c>gauge</c> or <c>histogram</c>.</param>
 /// <param name="Buckets">The upper bounds of a histogram's buckets, without +Inf.</param>
 internal sealed partial record MetricDeclaration(
-    string Name, string Type, string Help, string? Unit, ImmutableArray<string> Labels, ImmutableArray<double> Buckets)
+    string Name, string Type, string Help, string? Unit, ImmutableArray<string> Labels, ImmutableArray<double> Buckets) : IDeclaredItem
 {
     private const int MostMetrics = 500;
     private const int MostLabels = 16;
     private const int MostBuckets = 64;
     private const int LongestHelp = 1000;
     private const string NameRule = "use up to 100 letters, digits and underscores, and do not begin with a digit or with '__'";
+
+    public static DeclarationSection Section { get; } = new("metrics", static input => ReadAll(input.Json));
+
+    public string Description => Help;
+
+    public string Summary => Labels.IsEmpty ? $"{Name} ({Type})" : $"{Name} ({Type}, by {string.Join(", ", Labels)})";
 
     public bool IsHistogram => Type == "histogram";
 
@@ -25,7 +33,7 @@ internal sealed partial record MetricDeclaration(
     private string[] ExportedNames => IsHistogram ? [Name, $"{Name}_bucket", $"{Name}_sum", $"{Name}_count"] : [Name];
 
     /// <exception cref="FormatException">The message names the member that is wrong.</exception>
-    public static ImmutableArray<MetricDeclaration> ReadAll(JsonElement declarations)
+    private static ImmutableArray<MetricDeclaration> ReadAll(JsonElement declarations)
     {
         var metrics = Objects(declarations, "metrics", MostMetrics).Select(Read).ToImmutableArray();
         RefuseDuplicates(metrics.SelectMany(static metric => metric.ExportedNames), "metric");
@@ -57,7 +65,7 @@ internal sealed partial record MetricDeclaration(
         var help = Text(metric, "help", where, "");
         var unit = TryGet(metric, "unit", out _) ? Choice(metric, "unit", where, ["bytes", "seconds", "ratio"]) : null;
         return new MetricDeclaration(
-            name, type, Actions.ActionText.Cut(help, LongestHelp), unit, labels, type == "histogram" ? ReadBuckets(metric, where) : []);
+            name, type, ModuleText.Cut(help, LongestHelp), unit, labels, type == "histogram" ? ReadBuckets(metric, where) : []);
     }
 
     private static ImmutableArray<double> ReadBuckets(JsonElement metric, string where)

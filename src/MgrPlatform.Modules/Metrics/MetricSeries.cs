@@ -1,5 +1,5 @@
 using System.Text.Json;
-using static MgrPlatform.Modules.Lifecycle.DeclarationFields;
+using static MgrPlatform.Modules.Basics.DeclarationFields;
 
 namespace MgrPlatform.Modules.Metrics;
 

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using System.Text.Json;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Basics;
 
 namespace MgrPlatform.Modules.Metrics;
 

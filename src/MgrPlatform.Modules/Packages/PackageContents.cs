@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 
 namespace MgrPlatform.Modules.Packages;
@@ -88,10 +89,7 @@ public sealed partial record PackageContents(
         }
     }
 
-    /// <summary>A stranger's text, fit for a terminal.</summary>
-    internal static string Printable(string text) => ControlCharacters.Replace(text[..Math.Min(text.Length, 200)]);
-
-    internal static string Quote(string text) => $"'{Printable(text)}'";
+    internal static string Quote(string text) => $"'{ModuleText.Printable(text)}'";
 
     private static bool IsInside(string path) =>
         path.Length <= LongestPath && !path.Any(char.IsControl)

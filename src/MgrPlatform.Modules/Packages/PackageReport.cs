@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 
 namespace MgrPlatform.Modules.Packages;

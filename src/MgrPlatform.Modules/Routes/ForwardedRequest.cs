@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Unicode;
 using MgrPlatform.Commands;
-using static MgrPlatform.Modules.Services.CallParameters;
+using static MgrPlatform.Modules.Basics.CallParameters;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
 namespace MgrPlatform.Modules.Routes;

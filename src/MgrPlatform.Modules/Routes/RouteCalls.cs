@@ -1,24 +1,36 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Actions;
+using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.Modules.Secrets;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Settings;
 using Microsoft.Extensions.Logging;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
 namespace MgrPlatform.Modules.Routes;
 
 /// <summary>Handles <c>call_route</c>. A request takes the path of a command, so a reload neither refuses nor drops it.</summary>
-internal static class RouteCalls
+internal sealed class RouteCalls(HostEnvironment env, ModuleDirectory modules, ModuleModes modes, ActionTriggers triggers) : IHostFeature
 {
-    /// <param name="sender">The module that forwards the request.</param>
-    public static async Task<RpcAnswer> CallAsync(
-        HostContext context, string sender, JsonElement parameters, CancellationToken cancellationToken)
+    public void Register(FeatureRegistry registry)
     {
+        registry.Sections.Add(RouteDeclaration.Section);
+        registry.AddCall("call_route", CallAsync);
+    }
+
+    /// <param name="caller">The module that forwards the request.</param>
+    private async ValueTask<RpcAnswer> CallAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
+    {
+        if (!caller.Plugin.Capabilities.CallRoutes)
+        {
+            throw caller.Deny("call the routes of modules", "\"call_routes\": true");
+        }
+
         var request = new ForwardedRequest(parameters);
-        if (context.FindModule(request.Module) is not { } agent || !context.Backend.EnabledModules.Contains(agent.Name))
+        if (modules.Find(request.Module) is not { } agent || !env.Backend.EnabledModules.Contains(agent.Name))
         {
             throw new ModuleCallException(
                 -Errno.NotFound, $"there is no module '{CallParameters.Line(request.Module)}', or it is not enabled");
@@ -28,16 +40,12 @@ internal static class RouteCalls
         try
         {
             // Matched against the run that handles it: an upgrade may have changed the route's permission.
-            var match = RouteMatch.Find(agent.Name, run.Declarations.Routes, request.Method, request.Path);
-            Authorize(context, sender, request, match.Route);
-            if (context.FindModule(sender) is { } gateway)
-            {
-                agent.ReceiveSecrets(gateway, MessageTexts.Of(parameters));
-            }
-
-            using var trigger = context.Triggers.Begin(agent.Name, "route", match.Route.Name, $" by {request.Caller}");
+            var match = RouteMatch.Find(agent.Name, [.. run.Declarations.All<RouteDeclaration>()], request.Method, request.Path);
+            Authorize(caller.Agent.Name, request, match.Route);
+            agent.ReceiveSecrets(caller.Agent, MessageTexts.Of(parameters));
+            using var trigger = triggers.Begin(agent.Name, "route", match.Route.Name, $" by {request.Caller}");
             var call = new QueuedCall("route", match.Route.Name, writer => request.Write(writer, match));
-            var reply = Read(context, agent, match.Route, await run.CallAsync(call, cancellationToken));
+            var reply = Read(agent, match.Route, await run.CallAsync(call, cancellationToken));
             return new RpcAnswer(reply.Write) { WaitsForRoom = true };
         }
         finally
@@ -46,7 +54,7 @@ internal static class RouteCalls
         }
     }
 
-    private static void Authorize(HostContext context, string sender, ForwardedRequest request, RouteDeclaration route)
+    private void Authorize(string sender, ForwardedRequest request, RouteDeclaration route)
     {
         if (route.Permission == "r")
         {
@@ -59,7 +67,7 @@ internal static class RouteCalls
             throw new ModuleCallException(-Errno.AccessDenied, $"{subject} needs write permission");
         }
 
-        if (context.Modes.IsObserved(sender))
+        if (modes.IsObserved(sender))
         {
             throw new ModuleCallException(
                 -Errno.PermissionDenied, $"module '{sender}' is in observe mode, so it cannot call {subject}, which makes changes");
@@ -67,7 +75,7 @@ internal static class RouteCalls
     }
 
     /// <summary>The details of a failure go to the module's log, and not to the HTTP client.</summary>
-    private static RouteReply Read(HostContext context, ModuleAgent agent, RouteDeclaration route, CallOutcome outcome)
+    private RouteReply Read(ModuleAgent agent, RouteDeclaration route, CallOutcome outcome)
     {
         if (outcome is { HasThrown: false, Failure: { Code: -Errno.TryAgain or -Errno.TimedOut } busy })
         {
@@ -85,7 +93,7 @@ internal static class RouteCalls
         catch (FormatException error)
         {
             problem = $"its response is invalid: {error.Message}";
-            agent.Account.CountFailure($"'{route.Name}': {problem}", context.Time.GetUtcNow());
+            agent.Account.CountFailure($"'{route.Name}': {problem}", env.Time.GetUtcNow());
         }
 
         agent.Log.Write(LogLevel.Error, ModuleLog.HostSource, $"the route '{route.Name}' failed: {problem}");

@@ -1,18 +1,22 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using MgrPlatform.Modules.Lifecycle;
-using static MgrPlatform.Modules.Lifecycle.DeclarationFields;
+using MgrPlatform.Modules.Declarations;
+using static MgrPlatform.Modules.Basics.DeclarationFields;
 
 namespace MgrPlatform.Modules.Routes;
 
 /// <summary>An HTTP route as its module declares it.</summary>
 /// <param name="Path">Literal segments and parameters, such as <c>/osds/{id}</c>.</param>
 /// <param name="Permission"><c>r</c> or <c>rw</c>.</param>
-internal sealed partial record RouteDeclaration(string Method, string Path, string Description, string Permission)
+internal sealed partial record RouteDeclaration(string Method, string Path, string Description, string Permission) : IDeclaredItem
 {
     private const int MostRoutes = 200;
     private const int LongestPath = 256;
+
+    public static DeclarationSection Section { get; } = new("routes", static input => ReadAll(input.Json, input.Misspellings));
+
+    public string Summary => $"{Name}  [{Permission}]";
 
     public ImmutableArray<string> Segments { get; } = [.. Split(Path)];
 
@@ -31,7 +35,7 @@ internal sealed partial record RouteDeclaration(string Method, string Path, stri
     }
 
     /// <exception cref="FormatException">The message names the member that is wrong.</exception>
-    public static ImmutableArray<RouteDeclaration> ReadAll(JsonElement declarations, Misspellings misspellings)
+    private static ImmutableArray<RouteDeclaration> ReadAll(JsonElement declarations, Misspellings misspellings)
     {
         var routes = Objects(declarations, "routes", MostRoutes)
             .Select((route, index) => Read(route, index, misspellings)).ToImmutableArray();

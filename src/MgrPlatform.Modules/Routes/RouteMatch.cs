@@ -1,4 +1,5 @@
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Basics;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
 namespace MgrPlatform.Modules.Routes;

@@ -2,7 +2,8 @@ using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using static MgrPlatform.Modules.Lifecycle.DeclarationFields;
+using MgrPlatform.Modules.Basics;
+using static MgrPlatform.Modules.Basics.DeclarationFields;
 
 namespace MgrPlatform.Modules.Routes;
 
@@ -91,7 +92,7 @@ internal sealed partial record RouteReply(int Status, Dictionary<string, string>
                 || header.Value.GetString() is not { Length: <= LongestHeader } value || value.AsSpan().ContainsAnyExceptInRange(' ', '~'))
             {
                 throw new FormatException(
-                    $"the header '{Services.CallParameters.Line(header.Name)}' is invalid: a name has letters, digits and dashes, "
+                    $"the header '{CallParameters.Line(header.Name)}' is invalid: a name has letters, digits and dashes, "
                         + $"and a value is a string of up to {LongestHeader} printable ASCII characters");
             }
 

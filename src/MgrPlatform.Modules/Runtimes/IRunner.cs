@@ -1,5 +1,5 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Accounts;
+using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Sandbox;
 
 namespace MgrPlatform.Modules.Runtimes;

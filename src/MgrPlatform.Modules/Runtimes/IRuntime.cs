@@ -1,3 +1,5 @@
+using MgrPlatform.Modules.Basics;
+
 namespace MgrPlatform.Modules.Runtimes;
 
 /// <summary>A way to run modules: children of one language, or contexts inside the host.</summary>

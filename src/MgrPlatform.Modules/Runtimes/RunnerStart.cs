@@ -15,6 +15,9 @@ namespace MgrPlatform.Modules.Runtimes;
 public sealed record RunnerStart(
     Plugin Plugin, int Run, IRpcHandler Calls, ModuleLog Log, bool Attach = false, Action<string>? TellAttachLine = null)
 {
+    /// <summary>Runs that are to stay count from 1.</summary>
+    public const int DescribingRun = 0;
+
     /// <summary>After a failure, and not on anybody's request: what was built for the run before will do.</summary>
     public bool IsRestart { get; init; }
 

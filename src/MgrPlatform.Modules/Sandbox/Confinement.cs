@@ -1,10 +1,11 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Runtimes.Child;
+using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Sandbox.Kernel;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Settings;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Sandbox;
@@ -17,16 +18,18 @@ public sealed class Confinement
 
     private const int MostReports = 64;
 
-    private readonly ModuleAgent _agent;
+    private readonly ModuleLog _log;
+    private readonly ModuleAccount _account;
     private readonly ModuleHostOptions _options;
     private readonly DocumentLinks _links;
     private readonly HashSet<string> _reported = [];
     private volatile bool _isOutdated;
 
     internal Confinement(
-        ModuleAgent agent, Plugin plugin, SandboxPolicy policy, KernelSupport kernel, ModuleHostOptions options, DocumentLinks links)
+        ModuleLog log, ModuleAccount account, Plugin plugin, SandboxPolicy policy, KernelSupport kernel, ModuleHostOptions options,
+        DocumentLinks links)
     {
-        (_agent, _options, _links, Plugin, Policy, Kernel) = (agent, options, links, plugin, policy, kernel);
+        (_log, _account, _options, _links, Plugin, Policy, Kernel) = (log, account, options, links, plugin, policy, kernel);
         Rules = new LandlockRules(kernel.LandlockAbi, Sandbox);
     }
 
@@ -131,7 +134,7 @@ public sealed class Confinement
     internal string Report(string operation, string remedy)
     {
         var message = ModuleText.OneLine($"the sandbox does not allow the module to {operation}; {remedy}");
-        _agent.Account.CountDenied(operation);
+        _account.CountDenied(operation);
         lock (_reported)
         {
             if (IsOutdated || _reported.Count >= MostReports || !_reported.Add(operation))
@@ -140,7 +143,7 @@ public sealed class Confinement
             }
         }
 
-        _agent.Log.Write(LogLevel.Warning, "host", message);
+        _log.Write(LogLevel.Warning, "host", message);
         return message;
     }
 }

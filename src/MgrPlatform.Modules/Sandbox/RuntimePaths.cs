@@ -1,5 +1,6 @@
 using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Runtimes.Child;
+using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Settings;
 
 namespace MgrPlatform.Modules.Sandbox;
 
@@ -45,7 +46,7 @@ internal static class RuntimePaths
             paths.AddRange(Environment.GetEnvironmentVariable("DOTNET_ROOT") is { } root && Path.IsPathRooted(root) ? [root] : []);
         }
 
-        if (Interpreter.Resolve(plan.Program) is { } program)
+        if (ProgramPath.Resolve(plan.Program) is { } program)
         {
             paths.AddRange(((string[])[program, FinalTarget(program)]).Distinct().Where(IsOutsideSystem).SelectMany(InstallationOf));
         }
@@ -58,7 +59,7 @@ internal static class RuntimePaths
     /// <summary>Not the whole prefix, which may be a home directory.</summary>
     private static string[] InstallationOf(string program)
     {
-        if (!Interpreter.IsExecutable(program))
+        if (!ProgramPath.IsExecutable(program))
         {
             return []; // A manifest can name any file as its interpreter.
         }

@@ -1,17 +1,19 @@
 using System.Text.Json;
 using MgrPlatform.Modules.Actions;
+using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Runtimes.Rpc;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Settings;
 using Microsoft.Extensions.Logging;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
 namespace MgrPlatform.Modules.Schedules;
 
 /// <summary>One <c>schedule</c> request. It lasts until the handler has returned or its process is gone, so runs never overlap.</summary>
-internal sealed class ScheduleCall(HostContext context, ModuleAgent agent, ModuleRun run, ScheduleDeclaration schedule)
+internal sealed class ScheduleCall(
+    HostEnvironment env, ScheduleOptions options, ActionTriggers triggers, ModuleAgent agent, ModuleRun run, ScheduleDeclaration schedule)
 {
     public const string Stopped = "it was interrupted, because the module was stopped or reloaded";
 
@@ -31,7 +33,7 @@ internal sealed class ScheduleCall(HostContext context, ModuleAgent agent, Modul
             return new ScheduleInput.NotStarted();
         }
 
-        using var trigger = context.Triggers.Begin(agent.Name, "schedule", schedule.Name, start.IsManual ? " (manual)" : "");
+        using var trigger = triggers.Begin(agent.Name, "schedule", schedule.Name, start.IsManual ? " (manual)" : "");
         RunnerCall call;
         Task ended;
         string? cancelled;
@@ -59,11 +61,11 @@ internal sealed class ScheduleCall(HostContext context, ModuleAgent agent, Modul
         }
 
         agent.Log.Write(LogLevel.Error, ModuleLog.HostSource, $"the schedule '{schedule.Name}' failed: {cancelled ?? details ?? error}");
-        agent.Account.SetLastError($"schedule '{schedule.Name}': {failure}", context.Time.GetUtcNow());
-        var reason = ActionText.Cut(agent.Secrets.Apply(failure), LongestError);
+        agent.Account.SetLastError($"schedule '{schedule.Name}': {failure}", env.Time.GetUtcNow());
+        var reason = ModuleText.Cut(agent.Secrets.Apply(failure), LongestError);
         if (!run.Closed.IsCompleted && failure != Exited)
         {
-            agent.Runs.Failures.NoteScheduleFailure(run.Plugin.Folder, schedule.Name, ModuleText.OneLine(reason));
+            agent.Runs.Failures.NoteWorkFailure(run.Plugin.Folder, schedule.Name, $"the schedule '{schedule.Name}' failed: {reason}");
         }
 
         return new ScheduleInput.Finished(reason);
@@ -73,23 +75,23 @@ internal sealed class ScheduleCall(HostContext context, ModuleAgent agent, Modul
     /// <returns>Why it was cancelled, or null. A handler that then returns early has not done its work either.</returns>
     private async Task<string?> SuperviseAsync(RunnerCall call, Task ended)
     {
-        var deadline = Task.WhenAny(ended, run.Closed).WaitAsync(Limit, context.Time);
+        var deadline = Task.WhenAny(ended, run.Closed).WaitAsync(Limit, env.Time);
         if (await CompletesAsync(deadline))
         {
-            if (await CompletesAsync(ended.WaitAsync(context.Options.ScheduleDrain, context.Time)))
+            if (await CompletesAsync(ended.WaitAsync(options.ScheduleDrain, env.Time)))
             {
                 return null;
             }
 
             call.Cancel();
-            await CompletesAsync(ended.WaitAsync(context.Options.ScheduleCancelGrace, context.Time));
+            await CompletesAsync(ended.WaitAsync(options.ScheduleCancelGrace, env.Time));
             return Stopped;
         }
 
         var error = $"it did not finish within its timeout of {schedule.Timeout.TotalSeconds:0.###} s";
         call.Cancel();
         run.Runner.DumpStacks();
-        if (!await CompletesAsync(ended.WaitAsync(context.Options.StuckGrace, context.Time)))
+        if (!await CompletesAsync(ended.WaitAsync(env.Options.StuckGrace, env.Time)))
         {
             agent.Fault(run.Number, $"schedule '{schedule.Name}': {error}, and did not stop when it was cancelled");
         }
@@ -107,7 +109,7 @@ internal sealed class ScheduleCall(HostContext context, ModuleAgent agent, Modul
     {
         try
         {
-            await call.Answer.WaitAsync(LastResponseTimeout, context.Time);
+            await call.Answer.WaitAsync(LastResponseTimeout, env.Time);
             return (null, null);
         }
         catch (ModuleCallException error)

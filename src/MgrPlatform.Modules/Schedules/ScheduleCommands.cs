@@ -1,27 +1,32 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Actions;
+using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Settings;
 using MgrPlatform.Modules.Tables;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 
 namespace MgrPlatform.Modules.Schedules;
 
 /// <summary>The commands <c>module schedule ls</c>, <c>run</c>, <c>pause</c> and <c>resume</c>.</summary>
-internal sealed class ScheduleCommands(HostContext context, Scheduler scheduler)
+internal sealed class ScheduleCommands(
+    HostEnvironment env, ModuleDirectory modules, Scheduler scheduler, ActionCommands actions) : IHostFeature
 {
     private const int LongestListedError = 100;
 
     private static readonly TimeSpan ResultTimeout = TimeSpan.FromSeconds(30);
 
+    public void Register(FeatureRegistry registry) =>
+        registry.AddCommands("module schedule", (request, token) => ExecuteAsync(modules.NamedOrAll(request), request, token));
+
     /// <param name="agents">The module that the command names, or all.</param>
-    public async Task<CommandResult> ExecuteAsync(ModuleAgent[] agents, CommandRequest request, CancellationToken cancellationToken)
+    private async Task<CommandResult> ExecuteAsync(ModuleAgent[] agents, CommandRequest request, CancellationToken cancellationToken)
     {
         // A pause needs no scheduler, and keeps the schedule from stalling the next manager too.
         if (request.Prefix is ("module schedule ls" or "module schedule run") && scheduler.Stall is { } stall)
         {
-            return CommandResult.Failure(Errno.TryAgain, stall.Text);
+            return CommandResult.Failure(Errno.TryAgain, stall);
         }
 
         if (request.Prefix == "module schedule ls")
@@ -30,7 +35,7 @@ internal sealed class ScheduleCommands(HostContext context, Scheduler scheduler)
         }
 
         var (agent, name) = (agents[0], request.Command["schedule"]!.GetValue<string>());
-        var names = agent.Declarations.Schedules.Select(static schedule => schedule.Name).ToList();
+        var names = agent.Declarations.All<ScheduleDeclaration>().Select(static schedule => schedule.Name).ToList();
         if (!names.Contains(name))
         {
             var hint = names.Count > 0 ? $"its schedules are: {string.Join(", ", names)}"
@@ -40,7 +45,7 @@ internal sealed class ScheduleCommands(HostContext context, Scheduler scheduler)
         }
 
         return request.Prefix == "module schedule run"
-            ? await ActionCommands.NoteObservedAsync(context, agent, () => RunAsync(agent, name, cancellationToken))
+            ? await actions.NoteObservedAsync(agent, () => RunAsync(agent, name, cancellationToken))
             : await SetPausedAsync(agent, name, request.Prefix == "module schedule pause", cancellationToken);
     }
 
@@ -52,7 +57,7 @@ internal sealed class ScheduleCommands(HostContext context, Scheduler scheduler)
             return new CommandResult(0, StructuredOutput.Render(writer => json.WriteTo(writer), format), "");
         }
 
-        return CommandResult.Success(HostCommands.Table([
+        return CommandResult.Success(CommandOutput.Table([
             ["MODULE", "NAME", "SCHEDULE", "STATE", "LAST RUN", "TOOK", "NEXT RUN", "LAST ERROR"], .. schedules.Select(Row),
         ]));
     }
@@ -80,7 +85,7 @@ internal sealed class ScheduleCommands(HostContext context, Scheduler scheduler)
         Time(status.Record?.LastStart) ?? "-",
         status.Record is { IsRunning: false, DurationSeconds: { } seconds } ? CellText.Duration(seconds) : "-",
         Time(status.NextRun) ?? "-",
-        status.Error.Length > 0 ? ActionText.Cut(status.Error, LongestListedError) : "-",
+        status.Error.Length > 0 ? ModuleText.Cut(status.Error, LongestListedError) : "-",
     ];
 
     private static string? Time(DateTimeOffset? time) => time is { } known ? CellText.Time(known) : null;
@@ -98,7 +103,7 @@ internal sealed class ScheduleCommands(HostContext context, Scheduler scheduler)
             return CommandResult.Failure(Errno.Busy, $"{subject} is already running");
         }
 
-        Task waiting = run.WaitAsync(ResultTimeout, context.Time, cancellationToken);
+        Task waiting = run.WaitAsync(ResultTimeout, env.Time, cancellationToken);
         await waiting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!run.IsCompleted && await scheduler.WithdrawAsync(agent.Name, name, run))
         {
@@ -120,7 +125,7 @@ internal sealed class ScheduleCommands(HostContext context, Scheduler scheduler)
     private async Task<CommandResult> SetPausedAsync(ModuleAgent agent, string name, bool isPaused, CancellationToken cancellationToken)
     {
         var subject = $"the schedule '{name}' of module '{agent.Name}'";
-        var store = new ScheduleStore(context.Backend, agent.Name, name);
+        var store = new ScheduleStore(env.Backend, agent.Name, name);
         if (store.Pause is { IsPaused: true } == isPaused)
         {
             return CommandResult.Said($"{subject} is {(isPaused ? "already" : "not")} paused");
@@ -128,7 +133,7 @@ internal sealed class ScheduleCommands(HostContext context, Scheduler scheduler)
 
         try
         {
-            await store.SetPausedAsync(isPaused, context.Time.GetUtcNow(), cancellationToken);
+            await store.SetPausedAsync(isPaused, env.Time.GetUtcNow(), cancellationToken);
         }
         catch (ModuleCallException error)
         {

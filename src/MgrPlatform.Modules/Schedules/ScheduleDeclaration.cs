@@ -1,14 +1,16 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Options;
-using static MgrPlatform.Modules.Lifecycle.DeclarationFields;
+using static MgrPlatform.Modules.Basics.DeclarationFields;
 
 namespace MgrPlatform.Modules.Schedules;
 
 /// <summary>A schedule as its module declares it. It has either a fixed timing, or an option that holds its interval.</summary>
 internal sealed partial record ScheduleDeclaration(
-    string Name, string Description, ScheduleTiming? Timing, OptionDeclaration? IntervalOption, TimeSpan Timeout)
+    string Name, string Description, ScheduleTiming? Timing, OptionDeclaration? IntervalOption, TimeSpan Timeout) : IDeclaredItem
 {
     private const int MostSchedules = 64;
     private const double DefaultTimeoutSeconds = 3600;
@@ -19,8 +21,16 @@ internal sealed partial record ScheduleDeclaration(
     private static readonly string[] Timings = ["every", "every_option", "cron"];
     private static readonly string[] IntervalTypes = ["secs", "millisecs", "int", "uint", "float", "str"];
 
+    public static DeclarationSection Section { get; } = new("schedules", static input => ReadAll(input.Json, input.Options));
+
+    public string Summary => IntervalOption is { } option ? $"{Name} (interval from option {option.Name})" : $"{Name} ({Timing})";
+
+    public bool IsBackgroundWork => true;
+
+    public string? FollowedOption => IntervalOption?.Name;
+
     /// <exception cref="FormatException">The message names the member that is wrong.</exception>
-    public static ImmutableArray<ScheduleDeclaration> ReadAll(JsonElement declarations, ImmutableArray<OptionDeclaration> options)
+    private static ImmutableArray<ScheduleDeclaration> ReadAll(JsonElement declarations, ImmutableArray<OptionDeclaration> options)
     {
         var schedules = Objects(declarations, "schedules", MostSchedules)
             .Select((schedule, index) => Read(schedule, index, options)).ToImmutableArray();
@@ -47,7 +57,7 @@ internal sealed partial record ScheduleDeclaration(
         var timing = IntervalTiming.FromSeconds(seconds);
         if (timing is null && seconds != 0)
         {
-            problem = $"the option {key} is '{Actions.ActionText.Cut(value, 64)}'; expected 0 or {IntervalTiming.Expected}";
+            problem = $"the option {key} is '{ModuleText.Cut(value, 64)}'; expected 0 or {IntervalTiming.Expected}";
         }
 
         return timing;

@@ -1,3 +1,5 @@
+using MgrPlatform.Modules.Basics;
+
 namespace MgrPlatform.Modules.Schedules;
 
 /// <summary>A schedule at a moment: its settings, and what <c>module schedule ls</c> and the health check show.</summary>

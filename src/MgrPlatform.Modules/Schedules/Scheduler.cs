@@ -1,13 +1,16 @@
 using System.Collections.Immutable;
 using System.Threading.Channels;
+using MgrPlatform.Modules.Actions;
+using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Settings;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Schedules;
 
 /// <summary>Drives the schedules of all modules. One loop owns their machines; the methods are safe from any thread.</summary>
-internal sealed partial class Scheduler : IAsyncDisposable
+internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncDisposable
 {
     /// <summary>A step never waits, so one that takes this long is stuck.</summary>
     public static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(30);
@@ -25,46 +28,76 @@ internal sealed partial class Scheduler : IAsyncDisposable
     private readonly Dictionary<(string Module, string Name), Entry> _entries = [];
     private readonly TaskCompletionSource _flushed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _disposed = new();
-    private readonly HostContext _context;
+    private readonly HostEnvironment _env;
+    private readonly ModuleDirectory _modules;
+    private readonly ScheduleOptions _options;
+    private readonly ActionTriggers _triggers;
+    private readonly CancellationToken _stopping;
     private readonly RunningTasks _work;
     private readonly StatisticsGate _statistics;
     private readonly ITimer _timer;
     private readonly Task _loop;
     private volatile ImmutableList<ScheduleStatus> _failing = [];
     private volatile Activity? _activity;
-    private volatile bool _isStopping;
     private bool _isWaking;
 
-    public Scheduler(HostContext context)
+    public Scheduler(HostEnvironment env, ScheduleOptions options, ModuleDirectory modules, ActionTriggers triggers, HostSignals signals)
     {
-        _context = context;
-        _statistics = new StatisticsGate(context.Backend);
-        _work = new RunningTasks(error => Failed(context.Logger, error));
-        _timer = context.Time.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        (_env, _options, _modules, _triggers, _stopping) = (env, options, modules, triggers, signals.Stopping);
+        _statistics = new StatisticsGate(env.Backend);
+        _work = new RunningTasks(error => Failed(env.Logger, error));
+        _timer = env.Time.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _loop = Task.Run(RunAsync);
     }
 
-    public IReadOnlyList<ScheduleStatus> Failing => _failing;
-
     /// <summary>Null unless the loop is stuck. The module is empty if the loop is not working on a schedule.</summary>
-    public (string Module, string Text)? Stall
+    public string? Stall
     {
         get
         {
-            if (_activity is not { } activity || _context.Clock() - activity.Since < StallTimeout)
+            if (_activity is not { } activity || _env.Clock() - activity.Since < StallTimeout)
             {
                 return null;
             }
 
             var text = $"No schedule runs, because the scheduler has been stalled for more than {StallTimeout.TotalSeconds:0} s";
             return activity.Entry is { } entry
-                ? (entry.Module, $"{text} on the schedule '{entry.Name}' of module '{entry.Module}'; pause it and restart the manager")
-                : ("", $"{text}; restart the manager");
+                ? $"{text} on the schedule '{entry.Name}' of module '{entry.Module}'; pause it and restart the manager"
+                : $"{text}; restart the manager";
         }
     }
 
     /// <summary>Whole milliseconds, so that a module gets the same time as <c>due</c> and later as <c>previous</c>.</summary>
-    private DateTimeOffset Now => DateTimeOffset.FromUnixTimeMilliseconds(_context.Time.GetUtcNow().ToUnixTimeMilliseconds());
+    private DateTimeOffset Now => DateTimeOffset.FromUnixTimeMilliseconds(_env.Time.GetUtcNow().ToUnixTimeMilliseconds());
+
+    public void Register(FeatureRegistry registry)
+    {
+        registry.Sections.Add(ScheduleDeclaration.Section);
+        registry.Records.AddRange(ScheduleStore.Runs, ScheduleStore.Pauses);
+        registry.BackgroundWork.Add(this);
+        registry.AfterDrain.Add(FlushAsync);
+        registry.AddCheck(new("MGR_MODULE_SCHEDULE", "have a failing schedule"), () => Stall is { } stall ? [stall] : _failing.Select(
+            static failing => $"Module '{failing.Module}' has a failing schedule '{failing.Declaration.Name}': {failing.Error}"));
+        registry.ModuleChanged += _ => Wake();
+        registry.RunStarted += Wake;
+        registry.OptionsChanged += Wake;
+        registry.StoreChanged += keys =>
+        {
+            if (keys.Any(ScheduleStore.IsPauseKey))
+            {
+                Wake();
+            }
+        };
+    }
+
+    public IEnumerable<string> FindFailing(ModuleAgent agent) =>
+        from schedule in agent.Declarations.All<ScheduleDeclaration>()
+        let record = new ScheduleStore(_env.Backend, agent.Name, schedule.Name).Peek()
+        where record is { Error: not ("" or ScheduleCall.Stopped or ScheduleMachine.Interrupted) }
+        select schedule.Name;
+
+    public bool IsHeldBack(ModuleAgent agent) =>
+        agent.Declarations.All<ScheduleDeclaration>().Any() && new StatisticsGate(_env.Backend).IsCollecting();
 
     /// <summary>A module, an option or a pause has changed.</summary>
     public void Wake()
@@ -75,11 +108,8 @@ internal sealed partial class Scheduler : IAsyncDisposable
         }
     }
 
-    /// <summary>No run starts from now on. Those in progress end with their modules.</summary>
-    public void Stop() => _isStopping = true;
-
     public Task<List<ScheduleStatus>> ListAsync(IEnumerable<ModuleAgent> agents, CancellationToken cancellationToken) =>
-        AskAsync(() => agents.SelectMany(agent => agent.Declarations.Schedules.Select(one => Listed(agent, one))).ToList())
+        AskAsync(() => agents.SelectMany(agent => agent.Declarations.All<ScheduleDeclaration>().Select(one => Listed(agent, one))).ToList())
             .WaitAsync(cancellationToken);
 
     /// <returns>The run's error when it has ended, empty for a success. Null if a run is already requested or in progress.</returns>
@@ -110,15 +140,18 @@ internal sealed partial class Scheduler : IAsyncDisposable
         return entry.Current is not { IsManual: true };
     });
 
+    private async Task FlushAsync()
+    {
+        _inbox.Writer.TryWrite(static () => { });
+        await _flushed.Task.WaitAsync(FlushTimeout, _env.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
     public async ValueTask DisposeAsync()
     {
-        Stop();
-        _inbox.Writer.TryWrite(static () => { });
-        await _flushed.Task.WaitAsync(FlushTimeout, _context.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _inbox.Writer.TryComplete();
 
         // A stalled loop must not keep the manager from stopping.
-        await _loop.WaitAsync(FlushTimeout, _context.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _loop.WaitAsync(FlushTimeout, _env.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _timer.DisposeAsync();
         await _disposed.CancelAsync();
         _disposed.Dispose();
@@ -143,7 +176,7 @@ internal sealed partial class Scheduler : IAsyncDisposable
 
     private void RunGuarded(Action action)
     {
-        _activity = new Activity(_context.Clock(), null);
+        _activity = new Activity(_env.Clock(), null);
         try
         {
             action();
@@ -152,7 +185,7 @@ internal sealed partial class Scheduler : IAsyncDisposable
         catch (Exception error)
 #pragma warning restore CA1031
         {
-            Failed(_context.Logger, error);
+            Failed(_env.Logger, error);
         }
 
         _activity = null;
@@ -160,9 +193,9 @@ internal sealed partial class Scheduler : IAsyncDisposable
 
     private void TickAll()
     {
-        foreach (var agent in _context.Modules())
+        foreach (var agent in _modules.All)
         {
-            foreach (var schedule in agent.Current?.Declarations.Schedules ?? [])
+            foreach (var schedule in agent.Current?.Declarations.All<ScheduleDeclaration>() ?? [])
             {
                 _ = EntryFor(agent.Name, schedule.Name);
             }
@@ -187,18 +220,18 @@ internal sealed partial class Scheduler : IAsyncDisposable
         var sleep = wait is { } time ? TimeSpan.FromTicks(Math.Clamp(time.Ticks, TimeSpan.TicksPerMillisecond, LongestSleep.Ticks))
             : Timeout.InfiniteTimeSpan;
         _timer.Change(sleep, Timeout.InfiniteTimeSpan);
-        if (_isStopping && _entries.Values.All(static entry => entry.Machine.IsSettled))
+        if (_stopping.IsCancellationRequested && _entries.Values.All(static entry => entry.Machine.IsSettled))
         {
             _flushed.TrySetResult();
         }
     }
 
     private Entry EntryFor(string module, string name) => _entries.GetValueOrDefault((module, name))
-        ?? (_entries[(module, name)] = new Entry(module, name, new ScheduleStore(_context.Backend, module, name)));
+        ?? (_entries[(module, name)] = new Entry(module, name, new ScheduleStore(_env.Backend, module, name)));
 
     private ScheduleStatus Listed(ModuleAgent agent, ScheduleDeclaration schedule)
     {
-        var store = new ScheduleStore(_context.Backend, agent.Name, schedule.Name);
+        var store = new ScheduleStore(_env.Backend, agent.Name, schedule.Name);
         var entry = _entries.GetValueOrDefault((agent.Name, schedule.Name));
         return entry is { Fault: not null }
             ? FaultedStatus(entry, schedule)
@@ -207,15 +240,15 @@ internal sealed partial class Scheduler : IAsyncDisposable
 
     private ScheduleStatus FaultedStatus(Entry entry, ScheduleDeclaration schedule)
     {
-        var isEnabled = _context.Backend.EnabledModules.Contains(entry.Module);
+        var isEnabled = _env.Backend.EnabledModules.Contains(entry.Module);
         return new ScheduleStatus(entry.Module, schedule, Inactive, entry.Machine.Record, isEnabled, $"internal error: {entry.Fault}");
     }
 
     private ScheduleStatus StatusOf(ModuleAgent agent, ScheduleDeclaration schedule, ScheduleStore store, ScheduleRecord? record)
     {
-        var timing = schedule.Resolve(agent.Name, _context.Backend.Options, out var problem);
-        var isEnabled = _context.Backend.EnabledModules.Contains(agent.Name);
-        var isReady = isEnabled && !_isStopping && agent.Current is { HasStarted: true };
+        var timing = schedule.Resolve(agent.Name, _env.Backend.Options, out var problem);
+        var isEnabled = _env.Backend.EnabledModules.Contains(agent.Name);
+        var isReady = isEnabled && !_stopping.IsCancellationRequested && agent.Current is { HasStarted: true };
         var pause = store.Pause;
         var settings = new ScheduleSettings(timing, isReady, pause is { IsPaused: true }, pause?.Since ?? default)
         {
@@ -227,8 +260,8 @@ internal sealed partial class Scheduler : IAsyncDisposable
     /// <returns>Null when the module no longer declares the schedule.</returns>
     private ScheduleStatus? Step(Entry entry, ScheduleInput input)
     {
-        _activity = new Activity(_context.Clock(), entry);
-        var agent = _context.FindModule(entry.Module);
+        _activity = new Activity(_env.Clock(), entry);
+        var agent = _modules.Find(entry.Module);
         var declared = Find(agent?.Declarations, entry.Name);
         ScheduleStatus? status = null;
         List<ScheduleEffect> effects = [];
@@ -252,7 +285,7 @@ internal sealed partial class Scheduler : IAsyncDisposable
         {
             if (entry.Fault is null)
             {
-                Failed(_context.Logger, error);
+                Failed(_env.Logger, error);
             }
 
             entry.Fault = ModuleText.OneLine(error.Message);
@@ -265,12 +298,12 @@ internal sealed partial class Scheduler : IAsyncDisposable
             _work.Add(ExecuteAsync(entry, effect, _disposed.Token));
         }
 
-        _activity = new Activity(_context.Clock(), null);
+        _activity = new Activity(_env.Clock(), null);
         return status;
     }
 
     private static ScheduleDeclaration? Find(ModuleDeclarations? declarations, string name) =>
-        declarations?.Schedules.FirstOrDefault(schedule => schedule.Name == name);
+        declarations?.All<ScheduleDeclaration>().FirstOrDefault(schedule => schedule.Name == name);
 
     private async Task ExecuteAsync(Entry entry, ScheduleEffect effect, CancellationToken disposed)
     {
@@ -289,9 +322,9 @@ internal sealed partial class Scheduler : IAsyncDisposable
 #pragma warning restore CA1031
         {
             result = effect is ScheduleEffect.Start ? new ScheduleInput.Finished(error.Message) : new ScheduleInput.StoreFailed();
-            if (!_isStopping)
+            if (!_stopping.IsCancellationRequested)
             {
-                Delayed(_context.Logger, entry.Module, entry.Name, error.Message);
+                Delayed(_env.Logger, entry.Module, entry.Name, error.Message);
             }
         }
 
@@ -299,8 +332,8 @@ internal sealed partial class Scheduler : IAsyncDisposable
     }
 
     private async Task<ScheduleInput> StartAsync(Entry entry, ScheduleEffect.Start start) =>
-        _context.FindModule(entry.Module) is { Current: { HasStarted: true } run } agent && Find(run.Declarations, entry.Name) is { } found
-            ? await new ScheduleCall(_context, agent, run, found).RunAsync(start)
+        _modules.Find(entry.Module) is { Current: { HasStarted: true } run } agent && Find(run.Declarations, entry.Name) is { } found
+            ? await new ScheduleCall(_env, _options, _triggers, agent, run, found).RunAsync(start)
             : new ScheduleInput.NotStarted();
 
     private void Complete(Entry entry, ScheduleInput result)

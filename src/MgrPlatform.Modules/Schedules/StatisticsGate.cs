@@ -1,6 +1,6 @@
 using System.Text.Json;
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Basics;
 
 namespace MgrPlatform.Modules.Schedules;
 

@@ -1,5 +1,5 @@
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Secrets;
@@ -15,7 +15,7 @@ internal sealed class ModuleSecrets(IModuleBackend backend)
     private volatile View? _view;
 
     /// <summary>The backend's options with the secrets on top, for the modules that own them. Never show or log these.</summary>
-    public KeySnapshot Options => Current.Merged;
+    public KeySnapshot GetOptions() => Current.Merged;
 
     private View Current
     {

@@ -1,3 +1,5 @@
+using MgrPlatform.Modules.Basics;
+
 namespace MgrPlatform.Modules.Storage;
 
 /// <summary>Finds the records that cannot be read. It decodes a record only when that has changed. Not thread-safe.</summary>

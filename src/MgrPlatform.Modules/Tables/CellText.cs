@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Basics;
 
 namespace MgrPlatform.Modules.Tables;
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using static MgrPlatform.Modules.Lifecycle.DeclarationFields;
+using MgrPlatform.Modules.Basics;
+using static MgrPlatform.Modules.Basics.DeclarationFields;
 
 namespace MgrPlatform.Modules.Tables;
 

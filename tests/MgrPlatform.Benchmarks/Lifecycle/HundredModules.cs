@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using MgrPlatform.Benchmarks.Measuring;
-using MgrPlatform.Modules;
+using MgrPlatform.Modules.Settings;
 using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Benchmarks.Lifecycle;

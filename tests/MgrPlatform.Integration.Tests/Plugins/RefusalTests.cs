@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using MgrPlatform.Commands;
 using MgrPlatform.Integration.Tests.Kit;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Settings;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 

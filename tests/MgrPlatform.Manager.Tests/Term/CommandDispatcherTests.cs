@@ -4,9 +4,12 @@ using MgrPlatform.Commands;
 using MgrPlatform.Manager.Commands;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.Term;
-using MgrPlatform.Modules;
+using MgrPlatform.Modules.Hosting;
+using MgrPlatform.Modules.Settings;
 using MgrPlatform.TestKit.Backend;
+using MgrPlatform.TestKit.Hosting;
 using MgrPlatform.Wire.Primitives;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MgrPlatform.Manager.Tests.Term;
@@ -16,13 +19,15 @@ public sealed class CommandDispatcherTests : IAsyncDisposable
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(5);
 
     private readonly string _folder = Directory.CreateTempSubdirectory("mgrp-desk-").FullName;
+    private readonly ServiceProvider _services;
     private readonly ModuleHost _host;
 
-    public CommandDispatcherTests() => _host = new ModuleHost(
-        new ModuleHostOptions { StateDirectory = _folder, SdkDirectory = _folder },
-        new MemoryBackend(),
-        TimeProvider.System,
-        NullLoggerFactory.Instance);
+    public CommandDispatcherTests()
+    {
+        var options = new ModuleHostOptions { StateDirectory = _folder, SdkDirectory = _folder };
+        _services = TestModuleHost.Services(options, new MemoryBackend(), TimeProvider.System).BuildServiceProvider();
+        _host = _services.GetRequiredService<ModuleHost>();
+    }
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -126,7 +131,7 @@ public sealed class CommandDispatcherTests : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _host.DisposeAsync();
+        await _services.DisposeAsync();
         Directory.Delete(_folder, recursive: true);
     }
 

@@ -1,4 +1,4 @@
-using MgrPlatform.Modules.Accounts;
+using MgrPlatform.Modules.Processes;
 
 namespace MgrPlatform.Modules.Tests.Accounts;
 

@@ -1,6 +1,7 @@
 using System.Text;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Actions;
+using MgrPlatform.Modules.Basics;
 using MgrPlatform.PluginSdk.Testing;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Backend;
@@ -74,7 +75,7 @@ public sealed class ActionLogTests
         for (var count = 0; count < ActionPage.Length; count++)
         {
             var line = ActionText.Of(new CommandTarget("osd", text), request).Line;
-            log.Add("a", ActionText.Cut(text, 120), line, ModuleAction.Failed, -22, ActionText.Cut(text, 200));
+            log.Add("a", ModuleText.Cut(text, 120), line, ModuleAction.Failed, -22, ModuleText.Cut(text, 200));
         }
 
         await log.FlushAsync();

@@ -56,7 +56,7 @@ public sealed class ObserveModeTests : IAsyncDisposable
     public async Task In_act_mode_a_change_is_sent_recorded_with_its_result_and_audited_with_the_modules_name()
     {
         var agent = await ObserveAsync();
-        await _host.Context.Modes.ActAsync("watched", Token);
+        await _host.Get<ModuleModes>().ActAsync("watched", Token);
         _host.Backend.Answer = static (_, command) =>
             (string?)command["key"] == "noout" ? CommandResult.Done : CommandResult.Failure(Errno.Invalid, "no such\nflag");
 
@@ -138,7 +138,7 @@ public sealed class ObserveModeTests : IAsyncDisposable
     public async Task A_change_that_the_manifest_does_not_allow_is_denied_in_observe_mode_too()
     {
         var agent = _host.Add("watched");
-        await _host.Context.Modes.ObserveAsync(agent.Plugin!, Token);
+        await _host.Get<ModuleModes>().ObserveAsync(agent.Plugin!, Token);
 
         await Assert.ThrowsAsync<ModuleCallException>(() => SendAsync(agent, """{"prefix": "osd out"}"""));
 
@@ -150,17 +150,17 @@ public sealed class ObserveModeTests : IAsyncDisposable
     {
         const string Client = """{"addresses": "10.0.0.1:0/1"}""";
         var declared = _host.Add("declared", new PluginCapabilities { Rados = true });
-        var refusal = await Assert.ThrowsAsync<CommandException>(() => _host.Context.Modes.ObserveAsync(declared.Plugin!, Token));
+        var refusal = await Assert.ThrowsAsync<CommandException>(() => _host.Get<ModuleModes>().ObserveAsync(declared.Plugin!, Token));
         Assert.Contains("its own librados connection (its manifest has \"rados\": true)", refusal.Message, StringComparison.Ordinal);
 
         var plain = _host.Add("plain");
         plain.SetPlugin(plain.Plugin! with { Manifest = null });
         await _host.CallAsync(plain, "register_client", Client);
-        refusal = await Assert.ThrowsAsync<CommandException>(() => _host.Context.Modes.ObserveAsync(plain.Plugin!, Token));
+        refusal = await Assert.ThrowsAsync<CommandException>(() => _host.Get<ModuleModes>().ObserveAsync(plain.Plugin!, Token));
         Assert.Contains("it is connected now", refusal.Message, StringComparison.Ordinal);
 
         await _host.CallAsync(plain, "unregister_client", Client);
-        await _host.Context.Modes.ObserveAsync(plain.Plugin!, Token);
+        await _host.Get<ModuleModes>().ObserveAsync(plain.Plugin!, Token);
         await Assert.ThrowsAsync<ModuleCallException>(() => _host.CallAsync(plain, "register_client", Client));
         Assert.Empty(_host.Backend.Clients);
     }
@@ -187,12 +187,12 @@ public sealed class ObserveModeTests : IAsyncDisposable
         return $$"""{"commands": [{{string.Join(',', declared)}}]}""";
     }
 
-    private ModuleAction[] Actions() => _host.Context.Actions.Of("watched");
+    private ModuleAction[] Actions() => _host.Get<ActionLog>().Of("watched");
 
     private async Task<ModuleAgent> ObserveAsync(string declarations = "{}")
     {
         var agent = await _host.RunAsync("watched", declarations, static _ => { }, All);
-        await _host.Context.Modes.ObserveAsync(agent.Plugin!, Token);
+        await _host.Get<ModuleModes>().ObserveAsync(agent.Plugin!, Token);
         return agent;
     }
 

@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Settings;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 

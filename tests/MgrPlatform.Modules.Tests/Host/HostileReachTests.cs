@@ -1,9 +1,8 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Accounts;
 using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Runtimes.Child;
+using MgrPlatform.Modules.Processes;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 

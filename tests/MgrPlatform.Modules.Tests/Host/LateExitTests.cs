@@ -1,4 +1,5 @@
-using MgrPlatform.Modules.Accounts;
+using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Processes;
 using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Modules.Tests.Host;

@@ -1,3 +1,4 @@
+using MgrPlatform.Modules.Hosting;
 using MgrPlatform.PluginSdk.Testing;
 using MgrPlatform.TestKit.Backend;
 using Microsoft.Extensions.Logging.Abstractions;

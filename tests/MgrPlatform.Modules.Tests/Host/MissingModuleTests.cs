@@ -1,6 +1,6 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Distribution;
+using MgrPlatform.Modules.Packages;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 

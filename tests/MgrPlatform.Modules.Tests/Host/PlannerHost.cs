@@ -1,7 +1,9 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Schedules;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace MgrPlatform.Modules.Tests.Host;
 
@@ -23,11 +25,10 @@ internal sealed class PlannerHost(TestModuleHost test) : IAsyncDisposable
                 PlannerModule.Write(plugins, Path.Combine(Path.GetDirectoryName(plugins)!, "journal"));
                 backend.Enable(PlannerModule.Name);
             },
-            options => options with
-            {
-                ScanInterval = TimeSpan.Zero, StuckGrace = brief, ScheduleDrain = brief, ScheduleCancelGrace = Eventually.Limit,
-            },
-            time: time);
+            options => options with { ScanInterval = TimeSpan.Zero, StuckGrace = brief },
+            time: time,
+            configure: services =>
+                services.AddSingleton(new ScheduleOptions { ScheduleDrain = brief, ScheduleCancelGrace = Eventually.Limit }));
         await test.UntilRunningAsync(PlannerModule.Name);
         return new PlannerHost(test);
     }

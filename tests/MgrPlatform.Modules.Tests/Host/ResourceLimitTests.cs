@@ -1,4 +1,4 @@
-using MgrPlatform.Modules.Accounts;
+using MgrPlatform.Modules.Processes;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 

@@ -65,9 +65,9 @@ public sealed class SchedulerFaultTests
     /// <summary>No declaration is known to make a timing fail, so the test plants one.</summary>
     private static Task ReplaceTimingAsync(PlannerHost host, Action onNext)
     {
-        var schedules = ImmutableCollectionsMarshal.AsArray(host.Test.Host.FindAgent("planner")!.Declarations.Schedules)!;
-        var job = Array.FindIndex(schedules, static schedule => schedule.Name == "job");
-        schedules[job] = schedules[job] with { Timing = new ScriptedTiming(onNext) };
+        var schedules = ImmutableCollectionsMarshal.AsArray(host.Test.Host.FindAgent("planner")!.Declarations.Items)!;
+        var job = Array.FindIndex(schedules, static schedule => schedule.Item.Name == "job");
+        schedules[job].Item = (ScheduleDeclaration)schedules[job].Item with { Timing = new ScriptedTiming(onNext) };
         return host.SetAsync("interval", "0"); // Wakes the scheduler.
     }
 

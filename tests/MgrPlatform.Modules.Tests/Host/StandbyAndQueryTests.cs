@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Documents;
 using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Services;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Documents;
 
 namespace MgrPlatform.Modules.Tests.Host;
 

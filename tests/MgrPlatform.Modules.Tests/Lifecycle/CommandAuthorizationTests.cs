@@ -1,7 +1,7 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Services;
 using MgrPlatform.Modules.Tests.Services;
 
 namespace MgrPlatform.Modules.Tests.Lifecycle;
@@ -16,12 +16,12 @@ public sealed class CommandAuthorizationTests
             "tidy",
             """{"commands": [{"cmd": "scan", "perm": "rw"}]}""",
             static call => call.Answer("""{"retval": 0, "stdout": "", "stderr": ""}"""));
-        var commands = host.Context.Commands;
+        var commands = host.Get<ModuleCommandTable>();
         string ListedTag() => DeclarationTag.Of(commands.Table.Find("scan")!, hasManifest: true);
         var runningTag = ListedTag();
 
         // The moment of a reload at which the table and the run differ.
-        commands.SwitchCommands(agent, ModuleDeclarations.Read(JsonElement.Parse("""{"commands": [{"cmd": "scan", "perm": "r"}]}""")));
+        commands.SwitchCommands(agent, FakeHost.Declare(JsonElement.Parse("""{"commands": [{"cmd": "scan", "perm": "r"}]}""")));
 
         Assert.Equal(-Errno.AccessDenied, await ScanAsync(new CommandCaller("client.a", static asked => asked.Permission == "r"), null));
         Assert.Equal(-Errno.Stale, await ScanAsync(CommandCaller.Local, ListedTag()));

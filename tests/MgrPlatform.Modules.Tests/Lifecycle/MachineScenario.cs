@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Settings;
 
 namespace MgrPlatform.Modules.Tests.Lifecycle;
 

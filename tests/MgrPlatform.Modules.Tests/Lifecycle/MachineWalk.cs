@@ -1,4 +1,5 @@
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Settings;
 
 namespace MgrPlatform.Modules.Tests.Lifecycle;
 

@@ -1,7 +1,8 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Routes;
+using MgrPlatform.Modules.Tests.Services;
 using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Modules.Tests.Lifecycle;
@@ -43,7 +44,7 @@ public sealed class MisspellingTests
 
         Assert.Equal((CommandTraits.Admin, "word"), (declared.Commands[0].Traits, declared.Commands[0].SecretNames.Single()));
         Assert.True(declared.Options.Single(static option => option.Name == "hook").IsSecret);
-        Assert.Equal(routes, declared.Routes.Count(static route => route.Permission == "rw"));
+        Assert.Equal(routes, declared.All<RouteDeclaration>().Count(static route => route.Permission == "rw"));
         Assert.Equal(3 + routes, declared.Warnings.Length);
         Assert.Contains("'secrets'; did you mean 'secret'?", host.Logs("probe"), StringComparison.Ordinal);
         var plugin = PluginCatalog.Read(Path.Combine(host.Plugins, "probe"));
@@ -64,7 +65,7 @@ public sealed class MisspellingTests
     public void A_misspelling_never_relaxes_a_command_and_other_properties_are_ignored(
         string declared, string unknown, string permission, string secrets, int warnings)
     {
-        var declarations = ModuleDeclarations.Read(JsonElement.Parse($$"""
+        var declarations = FakeHost.Declare(JsonElement.Parse($$"""
             {"commands": [{"cmd": "a name=user,type=CephString name=pin,type=CephString", "perm": "{{declared}}",
                            "unknown_properties": {{unknown}}, "valid_properties": ["desc", "perm", "secretArgs"]}]}
             """));

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Tests.Services;
 
 namespace MgrPlatform.Modules.Tests.Lifecycle;
 
@@ -9,7 +9,7 @@ public sealed class ModuleDeclarationsTests
     [Fact]
     public void Read_takes_the_example_of_the_protocol()
     {
-        var declarations = ModuleDeclarations.Read(Json("""
+        var declarations = FakeHost.Declare(Json("""
             {
               "commands": [{"cmd": "hello name=person,type=CephString,req=false", "desc": "Say hello", "perm": "r", "poll": false}],
               "options": [{"name": "place", "type": "str", "default": "world", "desc": "Where", "long_desc": "", "min": null, "max": null,
@@ -30,7 +30,7 @@ public sealed class ModuleDeclarationsTests
     [Fact]
     public void Read_takes_a_module_that_declares_nothing()
     {
-        var declarations = ModuleDeclarations.Read(Json("{}"));
+        var declarations = FakeHost.Declare(Json("{}"));
 
         Assert.Empty(declarations.Commands);
         Assert.True(declarations.CanRun);
@@ -53,7 +53,7 @@ public sealed class ModuleDeclarationsTests
     [InlineData("""{"can_run": 3}""", "'can_run' is neither true nor false")]
     public void Read_names_what_is_wrong(string json, string part)
     {
-        Assert.False(ModuleDeclarations.TryRead(Json(json), out _, out var error));
+        var error = Assert.Throws<FormatException>(() => FakeHost.Declare(Json(json))).Message;
         Assert.StartsWith(part, error, StringComparison.Ordinal);
     }
 
@@ -62,14 +62,14 @@ public sealed class ModuleDeclarationsTests
     {
         var json = JsonSerializer.SerializeToElement(new { commands = Enumerable.Range(0, 2001).Select(i => new { cmd = $"c{i}" }) });
 
-        Assert.False(ModuleDeclarations.TryRead(json, out _, out var error));
+        var error = Assert.Throws<FormatException>(() => FakeHost.Declare(json)).Message;
         Assert.Equal("'commands' has 2001 entries; at most 2000 are allowed", error);
     }
 
     [Fact]
     public void What_does_no_harm_is_a_warning()
     {
-        var declarations = ModuleDeclarations.Read(Json("""
+        var declarations = FakeHost.Declare(Json("""
             {"notify_types": ["osd_map", "weather"],
              "options": [{"name": "a", "type": "int", "default": "x"}, {"name": "a"}, {"name": "b", "type": "uint", "min": 5, "max": 1},
                          {"name": "c", "type": "count"}]}

@@ -1,10 +1,12 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Accounts;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Testing;
 using Microsoft.Extensions.Logging.Abstractions;

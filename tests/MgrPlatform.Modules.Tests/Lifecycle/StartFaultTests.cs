@@ -1,4 +1,5 @@
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Settings;
 using MgrPlatform.Modules.Tests.Services;
 using MgrPlatform.TestKit;
 
@@ -32,7 +33,7 @@ public sealed class StartFaultTests : IAsyncDisposable
     [Fact]
     public async Task A_full_disk_is_not_the_modules_failure_and_the_module_starts_when_there_is_space()
     {
-        var failures = 2 * _host.Context.Options.Restarts.Restarts;
+        var failures = 2 * _host.Get<ModuleHostOptions>().Restarts.Restarts;
         _host.Starting = () =>
         {
             if (failures-- > 0)

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Metrics;
+using MgrPlatform.Modules.Tests.Services;
 
 namespace MgrPlatform.Modules.Tests.Metrics;
 
@@ -77,7 +77,7 @@ public sealed class RunMetricsTests
     private static string Flaps(string osd, int value) => $$"""{"name": "flaps", "labels": ["{{osd}}"], "value": {{value}}}""";
 
     private void Declare(string metrics) =>
-        _metrics.Declare(ModuleDeclarations.Read(JsonElement.Parse($$"""{"metrics": [{{metrics}}]}""")).Metrics);
+        _metrics.Declare([.. FakeHost.Declare(JsonElement.Parse($$"""{"metrics": [{{metrics}}]}""")).All<MetricDeclaration>()]);
 
     private void Update(string list, params string[] updates) =>
         _metrics.Update(JsonElement.Parse($$"""{"{{list}}": [{{string.Join(',', updates)}}]}"""));

@@ -1,3 +1,4 @@
+using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Options;
 using MgrPlatform.PluginSdk;
 

@@ -7,6 +7,7 @@ using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Settings;
 using MgrPlatform.TestKit.Hosting;
 
 namespace MgrPlatform.Modules.Tests.Packages;

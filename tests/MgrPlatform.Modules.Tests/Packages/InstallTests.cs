@@ -1,6 +1,7 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Packages;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 

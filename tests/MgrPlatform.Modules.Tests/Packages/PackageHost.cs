@@ -2,9 +2,11 @@ using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Distribution;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Backend;
 using MgrPlatform.TestKit.Hosting;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace MgrPlatform.Modules.Tests.Packages;
 
@@ -36,10 +38,9 @@ internal sealed class PackageHost : IAsyncDisposable
 
                 prepare?.Invoke(plugins);
             },
-            static options => options with
-            {
-                SkipsMissing = true, IsMissed = static _ => true, VersionPatience = TimeSpan.Zero, UpgradeWatchSeconds = 0,
-            });
+            static options => options with { SkipsMissing = true, IsMissed = static _ => true },
+            configure: static services =>
+                services.AddSingleton(new PackageOptions { VersionPatience = TimeSpan.Zero, UpgradeWatchSeconds = 0 }));
         await host.Test.Host.WhenSettledAsync(CancellationToken.None).WaitAsync(Eventually.Limit);
         return host;
     }

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Distribution;
+using MgrPlatform.Modules.Packages;
 using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Modules.Tests.Packages;
@@ -98,7 +98,7 @@ public sealed class UpgradeWatchTests : IDisposable
 
         var agent = host.Test.Host.FindAgent("hello")!;
         Assert.Equal("work", $"{JsonNode.Parse(RecordOf(host))!["watch"]!["failing_schedules"]}");
-        Assert.Null(agent.Runs.Failures.ScheduleReasonFor(agent.Current!.Plugin.Folder, ["work"]));
+        Assert.Null(agent.Runs.Failures.WorkReasonFor(agent.Current!.Plugin.Folder, ["work"]));
         await host.RefusesAsync("module schedule run hello added", null, "pools");
         await upgrade;
     }

@@ -125,7 +125,7 @@ public sealed class RouteCallsTests : IAsyncLifetime
     [InlineData("""{"method": "GET", "path": "/{a}"}, {"method": "GET", "path": "/{b}/"}""", "'GET /{}' is declared twice")]
     public void A_bad_declaration_fails_the_load(string routes, string problem) => Assert.Contains(
         problem,
-        Assert.Throws<FormatException>(() => ModuleDeclarations.Read(JsonElement.Parse($$"""{"routes": [{{routes}}]}"""))).Message,
+        Assert.Throws<FormatException>(() => FakeHost.Declare(JsonElement.Parse($$"""{"routes": [{{routes}}]}"""))).Message,
         StringComparison.Ordinal);
 
     private static string Body(JsonNode reply) => Encoding.UTF8.GetString(Convert.FromBase64String($"{reply["body_base64"]}"));

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Modules.Tests.Runtimes;

@@ -1,8 +1,9 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Runtimes.Confined;
 using MgrPlatform.Modules.Sandbox;
 using MgrPlatform.Modules.Tests.Packages;
 using MgrPlatform.TestKit.Hosting;

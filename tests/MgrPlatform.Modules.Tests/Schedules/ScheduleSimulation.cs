@@ -1,5 +1,4 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Schedules;
 using MgrPlatform.Modules.Storage;
 

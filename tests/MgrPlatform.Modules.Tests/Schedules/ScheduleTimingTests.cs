@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Schedules;
+using MgrPlatform.Modules.Tests.Services;
 using MgrPlatform.TestKit;
 
 namespace MgrPlatform.Modules.Tests.Schedules;
@@ -89,8 +89,8 @@ public sealed class ScheduleTimingTests
 
     private static DateTimeOffset Time(string text) => DateTimeOffset.Parse(text, CultureInfo.InvariantCulture);
 
-    private static ScheduleDeclaration Read(string schedule) => Assert.Single(ModuleDeclarations.Read(JsonElement.Parse($$"""
+    private static ScheduleDeclaration Read(string schedule) => Assert.Single(FakeHost.Declare(JsonElement.Parse($$"""
         {"options": [{"name": "secs", "type": "secs", "default": 300}, {"name": "text"}, {"name": "flag", "type": "bool"}],
          "schedules": [{{schedule}}]}
-        """)).Schedules);
+        """)).All<ScheduleDeclaration>());
 }

@@ -154,7 +154,7 @@ public sealed class SecretTests
         var backend = new MemoryBackend();
         await backend.SetStoreAsync("mgr/.secrets/a/b", """{"format":2,"value":"x","changed":"2026-01-04T10:00:00+00:00"}""", Token);
 
-        Assert.Empty(new ModuleSecrets(backend).Options);
+        Assert.Empty(new ModuleSecrets(backend).GetOptions());
     }
 
     [Theory]
@@ -162,13 +162,13 @@ public sealed class SecretTests
     [InlineData("""{"options": [{"name": "sandbox", "secret": true}]}""", "'sandbox' cannot be secret")]
     public void A_wrong_mark_fails_the_load(string declarations, string problem) => Assert.Contains(
         problem,
-        Assert.Throws<FormatException>(() => ModuleDeclarations.Read(JsonElement.Parse(declarations))).Message,
+        Assert.Throws<FormatException>(() => FakeHost.Declare(JsonElement.Parse(declarations))).Message,
         StringComparison.Ordinal);
 
     [Fact]
     public void A_secret_argument_is_refused_when_a_monitor_has_relayed_it()
     {
-        var declared = ModuleDeclarations.Read(JsonElement.Parse(
+        var declared = FakeHost.Declare(JsonElement.Parse(
             """{"commands": [{"cmd": "a name=pin,type=CephString,req=false", "secret_args": ["pin"]}]}""")).Commands;
         var entry = CommandTable.Empty.With("m", declared).Table.Find("a")!;
         var monitor = new CommandCaller("mon.", static _ => true);

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Documents;
 
 namespace MgrPlatform.Modules.Tests.Services;
 

@@ -1,14 +1,19 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Metrics;
+using MgrPlatform.Modules.Routes;
 using MgrPlatform.Modules.Runtimes;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Schedules;
+using MgrPlatform.Modules.Settings;
 using MgrPlatform.Modules.Tests.Lifecycle;
 using MgrPlatform.PluginSdk.Testing;
 using MgrPlatform.TestKit.Backend;
+using MgrPlatform.TestKit.Hosting;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MgrPlatform.Modules.Tests.Services;
@@ -18,9 +23,8 @@ internal sealed class FakeHost : IRuntime, IAsyncDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
     private readonly string _folder = Directory.CreateTempSubdirectory("mgrp-calls-").FullName;
-    private readonly Dictionary<string, ModuleAgent> _agents = new(StringComparer.Ordinal);
+    private readonly ServiceProvider _services;
     private readonly Dictionary<string, Action<FakeRunner.Call>> _scripts = new(StringComparer.Ordinal);
-    private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public FakeHost()
     {
@@ -30,38 +34,30 @@ internal sealed class FakeHost : IRuntime, IAsyncDisposable
             SdkDirectory = _folder,
             InlineDocumentBytes = 100
         };
-        var documents = new DocumentFiles(Directory.CreateDirectory(Path.Combine(_folder, "documents")).FullName, Time);
-        Context = new HostContext(options, Backend, Time, NullLoggerFactory.Instance, documents)
-        {
-            FindModule = name => _agents.GetValueOrDefault(name),
-            ExecuteAsync = (request, _) => Task.FromResult(CommandResult.Success($"host: {request.Prefix} for {request.Caller.Entity}")),
-            Modules = () => _agents.Values,
-            Notify = Notified.Add,
-            OnModuleChanged = _ =>
-                Interlocked.Exchange(ref _changed, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously))
-                    .TrySetResult(),
-            RuntimeFor = _ => this,
-        };
+        _services = TestModuleHost.Services(options, Backend, Time).AddSingleton<Func<RunnerStart, IRuntime>>(_ => _ => this)
+            .BuildServiceProvider();
+        _ = Get<Hosting.ModuleHost>(); // It registers the features. Its loop is not started.
     }
 
     public MemoryBackend Backend { get; } = new();
 
     public ManualTimeProvider Time { get; } = new();
 
-    public List<BackendEvent.Notified> Notified { get; } = [];
-
-    public HostContext Context { get; }
-
     /// <summary>Called before each run is started, on the agent's loop; may throw.</summary>
     public Action? Starting { get; set; }
+
+    public static ModuleDeclarations Declare(JsonElement json) =>
+        DeclarationReader.Read(json, [ScheduleDeclaration.Section, MetricDeclaration.Section, RouteDeclaration.Section]);
+
+    public T Get<T>()
+        where T : notnull => _services.GetRequiredService<T>();
 
     public ModuleAgent Add(string name, PluginCapabilities? capabilities = null)
     {
         var manifest = new PluginManifest(
             name, "1", "", PluginLanguage.Python, null, null, false, false, capabilities ?? new PluginCapabilities(), new PluginLimits());
-        var agent = new ModuleAgent(name, Context);
-        agent.SetPlugin(new Plugin(name, $"/nowhere/{name}", manifest, null, 1));
-        _agents[name] = agent;
+        var agent = Get<AgentFactory>().Create(name, new Plugin(name, $"/nowhere/{name}", manifest, null, 1));
+        Get<ModuleDirectory>().Add(agent);
         return agent;
     }
 
@@ -93,22 +89,13 @@ internal sealed class FakeHost : IRuntime, IAsyncDisposable
     public async Task UntilAsync(ModuleAgent agent, ModuleState state)
     {
         using var limit = new CancellationTokenSource(Patience);
-        while (true)
-        {
-            var changed = Volatile.Read(ref _changed).Task;
-            if (agent.State == state)
-            {
-                return;
-            }
-
-            await changed.WaitAsync(limit.Token);
-        }
+        await Get<HostSignals>().WhenAsync(() => agent.State == state, limit.Token);
     }
 
     /// <summary>A call of the module to the host, and the result as it goes over the wire.</summary>
     public async Task<JsonNode> CallAsync(ModuleAgent caller, string method, string parameters, int run = 1)
     {
-        var calls = new ModuleCalls(Context, caller, caller.Plugin!, run);
+        var calls = new ModuleCalls(Get<FeatureRegistry>(), caller, caller.Plugin!, run);
         var answer = await calls.CallAsync(method, JsonElement.Parse(parameters), CancellationToken.None);
         calls.OnResponseSent(method, JsonElement.Parse(parameters));
         using var buffer = new MemoryStream();
@@ -130,13 +117,14 @@ internal sealed class FakeHost : IRuntime, IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var agent in _agents.Values)
+        foreach (var agent in Get<ModuleDirectory>().All)
         {
             agent.Current?.Runner.Kill("the test is over");
             await agent.DisposeAsync();
+            Get<ModuleDirectory>().Remove(agent);
         }
 
-        Context.Dispose();
+        await _services.DisposeAsync();
         Directory.Delete(_folder, recursive: true);
     }
 }

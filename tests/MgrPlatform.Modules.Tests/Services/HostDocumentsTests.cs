@@ -1,7 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Reports;
 
 namespace MgrPlatform.Modules.Tests.Services;
 
@@ -15,10 +16,10 @@ public sealed class HostDocumentsTests : IAsyncDisposable
     public async Task The_metrics_document_changes_with_an_update_and_starts_empty_in_a_new_run()
     {
         var agent = await _host.RunAsync("a", """{"metrics": [{"name": "m", "type": "gauge", "unit": "ratio"}]}""", static _ => { });
-        var empty = _host.Context.OwnDocuments.Find("module_metrics")!;
-        Assert.Same(empty, _host.Context.OwnDocuments.Find("module_metrics"));
+        var empty = _host.Get<Hosting.ModuleHost>().FindDocument("module_metrics")!;
+        Assert.Same(empty, _host.Get<Hosting.ModuleHost>().FindDocument("module_metrics"));
 
-        agent.Current!.Metrics!.Update(JsonElement.Parse("""{"series": [{"name": "m", "value": 0.5}]}"""));
+        agent.Current!.Calls!.Notify("metrics", JsonElement.Parse("""{"series": [{"name": "m", "value": 0.5}]}"""));
         Assert.Equal(
             """[{"name":"m","type":"gauge","help":"","unit":"ratio","labels":[],"buckets":[],"series":[{"labels":[],"value":0.5}]}]""",
             Read("module_metrics")["a"]!.ToJsonString());
@@ -46,7 +47,7 @@ public sealed class HostDocumentsTests : IAsyncDisposable
             """)!;
         Assert.Equal(expected.ToJsonString(), Read("module_features")["a"]!.ToJsonString());
 
-        _host.Context.Told.Forget("a", 1);
+        _host.Get<RunReports>().Forget("a", 1);
         Assert.Empty(Read("module_features")["a"]!["health"]!.AsObject());
     }
 
@@ -56,7 +57,7 @@ public sealed class HostDocumentsTests : IAsyncDisposable
         var agent = _host.Add("cephadm", PluginCapabilities.Unrestricted);
         await _host.Backend.SetOptionAsync("mgr/cephadm/log_to_cluster", "true", TestContext.Current.CancellationToken);
 
-        new ModuleCalls(_host.Context, agent, agent.Plugin!, 1).Notify("log", JsonElement.Parse("""
+        new ModuleCalls(_host.Get<FeatureRegistry>(), agent, agent.Plugin!, 1).Notify("log", JsonElement.Parse("""
             {"lines": [{"level": "info", "message": "[cephadm DEBUG cephadm.serve] Refreshing"},
                        {"level": "info", "message": "[cephadm ERROR cephadm.serve] [host1] failed"},
                        {"level": "info", "message": "[other INFO x] kept"}]}
@@ -67,5 +68,5 @@ public sealed class HostDocumentsTests : IAsyncDisposable
             _host.Backend.ClusterLog.Select(static entry => (entry.Level, entry.Message)));
     }
 
-    private JsonNode Read(string name) => JsonNode.Parse(_host.Context.OwnDocuments.Find(name)!.Json.Span)!;
+    private JsonNode Read(string name) => JsonNode.Parse(_host.Get<Hosting.ModuleHost>().FindDocument(name)!.Json.Span)!;
 }

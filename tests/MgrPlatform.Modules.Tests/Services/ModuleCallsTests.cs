@@ -1,9 +1,12 @@
 using System.Collections.Immutable;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Modules.Tests.Services;
@@ -171,11 +174,11 @@ public sealed class ModuleCallsTests : IAsyncDisposable
         }
 
         var path = (string)(await _host.CallAsync(agent, "get_metadata", """{"type":"osd","id":"0","all":true}"""))["path"]!;
-        _host.Context.Documents.RemoveOld();
+        _host.Get<DocumentFiles>().RemoveOld();
         Assert.Equal(50, JsonNode.Parse(await File.ReadAllTextAsync(path, CancellationToken.None))!.AsObject().Count);
 
         _host.Time.Advance(TimeSpan.FromSeconds(11));
-        _host.Context.Documents.RemoveOld();
+        _host.Get<DocumentFiles>().RemoveOld();
 
         Assert.False(File.Exists(path));
     }
@@ -345,9 +348,9 @@ public sealed class ModuleCallsTests : IAsyncDisposable
         var agent = await _host.RunAsync("all", """{"commands":[{"cmd":"look","desc":"","perm":"r"}]}""", static _ => { });
         var reader = new CommandCaller("client.reader", static asked => asked.Permission == "r");
         var request = new CommandRequest(new JsonObject { ["prefix"] = "look" }, default, reader);
-        Assert.Null(CommandAdmission.Refuse(_host.Context.Commands.Table.Find("look")!, request, out var admitted));
-        var session = _host.Context.Sessions.Open(admitted);
-        _host.Context.Commands.SwitchCommands(agent, ModuleDeclarations.None); // A reload while the command runs.
+        Assert.Null(CommandAdmission.Refuse(_host.Get<ModuleCommandTable>().Table.Find("look")!, request, out var admitted));
+        var session = _host.Get<CallerSessions>().Open(admitted);
+        _host.Get<ModuleCommandTable>().SwitchCommands(agent, ModuleDeclarations.None); // A reload while the command runs.
 
         var answer = await _host.CallAsync(agent, "is_authorized", $$"""{"args":{"pool":"images"},"session":{{session}} }""");
 
@@ -357,6 +360,17 @@ public sealed class ModuleCallsTests : IAsyncDisposable
     [Fact]
     public async Task Commands_go_to_the_cluster_or_to_the_host_and_a_tag_is_told()
     {
+        var notified = new TaskCompletionSource<JsonElement>(TaskCreationOptions.RunContinuationsAsynchronously);
+        await _host.RunAsync("fs", """{"commands": [{"cmd": "fs status", "perm": "r"}], "notify_types": ["command"]}""", call =>
+        {
+            if (call.Method == "notify")
+            {
+                notified.SetResult(call.Parameters);
+            }
+
+            var caller = _host.Get<CallerSessions>().InProgress().FirstOrDefault().Value?.Caller.Entity;
+            call.Answer($$"""{"retval": 0, "stdout": "host: fs status for {{caller}}", "stderr": ""}""");
+        });
         var agent = Unrestricted();
         _host.Backend.Answer = static (target, _) => new CommandResult(-5, new byte[] { 0xFF }, $"from {target.Type}.{target.Id}");
 
@@ -365,7 +379,8 @@ public sealed class ModuleCallsTests : IAsyncDisposable
 
         Assert.Equal("""{"retval":-5,"stdout_base64":"/w==","stderr":"from osd.3"}""", osd.ToJsonString());
         Assert.Equal("host: fs status for mgr.x.all", (string?)mgr["stdout"]);
-        Assert.Equal(("command", "t1"), (_host.Notified.Single().Type, (string?)_host.Notified.Single().Id));
+        var notification = await notified.Task.WaitAsync(TestContext.Current.CancellationToken);
+        Assert.Equal(("command", "t1"), ($"{notification.GetProperty("type")}", $"{notification.GetProperty("id")}"));
         Assert.Equal(-22, await ErrnoAsync(agent, "send_command", """{"cmd":{}}"""));
         Assert.Equal(-22, await ErrnoAsync(agent, "send_command", """{"cmd":[]}"""));
     }

@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Json;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Services;
 
 namespace MgrPlatform.Modules.Tests.Services;
 
@@ -55,7 +54,7 @@ public sealed class ModuleTextTests : IAsyncDisposable
             "hello",
             Fill("""{"commands": [{"cmd": "hello", "desc": TEXT}], "options": [{"name": "x", "desc": TEXT}]}"""),
             static _ => { });
-        var calls = new ModuleCalls(_host.Context, agent, agent.Plugin!, 1);
+        var calls = new ModuleCalls(_host.Get<FeatureRegistry>(), agent, agent.Plugin!, 1);
         Assert.Equal("a?[2J?b\nc", agent.Status().Commands.Single().Description);
         Assert.Equal("a?[2J?b\nc", agent.Status().Options.Single().Description);
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Logs;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Reports;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
@@ -27,9 +27,9 @@ public sealed class ReportBudgetTests
         Assert.Equal((11, 3, 1000L), (shown.Count, shown["SMALL"].Detail.Length, shown["NOISY_9"].Count));
         Assert.InRange(shown.Values.SelectMany(static check => check.Detail).Sum(static line => line.Length), 1, HealthBudget.MaxBytes);
         Assert.Equal("(749 more lines are not shown)", shown["NOISY_0"].Detail[^1]);
-        Assert.Single(host.Context.Told.ExceededLimitsOf("noisy"));
+        Assert.Single(host.Get<RunReports>().ExceededLimitsOf("noisy"));
         await host.CallAsync(agent, "set_health_checks", """{"checks": {"SMALL": {}}}""");
-        Assert.Empty(host.Context.Told.ExceededLimitsOf("noisy"));
+        Assert.Empty(host.Get<RunReports>().ExceededLimitsOf("noisy"));
     }
 
     [Fact]
@@ -44,9 +44,9 @@ public sealed class ReportBudgetTests
         await Assert.ThrowsAsync<ModuleCallException>(() => UpdateAsync(65));
 
         await UpdateAsync(0);
-        Assert.Single(host.Context.Told.ExceededLimitsOf("noisy"));
-        host.Context.Told.Forget("noisy", 1);
-        Assert.Empty(host.Context.Told.ExceededLimitsOf("noisy"));
+        Assert.Single(host.Get<RunReports>().ExceededLimitsOf("noisy"));
+        host.Get<RunReports>().Forget("noisy", 1);
+        Assert.Empty(host.Get<RunReports>().ExceededLimitsOf("noisy"));
     }
 
     [Fact]

@@ -2,9 +2,12 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Hosting;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Settings;
 using MgrPlatform.TestKit.Backend;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -15,13 +18,15 @@ public sealed class TestModuleHost : IAsyncDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
     private readonly TaskQueue _changes = new();
+    private readonly ServiceProvider _services;
 
-    private TestModuleHost(string folder, MemoryBackend backend, ModuleHost host)
+    private TestModuleHost(string folder, MemoryBackend backend, ServiceProvider services)
     {
         Folder = folder;
         Backend = backend;
-        Host = host;
-        host.ModuleChanged += _ => _changes.Signal();
+        _services = services;
+        Host = services.GetRequiredService<ModuleHost>();
+        Host.ModuleChanged += _ => _changes.Signal();
     }
 
     public string Folder { get; }
@@ -39,9 +44,10 @@ public sealed class TestModuleHost : IAsyncDisposable
         Action<string, MemoryBackend> prepare,
         Func<ModuleHostOptions, ModuleHostOptions>? adjust = null,
         ILoggerFactory? loggers = null,
-        TimeProvider? time = null)
+        TimeProvider? time = null,
+        Action<IServiceCollection>? configure = null)
     {
-        var test = Create(prepare, adjust, loggers, time ?? TimeProvider.System);
+        var test = Create(prepare, adjust, loggers, time ?? TimeProvider.System, configure);
         await test.Host.StartAsync(CancellationToken.None);
         return test;
     }
@@ -57,8 +63,8 @@ public sealed class TestModuleHost : IAsyncDisposable
     private static TestModuleHost Create(
         Action<string, MemoryBackend> prepare,
         Func<ModuleHostOptions, ModuleHostOptions>? adjust,
-        ILoggerFactory? loggers,
-        TimeProvider time)
+        ILoggerFactory? loggers, TimeProvider time,
+        Action<IServiceCollection>? configure = null)
     {
         var folder = Directory.CreateTempSubdirectory("mgrp-test-").FullName;
         var backend = new MemoryBackend();
@@ -75,9 +81,15 @@ public sealed class TestModuleHost : IAsyncDisposable
         };
         Directory.CreateDirectory(options.PluginPaths[0], UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         prepare(options.PluginPaths[0], backend);
-        var host = new ModuleHost(adjust is null ? options : adjust(options), backend, time, loggers ?? NullLoggerFactory.Instance);
-        return new TestModuleHost(folder, backend, host);
+        var services = Services(adjust is null ? options : adjust(options), backend, time, loggers);
+        configure?.Invoke(services);
+        return new TestModuleHost(folder, backend, services.BuildServiceProvider());
     }
+
+    public static IServiceCollection Services(
+        ModuleHostOptions options, IModuleBackend backend, TimeProvider time, ILoggerFactory? loggers = null) =>
+        new ServiceCollection().AddModuleHost()
+            .AddSingleton(options).AddSingleton(backend).AddSingleton(time).AddSingleton(loggers ?? NullLoggerFactory.Instance);
 
     /// <summary>Writes a file of a plugin in one step, so that a reader never sees half of it.</summary>
     public static void WriteFile(string plugins, string plugin, string file, string text)
@@ -135,7 +147,7 @@ public sealed class TestModuleHost : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await Host.DisposeAsync();
+        await _services.DisposeAsync();
         Directory.Delete(Folder, recursive: true);
     }
 

@@ -2,11 +2,13 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
-using MgrPlatform.Modules.Accounts;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Runtimes.Confined;
 using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.Modules.Runtimes.Sharing;
 using MgrPlatform.Modules.Sandbox;
+using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
 
 namespace MgrPlatform.Modules.Runtimes.Child;

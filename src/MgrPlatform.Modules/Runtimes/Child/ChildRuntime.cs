@@ -1,8 +1,11 @@
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text.Json;
+using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Runtimes.Confined;
 using MgrPlatform.Modules.Runtimes.Rpc;
-using MgrPlatform.Modules.Sandbox;
+using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
 using Microsoft.Extensions.Logging;
 

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
+using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Processes;
 
 namespace MgrPlatform.Modules.Runtimes.Child;
 
@@ -10,7 +12,7 @@ internal sealed class ExecutablePlanner : ILaunchPlanner
     public string? FindObstacle(RunnerStart start)
     {
         var program = start.Plugin.Manifest!.Command[0];
-        return IsInFolder(program) || Interpreter.Resolve(program) is not null ? null
+        return IsInFolder(program) || ProgramPath.Resolve(program) is not null ? null
             : File.Exists(Path.Combine(start.Plugin.Folder, program))
                 ? $"{program} is not in PATH; for the file in the plugin's folder, write \"./{program}\""
             : $"{program} is not installed; install it, or change \"command\" in {PluginManifest.FileName}";
@@ -19,8 +21,8 @@ internal sealed class ExecutablePlanner : ILaunchPlanner
     public Task<LaunchPlan> PlanAsync(RunnerStart start, CancellationToken cancellationToken)
     {
         var command = start.Plugin.Manifest!.Command;
-        var path = (IsInFolder(command[0]) ? null : Interpreter.Resolve(command[0])) ?? Path.GetFullPath(command[0], start.Plugin.Folder);
-        if (!Interpreter.IsExecutable(path))
+        var path = (IsInFolder(command[0]) ? null : ProgramPath.Resolve(command[0])) ?? Path.GetFullPath(command[0], start.Plugin.Folder);
+        if (!ProgramPath.IsExecutable(path))
         {
             throw new RunnerStartException(
                 File.Exists(path) ? $"{path} is not executable; run 'chmod +x' on it" : $"there is no program {path}; build it first",

@@ -1,3 +1,6 @@
+using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Processes;
+
 namespace MgrPlatform.Modules.Runtimes.Child;
 
 /// <summary>How runners of one language are started.</summary>

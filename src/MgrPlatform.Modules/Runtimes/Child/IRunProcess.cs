@@ -1,5 +1,5 @@
 using System.Net.Sockets;
-using MgrPlatform.Modules.Accounts;
+using MgrPlatform.Modules.Processes;
 
 namespace MgrPlatform.Modules.Runtimes.Child;
 

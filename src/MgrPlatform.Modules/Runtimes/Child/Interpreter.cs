@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Diagnostics;
+using MgrPlatform.Modules.Processes;
 
 namespace MgrPlatform.Modules.Runtimes.Child;
 
@@ -18,14 +19,14 @@ internal sealed record Interpreter(string Path, Version Version)
     /// <param name="program">A name, looked up in PATH, or a path.</param>
     /// <param name="question">Arguments that make it print its path and its version, a line each.</param>
     public static Interpreter? Find(string program, ImmutableArray<string> question) =>
-        Resolve(program) is { } path
+        ProgramPath.Resolve(program) is { } path
             ? Known.GetOrAdd((path, File.GetLastWriteTimeUtc(path)), key => new Lazy<Interpreter?>(() => Ask(key.Path, question))).Value
             : null;
 
     /// <summary>Why the program cannot be used, or null when it is there and not older than <paramref name="oldest"/>.</summary>
     public static string? FindObstacle(string program, ImmutableArray<string> question, Version oldest, string product)
     {
-        if (Resolve(program) is not { } path)
+        if (ProgramPath.Resolve(program) is not { } path)
         {
             return $"{program} is not installed; install {product} {oldest} or later";
         }
@@ -41,25 +42,7 @@ internal sealed record Interpreter(string Path, Version Version)
     /// <summary>The same as the other overload, but only checks that an untrusted interpreter exists.</summary>
     public static string? FindObstacle(
         RunnerStart start, string program, ImmutableArray<string> question, Version oldest, string product) =>
-        Untrusted(start) is not null && Resolve(program) is not null ? null : FindObstacle(program, question, oldest, product);
-
-    /// <summary>The program's path, looked up in PATH as a shell does; null when there is none.</summary>
-    public static string? Resolve(string program)
-    {
-        if (program.Contains('/', StringComparison.Ordinal))
-        {
-            return File.Exists(program) ? System.IO.Path.GetFullPath(program) : null;
-        }
-
-        return (Environment.GetEnvironmentVariable("PATH") ?? "/usr/local/bin:/usr/bin:/bin")
-            .Split(':', StringSplitOptions.RemoveEmptyEntries)
-            .Select(folder => System.IO.Path.Combine(folder, program))
-            .FirstOrDefault(IsExecutable);
-    }
-
-    public static bool IsExecutable(string path) =>
-        File.Exists(path)
-        && (File.GetUnixFileMode(path) & (UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute)) != 0;
+        Untrusted(start) is not null && ProgramPath.Resolve(program) is not null ? null : FindObstacle(program, question, oldest, product);
 
     private static Interpreter? Ask(string path, ImmutableArray<string> question)
     {

@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Net.Sockets;
-using MgrPlatform.Modules.Accounts;
+using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Processes;
 
 namespace MgrPlatform.Modules.Runtimes.Child;
 
@@ -9,7 +10,7 @@ namespace MgrPlatform.Modules.Runtimes.Child;
 internal sealed class OwnProcess : IRunProcess
 {
     private static readonly TimeSpan LeaveTime = TimeSpan.FromSeconds(1);
-    private static readonly string? SessionLauncher = Interpreter.Resolve("setsid");
+    private static readonly string? SessionLauncher = ProgramPath.Resolve("setsid");
 
     private readonly RunLaunch _launch;
     private readonly int _id;

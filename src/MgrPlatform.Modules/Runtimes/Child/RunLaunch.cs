@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json.Nodes;
+using MgrPlatform.Modules.Processes;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Runtimes.Child;

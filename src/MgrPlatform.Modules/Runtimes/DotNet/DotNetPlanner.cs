@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Runtimes.Child;
+using MgrPlatform.Modules.Settings;
 
 namespace MgrPlatform.Modules.Runtimes.DotNet;
 
@@ -12,7 +14,7 @@ internal sealed class DotNetPlanner(ModuleHostOptions options, PluginBuilds buil
     private string Runner => Path.Combine(options.SdkDirectory, "dotnet", "MgrPlatform.PluginSdk.Runner.dll");
 
     public string? FindObstacle(RunnerStart start) =>
-        Plan(start).Program is var program && Interpreter.Resolve(program) is null
+        Plan(start).Program is var program && ProgramPath.Resolve(program) is null
             ? $"{program} is not installed; install the .NET {Oldest} runtime"
             : File.Exists(Runner) ? null : $"the .NET SDK's runner is not at {Runner}";
 

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Basics;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Hosting;
 using MgrPlatform.PluginSdk.Runner;

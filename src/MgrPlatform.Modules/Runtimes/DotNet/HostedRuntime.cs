@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using MgrPlatform.Modules.Basics;
 
 namespace MgrPlatform.Modules.Runtimes.DotNet;
 

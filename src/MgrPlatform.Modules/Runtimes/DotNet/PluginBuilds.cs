@@ -1,10 +1,9 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
-using MgrPlatform.Modules.Distribution;
-using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Runtimes.Child;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Settings;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Runtimes.DotNet;
@@ -26,13 +25,13 @@ internal sealed class PluginBuilds(ModuleHostOptions options) : IDisposable
     {
         var plugin = start.Plugin;
         var assembly = AssemblyOf(plugin);
-        if (plugin.Folder.StartsWith(PackageCache.RootOf(options) + "/", StringComparison.Ordinal))
+        if (plugin.Folder.StartsWith(options.PackageDirectory + "/", StringComparison.Ordinal))
         {
             return Path.Combine(plugin.Folder, assembly); // A package's files never change.
         }
 
         var project = FindUnbuiltProject(plugin);
-        if (project is null && start.Run == ModuleAgent.DescribingRun)
+        if (project is null && start.Run == RunnerStart.DescribingRun)
         {
             return Locate(plugin, plugin.Folder); // This run is brief, and is repeated if the files change.
         }
@@ -50,7 +49,7 @@ internal sealed class PluginBuilds(ModuleHostOptions options) : IDisposable
                     isPermanent: true);
             }
 
-            if (Interpreter.Resolve(options.DotNet) is null)
+            if (ProgramPath.Resolve(options.DotNet) is null)
             {
                 throw new RunnerStartException(
                     $"{plugin.Folder} contains source code; install the .NET 10 SDK to build it", isPermanent: true);

@@ -1,4 +1,5 @@
 using MgrPlatform.Modules.Runtimes.Child;
+using MgrPlatform.Modules.Settings;
 using MgrPlatform.Script;
 
 namespace MgrPlatform.Modules.Runtimes.JavaScript;

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Runtimes.Child;
+using MgrPlatform.Modules.Settings;
 
 namespace MgrPlatform.Modules.Runtimes.JavaScript;
 

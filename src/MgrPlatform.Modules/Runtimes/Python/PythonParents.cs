@@ -1,14 +1,15 @@
 using System.IO.Pipes;
 using System.Text.Json.Nodes;
+using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Runtimes.Child;
-using MgrPlatform.Modules.Sandbox;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Runtimes.Confined;
+using MgrPlatform.Modules.Settings;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Runtimes.Python;
 
 /// <summary>For each interpreter one <c>mgrp_parent.py</c>, which forks the runners. Its children outlive it.</summary>
-internal sealed class PythonParents(HostContext context, string runDirectory) : IAsyncDisposable
+internal sealed class PythonParents(HostEnvironment env, string runDirectory) : IAsyncDisposable
 {
     private const int Refused = 0;
 
@@ -90,15 +91,15 @@ internal sealed class PythonParents(HostContext context, string runDirectory) : 
         lock (_parents)
         {
             if (!_parents.TryGetValue(plan.Program, out var known) || known.Installed != installed
-                || (known.Launcher.HasExited && context.Clock() - known.Started > RetryAfter))
+                || (known.Launcher.HasExited && env.Clock() - known.Started > RetryAfter))
             {
                 known.Launcher?.Kill();
                 var parent = plan with
                 {
-                    Arguments = [Path.Combine(context.Options.SdkDirectory, "python", "mgrp_parent.py")],
+                    Arguments = [Path.Combine(env.Options.SdkDirectory, "python", "mgrp_parent.py")],
                     Environment = plan.Environment.Add("MGRP_ROOM", new string(' ', 8192)), // A child writes its own variables over it.
                 };
-                _parents[plan.Program] = known = (new Launcher(parent, runDirectory, new(static _ => { })), installed, context.Clock());
+                _parents[plan.Program] = known = (new Launcher(parent, runDirectory, new(static _ => { })), installed, env.Clock());
             }
 
             return known.Launcher;

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Runtimes.Child;
+using MgrPlatform.Modules.Settings;
 
 namespace MgrPlatform.Modules.Runtimes.Python;
 

@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Text.Json;
 
 namespace MgrPlatform.Modules.Runtimes.Rpc;
 

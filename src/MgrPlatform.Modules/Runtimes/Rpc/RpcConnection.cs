@@ -5,6 +5,7 @@ using System.Text.Json;
 using System.Text.Unicode;
 using System.Threading.Channels;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Runner;
 

@@ -1,14 +1,16 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
+using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Runtimes.Child;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Settings;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Runtimes.Sharing;
 
 /// <summary>The modules that share a process: starts it when one needs it, and keeps out whoever has broken it twice.</summary>
-internal sealed partial class SharedGroup(HostContext context, string runDirectory)
+internal sealed partial class SharedGroup(HostEnvironment env, string runDirectory)
 {
     public const string Name = "mgrp-shared";
 
@@ -21,8 +23,8 @@ internal sealed partial class SharedGroup(HostContext context, string runDirecto
     private SharedProcess? _process;
 
     /// <summary>For health.</summary>
-    public IEnumerable<(string Module, string Text)> Culprits =>
-        _breaks.Where(known => context.Clock() - known.Value.At < Recent).Select(static known => (known.Key, known.Value.Text)).Order();
+    public IEnumerable<string> Culprits =>
+        _breaks.Where(known => env.Clock() - known.Value.At < Recent).Select(static known => known.Value.Text).Order();
 
     /// <returns>Null when it needs a process of its own; its log says why.</returns>
     public async Task<IRunProcess?> TryJoinAsync(RunLaunch launch, CancellationToken cancellationToken)
@@ -56,7 +58,7 @@ internal sealed partial class SharedGroup(HostContext context, string runDirecto
                 var order = new JsonObject
                 {
                     ["language"] = language,
-                    ["sdk"] = Path.Combine(context.Options.SdkDirectory, language),
+                    ["sdk"] = Path.Combine(env.Options.SdkDirectory, language),
                     ["environment"] = launch.EnvironmentAsJson(),
                     ["python"] = launch.Plan.Program,
                 };
@@ -69,8 +71,8 @@ internal sealed partial class SharedGroup(HostContext context, string runDirecto
 
     private SharedProcess Start()
     {
-        var plan = LaunchPlan.OfOwn(context.Options, $"shared/{Name}");
-        var log = new ModuleLog(Name, context.Logger, context.Time);
+        var plan = LaunchPlan.OfOwn(env.Options, $"shared/{Name}");
+        var log = new ModuleLog(Name, env.Logger, env.Time);
         var launcher = new Launcher(
             plan with
             {
@@ -79,7 +81,7 @@ internal sealed partial class SharedGroup(HostContext context, string runDirecto
             },
             runDirectory,
             new RunOutput(line => log.Write(LogLevel.Warning, "stderr", line)));
-        return new SharedProcess(launcher, context, Blame);
+        return new SharedProcess(launcher, env, Blame);
     }
 
     private void Blame(string[] modules, string reason)
@@ -90,8 +92,8 @@ internal sealed partial class SharedGroup(HostContext context, string runDirecto
             var text = $"Module '{module}' {(modules.Length == 1 ? "has" : $"is one of {modules.Length} that may have")} crashed {Name}, "
                 + $"and {(count >= Chances ? "now runs in its own process" : "will be moved to its own process if that happens again")}: "
                 + ModuleText.OneLine(reason);
-            _breaks[module] = (count, context.Clock(), text);
-            Broken(context.Logger, text);
+            _breaks[module] = (count, env.Clock(), text);
+            Broken(env.Logger, text);
         }
     }
 

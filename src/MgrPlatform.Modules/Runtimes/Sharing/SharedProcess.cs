@@ -1,8 +1,8 @@
 using System.Diagnostics;
-using MgrPlatform.Modules.Accounts;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Runtimes.Child;
-using MgrPlatform.Modules.Services;
+using MgrPlatform.Modules.Settings;
 
 namespace MgrPlatform.Modules.Runtimes.Sharing;
 
@@ -16,7 +16,7 @@ internal sealed class SharedProcess
     private static readonly TimeSpan JustServed = TimeSpan.FromSeconds(3);
 
     private readonly Lock _lock = new();
-    private readonly HostContext _context;
+    private readonly HostEnvironment _env;
     private readonly List<SharedTenant> _tenants = [];
     private readonly ThreadAccounts _accounts;
     private readonly Task _watch;
@@ -24,9 +24,9 @@ internal sealed class SharedProcess
     private TimeSpan _looked;
 
     /// <param name="broken">Is told the modules, of which one is to blame, and the reason.</param>
-    public SharedProcess(Launcher launcher, HostContext context, Action<string[], string> broken)
+    public SharedProcess(Launcher launcher, HostEnvironment env, Action<string[], string> broken)
     {
-        (Launcher, _context, _accounts) = (launcher, context, new ThreadAccounts(launcher.Id));
+        (Launcher, _env, _accounts) = (launcher, env, new ThreadAccounts(launcher.Id));
         _watch = WatchAsync(broken);
     }
 
@@ -63,14 +63,14 @@ internal sealed class SharedProcess
     /// <summary>Waits until a tenant has ended and computes no more. If it does not, only the end of the process ends it.</summary>
     public async Task ReleaseAsync(SharedTenant tenant)
     {
-        var end = _context.Clock() + _context.Options.EndPatience;
+        var end = _env.Clock() + _env.Options.EndPatience;
         for (var quiet = 0; quiet < QuietLooks && !_watch.IsCompleted; await Task.Delay(Pause))
         {
             lock (_lock)
             {
                 Look();
                 quiet = tenant.Exited.IsCompleted && BusyLooks(tenant) == 0 ? quiet + 1 : 0;
-                if (quiet == 0 && _context.Clock() > end)
+                if (quiet == 0 && _env.Clock() > end)
                 {
                     // One that cannot even say that it has ended may be waiting for Python's lock.
                     var culprit = tenant.Exited.IsCompleted ? tenant : _tenants.Prepend(tenant).MaxBy(BusyLooks)!;
@@ -104,15 +104,15 @@ internal sealed class SharedProcess
 
     private void Look()
     {
-        if (_context.Clock() - _looked < Pause || Launcher.HasExited || _tenants.Count == 0)
+        if (_env.Clock() - _looked < Pause || Launcher.HasExited || _tenants.Count == 0)
         {
             return;
         }
 
         _accounts.Look();
-        _looked = _context.Clock();
+        _looked = _env.Clock();
         var limit = OwnMib + (long)_tenants.Max(tenant =>
-            OperatorLimits.Apply(tenant.Plugin.Limits, tenant.Plugin.Name, [], _context.Backend.Options).MemoryMib);
+            OperatorLimits.Apply(tenant.Plugin.Limits, tenant.Plugin.Name, [], _env.Backend.Options).MemoryMib);
         if (_accounts.ResidentBytes >> 20 > limit)
         {
             End(
@@ -123,7 +123,7 @@ internal sealed class SharedProcess
 
     private async Task WatchAsync(Action<string[], string> broken)
     {
-        while (await Task.WhenAny(Launcher.Ended, Task.Delay(_context.Options.AccountInterval)) != Launcher.Ended)
+        while (await Task.WhenAny(Launcher.Ended, Task.Delay(_env.Options.AccountInterval)) != Launcher.Ended)
         {
             lock (_lock)
             {

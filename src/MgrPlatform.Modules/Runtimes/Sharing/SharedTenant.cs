@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Text.Json;
-using MgrPlatform.Modules.Accounts;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Runtimes.Child;
 using MgrPlatform.Modules.Runtimes.Rpc;
 

@@ -1,0 +1,64 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Reports;
+using MgrPlatform.Modules.Routes;
+using MgrPlatform.Modules.Settings;
+
+namespace MgrPlatform.Modules.Administration;
+
+/// <summary>The document from which <c>rest</c> learns each module's routes, pages and advice. Thread-safe.</summary>
+internal sealed class FeaturesDocument(HostEnvironment env, ModuleDirectory modules, RunReports reports) : IHostFeature
+{
+    private const string FeaturesName = "module_features";
+
+    private readonly Lock _lock = new();
+    private readonly DocumentSet _documents = new();
+
+    public void Register(FeatureRegistry registry) => registry.Documents.Add(FeaturesName, Features);
+
+    private Document? Features()
+    {
+        lock (_lock)
+        {
+            var features = new JsonObject(modules.All.Select(agent => Member(agent.Name, FeaturesOf(agent))));
+            _documents.Publish(FeaturesName, JsonBytes.Write(writer => features.WriteTo(writer)));
+            return _documents.Find(FeaturesName);
+        }
+    }
+
+    /// <summary>A disabled module has no routes or pages, but a client can still send its commands, secrets included.</summary>
+    private JsonObject FeaturesOf(ModuleAgent agent)
+    {
+        var declarations = agent.Declarations;
+        var manifest = (agent.Loaded?.Plugin ?? agent.Plugin)?.Manifest;
+        var isEnabled = env.Backend.EnabledModules.Contains(agent.Name);
+        var routes = declarations.All<RouteDeclaration>().Select(static JsonNode (route) => new JsonObject
+        {
+            ["method"] = route.Method, ["path"] = route.Path, ["desc"] = route.Description, ["perm"] = route.Permission,
+        });
+        var pages = (manifest?.Pages ?? []).Select(static JsonNode (page) => new JsonObject
+        {
+            ["title"] = page.Title, ["command"] = page.Command, ["refresh_s"] = page.RefreshSeconds,
+        });
+        var secrets = declarations.Commands.Where(static command => !command.SecretNames.IsEmpty)
+            .DistinctBy(static command => command.Prefix)
+            .Select(static command => Member(command.Prefix, List(command.SecretNames)));
+        var health = reports.AdviceOf(agent.Name).Select(static check =>
+            Member(check.Key, new JsonObject { ["explanation"] = check.Value.Explanation, ["remedy"] = check.Value.Remedy }));
+        return new JsonObject
+        {
+            ["description"] = manifest?.Description ?? "",
+            ["routes"] = isEnabled ? new JsonArray([.. routes]) : [],
+            ["pages"] = isEnabled && agent.Loaded is not null ? new JsonArray([.. pages]) : [],
+            ["secret_args"] = new JsonObject(secrets),
+            ["health"] = new JsonObject(health),
+        };
+    }
+
+    private static JsonArray List(IEnumerable<string> names) => new([.. names.Select(static name => (JsonNode)name)]);
+
+    private static KeyValuePair<string, JsonNode?> Member(string name, JsonNode value) => new(name, value);
+}

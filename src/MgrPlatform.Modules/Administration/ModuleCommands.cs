@@ -1,0 +1,217 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Actions;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Declarations;
+using MgrPlatform.Modules.Dispatch;
+using MgrPlatform.Modules.Distribution;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Runtimes.Sharing;
+using MgrPlatform.Modules.Sandbox;
+using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Supervision;
+using MgrPlatform.Modules.Tables;
+
+namespace MgrPlatform.Modules.Administration;
+
+/// <summary>The commands that list, describe and reload modules.</summary>
+internal sealed class ModuleCommands(
+    HostEnvironment env, FeatureRegistry features, ModuleDirectory modules, ModuleRegistry plugins, ModuleCommandTable commands,
+    SandboxPlanner sandboxes, ModuleModes modes, InstalledPackages packages) : IHostFeature
+{
+    public void Register(FeatureRegistry registry)
+    {
+        registry.AddCommand("module ls", ListModules);
+        registry.AddCommand("module info", request => request.Format == "plain"
+            ? CommandResult.Success(new ModuleSummary(features, sandboxes, modes, packages).Of(modules.NamedBy(request)))
+            : Info(modules.NamedBy(request), request.Format));
+        registry.AddCommand("module logs", request => Logs(modules.NamedBy(request), request));
+        registry.AddCommands("module reload", (request, token) => ReloadAsync(modules.NamedBy(request).Name, token));
+        registry.AddCommand(CommandDescriptions.Prefix, _ => DescribeForModules());
+    }
+
+    private CommandResult ListModules(CommandRequest request)
+    {
+        var statuses = modules.All.Select(static agent => agent.Status()).ToList();
+        return CommandOutput.WantsJson(request)
+            ? CommandOutput.Json(new JsonArray([.. statuses.Select(Describe)]), request.Format)
+            : CommandResult.Success(Table(statuses));
+    }
+
+    /// <summary>
+    /// Every command that a module can send to the manager. Beyond Ceph's fields, <c>manifest</c> is true for the commands of a module
+    /// that has a manifest. Ceph's own modules have none, and declare as <c>r</c> some commands that make changes or print secrets.
+    /// </summary>
+    private CommandResult DescribeForModules()
+    {
+        var table = CommandCatalog.Manager.Table.Or(commands.Table);
+        var described = CommandDescriptions.ToJson(table);
+        foreach (var (entry, description) in table.Entries.Zip(described))
+        {
+            var hasManifest = modules.Find(entry.Module)?.HasManifest ?? false;
+            var fields = description.Value!;
+            fields["manifest"] = hasManifest;
+            fields["secret_args"] = new JsonArray([.. entry.Declaration.SecretNames.Select(static name => (JsonNode)name)]);
+            fields[DeclarationTag.Member] = DeclarationTag.Of(entry, hasManifest);
+        }
+
+        return CommandResult.Success(described.ToJsonString());
+    }
+
+    private static CommandResult Logs(ModuleAgent agent, CommandRequest request)
+    {
+        var count = request.Command["lines"] is JsonValue value && value.TryGetValue<long>(out var lines) ? (int)lines : 50;
+        if (request.Command["after"] is JsonValue seen && seen.TryGetValue<long>(out var after))
+        {
+            var (news, next) = agent.Log.After(after, count);
+            var json = new JsonObject { ["next"] = next, ["lines"] = List([.. news.Select(static line => $"{line}")]) };
+            return CommandOutput.Json(json, request.Format);
+        }
+
+        var text = string.Concat(agent.Log.Tail(count).Select(static line => $"{line}\n"));
+        return CommandResult.Success(
+            text, agent.Log.Dropped > 0 ? $"{agent.Log.Dropped} lines were dropped because the module exceeded its log rate limit" : "");
+    }
+
+    private CommandResult Info(ModuleAgent agent, string format)
+    {
+        var json = Describe(agent.Status());
+        json["package"] = packages.ToJson(agent.Name);
+        if (agent.Plugin is { } plugin)
+        {
+            json["description"] = plugin.Manifest?.Description ?? "";
+            json["capabilities"] = plugin.Capabilities.IsUnrestricted
+                ? "unrestricted: a plugin without a manifest, as in ceph-mgr"
+                : new JsonObject
+                {
+                    ["documents"] = List(plugin.Capabilities.Documents),
+                    ["commands"] = List(plugin.Capabilities.Commands),
+                    ["store"] = List(plugin.Capabilities.Store),
+                    ["remote"] = List(plugin.Capabilities.Remote),
+                    ["options"] = List(plugin.Capabilities.Options),
+                    ["health"] = plugin.Capabilities.Health,
+                    ["progress"] = plugin.Capabilities.Progress,
+                    ["cluster_log"] = plugin.Capabilities.ClusterLog,
+                    ["rados"] = plugin.Capabilities.Rados,
+                    ["call_routes"] = plugin.Capabilities.CallRoutes,
+                };
+            json["sandbox"] = new SandboxStatus(agent, plugin, sandboxes).ToJson();
+            var limits = agent.LimitsOf(plugin, agent.Declarations);
+            json["limits"] = new JsonObject
+            {
+                ["memory_mib"] = limits.MemoryMib,
+                ["processes"] = limits.Processes == PluginLimits.Unlimited ? null : limits.Processes,
+                ["data_mib"] = limits.DataMib == PluginLimits.Unlimited ? null : limits.DataMib,
+                ["command_deadline_s"] = limits.HasDeadline ? limits.CommandDeadline.TotalSeconds : null,
+                ["queue_length"] = plugin.Limits.QueueLength,
+                ["concurrency"] = plugin.Limits.Concurrency,
+                ["start_timeout_s"] = plugin.Limits.StartTimeout.TotalSeconds,
+                ["shutdown_timeout_s"] = plugin.Limits.ShutdownTimeout.TotalSeconds,
+                ["metric_series"] = plugin.Limits.MetricSeries,
+            };
+        }
+
+        var status = agent.Status();
+        json["commands"] = new JsonArray([.. status.Commands.Select(command => (JsonNode)new JsonObject
+        {
+            ["cmd"] = command.Signature, ["desc"] = command.Description, ["perm"] = command.Permission,
+        })]);
+        json["options"] = List([.. status.Options.Select(option => option.Name)]);
+        foreach (var section in features.Sections)
+        {
+            json[section.Name] = List([.. agent.Declarations.In(section).Select(static item => item.Name)]);
+        }
+
+        json["notify_types"] = List(status.NotifyTypes);
+        return CommandOutput.Json(json, format is "json" ? format : "json-pretty");
+    }
+
+    private static JsonArray List(ImmutableArray<string> names) => new([.. names.Select(name => (JsonNode)name)]);
+
+    private JsonObject Describe(ModuleStatus status) => new()
+    {
+        ["name"] = status.Name,
+        ["version"] = status.Version,
+        ["language"] = status.Kind,
+        ["engine"] = status.Engine,
+        ["group"] = status.IsShared ? SharedGroup.Name : null,
+        ["folder"] = status.Folder,
+        ["unrestricted"] = status.IsCephPlugin,
+        ["state"] = Word(status.State),
+        ["mode"] = modes.IsObserved(status.Name) ? ModuleModes.Observe : ModuleModes.Act,
+        ["reason"] = status.Reason,
+        ["reload_problem"] = status.ReloadProblem,
+        ["since"] = status.Since.ToString("O", CultureInfo.InvariantCulture),
+        ["pid"] = status.ProcessId,
+        ["cpu_percent"] = Math.Round(status.CpuPercent, 1),
+        ["cpu_seconds"] = Math.Round(status.CpuTime.TotalSeconds, 2),
+        ["rss_bytes"] = status.ResidentBytes,
+        ["pss_bytes"] = status.ProportionalBytes,
+        ["data_bytes"] = status.DataBytes,
+        ["calls"] = status.Calls,
+        ["failures"] = status.Failures,
+        ["timeouts"] = status.Timeouts,
+        ["denied"] = status.Denied,
+        ["last_denial"] = status.LastDenial,
+        ["latency_p50_ms"] = Math.Round(status.MedianLatency.TotalMilliseconds, 3),
+        ["latency_p99_ms"] = Math.Round(status.P99Latency.TotalMilliseconds, 3),
+        ["queue_length"] = status.QueueLength,
+        ["restarts"] = status.Restarts,
+        ["runs"] = status.Runs,
+        ["last_error"] = status.LastError,
+        ["last_error_time"] = status.LastError.Length > 0 ? status.LastErrorTime.ToString("O", CultureInfo.InvariantCulture) : "",
+        ["log_lines_dropped"] = status.LogLinesDropped,
+        ["notifications_dropped"] = status.NotificationsDropped,
+    };
+
+    private static string Word(ModuleState state) => state.ToString().ToLowerInvariant();
+
+    private string Table(List<ModuleStatus> statuses) => CommandOutput.Table([
+        ["NAME", "LANGUAGE", "STATE", "SINCE", "PID", "CPU", "MEMORY", "CALLS", "P99", "RESTARTS", "DENIED", "VERSION", "LAST ERROR"],
+        .. statuses.Select(Row),
+    ]);
+
+    private string[] Row(ModuleStatus status) =>
+    [
+        status.Name,
+        status.IsShared ? $"{status.Kind} (shared)" : status.Kind,
+        modes.IsObserved(status.Name) ? $"{Word(status.State)} (observe)" : Word(status.State),
+        status.Since.ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture),
+        status.ProcessId?.ToString(CultureInfo.InvariantCulture) ?? "-",
+        status.ProcessId is null ? "-" : string.Create(CultureInfo.InvariantCulture, $"{status.CpuPercent:0.0}%"),
+        status.ProcessId is null ? "-" : string.Create(CultureInfo.InvariantCulture, $"{status.ResidentBytes / 1048576.0:0.0}M"),
+        status.Calls.ToString(CultureInfo.InvariantCulture),
+        status.Calls == 0 ? "-" : string.Create(CultureInfo.InvariantCulture, $"{status.P99Latency.TotalMilliseconds:0.0}ms"),
+        status.Restarts.ToString(CultureInfo.InvariantCulture),
+        status.Denied.ToString(CultureInfo.InvariantCulture),
+        status.Version.Length > 0 ? status.Version : "-",
+        OneLine(status),
+    ];
+
+    private static string OneLine(ModuleStatus status)
+    {
+        var text = status.ReloadProblem.Length > 0 ? $"not reloaded: {status.ReloadProblem}"
+            : status is { State: ModuleState.Disabled, Reason.Length: > 0 } ? $"would not run: {status.Reason}"
+            : status.State is ModuleState.Running or ModuleState.Disabled ? status.LastError
+            : status.Reason;
+        text = text.ReplaceLineEndings(" ");
+        return text.Length == 0 ? "-" : text.Length > 160 ? text[..160] + "…" : text;
+    }
+
+    private async Task<CommandResult> ReloadAsync(string module, CancellationToken cancellationToken)
+    {
+        var started = env.Clock();
+        var problem = await plugins.ReloadAsync(module, cancellationToken);
+        if (problem is not null)
+        {
+            var answering = modules.Find(module)?.Current is null ? "" : "; the old code still runs";
+            return CommandResult.Failure(Errno.Invalid, $"module '{module}' was not reloaded: {problem}{answering}");
+        }
+
+        return CommandResult.Success($"module '{module}' reloaded in {(env.Clock() - started).TotalMilliseconds:0} ms\n");
+    }
+}

@@ -1,0 +1,127 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Actions;
+using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Distribution;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Sandbox;
+using MgrPlatform.Modules.Supervision;
+
+namespace MgrPlatform.Modules.Administration;
+
+/// <summary><c>module info</c> for a person. Programs read the JSON form.</summary>
+internal sealed class ModuleSummary(FeatureRegistry features, SandboxPlanner sandboxes, ModuleModes modes, InstalledPackages packages)
+{
+    public string Of(ModuleAgent agent)
+    {
+        var status = agent.Status();
+        var text = new StringBuilder();
+        AppendRows(text, "", [.. Overview(agent, status), .. packages.Describe(agent.Name)]);
+        if (agent.Plugin is { Problem: null } plugin)
+        {
+            AppendSection(text, "Capabilities", Capabilities(plugin.Capabilities));
+            AppendSection(text, "Sandbox", new SandboxStatus(agent, plugin, sandboxes).Rows());
+            AppendSection(text, "Limits", Limits(agent.LimitsOf(plugin, agent.Declarations)));
+        }
+
+        AppendSection(text, "Commands", status.Commands.Select(static command => (PrefixOf(command), Described(command.Description))));
+        AppendSection(text, "Options", status.Options.Select(static option => (option.Name, Described(option.Description))));
+        foreach (var section in features.Sections.Where(section => agent.Declarations.In(section).Any()))
+        {
+            var title = char.ToUpperInvariant(section.Name[0]) + section.Name[1..];
+            AppendSection(text, title, agent.Declarations.In(section).Select(static item => (item.Name, Described(item.Description))));
+        }
+
+        return text.ToString();
+    }
+
+    private IEnumerable<(string Label, string Value)> Overview(ModuleAgent agent, ModuleStatus status)
+    {
+        yield return ("Name:", status.Name);
+        yield return ("Version:", status.Version);
+        yield return ("Description:", agent.Plugin?.Manifest?.Description ?? "");
+        yield return ("Language:", status.IsShared ? $"{status.Kind} (shared)" : status.Kind);
+        yield return ("Engine:", status.Engine);
+        yield return ("Folder:", status.Folder);
+        yield return ("State:", $"{status.State.ToString().ToLowerInvariant()} since {Time(status.Since)}");
+        yield return ("Mode:", modes.IsObserved(status.Name) ? "observe (changes are recorded and not sent)" : "act");
+        yield return ("Reason:", status.Reason);
+        yield return ("Reload failed:", status.ReloadProblem);
+        yield return ("Attach:", agent.IsAttaching ? "waiting for a runner to be started by hand" : "");
+        if (status.ProcessId is { } id)
+        {
+            yield return ("Process:", Invariant($"PID {id}, {status.CpuPercent:0.0}% CPU, {status.ResidentBytes / 1048576.0:0.0} MiB"));
+        }
+
+        yield return ("Calls:", Invariant($"{status.Calls} ({status.Failures} failed, {status.Timeouts} timed out)"));
+        if (status.Calls > 0)
+        {
+            var (median, p99) = (status.MedianLatency.TotalMilliseconds, status.P99Latency.TotalMilliseconds);
+            yield return ("Latency:", Invariant($"median {median:0.0} ms, p99 {p99:0.0} ms"));
+        }
+
+        yield return ("Restarts:", Invariant($"{status.Restarts}"));
+        yield return ("Denied calls:", status.Denied > 0 ? Invariant($"{status.Denied} (last: {status.LastDenial})") : "");
+        yield return ("Last error:", status.LastError.Length > 0 ? $"{Time(status.LastErrorTime)} {status.LastError}" : "");
+        yield return ("Notifications:", List(status.NotifyTypes));
+    }
+
+    private static (string Label, string Value)[] Capabilities(PluginCapabilities granted) => granted.IsUnrestricted
+        ? [("unrestricted:", "the module has no manifest, so it may do everything, as in ceph-mgr")]
+        :
+        [
+            ("documents:", List(granted.Documents)),
+            ("commands:", List(granted.Commands)),
+            ("store:", List(granted.Store)),
+            ("remote:", List(granted.Remote)),
+            ("options:", List(granted.Options)),
+            ("health:", granted.Health ? "yes" : ""),
+            ("progress:", granted.Progress ? "yes" : ""),
+            ("cluster_log:", granted.ClusterLog ? "yes" : ""),
+            ("rados:", granted.Rados ? "yes" : ""),
+            ("call_routes:", granted.CallRoutes ? "yes" : ""),
+        ];
+
+    private static (string Label, string Value)[] Limits(PluginLimits limits) =>
+    [
+        ("memory_mib:", Amount(limits.MemoryMib)),
+        ("processes:", Amount(limits.Processes)),
+        ("data_mib:", Amount(limits.DataMib)),
+        ("command_deadline_s:", limits.HasDeadline ? Invariant($"{limits.CommandDeadline.TotalSeconds}") : "none"),
+        ("concurrency:", Invariant($"{limits.Concurrency}")),
+    ];
+
+    private static void AppendSection(StringBuilder text, string title, IEnumerable<(string Label, string Value)> rows)
+    {
+        var isEmpty = !rows.Any(static row => row.Value.Length > 0);
+        text.Append('\n').Append(title).Append(isEmpty ? ": none\n" : ":\n");
+        AppendRows(text, "  ", rows);
+    }
+
+    /// <summary>Leaves out rows without a value.</summary>
+    private static void AppendRows(StringBuilder text, string indent, IEnumerable<(string Label, string Value)> rows)
+    {
+        var shown = rows.Where(static row => row.Value.Length > 0).ToList();
+        var width = shown.Select(static row => row.Label.Length).DefaultIfEmpty().Max() + 2;
+        foreach (var (label, value) in shown)
+        {
+            text.Append(indent).Append(ModuleText.OneLine(label.PadRight(width) + value)).Append('\n');
+        }
+    }
+
+    private static string PrefixOf(CommandDeclaration command) => string.Join(
+        ' ', command.Signature.Split(' ', StringSplitOptions.RemoveEmptyEntries).TakeWhile(static word => !word.Contains('=')));
+
+    private static string Amount(int limit) => limit == PluginLimits.Unlimited ? "none" : Invariant($"{limit}");
+
+    private static string Described(string description) => description.Trim() is { Length: > 0 } text ? text : "-";
+
+    private static string List(ImmutableArray<string> names) => string.Join(", ", names);
+
+    private static string Time(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture);
+
+    private static string Invariant(FormattableString text) => FormattableString.Invariant(text);
+}

@@ -1,0 +1,124 @@
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Actions;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Declarations;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Options;
+using MgrPlatform.Modules.Secrets;
+using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Tables;
+
+namespace MgrPlatform.Modules.Administration;
+
+/// <summary>What the cluster keeps for a module: <c>module options</c> and <c>module purge</c>.</summary>
+internal sealed class StoredSettings(
+    HostEnvironment env, FeatureRegistry features, ModuleDirectory modules, ModuleSecrets secrets, ActionLog actionLog) : IHostFeature
+{
+    private static readonly string[] Columns = ["name", "type", "value", "default", "allowed", "description"];
+
+    public void Register(FeatureRegistry registry)
+    {
+        registry.AddCommand("module options", request => List(modules.NamedBy(request), request));
+        registry.AddCommands("module purge", (request, token) => PurgeAsync($"{request.Command["module"]}", request, token));
+    }
+
+    private CommandResult List(ModuleAgent agent, CommandRequest request)
+    {
+        var options = HostOptions.AddTo(agent.Declarations.Options);
+        var result = CommandOutput.WantsJson(request)
+            ? CommandOutput.Json(new JsonArray([.. options.Select(option => ToJson(agent, option))]), request.Format)
+            : CommandOutput.Rows(request, Columns, options.Select(option => Row(agent, option, isForPerson: true)));
+        return result with { Status = ReloadNote(agent) };
+    }
+
+    private async Task<CommandResult> PurgeAsync(string module, CommandRequest request, CancellationToken cancellationToken)
+    {
+        var backend = env.Backend;
+        if (!ManifestReader.NamePattern().IsMatch(module))
+        {
+            return CommandResult.Failure(Errno.Invalid, $"'{module}' is not a valid module name");
+        }
+
+        if (backend.EnabledModules.Contains(module))
+        {
+            return CommandResult.Failure(Errno.Busy, $"module '{module}' is enabled; run 'ceph mgr module disable {module}' first");
+        }
+
+        bool IsIts(string key) => key.StartsWith($"mgr/{module}/", StringComparison.Ordinal);
+        var (options, keys) = (backend.Options.Keys.Where(IsIts).ToList(), backend.Store.Keys.Where(IsIts).ToList());
+        var what = $"{options.Count + StoredSecret.Records.NamesOf(backend.Store, module).Count()} option(s) "
+            + $"and {keys.Count} key(s) of module '{module}'";
+        if (request.Command["yes_i_really_mean_it"]?.GetValue<bool>() != true)
+        {
+            return CommandResult.Failure(Errno.PermissionDenied, $"this permanently deletes {what}; add --yes-i-really-mean-it");
+        }
+
+        foreach (var option in options)
+        {
+            await backend.SetOptionAsync(option, null, cancellationToken);
+        }
+
+        await actionLog.PurgeAsync(module, cancellationToken); // It also has entries in memory.
+        var records = features.Records.Where(static set => set.IsPurged)
+            .SelectMany(set => set.NamesOf(backend.Store, module).Select(name => set.Prefix + name));
+        foreach (var key in keys.Concat(records))
+        {
+            await backend.SetStoreAsync(key, null, cancellationToken);
+        }
+
+        return CommandResult.Success($"deleted {what}\n");
+    }
+
+    private string[] Row(ModuleAgent agent, OptionDeclaration option, bool isForPerson)
+    {
+        var (value, fallback) = (env.Backend.Options.GetValueOrDefault(KeyOf(agent, option), ""), $"{option.Default}");
+        if (IsSecret(agent, option))
+        {
+            var state = IsSet(agent, option) ? "(secret, set)" : "(secret, not set)";
+            (value, fallback) = (isForPerson ? state : "", "");
+        }
+
+        var allowed = option.Min is null && option.Max is null ? string.Join('|', option.EnumAllowed) : $"{option.Min}..{option.Max}";
+        return [option.Name, option.Type, value, fallback, allowed, option.Description];
+    }
+
+    private JsonObject ToJson(ModuleAgent agent, OptionDeclaration option)
+    {
+        var cells = Row(agent, option, isForPerson: false);
+        var json = new JsonObject(Columns.Zip(cells, static (column, cell) => KeyValuePair.Create(column, (JsonNode?)cell)));
+        if (IsSecret(agent, option))
+        {
+            json["secret"] = true;
+            json["is_set"] = IsSet(agent, option);
+        }
+
+        return json;
+    }
+
+    /// <summary>Ceph's modules are left out: they rarely declare <c>runtime</c>, and most read their options again anyway.</summary>
+    private string ReloadNote(ModuleAgent agent)
+    {
+        if (agent.Current is not { Plugin.IsCephPlugin: false, OptionsAtLoad: { } loaded } run)
+        {
+            return "";
+        }
+
+        var current = secrets.GetOptions();
+        var changed = run.Declarations.Options
+            .Where(option => !option.Runtime && !run.Declarations.All<IDeclaredItem>().Any(item => item.FollowedOption == option.Name))
+            .Where(option => loaded.GetValueOrDefault(KeyOf(agent, option)) != current.GetValueOrDefault(KeyOf(agent, option)))
+            .Select(static option => option.Name)
+            .ToList();
+        return changed.Count == 0 ? "" : $"the module may still use the old value of {string.Join(", ", changed)}, "
+            + $"which it does not declare as 'runtime'; to apply the change, run 'ceph module reload {agent.Name}'";
+    }
+
+    private bool IsSecret(ModuleAgent agent, OptionDeclaration option) =>
+        option.IsSecret || secrets.Find(agent.Name, option.Name) is not null;
+
+    private bool IsSet(ModuleAgent agent, OptionDeclaration option) =>
+        secrets.GetOptions().ContainsKey(KeyOf(agent, option));
+
+    private static string KeyOf(ModuleAgent agent, OptionDeclaration option) => $"mgr/{agent.Name}/{option.Name}";
+}

@@ -1,0 +1,15 @@
+namespace MgrPlatform.Modules.Basics;
+
+/// <summary>Folders that only the manager's user may look into.</summary>
+internal static class PrivateFolder
+{
+    private const UnixFileMode Mode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+
+    /// <summary>Makes sure that the folder is there and private; returns its path.</summary>
+    public static string Ensure(string path)
+    {
+        Directory.CreateDirectory(path, Mode);
+        File.SetUnixFileMode(path, Mode);
+        return path;
+    }
+}

@@ -1,0 +1,237 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Actions;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Declarations;
+using MgrPlatform.Modules.Dispatch;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Modules.Secrets;
+using MgrPlatform.Modules.Settings;
+using MgrPlatform.PluginSdk;
+using static MgrPlatform.Modules.Basics.CallParameters;
+
+namespace MgrPlatform.Modules.Calls;
+
+/// <summary>The calls by which a run can change something outside its own module: commands and remote calls.</summary>
+internal sealed class ChangeCalls(
+    HostEnvironment env, ModuleDirectory modules, ModuleCommandTable commands, CommandRouter router, CallerSessions sessions,
+    ActionGate gate, ActionTriggers triggers) : IHostFeature
+{
+    public void Register(FeatureRegistry registry)
+    {
+        registry.AddCall("send_command", SendCommandAsync);
+        registry.AddCall("remote", RemoteAsync);
+        registry.AddCall("is_authorized", IsAuthorized);
+        registry.AfterCalls.Add("send_command", AnnounceTagged);
+    }
+
+    private async Task<Action<Utf8JsonWriter>?> SendCommandAsync(
+        ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
+    {
+        var (agent, plugin) = (caller.Agent, caller.Plugin);
+        var request = ReadRequest(caller, parameters);
+        var target = new CommandTarget(OptionalText(parameters, "target") ?? "mon", OptionalText(parameters, "id") ?? "");
+        var entry = ChangeRules.IsForDaemon(target) ? null : commands.Table.Find(request.Prefix);
+        var (declared, owner) = (entry?.Declaration, modules.Find(entry?.Module ?? ""));
+        if (owner is not null && gate.IsObserved(caller))
+        {
+            // The command is sent only if it reads, so a reload must not turn it into one that writes.
+            request = request with { ExpectedDeclaration = request.ExpectedDeclaration ?? DeclarationTag.Of(entry!, owner.HasManifest) };
+        }
+
+        var isChange = gate.IsChange(target, request);
+        ActionText Describe() =>
+            ActionText.Of(target, request, (name, value) => declared?.SecretNames.Contains(name) == true || agent.Secrets.IsIn(value));
+        if (!plugin.Capabilities.AllowsCommand(request.Prefix))
+        {
+            if (isChange)
+            {
+                gate.RecordDenied(caller, Describe(), parameters, ActionGate.NotInManifest);
+            }
+
+            throw caller.Deny($"send '{request.Prefix}'", $"\"commands\": [\"{request.Prefix}\"]");
+        }
+
+        if (isChange && ProtectedState.FindRefusal(request) is { } refusal)
+        {
+            gate.RecordDenied(caller, Describe(), parameters, refusal);
+            throw new ModuleCallException(-Errno.AccessDenied, $"module '{agent.Name}' may not send this '{request.Prefix}': {refusal}");
+        }
+
+        owner?.ReceiveSecrets(agent, MessageTexts.Of(parameters));
+
+        // Ceph's monitors log the commands that they relay to the manager.
+        var hasSecret = declared is not null && SecretArguments.AreGiven(declared, request.Command);
+        Task<CommandResult> SendAsync() => target.Type == "mgr" || hasSecret
+            ? router.ExecuteForModuleAsync(request, cancellationToken)
+            : env.Backend.SendCommandAsync(target, request.Command, request.Input, cancellationToken);
+        var result = isChange ? await gate.PassAsync(caller, Describe(), parameters, SendAsync) : await SendAsync();
+        result = ProtectedState.HideSecrets(request, result);
+        if (owner is not null)
+        {
+            agent.ReceiveSecrets(owner, MessageTexts.Of(result.Output));
+        }
+
+        return writer => Write(writer, result);
+    }
+
+    /// <summary>A call that is carried out is not recorded: the commands that it causes are, in the log of the called module.</summary>
+    private async Task<Action<Utf8JsonWriter>?> RemoteAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
+    {
+        var (agent, plugin) = (caller.Agent, caller.Plugin);
+        var (module, method) = (Text(parameters, "module"), Text(parameters, "method"));
+        if (!plugin.Capabilities.AllowsRemote(module, method))
+        {
+            gate.RecordDenied(caller, ActionText.OfRemoteCall(module, method), parameters, ActionGate.NotInManifest);
+            throw caller.Deny($"call {module}.{method}", $"\"remote\": [\"{module}.{method}\"]");
+        }
+
+        var callee = modules.Find(module);
+        if (callee is null || callee.State == ModuleState.Disabled)
+        {
+            throw new ModuleCallException(-Errno.NotFound, $"there is no module '{module}', or it is not enabled");
+        }
+
+        if (gate.IsObserved(caller) && ChangeRules.IsChange(agent.Name, callee.Plugin, method))
+        {
+            gate.RecordObserved(caller, ActionText.OfRemoteCall(module, method), parameters);
+            return static writer => writer.WriteNull("value");
+        }
+
+        callee.ReceiveSecrets(agent, MessageTexts.Of(parameters));
+        var answer = await CallAsync(caller, callee, method, parameters, cancellationToken);
+        agent.ReceiveSecrets(callee, MessageTexts.Of(answer));
+        if (answer.ValueKind != JsonValueKind.Object)
+        {
+            throw new ModuleCallException(-Errno.InputOutput, $"module '{module}' returned an invalid response to {method}");
+        }
+
+        return writer =>
+        {
+            foreach (var property in answer.EnumerateObject())
+            {
+                property.WriteTo(writer);
+            }
+        };
+    }
+
+    private static void Write(Utf8JsonWriter writer, CommandResult result)
+    {
+        writer.WriteNumber("retval", result.Code);
+        if (System.Text.Unicode.Utf8.IsValid(result.Output.Span))
+        {
+            writer.WriteString("stdout", result.Output.Span);
+        }
+        else
+        {
+            writer.WriteBase64String("stdout_base64", result.Output.Span);
+        }
+
+        writer.WriteString("stderr", result.Status);
+    }
+
+    private CommandRequest ReadRequest(ModuleCalls caller, JsonElement parameters)
+    {
+        var command = JsonNode.Parse(parameters.GetProperty("cmd").GetRawText()) as JsonObject
+            ?? throw new ModuleCallException(-Errno.Invalid, "'cmd' must be an object with a 'prefix'");
+        if (CommandShape.FindProblem(command) is { } problem)
+        {
+            throw new ModuleCallException(-Errno.Invalid, problem);
+        }
+
+        var input = parameters.TryGetProperty("inbuf_base64", out var encoded) && encoded.ValueKind == JsonValueKind.String
+            ? encoded.GetBytesFromBase64()
+            : System.Text.Encoding.UTF8.GetBytes(OptionalText(parameters, "inbuf") ?? "");
+        var request = new CommandRequest(command, input, CallerFor(caller.Agent.Name, caller.Plugin.Capabilities))
+        {
+            ExpectedDeclaration = command[DeclarationTag.Member]?.ToString(),
+        };
+        command.Remove(DeclarationTag.Member);
+        return request.Prefix.Length > 0 ? request : throw new ModuleCallException(-Errno.Invalid, "'cmd' has no 'prefix'");
+    }
+
+    private async Task<JsonElement> CallAsync(
+        ModuleCalls caller, ModuleAgent callee, string method, JsonElement parameters, CancellationToken cancellationToken)
+    {
+        var (agent, plugin) = (caller.Agent, caller.Plugin);
+        triggers.BeginRemoteCall(agent.Name, callee.Name);
+        try
+        {
+            return await callee.RemoteAsync(WriteCall, cancellationToken);
+        }
+        finally
+        {
+            triggers.EndRemoteCall(agent.Name, callee.Name);
+        }
+
+        void WriteCall(Utf8JsonWriter writer)
+        {
+            writer.WriteString("caller", agent.Name);
+            writer.WriteString("method", method);
+            if (!plugin.Capabilities.IsUnrestricted && callee != agent)
+            {
+                // Every client of Ceph's orchestrator calls this one private method, through OrchestratorClientMixin.
+                var called = $"{callee.Name}.{method}";
+                var isNamed = plugin.Capabilities.Remote.Contains(called) || called == "orchestrator._select_orchestrator";
+                writer.WriteString("scope", isNamed ? "own" : "public");
+            }
+
+            foreach (var name in (string[])["args", "kwargs", "pickle"])
+            {
+                if (parameters.TryGetProperty(name, out var value))
+                {
+                    writer.WritePropertyName(name);
+                    value.WriteTo(writer);
+                }
+            }
+        }
+    }
+
+    /// <summary>As in ceph-mgr, a tagged command is announced after its sender has the result, also when that is an error.</summary>
+    private void AnnounceTagged(ModuleCalls caller, JsonElement parameters)
+    {
+        if (TextOrNull(parameters, "tag") is not { } tag)
+        {
+            return;
+        }
+
+        var (agent, run) = (caller.Agent, caller.Run);
+        var completed = new BackendEvent.Notified(NotifyTypes.Command, JsonValue.Create(tag), 0);
+        var prefix = parameters.TryGetProperty("cmd", out var command) ? TextOrNull(command, "prefix") : null;
+        var wasAllowed = run != RunnerStart.DescribingRun && prefix is not null && caller.Plugin.Capabilities.AllowsCommand(prefix);
+        if (wasAllowed)
+        {
+            modules.Notify(completed);
+        }
+
+        // Only current runs were notified above. A run that is being replaced may be waiting for this to finish a command.
+        if (!caller.IsStandbyRun && !agent.IsStandby && agent.Runs.TryFind(run, out var sender) && (!wasAllowed || sender != agent.Current))
+        {
+            sender.Notifications.Offer(completed);
+        }
+    }
+
+    private Action<Utf8JsonWriter> IsAuthorized(ModuleCalls caller, JsonElement parameters)
+    {
+        var request = sessions.Find(Number(parameters, "session"))
+            ?? throw new ModuleCallException(-Errno.NotFound, "that command has finished; check authorization while it is running");
+        var arguments = parameters.TryGetProperty("args", out var given) && given.ValueKind == JsonValueKind.Object
+            ? given.EnumerateObject().ToDictionary(argument => argument.Name, argument => argument.Value.ToString(), StringComparer.Ordinal)
+            : [];
+        var needs = request.Declaration?.Permission ?? "rw"; // What the command itself needed.
+        var allowed = request.Caller.IsAllowed(new CommandPermission(caller.Agent.Name, "", arguments, needs));
+        return writer => writer.WriteBoolean("allowed", allowed);
+    }
+
+    /// <summary>Modules act for the manager: what they may send is what their manifest allows, but they install no code.</summary>
+    /// <remarks>A rollback or a change of mode installs no code, so a manifest may name these; <c>*</c> does not grant them.</remarks>
+    private CommandCaller CallerFor(string module, PluginCapabilities capabilities) => new(
+        $"mgr.{env.Backend.Identity.ManagerId}.{module}",
+        asked => asked.Permission != CommandPermission.Everything
+            || asked.Module == module
+            || (asked.Prefix is "module rollback" or "module mode" && capabilities.Commands.Contains(asked.Prefix)));
+}

@@ -1,0 +1,160 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Actions;
+using MgrPlatform.Modules.Declarations;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Options;
+using MgrPlatform.Modules.Secrets;
+using MgrPlatform.Modules.Settings;
+using MgrPlatform.PluginSdk;
+using static MgrPlatform.Modules.Basics.CallParameters;
+
+namespace MgrPlatform.Modules.Calls;
+
+/// <summary>A run's calls for options and for its store.</summary>
+internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules, ModuleSecrets secrets, ActionGate gate) : IHostFeature
+{
+    public void Register(FeatureRegistry registry)
+    {
+        registry.AddCall("get_ceph_option", GetCephOption, onStandby: true);
+        registry.AddCall("get_module_option", GetModuleOption, onStandby: true);
+        registry.AddCall("set_module_option", SetModuleOptionAsync);
+        registry.AddCall("set_store", SetStoreAsync);
+    }
+
+    private Action<Utf8JsonWriter> GetModuleOption(ModuleCalls caller, JsonElement parameters)
+    {
+        var module = Text(parameters, "module");
+        var name = Text(parameters, "name");
+        if (module != caller.Agent.Name && !caller.Plugin.Capabilities.AllowsOptionsOf(module))
+        {
+            throw caller.Deny($"read options of module '{module}'", $"\"options\": [\"{module}\"]");
+        }
+
+        var isHidden = module != caller.Agent.Name && secrets.IsSecret(module, modules.Find(module)?.Declarations, name);
+        var options = module == caller.Agent.Name ? secrets.GetOptions() : env.Backend.Options;
+        var value = isHidden ? null : options.GetValueOrDefault($"mgr/{module}/{name}");
+        var type = modules.Find(module)?.Options?.Find(name)?.Type;
+        return writer =>
+        {
+            writer.WriteString("value", value);
+            NormalizedOptions.Write(writer, value);
+            if (type is not null)
+            {
+                writer.WriteString("type", type);
+            }
+        };
+    }
+
+    private Action<Utf8JsonWriter> GetCephOption(ModuleCalls caller, JsonElement parameters)
+    {
+        var value = env.Backend.FindCephOption(Text(parameters, "name"));
+        return writer =>
+        {
+            writer.WritePropertyName("value");
+            if (value is null)
+            {
+                writer.WriteNullValue();
+            }
+            else
+            {
+                value.WriteTo(writer);
+            }
+        };
+    }
+
+    private async Task<Action<Utf8JsonWriter>?> SetStoreAsync(
+        ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
+    {
+        var key = Text(parameters, "key");
+        if (key.Length is 0 or > 512)
+        {
+            throw new ModuleCallException(-Errno.Invalid, "a key must have 1 to 512 characters");
+        }
+
+        // What is kept for one manager (set_localized_store) has its name before the key, and a manifest cannot know that.
+        var own = $"{env.Backend.Identity.ManagerId}/";
+        var named = key.StartsWith(own, StringComparison.Ordinal) ? key[own.Length..] : key;
+        if (!caller.Plugin.Capabilities.AllowsStoreKey(named))
+        {
+            throw caller.Deny($"write the key '{key}'", $"\"store\": [\"{named}\"]");
+        }
+
+        var value = OptionalText(parameters, "value");
+        if (value?.Length > env.Options.Connection.MessageBytes / 4)
+        {
+            throw new ModuleCallException(-Errno.TooLong, $"the value of '{key}' is too long");
+        }
+
+        caller.Agent.Runs.Retirement.NoteStoreWrite(caller.Run, key);
+        await env.Backend.SetStoreAsync($"mgr/{caller.Agent.Name}/{key}", value, cancellationToken);
+        return null;
+    }
+
+    private async Task<Action<Utf8JsonWriter>?> SetModuleOptionAsync(
+        ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
+    {
+        var (module, name, value) = (Text(parameters, "module"), Text(parameters, "name"), OptionalText(parameters, "value"));
+        var localized = Flag(parameters, "localized");
+        if (module == caller.Agent.Name)
+        {
+            // Like its store, these are the module's own state: 'balancer on' must work in observe mode.
+            var isLoading = caller.Agent.Current?.Number != caller.Run;
+            var stored = await SetOptionAsync(module, name, value, localized, isLoading, cancellationToken);
+            return writer => writer.WriteString("value", stored);
+        }
+
+        var text = DescribeOptionChange($"mgr/{module}/{(localized ? $"{env.Backend.Identity.ManagerId}/" : "")}{name}", value);
+        if (!caller.Plugin.Capabilities.AllowsOptionsOf(module))
+        {
+            gate.RecordDenied(caller, text, parameters, ActionGate.NotInManifest);
+            throw caller.Deny($"change options of module '{module}'", $"\"options\": [\"{module}\"]");
+        }
+
+        await gate.PassAsync(caller, text, parameters, async () =>
+        {
+            await SetOptionAsync(module, name, value, localized, isLoading: false, cancellationToken);
+            return CommandResult.Done;
+        });
+        return null;
+    }
+
+    private static ActionText DescribeOptionChange(string key, string? value)
+    {
+        var command = new JsonObject { ["prefix"] = value is null ? "config rm" : "config set", ["who"] = "mgr", ["name"] = key };
+        if (value is not null)
+        {
+            command["value"] = value;
+        }
+
+        return ActionText.Of(new CommandTarget("mon", ""), new CommandRequest(command, default, CommandCaller.Local));
+    }
+
+    /// <summary>Validates and stores an option of a module; the change comes back through the backend.</summary>
+    /// <param name="isLoading">
+    /// The module sets it while it is constructed, as cephadm does: it has not told yet what options there are, so nothing is validated.
+    /// </param>
+    /// <returns>The text that was stored.</returns>
+    private async Task<string?> SetOptionAsync(
+        string module, string name, string? value, bool localized, bool isLoading, CancellationToken cancellationToken)
+    {
+        var option = localized ? $"{env.Backend.Identity.ManagerId}/{name}" : name;
+        if (!isLoading)
+        {
+            var agent = modules.Find(module) ?? throw OptionChange.NotKnown(module);
+            var stored = env.Backend.Options.GetValueOrDefault($"mgr/{module}/{option}");
+            var change = OptionChange.Of(module, agent.Options, name, value, stored);
+            value = change.Text;
+            if (change.IsRedundant)
+            {
+                return value;
+            }
+        }
+
+        await (secrets.IsSecret(module, modules.Find(module)?.Declarations, option)
+            ? secrets.SetAsync(module, option, value, env.Time.GetUtcNow(), cancellationToken)
+            : env.Backend.SetOptionAsync($"mgr/{module}/{option}", value, cancellationToken));
+        return value;
+    }
+}

@@ -1,0 +1,41 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
+using System.Text;
+using System.Text.Json;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Lifecycle;
+
+namespace MgrPlatform.Modules.Calls;
+
+/// <summary>The call <c>render</c>. A module's templates take turns, so that an endless one delays only that module.</summary>
+internal sealed class TemplateCall : IHostFeature
+{
+    private const long MostBytes = 128 << 20;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+
+    private readonly ConditionalWeakTable<ModuleCalls, SemaphoreSlim> _turns = [];
+
+    public void Register(FeatureRegistry registry) => registry.AddCall("render", RenderAsync, onStandby: true);
+
+    private async Task<Action<Utf8JsonWriter>?> RenderAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
+    {
+        var turn = _turns.GetValue(caller, static _ => new SemaphoreSlim(1));
+        await turn.WaitAsync(cancellationToken);
+        try
+        {
+            parameters.TryGetProperty("values", out var values);
+            var text = await ScribanTemplate.RenderAsync(CallParameters.Text(parameters, "template"), values, Patience, MostBytes);
+            return writer => writer.WriteString("text", Encoding.UTF8.GetBytes(text)); // It may have cut a character in two.
+        }
+        catch (CommandException error)
+        {
+            throw new PluginSdk.ModuleCallException(-error.Errno, CallParameters.Cut(error.Message));
+        }
+        finally
+        {
+            turn.Release();
+        }
+    }
+}

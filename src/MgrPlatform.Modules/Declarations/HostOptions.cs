@@ -1,0 +1,14 @@
+using System.Collections.Immutable;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Options;
+using MgrPlatform.Modules.Sandbox;
+
+namespace MgrPlatform.Modules.Declarations;
+
+/// <summary>The options that the host gives every module, whatever its language: for its log, sandbox and limits.</summary>
+internal static class HostOptions
+{
+    /// <summary>An option that the module declares itself takes precedence.</summary>
+    public static ImmutableArray<OptionDeclaration> AddTo(ImmutableArray<OptionDeclaration> declared) =>
+        OperatorLimits.Join([.. declared.UnionBy([.. OptionTable.EveryModule, OperatorSandbox.Declaration], static option => option.Name)]);
+}

@@ -1,0 +1,49 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Options;
+
+namespace MgrPlatform.Modules.Declarations;
+
+/// <summary>What a module says of itself when it is loaded: section 3.2 of the runner protocol.</summary>
+/// <param name="Reason">Why it cannot run; empty when it can.</param>
+/// <param name="Serves">It has a <c>serve</c> of its own to run.</param>
+/// <param name="Warnings">What its author should know; the module works all the same.</param>
+public sealed record ModuleDeclarations(
+    ImmutableArray<CommandDeclaration> Commands,
+    ImmutableArray<OptionDeclaration> Options,
+    ImmutableArray<string> NotifyTypes,
+    bool CanRun,
+    string Reason,
+    bool Serves,
+    ImmutableArray<string> Warnings)
+{
+    /// <summary>A module that declares nothing.</summary>
+    public static ModuleDeclarations None { get; } = new([], [], [], true, "", false, []);
+
+    /// <summary>It lacks something and was enabled by force: ceph-mgr runs its modules all the same.</summary>
+    public bool RunsAnyway { get; init; }
+
+    /// <summary>It can return its state when it is shut down for a reload.</summary>
+    public bool ExportsState { get; init; }
+
+    /// <summary>It accepts the state of the run that it replaces.</summary>
+    public bool ImportsState { get; init; }
+
+    /// <summary>Those of the warnings that report a misspelled property.</summary>
+    internal ImmutableArray<string> Misspellings { get; init; } = [];
+
+    /// <summary>What the registered features have read, each with the name of its section.</summary>
+    internal ImmutableArray<(string Section, IDeclaredItem Item)> Items { get; init; } = [];
+
+    /// <summary>One line for each schedule, route and metric.</summary>
+    public IEnumerable<(string Kind, string Text)> ListFeatures() =>
+        Items.OrderByDescending(static entry => entry.Section, StringComparer.Ordinal).Select(static entry =>
+            (entry.Section.TrimEnd('s'), ModuleText.OneLine($"{entry.Item.Summary}  {entry.Item.Description}").TrimEnd()));
+
+    internal IEnumerable<T> All<T>() => Items.Select(static entry => entry.Item).OfType<T>();
+
+    internal IEnumerable<IDeclaredItem> In(DeclarationSection section) =>
+        Items.Where(entry => entry.Section == section.Name).Select(static entry => entry.Item);
+}

@@ -1,0 +1,82 @@
+using System.Collections.Immutable;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Modules.Secrets;
+using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Storage;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Modules.Dispatch;
+
+/// <summary>Passes the backend's events on to the modules that they concern. It runs on the backend's thread and never waits.</summary>
+internal sealed partial class EventForwarder(
+    HostEnvironment env, FeatureRegistry features, ModuleDirectory modules, ModuleSecrets secrets, HostSignals signals)
+{
+    public void Forward(BackendEvent happened)
+    {
+        try
+        {
+            Dispatch(happened);
+        }
+        catch (Exception error)
+        {
+            // All managers get the same events, so an exception that stopped this one would stop the standbys too.
+            NotForwarded(env.Logger, error, happened.GetType().Name);
+        }
+    }
+
+    private void Dispatch(BackendEvent happened)
+    {
+        switch (happened)
+        {
+            case BackendEvent.Notified notified:
+                modules.Notify(notified);
+                break;
+            case BackendEvent.OptionsChanged options:
+                PushOptions(options.Keys);
+                break;
+            case BackendEvent.StoreChanged store:
+                Push(PairChanges.Store, store.Keys, env.Backend.Store);
+                PushOptions([.. store.Keys.Select(ModuleSecrets.OptionKeyOf).OfType<string>()]);
+                features.StoreChanged?.Invoke(store.Keys);
+                break;
+            case BackendEvent.ModulesChanged:
+                signals.Wake();
+                break;
+            default:
+                break;
+        }
+    }
+
+    private void PushOptions(ImmutableArray<string> keys)
+    {
+        if (!keys.IsEmpty)
+        {
+            features.OptionsChanged?.Invoke();
+            Push(PairChanges.Options, keys, secrets.GetOptions());
+        }
+    }
+
+    private void Push(string method, ImmutableArray<string> keys, KeySnapshot pairs)
+    {
+        var parsed = keys.Select(static text => StoreKey.TryParse(text, out var key) ? key : (StoreKey?)null).OfType<StoreKey>();
+        foreach (var module in parsed.GroupBy(static key => key.Owner))
+        {
+            if (modules.Find(module.Key) is not { } agent)
+            {
+                continue;
+            }
+
+            if (method == PairChanges.Options && agent.State is ModuleState.Failed or ModuleState.Unsupported)
+            {
+                agent.Post(new ModuleInput.Reload()); // The old value may have been the reason.
+            }
+
+            agent.Runs.Push(method, module.Select(key => KeyValuePair.Create(key.Name, pairs.GetValueOrDefault(key.ToString()))));
+        }
+    }
+
+    [LoggerMessage(EventId = 4090, Level = LogLevel.Error, Message = "Internal error while passing {Event} to the modules")]
+    private static partial void NotForwarded(ILogger logger, Exception error, string @event);
+}

@@ -1,0 +1,160 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using MgrPlatform.Modules.Declarations;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Settings;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Modules.Dispatch;
+
+/// <summary>Which modules there are and which are to run: gives each plugin an agent, and tells it what the cluster wants.</summary>
+internal sealed partial class ModuleRegistry(
+    HostEnvironment env, FeatureRegistry features, ModuleDirectory modules, ModuleCommandTable commands, AgentFactory agents,
+    HostSignals signals)
+{
+    private readonly Lock _lock = new();
+    private readonly HashSet<string> _logged = new(StringComparer.Ordinal);
+    private volatile bool _isStandby;
+
+    private PluginScanner Scanner => field ?? LazyInitializer.EnsureInitialized(ref field, () => new(env, features, AgentFor));
+
+    /// <summary>Ceph's modules that the cluster has enabled and that no plugin path has.</summary>
+    public string[] MissingOfCeph { get; private set; } = [];
+
+    public bool IsStandby
+    {
+        get => _isStandby;
+        set => _isStandby = value;
+    }
+
+    /// <summary>The package of an enabled module is on its way.</summary>
+    public bool IsFetching => Scanner.Coming.Overlaps(env.Backend.EnabledModules);
+
+    public bool IsKeptWarm(ModuleAgent agent) => agent.Plugin is { Problem: null, Manifest.IsWarm: true } && IsWanted(agent);
+
+    /// <summary>Behind a load balancer operators switch that off: only the active manager is to answer.</summary>
+    private bool IsServedOnStandby(ModuleAgent agent) => agent.Plugin is { ServesStandby: true } && IsWanted(agent)
+        && env.Backend.FindCephOption("mgr_standby_modules")?.ToString() != "false";
+
+    /// <summary>It is enabled, and its agent has not heard yet.</summary>
+    public bool IsAboutToStart(ModuleAgent agent) => !IsStandby && agent.State == ModuleState.Disabled && IsWanted(agent);
+
+    /// <summary>Takes a changed package now. Null when its code answers, otherwise why it does not.</summary>
+    public Task<string?> FollowPackagesAsync(string module, CancellationToken cancellationToken)
+    {
+        Apply();
+        return Scanner.LoadOf(module).WaitAsync(cancellationToken);
+    }
+
+    /// <summary>Replaces a module's code by what is on disk. Null when it answers now, otherwise why it does not.</summary>
+    public async Task<string?> ReloadAsync(string module, CancellationToken cancellationToken)
+    {
+        Scan(isFirst: false, atOnce: module);
+        return modules.Find(module) is { } agent
+            ? await agent.ReloadAsync(cancellationToken)
+            : $"there is no module '{module}'";
+    }
+
+    /// <inheritdoc cref="PluginScanner.Scan"/>
+    public void Scan(bool isFirst, string? atOnce = null)
+    {
+        lock (_lock)
+        {
+            Scanner.Scan(isFirst, atOnce);
+            Apply();
+        }
+    }
+
+    /// <summary>Starts what the cluster wants and stops what it does not; each module alone.</summary>
+    public void Apply()
+    {
+        lock (_lock)
+        {
+            Scanner.FollowPackages();
+            NoteMissing([.. env.Backend.EnabledModules.Where(name => !Scanner.Has(name) && !Scanner.Coming.Contains(name))]);
+            foreach (var agent in modules.All)
+            {
+                var isOff = agent.State is ModuleState.Disabled or ModuleState.Draining;
+                var isDown = isOff || agent.State == ModuleState.Discovered;
+                ModuleInput? input = !IsWanted(agent) ? (isOff ? null : new ModuleInput.Disabled())
+                    : !IsStandby && (isDown || agent.IsStandby) ? new ModuleInput.Enabled()
+                    : IsStandby && isDown && IsKeptWarm(agent) ? new ModuleInput.Warmed()
+                    : IsStandby && isDown && IsServedOnStandby(agent) ? new ModuleInput.StandbyServed()
+                    : agent.ServesStandby && !IsServedOnStandby(agent) ? new ModuleInput.Disabled()
+                    : null;
+                if (input is not null)
+                {
+                    agent.Post(input);
+                }
+            }
+        }
+    }
+
+    /// <summary>Ends the agents whose folder is gone and whose module has stopped.</summary>
+    public async Task ForgetGoneAsync()
+    {
+        List<ModuleAgent> gone;
+        lock (_lock)
+        {
+            gone = [.. modules.All.Where(static agent => agent is { Plugin: null, State: ModuleState.Disabled })];
+            foreach (var agent in gone)
+            {
+                commands.ForgetCommands(agent);
+                modules.Remove(agent);
+                signals.RequestReport();
+            }
+        }
+
+        foreach (var agent in gone)
+        {
+            await agent.DisposeAsync();
+        }
+    }
+
+    // A host that skips nothing keeps an agent without a folder, which says so.
+    private bool IsWanted(ModuleAgent agent) => env.Backend.EnabledModules.Contains(agent.Name)
+        && (agent.Plugin is not null || (!env.Options.SkipsMissing && agent.Declarations == ModuleDeclarations.None));
+
+    private void NoteMissing(string[] absent)
+    {
+        foreach (var name in absent)
+        {
+            if (!env.Options.SkipsMissing)
+            {
+                AgentFor(name);
+            }
+            else if (_logged.Add(name))
+            {
+                PluginMissing(env.Logger, name);
+            }
+        }
+
+        if (env.Options is { SkipsMissing: true, IsMissed: { } isMissed })
+        {
+            var missing = absent.Where(isMissed).ToImmutableSortedSet(StringComparer.Ordinal);
+            MissingOfCeph = [.. absent.Except(missing).Except(env.Options.Dispensable)];
+            if (!missing.SetEquals(commands.Missing))
+            {
+                commands.Missing = missing;
+                signals.RequestReport(); // The list of commands is another one.
+            }
+        }
+    }
+
+    private ModuleAgent AgentFor(string name)
+    {
+        if (modules.Find(name) is not { } agent)
+        {
+            modules.Add(agent = agents.Create(name));
+            signals.RequestReport(); // On a standby its state may never change.
+        }
+
+        return agent;
+    }
+
+    [LoggerMessage(
+        EventId = 4034,
+        Level = LogLevel.Information,
+        Message = "Module {Plugin} is enabled but was not found in any plugin path, so it does not run on this manager")]
+    private static partial void PluginMissing(ILogger logger, string plugin);
+}

@@ -1,0 +1,143 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using System.Threading.Channels;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Settings;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Modules.Dispatch;
+
+/// <summary>Follows the cluster's packages and the plugin paths, in this order, and tells the agents what is new there.</summary>
+internal sealed partial class PluginScanner(HostEnvironment env, FeatureRegistry features, Func<string, ModuleAgent> agentFor)
+{
+    /// <summary>Whoever deletes a folder to copy a new one into its place has so long.</summary>
+    private static readonly TimeSpan AbsencePatience = TimeSpan.FromSeconds(3);
+
+    private readonly Dictionary<string, ulong> _changing = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, TimeSpan> _absentSince = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, Task<string?>> _loads = new(StringComparer.Ordinal);
+    private readonly CachedCatalog _folders = new(TimeProvider.System); // Files have the real time, whatever the host's clock.
+    private ImmutableDictionary<string, string> _packages = [];
+    private ImmutableSortedDictionary<string, Plugin> _catalog = ImmutableSortedDictionary<string, Plugin>.Empty;
+
+    /// <summary>Modules whose package is being fetched.</summary>
+    public ImmutableHashSet<string> Coming { get; private set; } = [];
+
+    public bool Has(string name) => _catalog.ContainsKey(name);
+
+    /// <summary>What becomes of the module's last change on disk: null when it answers, else why it does not.</summary>
+    public Task<string?> LoadOf(string name) => _loads.GetValueOrDefault(name) ?? Task.FromResult<string?>(null);
+
+    /// <summary>Scans when a package has come or gone.</summary>
+    public void FollowPackages()
+    {
+        var state = features.FollowPackages();
+        if (state.Folders.Count != _packages.Count || state.Folders.Except(_packages).Any() || !state.Coming.SetEquals(Coming))
+        {
+            Scan(isFirst: false);
+        }
+    }
+
+    /// <summary>
+    /// Compares the plugin paths with what is known. A changed folder must look the same twice before it is loaded: it may be half written.
+    /// </summary>
+    /// <param name="isFirst">Nothing runs yet: take all as it is.</param>
+    /// <param name="atOnce">A module that is about to be reloaded: what its folder holds now is what is wanted.</param>
+    public void Scan(bool isFirst, string? atOnce = null)
+    {
+        var (packages, _, _, coming) = features.FollowPackages();
+        ImmutableSortedDictionary<string, Plugin> found;
+        try
+        {
+            if (atOnce is not null)
+            {
+                _folders.Clear();
+            }
+
+            found = _folders.Scan([.. packages.Values, .. env.Options.PluginPaths]);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            Log.ScanFailed(env.Logger, error.Message);
+            return;
+        }
+
+        // A folder must not run for a moment in the place of a package that is on its way.
+        foreach (var plugin in found.Values.Where(plugin => !coming.Contains(plugin.Name)))
+        {
+            _absentSince.Remove(plugin.Name);
+            if (_catalog.TryGetValue(plugin.Name, out var known)
+                && known.Stamp == plugin.Stamp && known.Folder == plugin.Folder && known.Problem == plugin.Problem)
+            {
+                _changing.Remove(plugin.Name);
+            }
+            else if (isFirst || IsWhole(plugin.Name) || (_changing.TryGetValue(plugin.Name, out var seen) && seen == plugin.Stamp))
+            {
+                _changing.Remove(plugin.Name);
+                Accept(plugin, isNews: !isFirst && plugin.Name != atOnce);
+            }
+            else
+            {
+                _changing[plugin.Name] = plugin.Stamp;
+            }
+        }
+
+        foreach (var gone in _catalog.Values.Where(plugin => !found.ContainsKey(plugin.Name)))
+        {
+            _absentSince.TryAdd(gone.Name, env.Clock());
+            if (IsWhole(gone.Name) || env.Clock() - _absentSince[gone.Name] > AbsencePatience)
+            {
+                Withdraw(gone);
+            }
+        }
+
+        (_packages, Coming) = (packages, coming);
+
+        bool IsWhole(string name) =>
+            name == atOnce || Coming.Contains(name) || packages.GetValueOrDefault(name) != _packages.GetValueOrDefault(name);
+    }
+
+    private void Withdraw(Plugin plugin)
+    {
+        _catalog = _catalog.Remove(plugin.Name);
+        _absentSince.Remove(plugin.Name);
+        _loads.TryRemove(plugin.Name, out _);
+        agentFor(plugin.Name).SetPlugin(null);
+        if (!_packages.ContainsKey(plugin.Name) && env.Backend.EnabledModules.Contains(plugin.Name))
+        {
+            Log.PluginGone(env.Logger, plugin.Name, plugin.Folder);
+        }
+    }
+
+    private void Accept(Plugin plugin, bool isNews)
+    {
+        _catalog = _catalog.SetItem(plugin.Name, plugin);
+        var agent = agentFor(plugin.Name);
+        agent.SetPlugin(plugin);
+        if (plugin.Problem is { } problem)
+        {
+            agent.Post(new ModuleInput.Refused(problem));
+        }
+        else if (isNews)
+        {
+            Log.PluginChanged(env.Logger, plugin.Name);
+            _loads[plugin.Name] = agent.ReloadAsync(CancellationToken.None); // Ends a refusal, too, of a module that is not enabled yet.
+        }
+    }
+
+    private static partial class Log
+    {
+        [LoggerMessage(EventId = 4030, Level = LogLevel.Information, Message = "Plugin {Plugin} has changed on disk")]
+        internal static partial void PluginChanged(ILogger logger, string plugin);
+
+        [LoggerMessage(
+            EventId = 4031,
+            Level = LogLevel.Warning,
+            Message = "Module {Plugin} was stopped because its folder {Folder} no longer exists. It restarts when the folder is restored")]
+        internal static partial void PluginGone(ILogger logger, string plugin, string folder);
+
+        [LoggerMessage(EventId = 4032, Level = LogLevel.Warning, Message = "The plugin paths cannot be read: {Reason}")]
+        internal static partial void ScanFailed(ILogger logger, string reason);
+    }
+}

@@ -1,0 +1,13 @@
+namespace MgrPlatform.Modules.Distribution;
+
+public sealed record PackageOptions
+{
+    /// <summary>The index of packages, for a cluster that has named none.</summary>
+    public string BundledIndex { get; init; } = Path.Combine(AppContext.BaseDirectory, "index", "index.json");
+
+    /// <summary>Managers whose modules differ for this long are named in health.</summary>
+    public TimeSpan VersionPatience { get; init; } = TimeSpan.FromSeconds(15);
+
+    /// <summary>How long a new version is watched after an upgrade, unless the command says otherwise.</summary>
+    public int UpgradeWatchSeconds { get; init; } = 5;
+}

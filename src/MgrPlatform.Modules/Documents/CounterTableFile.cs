@@ -1,0 +1,51 @@
+using System.Buffers;
+using System.Runtime.InteropServices;
+using System.Text.Json;
+using MgrPlatform.Modules.Backend;
+
+namespace MgrPlatform.Modules.Documents;
+
+/// <summary>
+/// The newest values of all counters in one file in memory (plugin-sdk/protocol, 4.6), as the numbers that they are: as JSON those of a
+/// thousand OSDs are 20 MB. It is replaced in one step, so whoever has opened it reads one version.
+/// </summary>
+internal sealed class CounterTableFile(IModuleBackend backend, string folder)
+{
+    private readonly Lock _lock = new();
+    private readonly ArrayBufferWriter<ulong> _values = new();
+    private readonly string _path = Path.Combine(folder, "counter-table");
+
+    /// <returns>Its path.</returns>
+    public string Write()
+    {
+        lock (_lock)
+        {
+            _values.ResetWrittenCount();
+            var groups = backend.Daemons.Where(static daemon => daemon.Counters is IPackedCounters)
+                .Select(Append)
+                .GroupBy(static daemon => (daemon.Key.Type, daemon.Schemas))
+                .Select(static group => new ServiceJson.Group(
+                    group.Key.Type,
+                    group.Select(static daemon => daemon.Key.Id),
+                    group.Select(static daemon => daemon.At),
+                    group.Select(static daemon => daemon.Time),
+                    group.Key.Schemas));
+            using (var file = File.Create(_path + ".new"))
+            {
+                JsonSerializer.Serialize(file, groups, ServiceJson.Default.CounterGroups);
+                file.WriteByte((byte)'\n');
+                file.Write(MemoryMarshal.AsBytes(_values.WrittenSpan));
+            }
+
+            File.Move(_path + ".new", _path, overwrite: true);
+            return _path;
+        }
+    }
+
+    private (DaemonKey Key, int At, double Time, CounterSchema[] Schemas) Append(DaemonState daemon)
+    {
+        var at = _values.WrittenCount;
+        var schemas = ((IPackedCounters)daemon.Counters).CopyLatest(_values, out var time);
+        return (daemon.Key, at, time, schemas);
+    }
+}

@@ -1,0 +1,374 @@
+using System.Buffers;
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Settings;
+using MgrPlatform.PluginSdk;
+using Microsoft.Extensions.Logging;
+using static MgrPlatform.Modules.Basics.CallParameters;
+
+namespace MgrPlatform.Modules.Documents;
+
+/// <summary>The reads: documents, counters, metadata.</summary>
+internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, DocumentFiles files) : IHostFeature
+{
+    private const string CountersDocument = "counters";
+    private const int MostCounterViews = 32;
+
+    private readonly ConcurrentDictionary<string, (long Source, Document Document)> _counters = new(StringComparer.Ordinal);
+    private readonly CounterTableFile _counterTable = new(env.Backend, files.Folder);
+    private readonly DocumentHistory _history = new();
+    private long _lastVersion;
+
+    private IModuleBackend Backend => env.Backend;
+
+    public void Register(FeatureRegistry registry)
+    {
+        registry.AddCall("get", GetAsync, onStandby: true);
+        registry.AddCall("get_counters", GetCounters, onStandby: true);
+        registry.AddCall("get_counter_table", (caller, _) => GetCounterTable(caller), onStandby: true);
+        registry.AddCall("get_counter", GetCounter, onStandby: true);
+        registry.AddCall("get_perf_schema", GetPerfSchema, onStandby: true);
+        registry.AddCall("get_server", (caller, parameters, _) => ValueTask.FromResult(GetServer(caller, parameters)), onStandby: true);
+        registry.AddCall("get_metadata", GetMetadata, onStandby: true);
+        registry.AddCall("get_daemon_status", GetDaemonStatus, onStandby: true);
+        registry.AddStep("documents", files.RemoveOld);
+    }
+
+    private async Task<Action<Utf8JsonWriter>?> GetAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
+    {
+        var name = Text(parameters, "name");
+        caller.RequireDocument(name);
+        var (have, changes) = (Number(parameters, "have"), Flag(parameters, "changes"));
+
+        // These take seconds in a large cluster. Meanwhile the connection must go on reading, or the module seems to ignore pings.
+        var isSlow = name is "pg_stats" or "pg_dump" or "pg_progress" or "active_clean_pgs" or "osd_stats";
+        return isSlow ? await Task.Run(Get, cancellationToken) : Get();
+
+        Action<Utf8JsonWriter> Get() => features.FindDocument(Backend, name) is { } document
+            ? WriteDocument(document, have, changes)
+            : WriteNothing;
+    }
+
+    private Action<Utf8JsonWriter> GetCounters(ModuleCalls caller, JsonElement parameters)
+    {
+        caller.RequireDocument(CountersDocument);
+        var priority = parameters.TryGetProperty("prio_limit", out var limit) && limit.ValueKind == JsonValueKind.Number
+            ? limit.GetInt32()
+            : 5;
+        HashSet<string>? services = parameters.TryGetProperty("services", out var given) && given.ValueKind == JsonValueKind.Array
+            ? [.. given.EnumerateArray().Select(service => service.GetString() ?? "")]
+            : null;
+        var filter = $"{CountersDocument} {priority} {(services is null ? "" : string.Join(' ', services.Order(StringComparer.Ordinal)))}";
+        return WriteDocument(
+            CachedCounters(filter, () => SerializeCounters(priority, services)), Number(parameters, "have"), changes: false);
+    }
+
+    private Action<Utf8JsonWriter> GetCounterTable(ModuleCalls caller)
+    {
+        caller.RequireDocument(CountersDocument);
+        var path = _counterTable.Write();
+        return writer => writer.WriteString("path", path);
+    }
+
+    private Action<Utf8JsonWriter> GetCounter(ModuleCalls caller, JsonElement parameters)
+    {
+        caller.RequireDocument(CountersDocument);
+        if (Flag(parameters, "all"))
+        {
+            return WriteBatch(DaemonBatches.Samples(OfType(parameters), Text(parameters, "path")));
+        }
+
+        var counter = Backend.FindDaemon(Key(parameters))?.Counters.GetValueOrDefault(Text(parameters, "path"));
+        var samples = counter?.Samples() ?? [];
+        return writer =>
+        {
+            writer.WriteStartArray("samples");
+            foreach (var sample in samples)
+            {
+                writer.WriteStartArray();
+                writer.WriteNumberValue(sample.Time);
+                writer.WriteNumberValue(sample.Value);
+                if (counter!.Schema.IsAverage)
+                {
+                    writer.WriteNumberValue(sample.Count);
+                }
+
+                writer.WriteEndArray();
+            }
+
+            writer.WriteEndArray();
+        };
+    }
+
+    private Action<Utf8JsonWriter> GetPerfSchema(ModuleCalls caller, JsonElement parameters)
+    {
+        caller.RequireDocument(CountersDocument);
+        var key = Key(parameters);
+        IEnumerable<DaemonState> daemons = key.Type.Length > 0 && key.Id.Length > 0
+            ? (Backend.FindDaemon(key) is { } one ? [one] : [])
+            : Backend.Daemons.Where(daemon =>
+                (key.Type.Length == 0 || daemon.Key.Type == key.Type) && (key.Id.Length == 0 || daemon.Key.Id == key.Id));
+        return writer =>
+        {
+            foreach (var daemon in daemons)
+            {
+                writer.WriteStartObject(daemon.Key.ToString());
+                foreach (var counter in daemon.Counters.Values)
+                {
+                    writer.WriteStartObject(counter.Schema.Path);
+                    WriteSchema(writer, counter.Schema);
+                    writer.WriteEndObject();
+                }
+
+                writer.WriteEndObject();
+            }
+        };
+    }
+
+    private RpcAnswer GetServer(ModuleCalls caller, JsonElement parameters)
+    {
+        caller.RequireDocument("servers");
+        var hostname = OptionalText(parameters, "hostname");
+        var hosts = Backend.Daemons.Where(daemon => hostname is null || daemon.Hostname == hostname)
+            .GroupBy(daemon => daemon.Hostname, StringComparer.Ordinal)
+            .OrderBy(host => host.Key, StringComparer.Ordinal);
+        if (hostname is not null)
+        {
+            var host = hosts.FirstOrDefault(host => host.Key == hostname)
+                ?? throw new ModuleCallException(-Errno.NotFound, $"no daemon has reported from host '{hostname}'");
+            return new RpcAnswer(writer => WriteServer(writer, host));
+        }
+
+        return new RpcAnswer(
+            writer =>
+        {
+            writer.WriteStartArray();
+            foreach (var host in hosts)
+            {
+                writer.WriteStartObject();
+                WriteServer(writer, host);
+                writer.WriteEndObject();
+            }
+
+            writer.WriteEndArray();
+        },
+            IsWhole: true);
+    }
+
+    private Action<Utf8JsonWriter> GetMetadata(ModuleCalls caller, JsonElement parameters)
+    {
+        caller.RequireDocument("metadata");
+        if (Flag(parameters, "all"))
+        {
+            return WriteBatch(DaemonBatches.Texts(OfType(parameters), static daemon => daemon.Metadata));
+        }
+
+        var daemon = Backend.FindDaemon(Key(parameters));
+        return writer => WriteTexts(writer, "metadata", daemon?.Metadata);
+    }
+
+    private Action<Utf8JsonWriter> GetDaemonStatus(ModuleCalls caller, JsonElement parameters)
+    {
+        caller.RequireDocument("metadata");
+        if (Flag(parameters, "all"))
+        {
+            return WriteBatch(DaemonBatches.Texts(OfType(parameters), static daemon => daemon.Status));
+        }
+
+        var daemon = Backend.FindDaemon(Key(parameters));
+        return writer => WriteTexts(writer, "status", daemon?.Status);
+    }
+
+    private IEnumerable<DaemonState> OfType(JsonElement parameters)
+    {
+        var type = Text(parameters, "type");
+        return Backend.Daemons.Where(daemon => daemon.Key.Type == type);
+    }
+
+    private Action<Utf8JsonWriter> WriteBatch(ReadOnlyMemory<byte> json)
+    {
+        if (json.Length > env.Options.InlineDocumentBytes)
+        {
+            var path = files.PathOfOnce("daemons", json);
+            return writer => writer.WriteString("path", path);
+        }
+
+        return writer =>
+        {
+            writer.WritePropertyName("daemons");
+            writer.WriteRawValue(json.Span, skipInputValidation: true);
+        };
+    }
+
+    private static void WriteNothing(Utf8JsonWriter writer)
+    {
+        writer.WriteNumber("version", 0);
+        writer.WriteNull("value");
+    }
+
+    /// <param name="changes">The reader can apply changes to the version that it has.</param>
+    private Action<Utf8JsonWriter> WriteDocument(Document document, long have, bool changes)
+    {
+        if (document.Version == have)
+        {
+            return writer =>
+            {
+                writer.WriteNumber("version", document.Version);
+                writer.WriteBoolean("unchanged", true);
+            };
+        }
+
+        if (document.Json.Length > env.Options.InlineDocumentBytes)
+        {
+            if (_history.ChangesSince(changes ? have : 0, document) is { } difference)
+            {
+                return writer =>
+                {
+                    writer.WriteNumber("version", document.Version);
+                    writer.WriteNumber("from", have);
+                    writer.WritePropertyName("changes");
+                    writer.WriteRawValue(difference.Span, skipInputValidation: true);
+                };
+            }
+
+            var path = files.PathOf(document);
+            return writer =>
+            {
+                writer.WriteNumber("version", document.Version);
+                writer.WriteString("path", path);
+                writer.WriteNumber("size", document.Json.Length);
+            };
+        }
+
+        return writer =>
+        {
+            writer.WriteNumber("version", document.Version);
+            writer.WritePropertyName("value");
+            writer.WriteRawValue(document.Json.Span, skipInputValidation: true);
+        };
+    }
+
+    private ReadOnlyMemory<byte> SerializeCounters(int priority, HashSet<string>? services)
+    {
+        var buffer = new ArrayBufferWriter<byte>(64 * 1024);
+        using (var writer = JsonBytes.Writer(buffer))
+        {
+            writer.WriteStartObject();
+            foreach (var daemon in Backend.Daemons.Where(daemon => services is null || services.Contains(daemon.Key.Type)))
+            {
+                writer.WriteStartObject(daemon.Key.ToString());
+                writer.WriteStartObject("service");
+                writer.WriteString("type", daemon.Key.Type);
+                writer.WriteString("id", daemon.Key.Id);
+                writer.WriteEndObject();
+                writer.WriteStartObject("counters");
+                foreach (var counter in daemon.Counters.Values.Where(counter => counter.Schema.Priority >= priority))
+                {
+                    WriteCounter(writer, counter);
+                }
+
+                writer.WriteEndObject();
+                writer.WriteEndObject();
+            }
+
+            writer.WriteEndObject();
+        }
+
+        return buffer.WrittenMemory;
+    }
+
+    private static void WriteCounter(Utf8JsonWriter writer, PerfCounter counter)
+    {
+        writer.WriteStartObject(counter.Schema.Path);
+        WriteSchema(writer, counter.Schema);
+        var sample = counter.Latest() ?? default; // Nothing reported yet counts as nothing done: every reader expects a value.
+        writer.WriteNumber("value", sample.Value);
+        if (counter.Schema.IsAverage)
+        {
+            writer.WriteNumber("count", sample.Count);
+        }
+
+        writer.WriteEndObject();
+    }
+
+    private static void WriteSchema(Utf8JsonWriter writer, CounterSchema schema)
+    {
+        writer.WriteNumber("type", schema.Type);
+        writer.WriteNumber("priority", schema.Priority);
+        writer.WriteNumber("units", schema.Units);
+        if (schema.Nick.Length > 0)
+        {
+            writer.WriteString("nick", schema.Nick);
+        }
+
+        writer.WriteString("description", schema.Description);
+    }
+
+    private static void WriteServer(Utf8JsonWriter writer, IGrouping<string, DaemonState> host)
+    {
+        writer.WriteString("hostname", host.Key);
+        writer.WriteStartArray("services");
+        foreach (var daemon in host)
+        {
+            writer.WriteStartObject();
+            writer.WriteString("type", daemon.Key.Type);
+            writer.WriteString("id", daemon.Key.Id);
+            writer.WriteString("ceph_version", daemon.Metadata.GetValueOrDefault("ceph_version", ""));
+            if (daemon.Metadata.GetValueOrDefault("id") is { Length: > 0 } name)
+            {
+                writer.WriteString("name", name); // An RGW's: its number says little.
+            }
+
+            writer.WriteEndObject();
+        }
+
+        writer.WriteEndArray();
+        writer.WriteString(
+            "ceph_version",
+            host.Select(static daemon => daemon.Metadata.GetValueOrDefault("ceph_version")).OfType<string>().LastOrDefault(""));
+    }
+
+    private static void WriteTexts(Utf8JsonWriter writer, string name, IReadOnlyDictionary<string, string>? texts)
+    {
+        if (texts is null)
+        {
+            writer.WriteNull(name);
+            return;
+        }
+
+        writer.WriteStartObject(name);
+        foreach (var (key, value) in texts)
+        {
+            writer.WriteString(key, value);
+        }
+
+        writer.WriteEndObject();
+    }
+
+    private static DaemonKey Key(JsonElement parameters) => new(Text(parameters, "type"), Text(parameters, "id"));
+
+    /// <summary>The counters as a document: one serialisation for every reader of the same view and version.</summary>
+    private Document CachedCounters(string view, Func<ReadOnlyMemory<byte>> serialize)
+    {
+        var source = Backend.CountersVersion;
+        if (_counters.Count > MostCounterViews)
+        {
+            _counters.Clear();
+        }
+
+        return _counters.AddOrUpdate(
+            view,
+            key => (source, new Document(key, Interlocked.Increment(ref _lastVersion), serialize)),
+            (key, current) => current.Source == source
+                ? current
+                : (source, new Document(key, Interlocked.Increment(ref _lastVersion), serialize))).Document;
+    }
+}

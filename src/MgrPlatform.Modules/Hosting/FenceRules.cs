@@ -1,0 +1,24 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Actions;
+using MgrPlatform.Modules.Schedules;
+
+namespace MgrPlatform.Modules.Hosting;
+
+/// <summary>Decides which commands a manager may no longer send when its term has ended.</summary>
+public static class FenceRules
+{
+    public static bool IsFenced(CommandTarget target, JsonObject command)
+    {
+        var request = new CommandRequest(command, default, CommandCaller.Local);
+        return ChangeRules.IsBuiltInChange(target, request) != false && !StoresScheduleResult(request);
+    }
+
+    /// <summary>The successor waits for the result of a run in progress. Each term has its own key, so this overwrites nothing.</summary>
+    private static bool StoresScheduleResult(CommandRequest request) =>
+        request.Prefix is "config-key set" or "config-key rm"
+        && request.Command["key"]?.ToString() is { } key
+        && key.StartsWith(ScheduleStore.Prefix, StringComparison.Ordinal)
+        && uint.TryParse(key.AsSpan(key.LastIndexOf('/') + 1), NumberStyles.None, CultureInfo.InvariantCulture, out _);
+}

@@ -1,0 +1,71 @@
+using System.Collections.Immutable;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Declarations;
+using MgrPlatform.Modules.Dispatch;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Settings;
+
+namespace MgrPlatform.Modules.Hosting;
+
+/// <summary>Reports the registered health checks and the list of modules to the cluster.</summary>
+internal sealed class HostReports(HostEnvironment env, FeatureRegistry features, ModuleDirectory modules, ModuleRegistry plugins)
+{
+    private readonly Lock _reporting = new();
+    private ImmutableSortedDictionary<string, HealthCheck> _published = ImmutableSortedDictionary<string, HealthCheck>.Empty;
+
+    /// <summary>Called by the host's loop.</summary>
+    public void PublishChecks(LoopGuard guard)
+    {
+        var checks = ImmutableSortedDictionary.Create<string, HealthCheck>(StringComparer.Ordinal);
+        foreach (var sources in features.Checks.GroupBy(static check => check.Kind))
+        {
+            var kind = sources.Key;
+            ImmutableArray<string> lines = [];
+            guard.Run(kind.Code, () => lines = [.. sources.SelectMany(static source => source.FindDetails())]);
+            if (!lines.IsEmpty)
+            {
+                // As in Ceph, the summary shows a single detail and counts several.
+                var summary = lines.Length == 1 ? lines[0] : $"{lines.Length} mgr modules {kind.What}";
+                checks = checks.Add(kind.Code, new HealthCheck(kind.Severity, summary, lines.Length, lines));
+            }
+        }
+
+        if (env.Options.CephModulesAdvice is { } advice && plugins.MissingOfCeph is { Length: > 0 } missing)
+        {
+            var summary = $"mgr.{env.Backend.Identity.ManagerId} is running without Ceph's modules {string.Join(", ", missing)}";
+            checks = checks.Add("MGR_CEPH_MODULES_MISSING", new HealthCheck(HealthSeverity.Warning, summary, missing.Length, [advice]));
+        }
+
+        if (!Same(checks, _published))
+        {
+            _published = checks;
+            env.Backend.SetHealthChecks("", checks);
+        }
+    }
+
+    public void ReportModules()
+    {
+        // Several threads report. The last report counts, so it must also be the last to read the modules.
+        lock (_reporting)
+        {
+            env.Backend.ReportModules([.. modules.All.Select(Describe)]);
+        }
+    }
+
+    private static ModuleReport Describe(ModuleAgent agent)
+    {
+        var status = agent.Status();
+        return new ModuleReport(
+            agent.Name,
+            status.State is not ModuleState.Unsupported && agent.Plugin is { Problem: null } && agent.Declarations.CanRun,
+            status.State is ModuleState.Unsupported or ModuleState.Failed
+                ? status.Reason
+                : agent.Plugin?.Problem ?? agent.Declarations.Reason,
+            HostOptions.AddTo(status.Options).RemoveAll(static option => option.IsSecret), // So that 'config set' refuses them.
+            status.Commands);
+    }
+
+    private static bool Same(ImmutableSortedDictionary<string, HealthCheck> one, ImmutableSortedDictionary<string, HealthCheck> other) =>
+        one.Count == other.Count && one.All(check => other.TryGetValue(check.Key, out var known)
+            && known.Summary == check.Value.Summary && known.Detail.SequenceEqual(check.Value.Detail));
+}

@@ -1,0 +1,159 @@
+using MgrPlatform.Modules.Actions;
+using MgrPlatform.Modules.Administration;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Calls;
+using MgrPlatform.Modules.Dispatch;
+using MgrPlatform.Modules.Distribution;
+using MgrPlatform.Modules.Documents;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Metrics;
+using MgrPlatform.Modules.Placement;
+using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Reports;
+using MgrPlatform.Modules.Routes;
+using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Modules.Runtimes.Sharing;
+using MgrPlatform.Modules.Sandbox;
+using MgrPlatform.Modules.Schedules;
+using MgrPlatform.Modules.Secrets;
+using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Supervision;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Modules.Hosting;
+
+/// <summary>The services of the module host. They are registered with factories, which need no reflection under NativeAOT.</summary>
+public static class HostServices
+{
+    /// <summary>
+    /// Each scope has one <see cref="ModuleHost"/>. The caller registers <see cref="ModuleHostOptions"/>, <see cref="IModuleBackend"/>,
+    /// <see cref="TimeProvider"/> and <see cref="ILoggerFactory"/>, and can replace a feature's options afterwards.
+    /// </summary>
+    public static IServiceCollection AddModuleHost(this IServiceCollection services) =>
+        services.AddCore().AddCalls().AddActions().AddSchedules().AddMetricsAndRoutes().AddPackages().AddSupervision().AddAdministration();
+
+    private static IServiceCollection AddCore(this IServiceCollection services) => services
+        .AddScoped(static s => new RunFolder(Path.Combine(PrivateFolder.Ensure(s.Get<ModuleHostOptions>().StateDirectory), "run")))
+        .AddScoped(static s => new DocumentFiles(
+            PrivateFolder.Ensure(Path.Combine(s.Get<RunFolder>().FullName, "documents")), s.Get<TimeProvider>()))
+        .AddScoped<Func<RunnerStart, IRuntime>>(static s => s.Get<ModuleRuntimes>().For)
+        .AddScoped(static s => new HostEnvironment(
+            s.Get<ModuleHostOptions>(), s.Get<IModuleBackend>(), s.Get<TimeProvider>(), s.Get<ILoggerFactory>()))
+        .AddScoped(static _ => new FeatureRegistry())
+        .AddScoped(static s => new HostSignals(s.Get<TimeProvider>()))
+        .AddScoped(static _ => new ModuleDirectory())
+        .AddScoped(static s => new ModuleCommandTable(s.Get<TimeProvider>(), s.Get<HostEnvironment>().Logger))
+        .AddScoped(static _ => new CallerSessions())
+        .AddScoped(static s => new ModuleSecrets(s.Get<IModuleBackend>()))
+        .AddScoped(static s => new DocumentLinks(s.Get<DocumentFiles>().Folder, s.Get<TimeProvider>()))
+        .AddScoped(static s => new SandboxPlanner(s.Get<HostEnvironment>(), s.Get<ModuleSecrets>().GetOptions, s.Get<DocumentLinks>()))
+        .AddScoped(static s => new SharedGroup(s.Get<HostEnvironment>(), s.Get<RunFolder>().FullName))
+        .AddScoped(static s => new ModuleRuntimes(s.Get<HostEnvironment>(), s.Get<RunFolder>().FullName, s.Get<SharedGroup>()))
+        .AddScoped(static s => new RunLauncher(
+            s.Get<HostEnvironment>(), s.Get<ModuleSecrets>(), s.Get<DocumentFiles>(), s.Get<Func<RunnerStart, IRuntime>>()))
+        .AddScoped(static s => new LogRouter(s.Get<HostEnvironment>()))
+        .AddScoped(static s => new AgentFactory(
+            s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleCommandTable>(), s.Get<CallerSessions>(),
+            s.Get<ModuleSecrets>(), s.Get<SandboxPlanner>(), s.Get<RunLauncher>(), s.Get<LogRouter>()))
+        .AddScoped(static s => new ModuleRegistry(
+            s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleDirectory>(), s.Get<ModuleCommandTable>(),
+            s.Get<AgentFactory>(), s.Get<HostSignals>()))
+        .AddScoped(static s => new EventForwarder(
+            s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>(), s.Get<HostSignals>()))
+        .AddScoped(static s => new CommandRouter(
+            s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleDirectory>(), s.Get<ModuleCommandTable>()))
+        .AddScoped(static s => new ModuleHost(
+            s.Get<HostEnvironment>(), s.GetServices<Action<FeatureRegistry>>(), s.Get<FeatureRegistry>(), s.Get<ModuleDirectory>(),
+            s.Get<ModuleRegistry>(), s.Get<ModuleCommandTable>(), s.Get<CommandRouter>(), s.Get<AgentFactory>(), s.Get<EventForwarder>(),
+            s.Get<HostSignals>(), s.Get<RunFolder>()));
+
+    private static IServiceCollection AddCalls(this IServiceCollection services) => services
+        .AddScoped(static s => new RunReports(s.Get<IModuleBackend>()))
+        .AddFeature(static s => new ReportCalls(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<RunReports>()))
+        .AddFeature(static s => new ReadCalls(s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<DocumentFiles>()))
+        .AddFeature(static s => new PerfQueryCalls(s.Get<HostEnvironment>(), s.Get<RunReports>()))
+        .AddFeature(static s => new PlacementCalls(s.Get<IModuleBackend>()))
+        .AddFeature(static s => new SettingCalls(
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>(), s.Get<ActionGate>()))
+        .AddFeature(static s => new ChangeCalls(
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleCommandTable>(), s.Get<CommandRouter>(),
+            s.Get<CallerSessions>(), s.Get<ActionGate>(), s.Get<ActionTriggers>()))
+        .AddFeature(static s => new RadosCalls(s.Get<HostEnvironment>(), s.Get<RunReports>(), s.Get<ModuleModes>()))
+        .AddFeature(static _ => new TemplateCall());
+
+    private static IServiceCollection AddActions(this IServiceCollection services) => services
+        .AddScoped(static s => new ModuleModes(s.Get<IModuleBackend>(), s.Get<RunReports>()))
+        .AddScoped(static s => new ActionLog(s.Get<IModuleBackend>(), s.Get<TimeProvider>(), s.Get<HostEnvironment>().Logger))
+        .AddScoped(static s => new ActionTriggers(s.Get<CallerSessions>(), s.Get<ModuleCommandTable>()))
+        .AddScoped(static s => new ActionGate(
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleCommandTable>(), s.Get<ModuleModes>(), s.Get<ActionLog>(),
+            s.Get<ActionTriggers>()))
+        .AddFeature(static s => new ActionCommands(
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleModes>(), s.Get<ActionLog>()));
+
+    private static IServiceCollection AddSchedules(this IServiceCollection services) => services
+        .AddSingleton(new ScheduleOptions())
+        .AddFeature(static s => new Scheduler(
+            s.Get<HostEnvironment>(), s.Get<ScheduleOptions>(), s.Get<ModuleDirectory>(), s.Get<ActionTriggers>(), s.Get<HostSignals>()))
+        .AddFeature(static s => new ScheduleCommands(
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<Scheduler>(), s.Get<ActionCommands>()));
+
+    private static IServiceCollection AddMetricsAndRoutes(this IServiceCollection services) => services
+        .AddFeature(static s => new ModuleMetrics(s.Get<ModuleDirectory>()))
+        .AddFeature(static s => new RouteCalls(
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleModes>(), s.Get<ActionTriggers>()));
+
+    private static IServiceCollection AddPackages(this IServiceCollection services) => services
+        .AddSingleton(new PackageOptions())
+        .AddScoped(static s => new PackageStore(s.Get<IModuleBackend>(), s.Get<TimeProvider>()))
+        .AddScoped(static s => new PackageCache(s.Get<ModuleHostOptions>()))
+        .AddScoped(static s => new InstalledPackages(s.Get<HostEnvironment>(), s.Get<PackageCache>()))
+        .AddScoped(static s => new PackageReviewer(
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleModes>(), s.Get<SandboxPlanner>(), s.Get<PackageCache>()))
+        .AddScoped(static s => new PackageChanges(
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleRegistry>(), s.Get<ModuleCommandTable>(),
+            s.Get<AgentFactory>(), s.Get<ModuleModes>(), s.Get<PackageStore>(), s.Get<PackageCache>(), s.Get<PackageMirror>()))
+        .AddScoped(static s => new PackageInstaller(
+            s.Get<HostEnvironment>(), s.Get<ModuleModes>(), s.Get<PackageStore>(), s.Get<PackageCache>(), s.Get<PackageMirror>(),
+            s.Get<PackageChanges>(), s.Get<PackageReviewer>(), s.Get<UpgradeWatch>()))
+        .AddFeature(static s => new PackageMirror(
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<PackageStore>(), s.Get<PackageCache>(), s.Get<HostSignals>()))
+        .AddFeature(static s => new UpgradeWatch(
+            s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleDirectory>(), s.Get<ModuleRegistry>(), s.Get<PackageStore>(),
+            s.Get<PackageCache>(), s.Get<PackageMirror>(), s.Get<PackageChanges>(), s.Get<HostSignals>().Stopping))
+        .AddFeature(static s => new VersionWatch(
+            s.Get<HostEnvironment>(), s.Get<PackageOptions>(), s.Get<ModuleDirectory>(), s.Get<ModuleCommandTable>(),
+            s.Get<PackageMirror>(), s.Get<HostSignals>().Stopping))
+        .AddFeature(static s => new PackageCommands(
+            s.Get<HostEnvironment>(), s.Get<PackageOptions>(), s.Get<ModuleDirectory>(), s.Get<PackageStore>(), s.Get<PackageMirror>(),
+            s.Get<PackageInstaller>()));
+
+    private static IServiceCollection AddSupervision(this IServiceCollection services) => services
+        .AddFeature(static s => new SandboxWatch(
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>(), s.Get<DocumentLinks>()))
+        .AddFeature(static s => new CrashReports(
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleCommandTable>(), s.Get<CommandRouter>(), s.Get<HostSignals>()))
+        .AddFeature(static s => new ModuleWatchdog(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>()))
+        .AddFeature(static s => new ModuleChecks(
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleRuntimes>(), s.Get<SharedGroup>()));
+
+    private static IServiceCollection AddAdministration(this IServiceCollection services) => services
+        .AddFeature(static s => new ModuleCommands(
+            s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleDirectory>(), s.Get<ModuleRegistry>(),
+            s.Get<ModuleCommandTable>(), s.Get<SandboxPlanner>(), s.Get<ModuleModes>(), s.Get<InstalledPackages>()))
+        .AddFeature(static s => new AttachCommands(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>()))
+        .AddFeature(static s => new SecretCommands(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>()))
+        .AddFeature(static s => new StoredSettings(
+            s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>(), s.Get<ActionLog>()))
+        .AddFeature(static s => new FeaturesDocument(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<RunReports>()));
+
+    // The host gets a delegate, because the scope would dispose a feature twice if it were registered under two types.
+    private static IServiceCollection AddFeature<T>(this IServiceCollection services, Func<IServiceProvider, T> create)
+        where T : class, IHostFeature =>
+        services.AddScoped(create).AddScoped<Action<FeatureRegistry>>(static s => s.Get<T>().Register);
+
+    private static T Get<T>(this IServiceProvider services)
+        where T : notnull => services.GetRequiredService<T>();
+}

@@ -1,0 +1,48 @@
+using MgrPlatform.Modules.Lifecycle;
+
+namespace MgrPlatform.Modules.Hosting;
+
+/// <content>Getting to know the modules that are not enabled.</content>
+public sealed partial class ModuleHost
+{
+    private Task _describing = Task.CompletedTask;
+
+    /// <summary>Completes when the commands of all modules are known, enabled or not.</summary>
+    public Task WhenDescribedAsync(CancellationToken cancellationToken) => _signals.WhenAsync(
+        () => !_env.Options.DescribesDisabled || (_describing.IsCompleted && !_modules.All.Any(static agent => agent.IsUnknown)),
+        cancellationToken);
+
+    /// <summary>Begins when no module is coming up: they go first.</summary>
+    private void DescribeDisabled()
+    {
+        if (_env.Options.DescribesDisabled && _describing.IsCompleted
+            && !_modules.All.Any(static agent => agent is { State: ModuleState.Starting, IsAttaching: false }))
+        {
+            ModuleAgent[] unknown = [.. _modules.All.Where(static agent => agent.IsUnknown)];
+            if (unknown.Length > 0)
+            {
+                _describing = DescribeAsync(unknown);
+                _ = _describing.ContinueWith(_ => _signals.SignalChange(), TaskScheduler.Default);
+            }
+        }
+    }
+
+    /// <summary>One after the other, and told as one change: the monitors are not asked to take a new list for each.</summary>
+    private async Task DescribeAsync(ModuleAgent[] agents)
+    {
+        try
+        {
+            foreach (var agent in agents)
+            {
+                await agent.Runs.DescribeAsync(isUrgent: false, _signals.Stopping);
+            }
+
+            _commands.OfferCommands(agents);
+            _signals.RequestReport();
+        }
+        catch (OperationCanceledException)
+        {
+            // The host stops.
+        }
+    }
+}

@@ -1,0 +1,119 @@
+using System.Collections.Immutable;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Lifecycle;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Modules.Hosting;
+
+/// <summary>Standing by and being active: which modules run, which are kept warm.</summary>
+public sealed partial class ModuleHost
+{
+    /// <summary>Set it before disposing the host of a manager that was replaced: modules get it as their shutdown reason.</summary>
+    public bool IsFailingOver { get; set; }
+
+    /// <summary>
+    /// For a manager that stands by: looks for plugins and loads the enabled ones whose manifest says <c>"standby": "warm"</c>. They may
+    /// look at the cluster and change nothing, until <see cref="StartAsync"/> puts them in charge.
+    /// </summary>
+    public Task StandByAsync(CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        _registry.IsStandby = true;
+        Begin();
+        StartLoop();
+        return Task.CompletedTask;
+    }
+
+    /// <summary>
+    /// Looks for plugins and starts the enabled ones; returns when they are on their way, see <see cref="WhenSettledAsync"/>.
+    /// </summary>
+    public Task StartAsync(CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        _registry.IsStandby = false;
+        var wasStandby = _subscription is not null;
+        if (!wasStandby)
+        {
+            Begin();
+        }
+        else
+        {
+            _registry.Apply();
+        }
+
+        _commands.IsTakingOver = true;
+        _signals.RequestReport();
+        if (!wasStandby)
+        {
+            StartLoop(); // Last: its first turn must find the takeover under way, in order to finish it.
+        }
+
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Completes when no module that is kept warm is still loading; tells how many are loaded.</summary>
+    public async Task<int> WhenWarmAsync(CancellationToken cancellationToken)
+    {
+        bool IsLoading(ModuleAgent agent) => agent.State is (ModuleState.Discovered or ModuleState.Starting) && _registry.IsKeptWarm(agent);
+        await _signals.WhenAsync(() => !_registry.IsFetching && !_modules.All.Any(IsLoading), cancellationToken);
+        return _modules.All.Count(static agent => agent.State == ModuleState.Warm);
+    }
+
+    /// <summary>The module that handles the command is starting.</summary>
+    public bool IsOnItsWay(CommandEntry entry)
+    {
+        if (entry.Owner == CommandTable.MissingOwner)
+        {
+            return _commands.IsTakingOver;
+        }
+
+        return _modules.Find(entry.Owner) is { Current: null, IsAttaching: false } agent
+            && (_registry.IsAboutToStart(agent) || agent.State is ModuleState.Discovered or ModuleState.Starting);
+    }
+
+    /// <summary>Completes when the command's module has come up, or never will.</summary>
+    public async Task WhenArrivedAsync(CommandEntry entry, CancellationToken cancellationToken)
+    {
+        await _signals.WhenAsync(() => Commands.Find(entry.Prefix) is not { } current || !IsOnItsWay(current), cancellationToken);
+        if (Commands.Find(entry.Prefix) is null)
+        {
+            await WhenDescribedAsync(cancellationToken); // The previous manager listed it: it may belong to a disabled module.
+        }
+    }
+
+    // In this order: a module that goes from disabled to starting between the two checks must fail one of them.
+    private bool AreModulesSettled() =>
+        !_registry.IsFetching && _modules.All.All(agent => !_registry.IsAboutToStart(agent) && agent.IsSettled);
+
+    private void FinishTakeover()
+    {
+        if (_commands.IsTakingOver)
+        {
+            _commands.IsTakingOver = false;
+            _signals.RequestReport(); // The list of commands has changed.
+            _signals.SignalChange();
+        }
+    }
+
+    private void Begin()
+    {
+        _runFolder.RemoveAbandoned((folder, killed) => LeftoversRemoved(_env.Logger, folder, killed));
+        _subscription = _env.Backend.Subscribe(_events.Forward);
+        _registry.Scan(isFirst: true);
+    }
+
+    private void StartLoop() => _loop = Task.Run(RunAsync, CancellationToken.None);
+
+    /// <summary>Tells the host what the cluster's monitors describe to clients, this manager's predecessor's commands included.</summary>
+    public void SetClusterCommands(CommandTable commands)
+    {
+        _commands.SetClusterCommands(commands, _modules.Find);
+        _signals.RequestReport(); // The list of commands may have changed.
+    }
+
+    [LoggerMessage(
+        EventId = 4033,
+        Level = LogLevel.Information,
+        Message = "Killed {Count} processes left behind by a manager that did not shut down cleanly ({Folder})")]
+    private static partial void LeftoversRemoved(ILogger logger, string folder, int count);
+}

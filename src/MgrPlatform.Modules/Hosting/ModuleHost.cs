@@ -1,0 +1,164 @@
+using System.Collections.Concurrent;
+using System.Threading.Channels;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Dispatch;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Settings;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Modules.Hosting;
+
+/// <summary>
+/// Runs the modules of a manager: finds their plugins, keeps the ones that the cluster wants running, routes commands and notifications to
+/// them, and replaces them live. It knows the cluster only as an <see cref="IModuleBackend"/>.
+/// </summary>
+public sealed partial class ModuleHost : IAsyncDisposable
+{
+    /// <summary>Scans take a tenth of the time at most: a plugin with a large node_modules is looked at less often.</summary>
+    private const int PausePerScan = 9;
+
+    private readonly HostEnvironment _env;
+    private readonly FeatureRegistry _features;
+    private readonly ModuleDirectory _modules;
+    private readonly ModuleRegistry _registry;
+    private readonly ModuleCommandTable _commands;
+    private readonly CommandRouter _router;
+    private readonly AgentFactory _factory;
+    private readonly EventForwarder _events;
+    private readonly HostSignals _signals;
+    private readonly HostReports _reports;
+    private readonly RunFolder _runFolder;
+    private Task? _stopped;
+    private IDisposable? _subscription;
+    private Task _loop = Task.CompletedTask;
+
+    internal ModuleHost(
+        HostEnvironment env, IEnumerable<Action<FeatureRegistry>> registrations, FeatureRegistry features, ModuleDirectory modules,
+        ModuleRegistry registry, ModuleCommandTable commands, CommandRouter router, AgentFactory factory, EventForwarder events,
+        HostSignals signals, RunFolder runFolder)
+    {
+        (_env, _features, _modules, _registry, _commands) = (env, features, modules, registry, commands);
+        (_router, _factory, _events, _signals, _runFolder) = (router, factory, events, signals, runFolder);
+        _reports = new HostReports(env, features, modules, registry);
+        foreach (var register in registrations)
+        {
+            register(features);
+        }
+
+        features.ModuleChanged += OnModuleChanged;
+    }
+
+    /// <summary>Told of every change of a module's state, on the module's own loop: must be quick.</summary>
+    public event Action<ModuleStatus>? ModuleChanged;
+
+    /// <summary>The host's own commands and those of all modules.</summary>
+    public CommandTable Commands => _commands.Table;
+
+    /// <summary>Every module that is enabled or was found, sorted by name.</summary>
+    public IReadOnlyList<ModuleStatus> Modules => [.. _modules.All.Select(static agent => agent.Status())];
+
+    public ModuleHostOptions Options => _env.Options;
+
+    /// <summary>What looks after the modules. It ends before the host does only when it fails; then the host is to be given up.</summary>
+    public Task Running => _loop;
+
+    /// <summary>Completes when no enabled module is on its way any more: each runs, or has failed, or cannot run here.</summary>
+    public async Task WhenSettledAsync(CancellationToken cancellationToken)
+    {
+        await _signals.WhenAsync(AreModulesSettled, cancellationToken);
+        FinishTakeover();
+        _reports.ReportModules(); // The caller may set a module's option next, so the cluster must know it.
+    }
+
+    /// <summary>Carries out a command of the host or of a module.</summary>
+    public Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken) =>
+        ExecuteAsync(Commands.Find(request.Prefix), request, cancellationToken);
+
+    /// <inheritdoc cref="CommandRouter.ExecuteAsync"/>
+    public Task<CommandResult> ExecuteAsync(CommandEntry? entry, CommandRequest request, CancellationToken cancellationToken) =>
+        _router.ExecuteAsync(entry, request, cancellationToken);
+
+    /// <inheritdoc cref="ModuleRegistry.ReloadAsync"/>
+    public Task<string?> ReloadAsync(string module, CancellationToken cancellationToken) =>
+        _registry.ReloadAsync(module, cancellationToken);
+
+    /// <inheritdoc cref="FeatureRegistry.FindDocument"/>
+    public Document? FindDocument(string name) => _features.FindDocument(_env.Backend, name);
+
+    /// <summary>Stops the modules. The host's scope calls this before it disposes the services that the host depends on.</summary>
+    public ValueTask DisposeAsync() => new(_stopped ??= StopAsync());
+
+    internal ModuleAgent? FindAgent(string name) => _modules.Find(name);
+
+    private async Task StopAsync()
+    {
+        await _signals.StopAsync();
+        await _loop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // The caller has already observed its exception.
+        await Task.WhenAll([_describing, .. _features.BeforeDrain.Select(static finish => finish())])
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        foreach (var agent in _modules.All)
+        {
+            agent.Post(new ModuleInput.Stop(IsFailingOver));
+        }
+
+        // Each agent bounds its own stop: drain, shutdown, kill.
+        using var limit = new CancellationTokenSource(_env.Options.DrainPatience + TimeSpan.FromSeconds(30), _env.Time);
+        await _signals.WhenAsync(() => _modules.All.All(static agent => agent.State == ModuleState.Stopped), limit.Token)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _subscription?.Dispose(); // Not earlier: a module that saves its state needs the echoes of its writes.
+        foreach (var flush in Enumerable.Reverse(_features.AfterDrain))
+        {
+            await flush();
+        }
+
+        foreach (var agent in _modules.All)
+        {
+            await agent.DisposeAsync();
+        }
+    }
+
+    private void OnModuleChanged(ModuleAgent agent)
+    {
+        _signals.SignalChange();
+        _signals.RequestReport();
+        ModuleChanged?.Invoke(agent.Status());
+    }
+
+    /// <summary>The host's one loop: looks at the disk, at what the cluster wants, at what the modules use, and at their health.</summary>
+    private async Task RunAsync()
+    {
+        var options = _env.Options;
+        using var guard = new LoopGuard(_env.Backend, _env.Time, _env.Logger);
+        var nextScan = _env.Clock() + options.ScanInterval;
+        while (!_signals.Stopping.IsCancellationRequested)
+        {
+            await _signals.WaitForWakeAsync(options.AccountInterval);
+            var now = _env.Clock();
+            if (options.ScanInterval > TimeSpan.Zero && now >= nextScan)
+            {
+                guard.Run("scan", () => _registry.Scan(isFirst: false));
+                var end = _env.Clock();
+                var pause = (end - now) * PausePerScan;
+                nextScan = end + (pause > options.ScanInterval ? pause : options.ScanInterval);
+            }
+
+            guard.Run("modules", _registry.Apply);
+            await _registry.ForgetGoneAsync();
+            _features.Steps.ForEach(step => guard.Run(step.Name, step.Run));
+            if (_commands.IsTakingOver && AreModulesSettled())
+            {
+                FinishTakeover();
+            }
+
+            _signals.SignalChange(); // A package that fails to come changes no module.
+            DescribeDisabled();
+            _reports.PublishChecks(guard);
+            if (_signals.TakeReportRequest())
+            {
+                _reports.ReportModules();
+            }
+        }
+    }
+}

@@ -1,0 +1,125 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Declarations;
+using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Storage;
+using Result = System.Action<System.Text.Json.Utf8JsonWriter>;
+
+namespace MgrPlatform.Modules.Lifecycle;
+
+/// <summary>A part of the module host. It gets what it needs through its constructor, and registers what it provides.</summary>
+internal interface IHostFeature
+{
+    void Register(FeatureRegistry registry);
+}
+
+/// <summary>Work that the host starts in a module. An upgrade is rolled back if it makes such work fail.</summary>
+internal interface IBackgroundWork
+{
+    /// <summary>The names of the work whose last run failed, as given to <see cref="FailureTracker.NoteWorkFailure"/>.</summary>
+    IEnumerable<string> FindFailing(ModuleAgent agent);
+
+    /// <summary>The module has work that cannot run yet, so its code has not been tried.</summary>
+    bool IsHeldBack(ModuleAgent agent);
+}
+
+/// <summary>A <see cref="CommandException"/> becomes the command's error.</summary>
+internal delegate Task<CommandResult> CommandHandler(CommandRequest request, CancellationToken cancellationToken);
+
+internal delegate ValueTask<RpcAnswer> CallHandler(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken);
+
+/// <param name="What">Ends the summary "3 mgr modules …".</param>
+internal sealed record CheckKind(string Code, string What, HealthSeverity Severity = HealthSeverity.Warning)
+{
+    public static CheckKind Limit { get; } = new("MGR_MODULE_LIMIT", "are over a limit");
+}
+
+/// <summary>The host's extension points. Features fill it before the host starts; after that it is only read.</summary>
+internal sealed class FeatureRegistry
+{
+    public Dictionary<string, CommandHandler> Commands { get; } = [];
+
+    /// <summary>Each wraps the commands that modules handle.</summary>
+    public List<Func<ModuleAgent, Func<Task<CommandResult>>, Task<CommandResult>>> CommandFilters { get; } = [];
+
+    public Dictionary<string, (CallHandler Handler, bool OnStandby)> Calls { get; } = [];
+
+    /// <summary>By method: called after the response to a runner's call was queued.</summary>
+    public Dictionary<string, Action<ModuleCalls, JsonElement>> AfterCalls { get; } = [];
+
+    public Dictionary<string, Action<ModuleCalls, JsonElement>> Notifications { get; } = [];
+
+    public Dictionary<string, Func<Document?>> Documents { get; } = [];
+
+    public List<DeclarationSection> Sections { get; } = [];
+
+    public List<RecordSet> Records { get; } = [];
+
+    public List<IBackgroundWork> BackgroundWork { get; } = [];
+
+    public List<(CheckKind Kind, Func<IEnumerable<string>> FindDetails)> Checks { get; } = [];
+
+    public List<(string Name, Action Run)> Steps { get; } = [];
+
+    /// <summary>Returns the installed packages, which take precedence over the plugin paths.</summary>
+    public Func<MirrorState> FollowPackages { get; set; } = static () => new([], [], [], []);
+
+    /// <summary>Awaited when the host stops, after <see cref="HostSignals.Stopping"/> and while the modules still run.</summary>
+    public List<Func<Task>> BeforeDrain { get; } = [];
+
+    /// <summary>Awaited when the modules have stopped, in reverse order of registration.</summary>
+    public List<Func<Task>> AfterDrain { get; } = [];
+
+    // Add to the following with +=. They are called on any thread and must not wait.
+    public Action<ModuleAgent>? ModuleChanged { get; set; }
+
+    public Action<ModuleCalls, ModuleDeclarations>? RunLoaded { get; set; }
+
+    public Action? RunStarted { get; set; }
+
+    /// <summary>Gets the module and the run's number.</summary>
+    public Action<string, int>? RunEnded { get; set; }
+
+    /// <summary>An exception that no caller sees. Gets the module, the failed method and the masked traceback.</summary>
+    public Action<string, string, string>? Crashed { get; set; }
+
+    /// <summary>Called before the modules are notified.</summary>
+    public Action? OptionsChanged { get; set; }
+
+    public Action<ImmutableArray<string>>? StoreChanged { get; set; }
+
+    public void AddCommand(string prefix, Func<CommandRequest, CommandResult> handler) =>
+        Commands.Add(prefix, (request, _) => Task.FromResult(handler(request)));
+
+    /// <summary>Handles every command in the host's table that begins with these words.</summary>
+    public void AddCommands(string words, CommandHandler handler)
+    {
+        var prefixes = CommandCatalog.ModuleHost.Declarations.Select(static command => command.Prefix);
+        foreach (var prefix in prefixes.Where(prefix => $"{prefix} ".StartsWith($"{words} ", StringComparison.Ordinal)))
+        {
+            Commands.Add(prefix, handler);
+        }
+    }
+
+    /// <param name="onStandby">It changes nothing, so a module may also call it on a standby and before it is enabled.</param>
+    public void AddCall(string method, CallHandler handler, bool onStandby = false) => Calls.Add(method, (handler, onStandby));
+
+    public void AddCall(string method, Func<ModuleCalls, JsonElement, Result?> handler, bool onStandby = false) =>
+        AddCall(method, (caller, parameters, _) => new ValueTask<RpcAnswer>(handler(caller, parameters)), onStandby);
+
+    public void AddCall(string method, Func<ModuleCalls, JsonElement, CancellationToken, Task<Result?>> handler, bool onStandby = false) =>
+        Calls.Add(method, (async (caller, parameters, token) => await handler(caller, parameters, token), onStandby));
+
+    /// <summary>The host's loop calls it on each turn. The check is raised while it has details.</summary>
+    public void AddCheck(CheckKind kind, Func<IEnumerable<string>> findDetails) => Checks.Add((kind, findDetails));
+
+    /// <summary>The host's loop runs it on each turn, also on a standby. It must not wait.</summary>
+    public void AddStep(string name, Action step) => Steps.Add((name, step));
+
+    /// <summary>What a module gets for this name. The backend comes first, because a dev cluster can replace any document.</summary>
+    public Document? FindDocument(IModuleBackend backend, string name) =>
+        backend.FindDocument(name) ?? Documents.GetValueOrDefault(name)?.Invoke();
+}

@@ -1,0 +1,122 @@
+using System.Text.Json;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.PluginSdk;
+using Microsoft.Extensions.Logging;
+using static MgrPlatform.Modules.Basics.CallParameters;
+
+namespace MgrPlatform.Modules.Lifecycle;
+
+/// <summary>One run as the caller of the host: routes its calls (plugin-sdk/protocol, section 4) to the features.</summary>
+internal sealed class ModuleCalls(FeatureRegistry features, ModuleAgent agent, Plugin plugin, int run) : IRpcHandler
+{
+    public ModuleAgent Agent => agent;
+
+    /// <summary>The code of this run. After an upgrade, the agent has a newer one.</summary>
+    public Plugin Plugin => plugin;
+
+    public int Run => run;
+
+    /// <summary>It changes nothing to its end, which comes after the manager has become active.</summary>
+    public bool IsStandbyRun { get; init; }
+
+    public async ValueTask<RpcAnswer> CallAsync(string method, JsonElement parameters, CancellationToken cancellationToken)
+    {
+        if (!features.Calls.TryGetValue(method, out var call))
+        {
+            throw new ModuleCallException(-Errno.NotImplemented, $"unknown method '{method}'");
+        }
+
+        if (!call.OnStandby && (agent.IsStandby || IsStandbyRun || run == RunnerStart.DescribingRun))
+        {
+            throw new ModuleCallException(
+                -Errno.TryAgain, $"'{method}' is not allowed on a standby manager or before the module is enabled");
+        }
+
+        return await call.Handler(this, parameters, cancellationToken);
+    }
+
+    public void OnResponseSent(string method, JsonElement parameters) =>
+        features.AfterCalls.GetValueOrDefault(method)?.Invoke(this, parameters);
+
+    public void OnDiscarded(string reason) => agent.Log.Write(LogLevel.Warning, ModuleLog.HostSource, reason);
+
+    public void Notify(string method, JsonElement parameters)
+    {
+        switch (method)
+        {
+            case "log":
+                WriteLog(parameters);
+                break;
+            case "serve_ended":
+                OnServeEnded(parameters);
+                break;
+            default:
+                features.Notifications.GetValueOrDefault(method)?.Invoke(this, parameters); // A newer SDK may send others.
+                break;
+        }
+    }
+
+    public void RequireDocument(string name)
+    {
+        if (!plugin.Capabilities.AllowsDocument(name))
+        {
+            throw Deny($"read '{name}'", $"\"documents\": [\"{name}\"]");
+        }
+    }
+
+    public ModuleCallException Deny(string what, string add)
+    {
+        agent.Account.CountDenied(what);
+        agent.Log.Write(LogLevel.Warning, "host", $"denied: {what}; add {add} to \"capabilities\" in plugin.json if it should be allowed");
+        return new ModuleCallException(
+            -Errno.AccessDenied, $"module '{agent.Name}' may not {what}; add {add} to \"capabilities\" in its plugin.json");
+    }
+
+    private void WriteLog(JsonElement parameters)
+    {
+        if (parameters.TryGetProperty("lines", out var lines) && lines.ValueKind == JsonValueKind.Array)
+        {
+            foreach (var line in lines.EnumerateArray().Where(line => line.ValueKind == JsonValueKind.Object))
+            {
+                var (level, source, text) = (OptionalText(line, "level"), OptionalText(line, "name"), OptionalText(line, "message") ?? "");
+                if (plugin.IsCephPlugin && CephLogPrefix.Split(agent.Name, text) is { } parts)
+                {
+                    (level, source, text) = parts;
+                }
+
+                agent.Log.Write(ModuleLogLine.Parse(level), source ?? agent.Name, text);
+            }
+        }
+
+        agent.Log.CountDropped(Number(parameters, "dropped"));
+    }
+
+    private void OnServeEnded(JsonElement parameters)
+    {
+        if (!parameters.TryGetProperty("error", out var error) || error.ValueKind != JsonValueKind.Object)
+        {
+            return; // A serve that has nothing more to do is no fault.
+        }
+
+        var message = OptionalText(error, "message") ?? "no reason given";
+        if (OptionalText(error, "traceback") is { Length: > 0 } traceback)
+        {
+            agent.Log.Write(LogLevel.Error, "serve", traceback);
+            if (!IsStandbyRun)
+            {
+                features.Crashed?.Invoke(agent.Name, "serve", agent.Secrets.Apply(traceback));
+            }
+        }
+
+        // ceph-mgr's health begins with the exception's own words, and what watches Ceph's modules looks for them there.
+        agent.Fault(
+            run,
+            agent.Plugin is { IsCephPlugin: true } && message.Split(": ", 2) is [var type, { Length: > 0 } words]
+                ? $"{words} ({type} in serve)"
+                : $"serve failed: {message}");
+    }
+}

@@ -1,0 +1,186 @@
+using System.Collections.Frozen;
+using System.Collections.Immutable;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Declarations;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Modules.Lifecycle;
+
+/// <summary>The commands of the host and its modules, and the owner of each. Thread-safe.</summary>
+internal sealed partial class ModuleCommandTable(TimeProvider time, ILogger logger)
+{
+    private static readonly CommandTable Own =
+        CommandTable.Empty.With(CommandTable.HostOwner, CommandCatalog.ModuleHost.Declarations).Table;
+
+    private readonly Lock _tableLock = new();
+    private CommandTable _answered = Own; // By the host and the modules that run.
+    private readonly SortedDictionary<string, ImmutableArray<CommandDeclaration>> _declared = new(StringComparer.Ordinal); // What runs.
+    private CommandTable _offered = CommandTable.Empty; // By the others, if they were enabled.
+    private CommandTable _elsewhere = CommandTable.Empty; // By modules of the manager before us.
+    private FrozenSet<string> _monitors = []; // What the monitors answer themselves.
+    private ImmutableSortedSet<string> _missing = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
+    private CommandTable _table = Own;
+    private volatile bool _isTakingOver;
+
+    /// <summary>The host's own commands and those of all modules, enabled or not.</summary>
+    public CommandTable Table => Volatile.Read(ref _table);
+
+    /// <summary>
+    /// The manager has become active and its modules are still loading. It publishes its commands after a few seconds in any case, so
+    /// those of the previous manager stay listed meanwhile: clients would otherwise refuse them as unknown.
+    /// </summary>
+    public bool IsTakingOver
+    {
+        get => _isTakingOver;
+        set
+        {
+            lock (_tableLock)
+            {
+                _isTakingOver = value;
+                Join();
+            }
+        }
+    }
+
+    /// <summary>Modules that an operator has enabled and this manager does not have.</summary>
+    public ImmutableSortedSet<string> Missing
+    {
+        get => Volatile.Read(ref _missing);
+        set
+        {
+            lock (_tableLock)
+            {
+                Volatile.Write(ref _missing, value);
+                Join();
+            }
+        }
+    }
+
+    /// <summary>
+    /// Learns what the cluster's clients know. A module's command of the same name as one of the monitors would take its place in every
+    /// client, so it is not listed. One that a manager before us answered stays listed while a module is missing: whoever sends it is told.
+    /// </summary>
+    public void SetClusterCommands(CommandTable commands, Func<string, ModuleAgent?> findModule)
+    {
+        ImmutableArray<CommandEntry> hidden;
+        lock (_tableLock)
+        {
+            _monitors = commands.Entries.Where(static entry => (entry.Flags & CommandFlags.Manager) == 0)
+                .Select(static entry => entry.Prefix).ToFrozenSet(StringComparer.Ordinal);
+            _elsewhere = new CommandTable(commands.Entries
+                .Where(static entry => (entry.Flags & CommandFlags.Manager) != 0)
+                .Select(static entry => entry with { Owner = CommandTable.MissingOwner }));
+            hidden = [.. _answered.Entries.Where(IsHidden)];
+            Join();
+        }
+
+        foreach (var entries in hidden.GroupBy(static entry => entry.Owner))
+        {
+            if (findModule(entries.Key) is { } agent)
+            {
+                Refuse(agent, [.. entries.Select(static entry => TakenByCluster(entry.Prefix))]);
+            }
+        }
+    }
+
+    public void SwitchCommands(ModuleAgent agent, ModuleDeclarations declarations)
+    {
+        CommandTableChange change;
+        ImmutableArray<string> hidden;
+        lock (_tableLock)
+        {
+            _declared[agent.Name] = declarations.Commands;
+            change = _answered.With(agent.Name, declarations.Commands);
+            _answered = change.Table;
+            HandOver();
+            _offered = _offered.Without(agent.Name);
+            hidden =
+                [.. _answered.Entries.Where(entry => entry.Owner == agent.Name && IsHidden(entry)).Select(static entry => entry.Prefix)];
+            Join();
+        }
+
+        Refuse(agent, [.. change.Refusals.Select(static refusal => refusal.Reason), .. hidden.Select(TakenByCluster)]);
+    }
+
+    public void WithdrawCommands(ModuleAgent agent)
+    {
+        lock (_tableLock)
+        {
+            _declared.Remove(agent.Name);
+            _answered = _answered.Without(agent.Name);
+            HandOver();
+            _offered = _offered.With(agent.Name, agent.Declarations.Commands).Table;
+            Join();
+        }
+    }
+
+    /// <summary>The module's folder is gone. While it is missed its commands stay listed, and say so.</summary>
+    public void ForgetCommands(ModuleAgent agent)
+    {
+        lock (_tableLock)
+        {
+            _elsewhere = _elsewhere.Or(CommandTable.Empty.With(CommandTable.MissingOwner, agent.Declarations.Commands).Table);
+            _offered = _offered.Without(agent.Name);
+            Join();
+        }
+    }
+
+    /// <summary>Lists commands of modules that are not enabled: who sends one is told what to do.</summary>
+    public void OfferCommands(IEnumerable<ModuleAgent> agents)
+    {
+        lock (_tableLock)
+        {
+            foreach (var agent in agents.Where(agent => agent.Plugin is not null && !_answered.Has(agent.Name)))
+            {
+                _offered = _offered.With(agent.Name, agent.Declarations.Commands).Table;
+            }
+
+            Join();
+        }
+    }
+
+    private static string TakenByCluster(string prefix) =>
+        $"'{prefix}' is a built-in cluster command, so a module cannot provide it; choose another name";
+
+    private bool IsHidden(CommandEntry entry) => entry.Owner != CommandTable.HostOwner
+        && (_monitors.Contains(entry.Prefix) || CommandCatalog.Manager.Table.Find(entry.Prefix) is not null);
+
+    /// <summary>What one module has given up goes to a running one that was refused it.</summary>
+    private void HandOver()
+    {
+        foreach (var (module, commands) in _declared)
+        {
+            _answered = _answered.With(module, commands).Table;
+        }
+    }
+
+    private void Refuse(ModuleAgent agent, string[] reasons)
+    {
+        foreach (var reason in reasons)
+        {
+            agent.Log.Write(LogLevel.Error, "host", reason);
+            CommandRefused(logger, agent.Name, reason);
+        }
+
+        if (reasons.Length > 0)
+        {
+            var count = reasons.Length > 1 ? $"{reasons.Length} commands were refused (see 'module logs'), first: " : "";
+            agent.Account.SetLastError(count + reasons[0], time.GetUtcNow());
+        }
+    }
+
+    private void Join()
+    {
+        var table = _answered.Or(_offered);
+        if (table.Entries.Any(IsHidden))
+        {
+            table = new CommandTable(table.Entries.Where(entry => !IsHidden(entry)));
+        }
+
+        Volatile.Write(ref _table, _missing.IsEmpty && !_isTakingOver ? table : table.Or(_elsewhere));
+    }
+
+    // Not an error here, because the module's own log has it as one.
+    [LoggerMessage(EventId = 4010, Level = LogLevel.Information, Message = "Module {Module}: a command was refused: {Reason}")]
+    private static partial void CommandRefused(ILogger logger, string module, string reason);
+}

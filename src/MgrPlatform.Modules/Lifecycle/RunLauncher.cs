@@ -1,0 +1,97 @@
+using System.Text.Json;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Options;
+using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Modules.Secrets;
+using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Storage;
+
+namespace MgrPlatform.Modules.Lifecycle;
+
+/// <summary>What the starts of all runs share: the runtimes, the limits on parallel starts, and the <c>initialize</c> request.</summary>
+internal sealed class RunLauncher(HostEnvironment env, ModuleSecrets secrets, DocumentFiles files, Func<RunnerStart, IRuntime> runtimeFor)
+    : IDisposable
+{
+    private const int InitializeReserve = 8192; // For the members after 'store'.
+
+    private long _lastVersion;
+
+    public SemaphoreSlim StartGate { get; } = new(env.Options.ParallelStarts);
+
+    /// <summary>Runs that only describe a module have one number, and with it one socket.</summary>
+    public SemaphoreSlim DescribeGate { get; } = new(1);
+
+    public IRuntime RuntimeFor(RunnerStart start) => runtimeFor(start);
+
+    public void Dispose()
+    {
+        StartGate.Dispose();
+        DescribeGate.Dispose();
+    }
+
+    /// <summary>Writes the params of <c>initialize</c> (plugin-sdk/protocol, 3.1).</summary>
+    /// <returns>The stored pairs that must follow as notifications.</returns>
+    public IEnumerable<KeyValuePair<string, string>> WriteInitialize(
+        Utf8JsonWriter writer, Plugin plugin, string? entry, RunPurpose purpose)
+    {
+        var identity = env.Backend.Identity;
+        writer.WriteNumber("protocol", 1);
+        writer.WriteString("module", plugin.Name);
+        writer.WriteString("path", plugin.Folder);
+        writer.WriteString("entry", entry);
+        writer.WriteNull("class");
+        writer.WriteBoolean("describe", purpose == RunPurpose.Describe);
+        writer.WriteBoolean("standby", purpose == RunPurpose.Standby);
+        writer.WriteString("mgr_id", identity.ManagerId);
+        writer.WriteString("fsid", identity.Fsid);
+        writer.WriteString("ceph_version", identity.CephVersion);
+        writer.WriteString("release", identity.Release);
+        writer.WritePropertyName("options");
+        var stored = secrets.GetOptions();
+        WritePairs(writer, stored, $"mgr/{plugin.Name}/");
+        NormalizedOptions.Write(writer, stored.Below($"mgr/{plugin.Name}/"));
+        var remaining = WriteStore(writer, plugin);
+        writer.WriteString("documents", plugin.IsCephPlugin ? "private" : "shared");
+        writer.WriteStartObject("limits");
+        writer.WriteNumber("message_bytes", env.Options.Connection.MessageBytes);
+        writer.WriteNumber("reply_bytes", env.Options.Connection.MessageBytes - (64 * 1024));
+        writer.WriteNumber("concurrency", plugin.Limits.Concurrency);
+        writer.WriteNumber("metric_series", plugin.Limits.MetricSeries);
+        writer.WriteEndObject();
+        writer.WriteString("data_dir", PrivateFolder.Ensure(env.Options.DataFolderOf(plugin.Name)));
+        return remaining;
+    }
+
+    /// <summary>A store can be larger than a message. The SDKs then read a file, which other runners may not know about.</summary>
+    private IEnumerable<KeyValuePair<string, string>> WriteStore(Utf8JsonWriter writer, Plugin plugin)
+    {
+        var (store, prefix) = (env.Backend.Store, StoreKey.PrefixOf(plugin.Name));
+        var json = JsonBytes.Write(pairs => WritePairs(pairs, store, prefix));
+        var readsFile = plugin.Language != PluginLanguage.Executable;
+        var room = env.Options.Connection.MessageBytes - writer.BytesCommitted - writer.BytesPending - InitializeReserve;
+        var isInline = json.Length <= (readsFile ? room / 2 : room);
+        writer.WritePropertyName("store");
+        writer.WriteRawValue(isInline ? json.Span : "{}"u8, skipInputValidation: true);
+        if (!isInline && readsFile)
+        {
+            var document = new Document($"store {plugin.Name}", Interlocked.Increment(ref _lastVersion), () => json);
+            writer.WriteString("store_path", files.PathOf(document, plugin.Limits.StartTimeout));
+        }
+
+        return isInline || readsFile ? [] : store.Below(prefix);
+    }
+
+    private static void WritePairs(Utf8JsonWriter writer, KeySnapshot pairs, string prefix)
+    {
+        writer.WriteStartObject();
+        foreach (var (key, value) in pairs.Below(prefix))
+        {
+            writer.WriteString(key, value);
+        }
+
+        writer.WriteEndObject();
+    }
+}

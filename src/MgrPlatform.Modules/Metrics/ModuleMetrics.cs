@@ -1,0 +1,73 @@
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Logs;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Modules.Metrics;
+
+/// <summary>Collects the metrics of each run, and publishes those of the current runs as a document. Thread-safe.</summary>
+internal sealed class ModuleMetrics(ModuleDirectory modules) : IHostFeature
+{
+    private const string MetricsName = "module_metrics";
+
+    private readonly Lock _lock = new();
+    private readonly DocumentSet _documents = new();
+    private readonly ConditionalWeakTable<ModuleCalls, RunMetrics> _runs = [];
+    private long[]? _metricVersions;
+
+    public void Register(FeatureRegistry registry)
+    {
+        registry.Sections.Add(MetricDeclaration.Section);
+        registry.RunLoaded += (run, declarations) => Of(run).Declare([.. declarations.All<MetricDeclaration>()]);
+        registry.Notifications.Add("metrics", (run, parameters) => Of(run).Update(parameters));
+        registry.Documents.Add(MetricsName, Metrics);
+        registry.AddCheck(CheckKind.Limit, () =>
+            from agent in modules.All
+            let run = agent.Current?.Calls
+            where run is not null && Of(run).IsOverLimit
+            select $"Module '{agent.Name}' has reached its limit of {run.Plugin.Limits.MetricSeries} metric series; "
+                + "new series are dropped");
+    }
+
+    private RunMetrics Of(ModuleCalls run) => _runs.GetValue(run, static run =>
+        new RunMetrics(run.Plugin.Limits.MetricSeries, warning => run.Agent.Log.Write(LogLevel.Warning, ModuleLog.HostSource, warning)));
+
+    private Document? Metrics()
+    {
+        lock (_lock)
+        {
+            List<(string Module, RunMetrics Metrics)> sources = [];
+            foreach (var agent in modules.All)
+            {
+                if (agent.Current is { Calls: { } calls } run && run.Declarations.All<MetricDeclaration>().Any())
+                {
+                    sources.Add((agent.Name, Of(calls)));
+                }
+            }
+
+            long[] versions = [.. sources.Select(static source => source.Metrics.Version)];
+            if (_metricVersions is null || !versions.AsSpan().SequenceEqual(_metricVersions))
+            {
+                _documents.Publish(MetricsName, JsonBytes.Write(writer => WriteMetrics(writer, sources)));
+                _metricVersions = versions;
+            }
+
+            return _documents.Find(MetricsName);
+        }
+    }
+
+    private static void WriteMetrics(Utf8JsonWriter writer, List<(string Module, RunMetrics Metrics)> sources)
+    {
+        writer.WriteStartObject();
+        foreach (var (module, metrics) in sources)
+        {
+            writer.WritePropertyName(module);
+            metrics.Write(writer);
+        }
+
+        writer.WriteEndObject();
+    }
+}

@@ -1,0 +1,80 @@
+using System.Buffers.Text;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Storage;
+
+namespace MgrPlatform.Modules.Packages;
+
+/// <summary>
+/// The small keys that a cluster has about packages, at one moment. They lie below <c>mgr/</c>, which every manager follows, under a name
+/// that no module can have.
+/// </summary>
+internal sealed class PackageRecords(KeySnapshot keys)
+{
+    public const string Prefix = "mgr/.packages/";
+    public const string ModulePrefix = Prefix + "modules/";
+    public const string TrustPrefix = Prefix + "trust/";
+    public const string ManagerPrefix = Prefix + "managers/";
+    public const string RequiredKey = Prefix + "require_signature";
+    public const string SandboxRequiredKey = Prefix + "require_sandbox";
+    public const string IndexKey = Prefix + "index";
+
+    public static readonly RecordSet<Installation> Installations =
+        new(ModulePrefix, Installation.CurrentFormat, PackageJson.Default.Installation)
+        {
+            // Both become paths.
+            IsValid = static (module, record) =>
+                PackageContents.IsName(module) && record.Packages.All(static package => PackageContents.IsChecksum(package.Sha256)),
+            Fallback = "A running module keeps its code; run 'ceph module remove' and install the package again",
+        };
+
+    public static readonly RecordSet<VersionReport> Reports =
+        new(ManagerPrefix, VersionReport.CurrentFormat, PackageJson.Default.VersionReport)
+        {
+            Fallback = "The module versions of that manager are unknown; remove the key with 'ceph config-key rm'",
+        };
+
+    public IEnumerable<string> Modules => Installations.Names(keys);
+
+    public bool RequiresSignature => keys.ContainsKey(RequiredKey);
+
+    /// <summary>The setting of <c>module trust require-sandbox</c>.</summary>
+    public bool RequiresSandbox => keys.ContainsKey(SandboxRequiredKey);
+
+    public string? Index => keys.GetValueOrDefault(IndexKey);
+
+    /// <summary>A damaged one is there and verifies nothing.</summary>
+    public IEnumerable<(string Name, byte[] Key)> TrustedKeys =>
+        from trusted in keys.Below(TrustPrefix)
+        select (trusted.Key, Base64.IsValid(trusted.Value) ? Convert.FromBase64String(trusted.Value) : []);
+
+    /// <exception cref="CommandException">Its key cannot be read.</exception>
+    public Installation? Find(string module) => Installations.Find(keys, module) switch
+    {
+        { Problem: { } problem, IsNewer: true } => throw new CommandException(Errno.NotSupported, problem),
+        { Problem: { } problem } => throw new CommandException(
+            Errno.Invalid, $"{problem}; run 'ceph module remove {module}' and install the package again"),
+        var stored => stored.Value,
+    };
+
+    public VersionReport? ReportOf(string manager) => Reports.Find(keys, manager).Value;
+
+    /// <returns>What to tell of its signature, behind its name.</returns>
+    /// <exception cref="CommandException">The cluster does not take it.</exception>
+    public string Admit(PackageReader package)
+    {
+        if (package.Signature.IsEmpty)
+        {
+            return RequiresSignature
+                ? throw new CommandException(
+                    Errno.PermissionDenied, "this cluster accepts signed packages only; sign the package with 'mgrp module sign'")
+                : "";
+        }
+
+        return PackageSigner.Of(package, TrustedKeys).Name is { } signer
+            ? $" (signed by {signer})"
+            : !RequiresSignature && !TrustedKeys.Any() ? " (signature not verified: no key is trusted)"
+            : throw new CommandException(
+                Errno.PermissionDenied,
+                "the package was changed after it was signed, or its key is not trusted; see 'ceph module trust ls' and 'trust add'");
+    }
+}

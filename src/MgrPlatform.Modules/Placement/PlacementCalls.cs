@@ -1,0 +1,226 @@
+using System.Buffers;
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.PluginSdk;
+using Microsoft.Extensions.Logging;
+using static MgrPlatform.Modules.Basics.CallParameters;
+
+namespace MgrPlatform.Modules.Placement;
+
+/// <summary>Arithmetic with the OSD map: done here, for it is the same for modules of every language, and fast.</summary>
+internal sealed class PlacementCalls(IModuleBackend backend) : IHostFeature, IDisposable
+{
+    private const int MostMoves = 10_000;
+
+    // What a search has found by then is an answer: the next one goes on from there.
+    private static readonly TimeSpan LongestSearch = TimeSpan.FromSeconds(20);
+
+    // One calculation at a time, so that modules cannot take all CPUs from the manager.
+    private readonly SemaphoreSlim _turn = new(1);
+
+    public void Register(FeatureRegistry registry)
+    {
+        registry.AddCall("get_placement", GetPlacementAsync, onStandby: true);
+        registry.AddCall("get_upmaps", GetUpmapsAsync, onStandby: true);
+    }
+
+    public void Dispose() => _turn.Dispose();
+
+    private async Task<Action<Utf8JsonWriter>?> GetPlacementAsync(
+        ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
+    {
+        var placement = RequirePlacement(caller);
+        var pool = Number(parameters, "pool");
+        var seed = PgNumber(parameters, "seed");
+        var draft = Draft(parameters) with { Epoch = Number(parameters, "epoch") };
+        if (PgNumber(parameters, "first") is { } first)
+        {
+            var page = await ReckonAsync(() => placement.FindPage(pool, first, draft), cancellationToken) ?? throw NoPool(pool);
+            return writer => WritePage(writer, first, page);
+        }
+
+        var groups = await ReckonAsync(() => placement.FindGroups(pool, seed, draft), cancellationToken) ?? throw NoPool(pool);
+        return writer =>
+        {
+            writer.WriteStartArray("groups");
+            foreach (var group in groups)
+            {
+                WriteGroup(writer, group);
+            }
+
+            writer.WriteEndArray();
+        };
+    }
+
+    private async Task<Action<Utf8JsonWriter>?> GetUpmapsAsync(
+        ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
+    {
+        var placement = RequirePlacement(caller);
+        if (!parameters.TryGetProperty("pools", out var given) || given.ValueKind != JsonValueKind.Array
+            || given.EnumerateArray().Any(static pool => pool.ValueKind != JsonValueKind.String))
+        {
+            throw new ModuleCallException(-Errno.Invalid, "'pools' must be a list of names");
+        }
+
+        string[] pools = [.. given.EnumerateArray().Select(static pool => pool.GetString()!)];
+        var deviation = (int)Math.Clamp(Number(parameters, "max_deviation"), 1, int.MaxValue);
+        var moves = (int)Math.Clamp(Number(parameters, "max_moves"), 0, MostMoves);
+        var draft = Draft(parameters);
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var plan = await ReckonAsync(
+            () =>
+            {
+                patience.CancelAfter(LongestSearch);
+                return placement.Balance(pools, deviation, moves, draft, patience.Token);
+            },
+            cancellationToken);
+        return writer =>
+        {
+            writer.WriteNumber("moves", plan.Moves);
+            writer.WriteStartObject("upmap_items");
+            foreach (var (group, items) in plan.Items)
+            {
+                writer.WriteStartArray(group);
+                foreach (var (from, to) in items)
+                {
+                    writer.WriteStartArray();
+                    writer.WriteNumberValue(from);
+                    writer.WriteNumberValue(to);
+                    writer.WriteEndArray();
+                }
+
+                writer.WriteEndArray();
+            }
+
+            writer.WriteEndObject();
+        };
+    }
+
+    private IPlacement RequirePlacement(ModuleCalls caller)
+    {
+        caller.RequireDocument("osd_map");
+        return backend.Placement ?? throw new ModuleCallException(
+            -Errno.NotSupported, "no OSD map is available");
+    }
+
+    private async Task<T> ReckonAsync<T>(Func<T> reckon, CancellationToken cancellationToken)
+    {
+        await _turn.WaitAsync(cancellationToken);
+        try
+        {
+            return await Task.Run(reckon, cancellationToken);
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    private static ModuleCallException NoPool(long pool) => new(-Errno.NotFound, $"there is no pool {pool}");
+
+    private static uint? PgNumber(JsonElement parameters, string name)
+    {
+        if (!parameters.TryGetProperty(name, out var given) || given.ValueKind == JsonValueKind.Null)
+        {
+            return null;
+        }
+
+        return given.ValueKind == JsonValueKind.Number && given.TryGetUInt32(out var number)
+            ? number
+            : throw new ModuleCallException(-Errno.Invalid, $"'{name}' must be a PG number from 0 to {uint.MaxValue}");
+    }
+
+    // Much shorter than "groups", because parsing the reply is what a module spends its time on.
+    private static void WritePage(Utf8JsonWriter writer, uint first, PlacementPage page)
+    {
+        writer.WriteNumber("pg_num", page.PgCount);
+        writer.WriteStartArray("up");
+        foreach (var group in page.Groups)
+        {
+            WriteOsds(writer, group.Up);
+        }
+
+        writer.WriteEndArray();
+        writer.WriteStartObject("others");
+        foreach (var (index, group) in page.Groups.Index().Where(static entry => !FollowsFromUp(entry.Item)))
+        {
+            writer.WritePropertyName((first + index).ToString(CultureInfo.InvariantCulture));
+            WriteGroup(writer, group);
+        }
+
+        writer.WriteEndObject();
+    }
+
+    private static bool FollowsFromUp(GroupPlacement group) =>
+        group.Up is [var leader, ..] && group.UpPrimary == leader && group.ActingPrimary == leader && group.Up.SequenceEqual(group.Acting);
+
+    private static void WriteGroup(Utf8JsonWriter writer, GroupPlacement group)
+    {
+        writer.WriteStartObject();
+        writer.WritePropertyName("up");
+        WriteOsds(writer, group.Up);
+        writer.WriteNumber("up_primary", group.UpPrimary);
+        writer.WritePropertyName("acting");
+        WriteOsds(writer, group.Acting);
+        writer.WriteNumber("acting_primary", group.ActingPrimary);
+        writer.WriteEndObject();
+    }
+
+    private static void WriteOsds(Utf8JsonWriter writer, IReadOnlyList<int> osds)
+    {
+        writer.WriteStartArray();
+        foreach (var osd in osds)
+        {
+            writer.WriteNumberValue(osd);
+        }
+
+        writer.WriteEndArray();
+    }
+
+    private static OsdMapDraft Draft(JsonElement parameters) =>
+        !parameters.TryGetProperty("draft", out var draft) || draft.ValueKind != JsonValueKind.Object
+            ? OsdMapDraft.Empty
+            : new OsdMapDraft
+            {
+                Weights = Weights(draft, "weights"),
+                CompatWeights = Weights(draft, "compat_weights"),
+                UpmapItems = Members(draft, "upmap_items").ToDictionary(static group => group.Name, static group => Pairs(group.Value)),
+            };
+
+    private static Dictionary<int, double> Weights(JsonElement draft, string name)
+    {
+        var weights = new Dictionary<int, double>();
+        foreach (var member in Members(draft, name))
+        {
+            if (!int.TryParse(member.Name, NumberStyles.None, CultureInfo.InvariantCulture, out var osd)
+                || member.Value.ValueKind != JsonValueKind.Number)
+            {
+                throw new ModuleCallException(-Errno.Invalid, $"'{name}' must map OSD ids to weights");
+            }
+
+            weights[osd] = member.Value.GetDouble();
+        }
+
+        return weights;
+    }
+
+    private static IReadOnlyList<(int From, int To)> Pairs(JsonElement pairs)
+    {
+        try
+        {
+            return [.. pairs.EnumerateArray().Select(static pair => (pair[0].GetInt32(), pair[1].GetInt32()))];
+        }
+        catch (Exception error) when (error is InvalidOperationException or FormatException or IndexOutOfRangeException)
+        {
+            throw new ModuleCallException(-Errno.Invalid, "'upmap_items' must map each PG to pairs of OSD ids");
+        }
+    }
+
+    private static JsonElement.ObjectEnumerator Members(JsonElement draft, string name) =>
+        draft.TryGetProperty(name, out var members) && members.ValueKind == JsonValueKind.Object ? members.EnumerateObject() : default;
+}

@@ -1,0 +1,131 @@
+using System.Globalization;
+using System.Text;
+using MgrPlatform.Modules.Basics;
+
+namespace MgrPlatform.Modules.Processes;
+
+/// <summary>
+/// A child and all that it started, found in /proc: by parenthood, by its session for those whose parent is gone, and by a mark in the
+/// environment for those that left the session.
+/// </summary>
+internal static class ChildFamily
+{
+    /// <summary>In the environment of every runner: <c>&lt;state directory&gt;:&lt;host process&gt;:&lt;run&gt;</c>.</summary>
+    public const string Mark = "MGRP_RUN";
+
+    private const int LooksForMarked = 50;
+    private static readonly TimeSpan PauseBetweenLooks = TimeSpan.FromMilliseconds(20);
+
+    public static string MarkOf(string runDirectory, string run) => $"{runDirectory}:{Environment.ProcessId}:{run};";
+
+    /// <summary>The process and its descendants.</summary>
+    public static List<int> Descendants(int processId)
+    {
+        List<int> found = [processId];
+        for (var i = 0; i < found.Count && found.Count < 4096; i++)
+        {
+            AddChildren(found[i], found);
+        }
+
+        return found;
+    }
+
+    /// <summary>
+    /// Kills whatever carries a mark that begins so or belongs to a session, and looks again until nothing does:
+    /// a fork may have been under way.
+    /// </summary>
+    public static async Task EndMarkedAsync(string markPrefix, int? session)
+    {
+        for (var look = 0; look < LooksForMarked && KillMarked(markPrefix, session) > 0; look++)
+        {
+            await Task.Delay(PauseBetweenLooks);
+        }
+    }
+
+    /// <summary>
+    /// Kills whatever carries a mark that begins so, or belongs to the session of this leader, who has ended; tells how many there were.
+    /// </summary>
+    public static int KillMarked(string markPrefix, int? session = null)
+    {
+        var wanted = Encoding.UTF8.GetBytes($"{Mark}={markPrefix}");
+        if (session is { } ended && Directory.Exists($"/proc/{ended}"))
+        {
+            session = null; // Its number is another process's already: nobody was left who kept it taken.
+        }
+
+        var killed = 0;
+        foreach (var processId in AllProcesses().Where(id => id != Environment.ProcessId))
+        {
+            if (HasMark(processId, wanted) || (session is { } leader && IsInSession(processId, leader)))
+            {
+                Posix.Signal(processId, Posix.SignalKill);
+                killed++;
+            }
+        }
+
+        return killed;
+    }
+
+    private static bool HasMark(int processId, byte[] wanted)
+    {
+        try
+        {
+            var environment = File.ReadAllBytes($"/proc/{processId}/environ").AsSpan();
+            while (!environment.IsEmpty)
+            {
+                var end = environment.IndexOf((byte)0);
+                var variable = end < 0 ? environment : environment[..end];
+                if (variable.StartsWith(wanted))
+                {
+                    return true;
+                }
+
+                environment = end < 0 ? [] : environment[(end + 1)..];
+            }
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // It ended, or belongs to somebody else.
+        }
+
+        return false;
+    }
+
+    public static bool IsInSession(int processId, int leader)
+    {
+        try
+        {
+            // The name in parentheses may hold anything; behind it are state, parent, group, session. Who is a zombie has ended already.
+            var stat = File.ReadAllText($"/proc/{processId}/stat");
+            return stat[(stat.LastIndexOf(')') + 2)..].Split(' ', 5) is [not "Z", _, _, var session, _]
+                && session == leader.ToString(CultureInfo.InvariantCulture);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return false; // It ended, or belongs to somebody else.
+        }
+    }
+
+    private static IEnumerable<int> AllProcesses() =>
+        Directory.EnumerateDirectories("/proc")
+            .Select(path => int.TryParse(Path.GetFileName(path), NumberStyles.None, CultureInfo.InvariantCulture, out var id) ? id : 0)
+            .Where(id => id > 0);
+
+    private static void AddChildren(int processId, List<int> found)
+    {
+        try
+        {
+            foreach (var thread in Directory.EnumerateDirectories($"/proc/{processId}/task"))
+            {
+                foreach (var child in File.ReadAllText(Path.Combine(thread, "children")).Split(' ', StringSplitOptions.RemoveEmptyEntries))
+                {
+                    found.Add(int.Parse(child, CultureInfo.InvariantCulture));
+                }
+            }
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // It ended meanwhile.
+        }
+    }
+}

@@ -1,0 +1,83 @@
+using System.IO.Enumeration;
+using MgrPlatform.Modules.Basics;
+
+namespace MgrPlatform.Modules.Processes;
+
+/// <summary>Measures a module's data directory in the background, when the module may have written to it. For one caller.</summary>
+internal sealed class DataFolderMeter(string folder)
+{
+    /// <summary>Empty files use up inodes, and take time to count.</summary>
+    private const long SmallestEntry = 4096;
+
+    /// <summary>A directory with many files is measured less often.</summary>
+    private static readonly TimeSpan PausePerEntry = TimeSpan.FromMicroseconds(200);
+
+    /// <summary>With less CPU time than this, a module has written a few MiB at most.</summary>
+    private static readonly TimeSpan WritingCpuTime = TimeSpan.FromMilliseconds(1);
+
+    /// <summary>For changes that take no CPU time of the module: <c>fallocate</c>, or an operator's cleanup.</summary>
+    private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(5);
+
+    private Task<Size>? _walk;
+    private Size _size;
+    private TimeSpan? _walkedAt;
+    private TimeSpan? _cpuAtWalk;
+
+    /// <returns>The size, if a measurement has completed since the last call.</returns>
+    public long? Poll(ProcessUsage? usage, TimeSpan now)
+    {
+        if (_walk is { IsCompleted: false })
+        {
+            return null;
+        }
+
+        var hasCompleted = _walk is not null;
+        _size = _walk?.GetAwaiter().GetResult() ?? _size;
+        _walk = null;
+        var elapsed = now - _walkedAt ?? TimeSpan.MaxValue;
+        if (elapsed >= PausePerEntry * _size.Entries && (elapsed >= IdleInterval || usage?.CpuTime - _cpuAtWalk >= WritingCpuTime))
+        {
+            (_cpuAtWalk, _walkedAt) = (usage?.CpuTime, now);
+            var deleted = (usage?.DeletedFiles ?? []).Where(file => file.Path.StartsWith(folder + '/', StringComparison.Ordinal));
+            _walk = Task.Run(() => Measure(deleted.Sum(static file => file.Bytes)));
+        }
+
+        return hasCompleted ? _size.Bytes : null;
+    }
+
+    /// <summary>Does not follow links.</summary>
+    private Size Measure(long deletedBytes)
+    {
+        var size = new Size(deletedBytes, 0);
+        var directories = new Stack<string>([folder]);
+        while (directories.TryPop(out var directory))
+        {
+            foreach (var path in List(directory))
+            {
+                var stat = Posix.TryStat(path);
+                size = new Size(size.Bytes + Math.Max(SmallestEntry, stat?.AllocatedBytes ?? 0), size.Entries + 1);
+                if (stat is { IsDirectory: true })
+                {
+                    directories.Push(path);
+                }
+            }
+        }
+
+        return size;
+    }
+
+    private static List<string> List(string directory)
+    {
+        try
+        {
+            var options = new EnumerationOptions { AttributesToSkip = 0 };
+            return [.. new FileSystemEnumerable<string>(directory, static (ref entry) => entry.ToFullPath(), options)];
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return []; // The module has removed it meanwhile.
+        }
+    }
+
+    private readonly record struct Size(long Bytes, long Entries);
+}

@@ -1,0 +1,29 @@
+using System.Collections.Immutable;
+using MgrPlatform.Modules.Settings;
+
+namespace MgrPlatform.Modules.Processes;
+
+/// <summary>The command line of a runner, and what its language needs in the environment.</summary>
+/// <param name="Program">An interpreter's name or path.</param>
+/// <param name="Entry">What <c>initialize</c> names as the file to load; null: the runner knows.</param>
+/// <param name="CanDumpStacks">SIGUSR1 makes the runner write its stacks to stderr.</param>
+public sealed record LaunchPlan(
+    string Program,
+    ImmutableArray<string> Arguments,
+    ImmutableDictionary<string, string> Environment,
+    string? Entry,
+    bool CanDumpStacks)
+{
+    /// <summary>The engine's name, as <c>module ls</c> shows it.</summary>
+    public string Engine { get; init; } = "";
+
+    /// <summary>One of our own programs beside the SDKs: by its executable where that needs no <c>dotnet</c>.</summary>
+    /// <param name="program">Its path below the SDKs' folder, without <c>.dll</c>.</param>
+    internal static LaunchPlan OfOwn(ModuleHostOptions options, string program, params string[] arguments)
+    {
+        var path = Path.Combine(options.SdkDirectory, program);
+        return !File.Exists(path + ".dll") || Directory.Exists(Path.Combine(options.SdkDirectory, "..", "runtime"))
+            ? new LaunchPlan(path, [.. arguments], [], null, CanDumpStacks: false)
+            : new LaunchPlan(options.DotNet, ["exec", path + ".dll", .. arguments], [], null, CanDumpStacks: false);
+    }
+}

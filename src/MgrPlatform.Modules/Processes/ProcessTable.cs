@@ -1,0 +1,152 @@
+using System.Buffers;
+using System.Buffers.Text;
+using System.Globalization;
+using System.IO.Enumeration;
+using System.Runtime.InteropServices;
+using System.Text;
+using MgrPlatform.Modules.Basics;
+
+namespace MgrPlatform.Modules.Processes;
+
+/// <summary>
+/// Reads what the kernel reports about processes. It calls the C library because this runs several times a second: .NET's file API makes
+/// twice as many system calls, and throws for every process that has exited or belongs to another user.
+/// </summary>
+internal static partial class ProcessTable
+{
+    private const int ReadOnlyCloseOnExec = 0x80000;
+    private const int StatLength = 1024;
+    private const int LongestEnvironment = 256 * 1024;
+
+    private static readonly EnumerationOptions Everything = new() { AttributesToSkip = 0, IgnoreInaccessible = false };
+
+    /// <summary>Null when the process is gone or hidden.</summary>
+    public static ProcessStat? Stat(int processId) => ReadStat($"/proc/{processId}/stat");
+
+    public static IEnumerable<ProcessStat> Threads(int processId) =>
+        Numbers($"/proc/{processId}/task").Select(thread => ReadStat($"/proc/{processId}/task/{thread}/stat")).OfType<ProcessStat>();
+
+    /// <summary>The entries of a directory in /proc whose names are numbers; none if it cannot be read.</summary>
+    public static List<int> Numbers(string directory)
+    {
+        try
+        {
+            return [.. new FileSystemEnumerable<int>(directory, NumberOf, Everything).Where(static number => number >= 0)];
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return [];
+        }
+
+        static int NumberOf(ref FileSystemEntry entry) =>
+            int.TryParse(entry.FileName, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : -1;
+    }
+
+    /// <summary>The exact CPU time of all threads, with one system call. Null when the process is gone.</summary>
+    public static long? CpuNanoseconds(int processId)
+    {
+        // The clock id that clock_getcpuclockid(3) computes.
+        return GetClockTime((~processId << 3) | 2, out var time) == 0 ? (time.Seconds * 1_000_000_000L) + time.Nanoseconds : null;
+    }
+
+    /// <summary>Negative when the process is gone.</summary>
+    public static int SessionOf(int processId) => GetSessionId(processId);
+
+    /// <summary>The id that was last given to a process or thread; 0 if unknown.</summary>
+    public static long LastProcessId()
+    {
+        Span<byte> buffer = stackalloc byte[128];
+        var text = buffer[..Read("/proc/loadavg", buffer)];
+        return ParseNumber(text[(text.LastIndexOf((byte)' ') + 1)..]);
+    }
+
+    /// <summary>The part of the resident memory that is mapped from files in memory.</summary>
+    public static long SharedBytes(int processId)
+    {
+        Span<byte> buffer = stackalloc byte[4096];
+        var status = buffer[..Read($"/proc/{processId}/status", buffer)];
+        var label = "\nRssShmem:"u8;
+        return status.IndexOf(label) is >= 0 and var start ? ParseNumber(status[(start + label.Length)..].TrimStart("\t "u8)) * 1024 : 0;
+    }
+
+    /// <summary>A variable of the environment with which the process was started.</summary>
+    public static string? Variable(int processId, string name)
+    {
+        var buffer = ArrayPool<byte>.Shared.Rent(LongestEnvironment);
+        ReadOnlySpan<byte> environment = buffer.AsSpan(0, Read($"/proc/{processId}/environ", buffer));
+        var wanted = Encoding.UTF8.GetBytes($"{name}=");
+        string? value = null;
+        foreach (var range in environment.Split((byte)0))
+        {
+            if (value is null && environment[range].StartsWith(wanted))
+            {
+                value = Encoding.UTF8.GetString(environment[range][wanted.Length..]);
+            }
+        }
+
+        buffer.AsSpan(0, environment.Length).Clear(); // It may hold another process's secrets.
+        ArrayPool<byte>.Shared.Return(buffer);
+        return value;
+    }
+
+    /// <summary>Open files that have no name: memfds, and files that were deleted.</summary>
+    public static List<UnnamedFile> UnnamedFiles(int processId, List<int> descriptors)
+    {
+        List<UnnamedFile> files = [];
+        Span<byte> buffer = stackalloc byte[4096];
+        foreach (var descriptor in descriptors)
+        {
+            var link = $"/proc/{processId}/fd/{descriptor}";
+            var target = buffer[..(int)Math.Max(0, ReadLink(link, ref MemoryMarshal.GetReference(buffer), buffer.Length))];
+            if (target.EndsWith(" (deleted)"u8) && Posix.TryStat(link, followLink: true) is { IsFile: true } stat)
+            {
+                files.Add(new UnnamedFile(Encoding.UTF8.GetString(target), stat.Inode, stat.AllocatedBytes));
+            }
+        }
+
+        return files;
+    }
+
+    private static ProcessStat? ReadStat(string path)
+    {
+        Span<byte> buffer = stackalloc byte[StatLength];
+        return ProcessStat.Parse(buffer[..Read(path, buffer)]);
+    }
+
+    private static long ParseNumber(ReadOnlySpan<byte> text) => Utf8Parser.TryParse(text, out long number, out _) ? number : 0;
+
+    /// <returns>The number of bytes; 0 if the file cannot be read. /proc fills the buffer in one call.</returns>
+    private static int Read(string path, Span<byte> buffer)
+    {
+        var file = Open(path, ReadOnlyCloseOnExec);
+        if (file < 0)
+        {
+            return 0;
+        }
+
+        var length = ReadFile(file, ref MemoryMarshal.GetReference(buffer), buffer.Length);
+        _ = Close(file);
+        return (int)Math.Max(0, length);
+    }
+
+    [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Open(string path, int flags);
+
+    [LibraryImport("libc", EntryPoint = "read")]
+    private static partial nint ReadFile(int file, ref byte buffer, nint length);
+
+    [LibraryImport("libc", EntryPoint = "close")]
+    private static partial int Close(int file);
+
+    [LibraryImport("libc", EntryPoint = "readlink", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial nint ReadLink(string path, ref byte buffer, nint length);
+
+    [LibraryImport("libc", EntryPoint = "getsid")]
+    private static partial int GetSessionId(int processId);
+
+    [LibraryImport("libc", EntryPoint = "clock_gettime")]
+    private static partial int GetClockTime(int clock, out TimeSpec time);
+
+    [StructLayout(LayoutKind.Sequential)]
+    private readonly record struct TimeSpec(nint Seconds, nint Nanoseconds);
+}

@@ -1,0 +1,89 @@
+using MgrPlatform.Modules.Basics;
+
+namespace MgrPlatform.Modules.Processes;
+
+/// <summary>
+/// A host's private folder for sockets and documents, in memory (/dev/shm) where there is such a place. It holds a lock that ends with its
+/// owner, however he ends. Process numbers would not do: managers in containers may share the place and not see each other.
+/// </summary>
+internal sealed class RunFolder : IDisposable
+{
+    private const string Memory = "/dev/shm";
+    private const string LockName = "lock";
+
+    private readonly FileStream _lock;
+
+    /// <param name="fallback">Where the folder is made when there is no place in memory.</param>
+    public RunFolder(string fallback)
+    {
+        var name = $"mgrp-{Environment.ProcessId}-{Path.GetRandomFileName()}";
+        var parent = Directory.Exists(Memory) ? Memory : PrivateFolder.Ensure(fallback);
+        var unlocked = PrivateFolder.Ensure(Path.Combine(parent, "." + name));
+        _lock = Open(unlocked, FileMode.Create);
+        FullName = Path.Combine(parent, name);
+        Directory.Move(unlocked, FullName); // Nobody finds it without its lock.
+    }
+
+    public string FullName { get; }
+
+    /// <summary>Ends the children of hosts that were killed, and removes their folders.</summary>
+    /// <param name="tell">Is told of a folder and of the number of its children.</param>
+    public void RemoveAbandoned(Action<string, int> tell)
+    {
+        foreach (var folder in Directory.GetDirectories(Path.GetDirectoryName(FullName)!, "mgrp-*").Where(IsAbandoned))
+        {
+            if (ChildFamily.KillMarked(folder + ":") is > 0 and var killed)
+            {
+                tell(folder, killed);
+            }
+
+            Remove(folder);
+        }
+    }
+
+    public void Dispose()
+    {
+        Directory.Delete(FullName, recursive: true);
+        _lock.Dispose();
+    }
+
+    private static FileStream Open(string folder, FileMode mode) =>
+        new(Path.Combine(folder, LockName), mode, FileAccess.ReadWrite, FileShare.None);
+
+    private static bool IsAbandoned(string folder)
+    {
+        if (Posix.TryStat(folder) is not { } stat || stat.Owner != Posix.EffectiveUser)
+        {
+            return false;
+        }
+
+        try
+        {
+            Open(folder, FileMode.Open).Dispose();
+            return true;
+        }
+        catch (FileNotFoundException)
+        {
+            return true;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return false; // Its owner has it, or another manager that starts now and looks at it too.
+        }
+    }
+
+    /// <summary>Another manager that starts now sees it too: it belongs to the one that moves it away first.</summary>
+    private void Remove(string folder)
+    {
+        var taken = Path.Combine(FullName, Path.GetFileName(folder));
+        try
+        {
+            Directory.Move(folder, taken);
+            Directory.Delete(taken, recursive: true);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // Gone, or going with our own folder at the latest: no reason not to start.
+        }
+    }
+}

@@ -1,0 +1,83 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using System.Text;
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Dispatch;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Settings;
+
+namespace MgrPlatform.Modules.Reports;
+
+/// <summary>Exceptions that left a module, on their way to Ceph's module <c>crash</c>. They wait while that does not run.</summary>
+internal sealed class CrashReports(
+    HostEnvironment env, ModuleDirectory modules, ModuleCommandTable commands, CommandRouter router, HostSignals signals) : IHostFeature
+{
+    private const string Command = "crash post";
+    private const int MostWaiting = 32;
+    private const int MostLines = 50;
+    private const int LongestLine = 300;
+
+    // Each is a key of the monitors for a year: a module that throws at every notification must not fill them.
+    private static readonly TimeSpan Silence = TimeSpan.FromHours(1);
+
+    private readonly ConcurrentQueue<byte[]> _waiting = new();
+    private readonly ConcurrentDictionary<(string Module, string Caller), DateTimeOffset> _told = new();
+
+    public Task Posting { get; private set; } = Task.CompletedTask;
+
+    public void Register(FeatureRegistry registry)
+    {
+        registry.Crashed += Add;
+        registry.AddStep("crash reports", () => Post(signals.Stopping));
+        registry.BeforeDrain.Add(() => Posting);
+    }
+
+    /// <summary>From any thread.</summary>
+    private void Add(string module, string caller, string traceback)
+    {
+        var now = env.Time.GetUtcNow();
+        if (_waiting.Count >= MostWaiting || now - _told.GetValueOrDefault((module, caller)) < Silence)
+        {
+            return;
+        }
+
+        _told[(module, caller)] = now;
+        var stamp = now.ToString("yyyy-MM-ddTHH:mm:ss.ffffffZ", CultureInfo.InvariantCulture);
+        var lines = ControlCharacters.ReplaceKeepingLines(traceback).TrimEnd().Split('\n')
+            .Select(static line => line[..Math.Min(line.Length, LongestLine)]).ToList();
+
+        // Python names the exception last, the others first.
+        var isPython = lines[0].StartsWith("Traceback", StringComparison.Ordinal);
+        var backtrace = isPython ? lines.Skip(1).TakeLast(MostLines) : lines.Take(MostLines);
+
+        // The crash module of 16.2 ignores mgr_module, and would report that the manager has crashed.
+        var identity = env.Backend.Identity;
+        var entity = identity.Release == "pacific" ? $"mgr.{identity.ManagerId} module {module}" : $"mgr.{identity.ManagerId}";
+        var report = new JsonObject
+        {
+            ["crash_id"] = $"{stamp}_{Guid.NewGuid()}",
+            ["timestamp"] = stamp,
+            ["process_name"] = "mgrp",
+            ["entity_name"] = entity,
+            ["ceph_version"] = identity.CephVersion.Split(' ').ElementAtOrDefault(2),
+            ["utsname_hostname"] = Environment.MachineName,
+            ["mgr_module"] = module,
+            ["mgr_module_caller"] = caller,
+            ["mgr_python_exception"] = lines[isPython ? ^1 : 0].Split(':')[0],
+            ["backtrace"] = new JsonArray([.. backtrace.Select(static line => (JsonNode)line)]),
+        };
+        _waiting.Enqueue(Encoding.UTF8.GetBytes(report.ToJsonString()));
+    }
+
+    /// <summary>Hands the next one over. Called by the host's loop.</summary>
+    private void Post(CancellationToken cancellationToken)
+    {
+        if (Posting.IsCompleted && commands.Table.Find(Command) is { } entry && modules.Find(entry.Owner)?.Current is not null
+            && _waiting.TryDequeue(out var report))
+        {
+            Posting = router.ExecuteForModuleAsync(
+                new CommandRequest(new JsonObject { ["prefix"] = Command }, report, CommandCaller.Local), cancellationToken);
+        }
+    }
+}

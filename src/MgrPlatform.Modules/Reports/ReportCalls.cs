@@ -1,0 +1,170 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Settings;
+using MgrPlatform.PluginSdk;
+using static MgrPlatform.Modules.Basics.CallParameters;
+
+namespace MgrPlatform.Modules.Reports;
+
+/// <summary>The calls by which a run reports to operators: health checks, progress and the cluster log.</summary>
+internal sealed class ReportCalls(HostEnvironment env, ModuleDirectory modules, RunReports reports) : IHostFeature
+{
+    private const int MostChecks = 100;
+    private const int MostDetails = 1000;
+
+    public void Register(FeatureRegistry registry)
+    {
+        registry.AddCall("set_health_checks", SetHealthChecks);
+        registry.AddCall("progress_update", UpdateProgress);
+        registry.AddCall("progress_complete", CompleteProgress);
+        registry.AddCall("progress_clear", (caller, _) => ClearProgress(caller));
+        registry.AddCall("cluster_log", WriteClusterLogAsync);
+        registry.AddCall("set_uri", SetUri);
+        registry.RunEnded += reports.Forget;
+        registry.AddCheck(CheckKind.Limit, () =>
+            from agent in modules.All
+            from limit in reports.ExceededLimitsOf(agent.Name)
+            select $"Module '{agent.Name}' exceeds its limit of {limit}; the rest is not shown");
+    }
+
+    private Action<Utf8JsonWriter>? SetHealthChecks(ModuleCalls caller, JsonElement parameters)
+    {
+        if (!caller.Plugin.Capabilities.Health)
+        {
+            throw caller.Deny("raise health checks", "\"health\": true");
+        }
+
+        var checks = ImmutableSortedDictionary.CreateBuilder<string, HealthCheck>(StringComparer.Ordinal);
+        var advice = ImmutableSortedDictionary.CreateBuilder<string, HealthAdvice>(StringComparer.Ordinal);
+        foreach (var check in parameters.GetProperty("checks").EnumerateObject().Take(MostChecks))
+        {
+            if (check.Name.Length is 0 or > LongestName)
+            {
+                throw new ModuleCallException(-Errno.Invalid, $"a health check code must have 1 to {LongestName} characters");
+            }
+
+            var body = check.Value;
+            var details = body.TryGetProperty("detail", out var given) && given.ValueKind == JsonValueKind.Array
+                ? given.EnumerateArray().Where(line => line.ValueKind == JsonValueKind.String).Take(MostDetails)
+                    .Select(line => Lines(caller.Agent.Secrets.Apply(line.GetString()!))).ToImmutableArray()
+                : [];
+            var severity = OptionalText(body, "severity") switch
+            {
+                "error" => HealthSeverity.Error,
+                "warning" or null => HealthSeverity.Warning,
+                var other => throw new ModuleCallException(
+                    -Errno.Invalid, $"{check.Name}: severity '{other}' is not one of warning, error"),
+            };
+            var count = Number(body, "count");
+            var summary = Line(caller.Agent.Secrets.Apply(OptionalText(body, "summary") ?? check.Name));
+            checks[Line(check.Name)] = new HealthCheck(severity, summary, count > 0 ? count : Math.Max(1, details.Length), details);
+            var (explanation, remedy) = (Advice(caller, body, "explanation"), Advice(caller, body, "remedy"));
+            if (explanation.Length > 0 || remedy.Length > 0)
+            {
+                advice[Line(check.Name)] = new HealthAdvice(explanation, remedy);
+            }
+        }
+
+        var isTruncated = HealthBudget.Truncate(checks) || parameters.GetProperty("checks").GetPropertyCount() > MostChecks;
+        var excess = isTruncated ? $"{MostChecks} health checks with {HealthBudget.MaxBytes >> 10} KiB of details" : null;
+        reports.SetHealthChecks(caller.Plugin.Name, caller.Run, checks.ToImmutable(), advice.ToImmutable(), excess);
+        return null;
+    }
+
+    private static string Advice(ModuleCalls caller, JsonElement check, string name) =>
+        ControlCharacters.ReplaceKeepingLines(Cut(caller.Agent.Secrets.Apply(OptionalText(check, name) ?? ""))).Trim();
+
+    private Action<Utf8JsonWriter>? UpdateProgress(ModuleCalls caller, JsonElement parameters)
+    {
+        RequireProgress(caller);
+        var fraction = parameters.TryGetProperty("fraction", out var value) && value.ValueKind == JsonValueKind.Number
+            ? value.GetDouble()
+            : 0;
+        var id = Line(Text(parameters, "id"));
+        var message = Line(caller.Agent.Secrets.Apply(OptionalText(parameters, "message") ?? ""));
+        reports.UpdateProgress(
+            caller.Run, new ProgressEvent(caller.Plugin.Name, id, message, Math.Clamp(fraction, 0, 1), Flag(parameters, "add_to_ceph_s")));
+        return null;
+    }
+
+    private Action<Utf8JsonWriter>? CompleteProgress(ModuleCalls caller, JsonElement parameters)
+    {
+        RequireProgress(caller);
+        reports.CompleteProgress(caller.Plugin.Name, Line(Text(parameters, "id")));
+        return null;
+    }
+
+    private Action<Utf8JsonWriter>? ClearProgress(ModuleCalls caller)
+    {
+        RequireProgress(caller);
+        reports.ClearProgress(caller.Plugin.Name);
+        return null;
+    }
+
+    private static void RequireProgress(ModuleCalls caller)
+    {
+        if (!caller.Plugin.Capabilities.Progress)
+        {
+            throw caller.Deny("report progress", "\"progress\": true");
+        }
+    }
+
+    /// <summary>Above the rate limit the response is delayed. That slows the module down, and loses none of its audit records.</summary>
+    private async Task<Action<Utf8JsonWriter>?> WriteClusterLogAsync(
+        ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
+    {
+        if (!caller.Plugin.Capabilities.ClusterLog)
+        {
+            throw caller.Deny("write to the cluster log", "\"cluster_log\": true");
+        }
+
+        var level = OptionalText(parameters, "level") ?? "info";
+        if (level is not ("debug" or "info" or "sec" or "warning" or "error"))
+        {
+            throw new ModuleCallException(-Errno.Invalid, $"level '{Cut(level)}' is not one of debug, info, sec, warning, error");
+        }
+
+        var channel = OptionalText(parameters, "channel") ?? "cluster";
+        if (channel.Length is 0 or > LongestName)
+        {
+            throw new ModuleCallException(-Errno.Invalid, $"a channel name must have 1 to {LongestName} characters");
+        }
+
+        // The name keeps a line from passing as another sender's. A module without a manifest has the manager's key and could send
+        // any line itself, and Ceph's tests expect its lines unchanged.
+        var message = Lines(caller.Agent.Secrets.Apply(Text(parameters, "message")));
+        var name = $"{caller.Plugin.Name}: ";
+        if (!caller.Plugin.IsCephPlugin && !message.StartsWith(name, StringComparison.Ordinal))
+        {
+            message = name + message;
+        }
+
+        var delay = caller.Agent.Log.Cluster.WriteThrottled(env.Backend, new ClusterLogEntry(Line(channel), level, message))
+            ?? throw new ModuleCallException(-Errno.TryAgain, "the cluster log rate limit is exceeded; wait for earlier calls to return");
+        await Task.Delay(delay, env.Time, cancellationToken);
+        return null;
+    }
+
+    private Action<Utf8JsonWriter>? SetUri(ModuleCalls caller, JsonElement parameters)
+    {
+        var uri = OptionalText(parameters, "uri");
+        if (uri?.Length > LongestMessage)
+        {
+            throw new ModuleCallException(-Errno.TooLong, $"a URI may have at most {LongestMessage} characters");
+        }
+
+        var name = OptionalText(parameters, "name") ?? caller.Agent.Name;
+        if (name != caller.Agent.Name && (!ManifestReader.NamePattern().IsMatch(name) || modules.Find(name) is not null))
+        {
+            throw new ModuleCallException(
+                -Errno.Invalid, "a service name must be lowercase letters, digits and _, and not another module's name");
+        }
+
+        reports.SetUri(caller.Agent.Name, caller.Run, name, uri is null ? null : Line(caller.Agent.Secrets.Apply(uri)));
+        return null;
+    }
+}

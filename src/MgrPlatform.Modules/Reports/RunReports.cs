@@ -1,0 +1,214 @@
+using System.Collections.Immutable;
+using System.Text;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.PluginSdk;
+
+namespace MgrPlatform.Modules.Reports;
+
+/// <summary>
+/// What modules tell the cluster of themselves: health checks, progress, where they answer, what clients they are. A run takes back with
+/// its end what it has said, for the next one knows nothing of it; what a later run has said meanwhile stays. Safe from any thread.
+/// </summary>
+internal sealed class RunReports(IModuleBackend backend)
+{
+    private const int MostProgressEvents = 1000;
+    private const int MaxProgressBytes = 256 << 10;
+    private const int MostServices = 8;
+    private const int MostClients = 1000;
+
+    private static readonly string ProgressLimit = $"{MostProgressEvents} progress events with {MaxProgressBytes >> 10} KiB of text";
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, int> _checks = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, IReadOnlyDictionary<string, HealthAdvice>> _advice = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (string Module, int Run)> _uris = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, ProgressOwner> _progress = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string?> _healthExcess = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _progressExcess = new(StringComparer.Ordinal);
+    private ImmutableArray<(string Module, int Run, ModuleClient Client)> _clients = [];
+
+    public QueriesOfRuns Queries { get; } = new(backend);
+
+    /// <summary>By the codes of the checks that the module currently raises.</summary>
+    public IReadOnlyDictionary<string, HealthAdvice> AdviceOf(string module)
+    {
+        lock (_lock)
+        {
+            return _advice.GetValueOrDefault(module) ?? ImmutableDictionary<string, HealthAdvice>.Empty;
+        }
+    }
+
+    /// <summary>The limits that currently keep a part of the module's reports from being shown.</summary>
+    public List<string> ExceededLimitsOf(string module)
+    {
+        lock (_lock)
+        {
+            List<string> limits = _healthExcess.GetValueOrDefault(module) is { } health ? [health] : [];
+            if (_progressExcess.Contains(module))
+            {
+                limits.Add(ProgressLimit);
+            }
+
+            return limits;
+        }
+    }
+
+    /// <param name="exceededLimit">The limit at which the checks were truncated, or null.</param>
+    public void SetHealthChecks(
+        string module,
+        int run,
+        ImmutableSortedDictionary<string, HealthCheck> checks,
+        IReadOnlyDictionary<string, HealthAdvice> advice,
+        string? exceededLimit)
+    {
+        lock (_lock)
+        {
+            _checks[module] = run;
+            _advice[module] = advice;
+            _healthExcess[module] = exceededLimit;
+            backend.SetHealthChecks(module, checks);
+        }
+    }
+
+    public void SetUri(string module, int run, string name, string? uri)
+    {
+        lock (_lock)
+        {
+            var isRefused = _uris.TryGetValue(name, out var teller)
+                ? teller.Module != module
+                : _uris.Values.Count(other => other.Module == module) >= MostServices;
+            if (isRefused && name != module)
+            {
+                throw new ModuleCallException(
+                    -Errno.Exists, $"'{name}' belongs to another module, or this module has {MostServices} services already");
+            }
+
+            _uris[name] = (module, run);
+            backend.SetServiceUri(name, uri);
+        }
+    }
+
+    /// <param name="replaces">Its other clients of this name are there no more.</param>
+    /// <exception cref="ModuleCallException">There are too many.</exception>
+    public void AddClient(string module, int run, ModuleClient client, bool replaces)
+    {
+        lock (_lock)
+        {
+            var others = _clients.RemoveAll(
+                known => (known.Module, known.Run) == (module, run)
+                    && (known.Client == client || (replaces && known.Client.Name == client.Name)));
+            if (others.Count(known => known.Module == module) >= MostClients)
+            {
+                throw new ModuleCallException(-Errno.TryAgain, $"module '{module}' has {MostClients} clients already; unregister some");
+            }
+
+            SetClients(others.Add((module, run, client)));
+        }
+    }
+
+    public bool HasClients(string module) => _clients.Any(known => known.Module == module);
+
+    public void RemoveClient(string module, int run, ModuleClient client)
+    {
+        lock (_lock)
+        {
+            SetClients(_clients.Remove((module, run, client)));
+        }
+    }
+
+    /// <exception cref="ModuleCallException">The event is another module's, or there are too many.</exception>
+    public void UpdateProgress(int run, ProgressEvent progress)
+    {
+        lock (_lock)
+        {
+            if (IsOfAnother(progress.Owner, progress.Id))
+            {
+                throw new ModuleCallException(-Errno.Exists, $"another module has a progress event '{progress.Id}'; choose another id");
+            }
+
+            var bytes = Encoding.UTF8.GetByteCount(progress.Id) + Encoding.UTF8.GetByteCount(progress.Message);
+            var others = _progress.Where(known => known.Value.Module == progress.Owner && known.Key != progress.Id).ToList();
+            if (others.Count >= MostProgressEvents || others.Sum(static known => known.Value.Bytes) + bytes > MaxProgressBytes)
+            {
+                _progressExcess.Add(progress.Owner);
+                throw new ModuleCallException(
+                    -Errno.TryAgain, $"module '{progress.Owner}' has reached its limit of {ProgressLimit}; complete some");
+            }
+
+            _progress[progress.Id] = new ProgressOwner(progress.Owner, run, bytes);
+            backend.UpdateProgress(progress);
+        }
+    }
+
+    /// <summary>Does nothing to an event of another module.</summary>
+    public void CompleteProgress(string module, string id)
+    {
+        lock (_lock)
+        {
+            if (!IsOfAnother(module, id))
+            {
+                _progress.Remove(id);
+                _progressExcess.Remove(module);
+                backend.CompleteProgress(id);
+            }
+        }
+    }
+
+    public void ClearProgress(string module)
+    {
+        lock (_lock)
+        {
+            Complete(teller => teller.Module == module);
+            backend.ClearProgress(module);
+        }
+    }
+
+    /// <summary>The run is not there any more to take it back itself.</summary>
+    public void Forget(string module, int run)
+    {
+        Queries.Remove(module, run, null);
+        lock (_lock)
+        {
+            Complete(teller => teller.Module == module && teller.Run == run);
+            if (_checks.GetValueOrDefault(module) == run && _checks.Remove(module))
+            {
+                _advice.Remove(module);
+                _healthExcess.Remove(module);
+                backend.SetHealthChecks(module, ImmutableSortedDictionary<string, HealthCheck>.Empty);
+            }
+
+            foreach (var (name, _) in _uris.Where(told => told.Value == (module, run)).ToList())
+            {
+                _uris.Remove(name);
+                backend.SetServiceUri(name, null);
+            }
+
+            SetClients(_clients.RemoveAll(known => (known.Module, known.Run) == (module, run)));
+        }
+    }
+
+    private void SetClients(ImmutableArray<(string Module, int Run, ModuleClient Client)> clients)
+    {
+        if (clients != _clients)
+        {
+            _clients = clients;
+            backend.SetClients([.. clients.Select(static known => known.Client)]);
+        }
+    }
+
+    /// <summary>The ids are the cluster's: one module must not overwrite or end what another shows.</summary>
+    private bool IsOfAnother(string module, string id) => _progress.TryGetValue(id, out var teller) && teller.Module != module;
+
+    private void Complete(Func<ProgressOwner, bool> isMeant)
+    {
+        foreach (var (id, owner) in _progress.Where(told => isMeant(told.Value)).ToList())
+        {
+            _progress.Remove(id);
+            _progressExcess.Remove(owner.Module);
+            backend.CompleteProgress(id);
+        }
+    }
+
+    private sealed record ProgressOwner(string Module, int Run, int Bytes);
+}

@@ -1,0 +1,97 @@
+using System.Text.Json;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Runtimes.Rpc;
+using MgrPlatform.Modules.Sandbox;
+using MgrPlatform.PluginSdk;
+
+namespace MgrPlatform.Modules.Runtimes.Confined;
+
+/// <summary>Adds the diagnosis of a denied operation to a sandboxed module's errors, and keeps its pickles from other modules.</summary>
+internal static class ConfinedReplies
+{
+    private const string Pickle = "pickle";
+
+    /// <summary>Sends a request to a confined runner.</summary>
+    public static RunnerCall Begin(RpcConnection connection, string method, Action<Utf8JsonWriter> writeParameters, Confinement confinement)
+    {
+        if (method == "initialize")
+        {
+            // A large store is passed as a file.
+            var parameters = JsonElement.Parse(JsonBytes.Write(new RpcAnswer(writeParameters).WriteTo).Span);
+            writeParameters = writer => confinement.WriteWithLinks(writer, parameters);
+        }
+
+        var call = connection.Begin(method, writeParameters);
+        return call with { Answer = CheckAsync(call.Answer, method, confinement) };
+    }
+
+    /// <summary>Unpickling runs code, so a pickle would let a sandboxed module run code in the module that receives it.</summary>
+    /// <param name="plain">The member that has the same data as JSON, if JSON can express it.</param>
+    public static JsonElement WithoutPickle(JsonElement message, string plain, string what)
+    {
+        if (message.ValueKind != JsonValueKind.Object || !message.TryGetProperty(Pickle, out _))
+        {
+            return message;
+        }
+
+        return message.TryGetProperty(plain, out _)
+            ? With(message, Pickle, null)
+            : throw new ModuleCallException(
+                -Errno.AccessDenied, $"a sandboxed module cannot pass Python objects to another module; use {what} that JSON can express");
+    }
+
+    /// <summary>A copy of an object with one member replaced, or removed if <paramref name="writeValue"/> is null.</summary>
+    public static JsonElement With(JsonElement message, string name, Action<Utf8JsonWriter>? writeValue)
+    {
+        var json = JsonBytes.Write(writer =>
+        {
+            writer.WriteStartObject();
+            foreach (var member in message.EnumerateObject().Where(member => !member.NameEquals(name)))
+            {
+                member.WriteTo(writer);
+            }
+
+            if (writeValue is not null)
+            {
+                writer.WritePropertyName(name);
+                writeValue(writer);
+            }
+
+            writer.WriteEndObject();
+        });
+        return JsonElement.Parse(json.Span);
+    }
+
+    private static async Task<JsonElement> CheckAsync(Task<JsonElement> pending, string method, Confinement confinement)
+    {
+        JsonElement reply;
+        try
+        {
+            reply = await pending;
+        }
+        catch (ModuleCallException error)
+        {
+            if (confinement.Diagnose($"{error.Traceback}\n{error.Message}") is not { } advice)
+            {
+                throw;
+            }
+
+            var traceback = error.Traceback is null ? null : $"{error.Traceback.TrimEnd()}\n{advice}";
+            throw new ModuleCallException(error.Errno, $"{error.Message}; {advice}", traceback) { File = error.File, Line = error.Line };
+        }
+
+        if (method == "remote")
+        {
+            return WithoutPickle(reply, "value", "a result");
+        }
+
+        if (CallParameters.TextOrNull(reply, "stderr") is { Length: > 0 } status && CallParameters.Number(reply, "retval") != 0
+            && confinement.Diagnose(status) is { } diagnosis)
+        {
+            return With(reply, "stderr", writer => writer.WriteStringValue($"{status.TrimEnd()}\n{diagnosis}"));
+        }
+
+        return reply;
+    }
+}

@@ -1,0 +1,105 @@
+using MgrPlatform.Modules.Backend;
+
+namespace MgrPlatform.Modules.Runtimes;
+
+/// <summary>
+/// Hands large documents to children as files in memory: one file a version, however many modules read it. A file stays for a while after
+/// it was last handed out, because a child may have been told its path and not opened it yet.
+/// </summary>
+internal sealed class DocumentFiles(string folder, TimeProvider time) : IDisposable
+{
+    private const int LongestName = 64;
+    private const int Large = 16 * 1024 * 1024;
+    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(60);
+
+    // For large files, and for those that have only one reader.
+    private static readonly TimeSpan ShortGrace = TimeSpan.FromSeconds(10);
+    private readonly Lock _lock = new();
+    private readonly Dictionary<(string Name, long Version), DocumentFile> _files = [];
+    private long _lastFile;
+    private long _lastOnce;
+
+    public string Folder => folder;
+
+    public string PathOf(Document document) => PathOf(document, document.Json.Length >= Large ? ShortGrace : Grace);
+
+    /// <summary>A file for a result that no other call shares.</summary>
+    public string PathOfOnce(string name, ReadOnlyMemory<byte> json) =>
+        PathOf(new Document($"once {name}", Interlocked.Increment(ref _lastOnce), () => json), ShortGrace);
+
+    /// <summary>Deletes the files whose time is up. The host's loop calls it, so that the last file does not stay forever.</summary>
+    public void RemoveOld()
+    {
+        lock (_lock)
+        {
+            foreach (var (key, file) in _files)
+            {
+                if (file.Path.IsValueCreated && time.GetElapsedTime(file.HandedOut) > file.Grace)
+                {
+                    _files.Remove(key);
+                    File.Delete(file.Path.Value);
+                }
+            }
+        }
+    }
+
+    public string PathOf(Document document, TimeSpan grace)
+    {
+        DocumentFile file;
+        lock (_lock)
+        {
+            RemoveOld();
+            if (!_files.TryGetValue((document.Name, document.Version), out file!))
+            {
+                var path = NewPath(document);
+                file = new DocumentFile(new Lazy<string>(() => Write(path, document)), grace);
+                _files[(document.Name, document.Version)] = file;
+            }
+
+            file.HandedOut = time.GetTimestamp();
+        }
+
+        try
+        {
+            var written = file.Path.Value; // Outside the lock: a large one takes a while.
+            file.HandedOut = time.GetTimestamp();
+            return written;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            lock (_lock)
+            {
+                _files.Remove((document.Name, document.Version)); // There may be room the next time.
+            }
+
+            throw;
+        }
+    }
+
+    public void Dispose() => Directory.Delete(folder, recursive: true);
+
+    private static string Write(string path, Document document)
+    {
+        File.WriteAllBytes(path, document.Json.Span);
+        return path;
+    }
+
+    /// <summary>
+    /// Names come from the backend, but "device &lt;id&gt;" carries what a disk calls itself;
+    /// the number keeps apart what then looks the same.
+    /// </summary>
+    private string NewPath(Document document)
+    {
+        var name = string.Concat(document.Name.Take(LongestName).Select(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-' ? c : '_'));
+        return Path.Combine(folder, $"{name}.{document.Version}.{++_lastFile}.json");
+    }
+
+    private sealed class DocumentFile(Lazy<string> path, TimeSpan grace)
+    {
+        public TimeSpan Grace { get; } = grace;
+
+        public Lazy<string> Path { get; } = path;
+
+        public long HandedOut { get; set; }
+    }
+}

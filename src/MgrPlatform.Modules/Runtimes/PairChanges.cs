@@ -1,0 +1,78 @@
+using System.Text.Json;
+using MgrPlatform.Modules.Options;
+using Change = System.Collections.Generic.KeyValuePair<string, string?>;
+
+namespace MgrPlatform.Modules.Runtimes;
+
+/// <summary>Sends the <c>options</c> and <c>store</c> notifications.</summary>
+internal static class PairChanges
+{
+    public const string Options = "options";
+    public const string Store = "store";
+
+    // JSON can need six bytes for a character, and a message has 16 MiB.
+    private const int MaxBatchCharacters = 1024 * 1024;
+
+    /// <summary>Uses as many messages as it needs. A run that misses a change would keep a stale value, so it is killed.</summary>
+    /// <param name="changes">Names without the module's prefix. A null value is a removal.</param>
+    public static void Send(IRunner runner, string method, IEnumerable<Change> changes)
+    {
+        try
+        {
+            foreach (var batch in Batches(changes))
+            {
+                runner.Notify(method, writer => Write(writer, method, batch));
+            }
+        }
+        catch (Exception error)
+        {
+            runner.Kill($"a change of its {method} could not be delivered: {error.Message}");
+        }
+    }
+
+    private static IEnumerable<List<Change>> Batches(IEnumerable<Change> changes)
+    {
+        List<Change> batch = [];
+        var characters = 0;
+        foreach (var change in changes)
+        {
+            var length = change.Key.Length + (change.Value?.Length ?? 0) + 1;
+            if (batch.Count > 0 && characters + length > MaxBatchCharacters)
+            {
+                yield return batch;
+                (batch, characters) = ([], 0);
+            }
+
+            batch.Add(change);
+            characters += length;
+        }
+
+        if (batch.Count > 0)
+        {
+            yield return batch;
+        }
+    }
+
+    private static void Write(Utf8JsonWriter writer, string method, List<Change> changes)
+    {
+        var set = changes.FindAll(static change => change.Value is not null);
+        writer.WriteStartObject("set");
+        foreach (var (name, value) in set)
+        {
+            writer.WriteString(name, value);
+        }
+
+        writer.WriteEndObject();
+        writer.WriteStartArray("removed");
+        foreach (var (name, _) in changes.Where(static change => change.Value is null))
+        {
+            writer.WriteStringValue(name);
+        }
+
+        writer.WriteEndArray();
+        if (method == Options)
+        {
+            NormalizedOptions.Write(writer, set!);
+        }
+    }
+}

@@ -1,0 +1,69 @@
+using System.Runtime.CompilerServices;
+using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Logs;
+using MgrPlatform.Modules.Packages;
+using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Sandbox.Kernel;
+using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Storage;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Modules.Sandbox;
+
+/// <summary>Decides each run's sandbox. Thread-safe.</summary>
+/// <param name="storedOptions">With the secrets, because a grant can name a secret option, such as a webhook's URL.</param>
+internal sealed class SandboxPlanner(HostEnvironment env, Func<KeySnapshot> storedOptions, DocumentLinks links)
+{
+    public KernelSupport Kernel => KernelSupport.OfThisHost(env.Options.HighestLandlockAbi);
+
+    public SandboxPolicy PolicyOf(Plugin plugin) => SandboxPolicy.Of(plugin, env.Backend.Identity.ManagerId, storedOptions());
+
+    /// <summary>The sandbox of a new run; null when it is unconfined.</summary>
+    /// <exception cref="RunnerStartException">The module must not start.</exception>
+    public Confinement? Plan(Plugin plugin, ModuleLog log, ModuleAccount account)
+    {
+        var policy = PolicyOf(plugin);
+        if (FindRefusal(plugin, policy) is { } refusal)
+        {
+            throw new RunnerStartException(refusal, isPermanent: true);
+        }
+
+        return policy.Sandbox is null ? null : new Confinement(log, account, plugin, policy, Kernel, env.Options, links);
+    }
+
+    public string? FindRefusal(Plugin plugin, SandboxPolicy policy)
+    {
+        const string Required = "'module trust require-sandbox' is on";
+        if (policy.Refusal is not null || !new PackageRecords(env.Backend.Store).RequiresSandbox)
+        {
+            return policy.Refusal;
+        }
+
+        if (policy.Sandbox is not null)
+        {
+            return Kernel.Shortcoming is { } missing ? $"{Required}, and this host cannot confine the module: it lacks {missing}" : null;
+        }
+
+        // Ceph's modules, and other directories without a sandbox, were put on this host by its administrator.
+        var isPackage = SandboxPaths.IsWithin(plugin.Folder, env.Options.PackageDirectory);
+        return isPackage || plugin.Manifest?.Sandbox is not null
+            ? $"{Required}, and the module would run unconfined, because {policy.Reason}; "
+                + $"'ceph config set mgr {OperatorSandbox.KeyOf(plugin.Name)} on' confines it"
+            : null;
+    }
+
+    /// <summary>
+    /// The options whose new values need another sandbox. The run keeps their old values, and so keeps serving until it is replaced.
+    /// </summary>
+    public string[] FindUngrantedOptions(Confinement? confinement)
+    {
+        if (confinement is null || PolicyOf(confinement.Plugin).Signature == confinement.Policy.Signature)
+        {
+            return [];
+        }
+
+        var names = confinement.Policy.Options;
+        return [.. names, .. names.Select(name => $"{env.Backend.Identity.ManagerId}/{name}")];
+    }
+}

@@ -1,0 +1,15 @@
+using MgrPlatform.Modules.Backend;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Modules.Settings;
+
+/// <summary>What the host gets from its owner. It holds none of the host's own services.</summary>
+internal sealed record HostEnvironment(ModuleHostOptions Options, IModuleBackend Backend, TimeProvider Time, ILoggerFactory Loggers)
+{
+    private readonly long _started = Time.GetTimestamp();
+
+    public ILogger Logger { get; } = Loggers.CreateLogger("MgrPlatform.Modules");
+
+    /// <summary>The state machines' clock: the time since the host was created.</summary>
+    public TimeSpan Clock() => Time.GetElapsedTime(_started);
+}

@@ -1,0 +1,107 @@
+using System.Collections.Immutable;
+using System.Globalization;
+
+namespace MgrPlatform.Modules.Settings;
+
+/// <summary>Where the module host finds things, and how patient it is.</summary>
+public sealed record ModuleHostOptions
+{
+    /// <summary>Folders of plugins, or plugin folders; of two with one name the first wins.</summary>
+    public ImmutableArray<string> PluginPaths { get; init; } = [];
+
+    /// <summary>What must outlive a restart: the modules' private data, shadow copies of built plugins. Created 0700.</summary>
+    public required string StateDirectory { get; init; }
+
+    /// <summary>Holds <c>python</c>, <c>javascript</c> and <c>dotnet</c>: the runners that live in the children.</summary>
+    public required string SdkDirectory { get; init; }
+
+    /// <summary>Where modules with <c>log_to_file</c> write; created when needed.</summary>
+    public string? LogDirectory { get; init; }
+
+    /// <summary>Interpreters, by name or path; a plugin's manifest may name its own.</summary>
+    public string Python { get; init; } = "python3";
+
+    public string Node { get; init; } = "node";
+
+    public string DotNet { get; init; } = "dotnet";
+
+    /// <summary>Python modules without an interpreter of their own are forked from one parent.</summary>
+    public bool ForksPython { get; init; } = true;
+
+    /// <summary>Limits sandboxes to what an older kernel has; 0 is a kernel without Landlock.</summary>
+    public int? HighestLandlockAbi { get; init; } =
+        int.TryParse(Environment.GetEnvironmentVariable("MGRP_LANDLOCK_ABI"), CultureInfo.InvariantCulture, out var abi) ? abi : null;
+
+    /// <summary>How long a module without a process of its own may compute on after it was ended.</summary>
+    public TimeSpan EndPatience { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>What modules with a librados of their own log in with; null: there is no cluster for them.</summary>
+    public RadosLogin? Rados { get; init; }
+
+    /// <summary>
+    /// Build .NET plugins that are given as source, on load and on change. For development; production loads what is built.
+    /// </summary>
+    public bool BuildSources { get; init; }
+
+    /// <summary>
+    /// A module that the cluster wants and no plugin path has is named once in the log and is no error: for a cluster that wants modules
+    /// of another manager.
+    /// </summary>
+    public bool SkipsMissing { get; init; }
+
+    /// <summary>
+    /// With <see cref="SkipsMissing"/>: the modules whose absence is named in health all the same; null: none.
+    /// </summary>
+    public Func<string, bool>? IsMissed { get; init; }
+
+    /// <summary>The others are Ceph's own. With this advice health names their absence too, in a check of its own.</summary>
+    public string? CephModulesAdvice { get; init; }
+
+    /// <summary>Those of them that health leaves out.</summary>
+    public ImmutableArray<string> Dispensable { get; init; } = [];
+
+    /// <summary>
+    /// Modules that are not enabled are loaded for a moment, to tell the cluster of their options and commands. Not those in .NET,
+    /// which may have to be built first.
+    /// </summary>
+    public bool DescribesDisabled { get; init; }
+
+    /// <summary>Look for changed plugin folders this often; zero: only on <c>module reload</c>.</summary>
+    public TimeSpan ScanInterval { get; init; } = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Modules that may come up at the same time.</summary>
+    public int ParallelStarts { get; init; } = Math.Max(2, Environment.ProcessorCount);
+
+    public RestartBudget Restarts { get; init; } = new();
+
+    public RpcLimits Connection { get; init; } = new();
+
+    /// <summary>Documents larger than this go to children as a file.</summary>
+    public int InlineDocumentBytes { get; init; } = 64 * 1024;
+
+    /// <summary>How often a runner is asked whether it is alive, and how long it may be silent while no command keeps it busy.</summary>
+    public TimeSpan PingInterval { get; init; } = TimeSpan.FromSeconds(5);
+
+    public TimeSpan PingPatience { get; init; } = TimeSpan.FromSeconds(15);
+
+    /// <summary>
+    /// After its deadline a command may go on this long, or as long as the deadline if that is longer, before the run is ended.
+    /// </summary>
+    public TimeSpan StuckGrace { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>How often memory and processor use are looked at.</summary>
+    public TimeSpan AccountInterval { get; init; } = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>A module that computes on a whole core for this long is named in health.</summary>
+    public TimeSpan BusyPatience { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>A module that has not finished with one notification for this long is named in health.</summary>
+    public TimeSpan NotificationPatience { get; init; } = TimeSpan.FromSeconds(60);
+
+    /// <summary>Longest wait for commands in progress when a module is stopped. A reload waits until their deadline.</summary>
+    public TimeSpan DrainPatience { get; init; } = TimeSpan.FromSeconds(30);
+
+    internal string PackageDirectory => Path.GetFullPath(Path.Combine(StateDirectory, "packages"));
+
+    internal string DataFolderOf(string module) => Path.Combine(StateDirectory, "data", module);
+}

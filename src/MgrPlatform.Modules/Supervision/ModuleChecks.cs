@@ -1,0 +1,115 @@
+using System.Collections.Immutable;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Modules.Runtimes.Sharing;
+using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Storage;
+
+namespace MgrPlatform.Modules.Supervision;
+
+/// <summary>
+/// Names in the cluster's health every module that fails, was restarted, could not be reloaded, or is over a limit, with the reason.
+/// A module that cannot run on this machine is no fault of the cluster: <c>module ls</c> shows it.
+/// </summary>
+internal sealed class ModuleChecks(HostEnvironment env, ModuleDirectory modules, ModuleRuntimes runtimes, SharedGroup shared) : IHostFeature
+{
+    private static readonly TimeSpan RecentRestart = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan RecentLoss = TimeSpan.FromMinutes(1);
+
+    private readonly Dictionary<string, (long Dropped, TimeSpan At)> _losses = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (int Restarts, TimeSpan At)> _restarts = new(StringComparer.Ordinal);
+    private ModuleStatus[] _statuses = [];
+
+    public void Register(FeatureRegistry registry)
+    {
+        registry.AddCheck(new("MGR_MODULE_ERROR", "have failed", HealthSeverity.Error), () =>
+            from status in _statuses
+            where status.State == ModuleState.Failed
+            select $"Module '{status.Name}' has failed: {status.Reason}");
+        registry.AddCheck(new("MGR_MODULE_RESTARTED", "were restarted"), () =>
+            from status in _statuses
+            where status.State is not (ModuleState.Failed or ModuleState.Disabled) && WasRestarted(status.Name, status)
+            select $"Module '{status.Name}' has failed: {status.RestartReason}; it was restarted (restarts so far: {status.Restarts})");
+        registry.AddCheck(new("MGR_MODULE_RELOAD", "failed to load their new code"), () =>
+            from status in _statuses
+            where status.ReloadProblem.Length > 0
+            select $"Module '{status.Name}' still runs its old code, because the new code failed to load: {status.ReloadProblem}");
+        registry.AddCheck(new("MGR_MODULE_DEPENDENCY", "have failed dependencies"), () => modules.All.SelectMany(FailedDependencies));
+        registry.AddCheck(CheckKind.Limit, () => modules.All.SelectMany(OverLimits));
+        registry.AddCheck(new("MGR_MODULE_SHARED", "may have crashed their shared process"), () => shared.Culprits);
+        registry.AddCheck(new("MGR_MODULE_LEAK", "could not be unloaded"), () => runtimes.Leaks);
+        var records = new RecordCheck(registry.Records);
+        registry.AddCheck(new("MGR_MODULE_RECORD", "have an unreadable record"), () => records.FindProblems(env.Backend.Store));
+        registry.AddStep("statuses", () => _statuses = [.. modules.All.Select(static agent => agent.Status())]);
+    }
+
+    private static IEnumerable<string> FailedDependencies(ModuleAgent agent)
+    {
+        if (agent.Current is { Declarations.CanRun: false })
+        {
+            yield return $"Module '{agent.Name}' has failed dependency: {agent.Declarations.Reason}";
+        }
+        else if (agent.BlockedBy is { Length: > 0 } reason)
+        {
+            // Without the file's name, which differs for each attempt.
+            yield return $"Module '{agent.Name}' cannot start: {reason.Split(':')[0]}. It starts automatically when there is space";
+        }
+    }
+
+    private bool WasRestarted(string module, ModuleStatus status)
+    {
+        var known = _restarts.GetValueOrDefault(module);
+        if (status.Restarts != known.Restarts)
+        {
+            known = (status.Restarts, env.Clock());
+            _restarts[module] = known;
+        }
+
+        return known.Restarts > 0 && env.Clock() - known.At < RecentRestart;
+    }
+
+    private IEnumerable<string> OverLimits(ModuleAgent agent)
+    {
+        if (agent.Account.BusySince is { } since && env.Clock() - since > env.Options.BusyPatience)
+        {
+            yield return $"Module '{agent.Name}' has kept a CPU busy "
+                    + $"for more than {env.Options.BusyPatience.TotalSeconds:0} s (possibly an infinite loop)";
+        }
+
+        if (agent.Account.DataBytes is { } data && agent.Loaded?.Limits.DataMib is { } mib && data > (long)mib << 20)
+        {
+            yield return $"Module '{agent.Name}' has more than its limit of {mib} MiB in {env.Options.DataFolderOf(agent.Name)}; "
+                    + $"delete files there or raise mgr/{agent.Name}/data_mib";
+        }
+
+        if (agent.Log.Cluster.IsExceeded)
+        {
+            yield return $"Module '{agent.Name}' exceeds its cluster log rate limit; its lines are throttled or dropped";
+        }
+
+        if (IsLosing(agent))
+        {
+            yield return $"Module '{agent.Name}' exceeds its log rate limit; lines are being dropped ('module logs' counts them)";
+        }
+
+        if (agent.Current?.Notifications.Oldest() is { } oldest && oldest.Since > env.Options.NotificationPatience)
+        {
+            yield return $"Module '{agent.Name}' has been handling one notification ({oldest.Type}) "
+                    + $"for more than {env.Options.NotificationPatience.TotalSeconds:0} s";
+        }
+    }
+
+    private bool IsLosing(ModuleAgent agent)
+    {
+        var dropped = agent.Log.Dropped;
+        var known = _losses.GetValueOrDefault(agent.Name);
+        if (dropped != known.Dropped)
+        {
+            known = (dropped, env.Clock());
+            _losses[agent.Name] = known;
+        }
+
+        return known.Dropped > 0 && env.Clock() - known.At < RecentLoss;
+    }
+}

@@ -1,0 +1,154 @@
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Processes;
+using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Modules.Settings;
+
+namespace MgrPlatform.Modules.Supervision;
+
+/// <summary>Enforces the resource limits of modules. Called by the host's loop.</summary>
+internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory modules) : IHostFeature
+{
+    private const long Mebibyte = 1 << 20;
+    private const int OverloadedWorkItems = 500;
+    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(3);
+
+    private readonly Dictionary<string, DataWatch> _data = new(StringComparer.Ordinal);
+    private TimeSpan? _lastWatch;
+
+    public void Register(FeatureRegistry registry) => registry.AddStep("limits", Watch);
+
+    /// <summary>Measures every module, and kills those that are over a limit or do not respond.</summary>
+    private void Watch()
+    {
+        var now = env.Clock();
+        var elapsed = now - (_lastWatch ??= now);
+        if (elapsed < env.Options.AccountInterval)
+        {
+            return;
+        }
+
+        _lastWatch = now;
+        foreach (var agent in modules.All)
+        {
+            var run = agent.Loaded;
+            var usage = run?.Runner.Usage;
+            agent.Account.Update(usage, elapsed, now);
+            var candidates = agent.Runs.Candidates.ToList();
+            if (run is null && candidates.Count == 0)
+            {
+                _data.Remove(agent.Name);
+                agent.Account.DataBytes = null;
+                continue;
+            }
+
+            if ((run?.Plugin ?? agent.Plugin) is not { } plugin)
+            {
+                continue;
+            }
+
+            var limits = run?.Limits ?? agent.LimitsOf(plugin, agent.Declarations);
+            var dataExcess = FindDataExcess(agent, run?.Number, limits, run is null ? candidates[0].Usage : usage, now);
+            KillGreedyCandidates(agent, candidates, dataExcess);
+            if (HasHostStalled(lastWatch: now - elapsed))
+            {
+                run?.NoteHostStall();
+            }
+
+            if (run is not null
+                && (FindExcess(agent.Name, run.Runner, usage, limits, "") ?? dataExcess ?? run.FindFault(env.Options)) is { } fault)
+            {
+                agent.Fault(run.Number, fault);
+            }
+        }
+    }
+
+    /// <summary>A long garbage collection, a paused machine or a backlog of OSD reports is not the fault of any module.</summary>
+    private bool HasHostStalled(TimeSpan lastWatch) =>
+        env.Clock() - lastWatch > env.Options.AccountInterval + LongestPause
+        || ThreadPool.PendingWorkItemCount > OverloadedWorkItems;
+
+    /// <summary>mgrp-shared has one limit for all its modules.</summary>
+    private static string? FindExcess(string module, IRunner runner, ProcessUsage? usage, PluginLimits limits, string when)
+    {
+        if (runner.IsShared || usage is not { } used)
+        {
+            return null;
+        }
+
+        if (used.ResidentBytes > limits.MemoryMib * Mebibyte)
+        {
+            return $"it used {used.ResidentBytes / Mebibyte} MiB of memory{when}; its limit is {limits.MemoryMib} MiB "
+                + Advice(module, "memory_mib");
+        }
+
+        return used.Processes > limits.Processes
+            ? $"it had {used.Processes} processes{when}; its limit is {limits.Processes} {Advice(module, "processes")}"
+            : null;
+    }
+
+    private static string Advice(string module, string limit) =>
+        $"(limits.{limit}; 'ceph config set mgr mgr/{module}/{limit} N' raises it)";
+
+    /// <summary>A run that is still loading has no place in the machine yet, so its end is the failure of its start.</summary>
+    private static void KillGreedyCandidates(ModuleAgent agent, List<IRunner> candidates, string? dataExcess)
+    {
+        if (candidates.Count == 0 || agent.Plugin is not { } plugin)
+        {
+            return;
+        }
+
+        var limits = agent.LimitsOf(plugin, agent.Declarations);
+        foreach (var runner in candidates)
+        {
+            if ((FindExcess(agent.Name, runner, runner.Usage, limits, " while it was loading") ?? dataExcess) is { } reason)
+            {
+                runner.Kill(reason);
+            }
+        }
+    }
+
+    /// <summary>
+    /// A restart frees no disk space. So only growth above the limit is a fault, and a module that is over its limit can run to clean up.
+    /// </summary>
+    private string? FindDataExcess(ModuleAgent agent, int? run, PluginLimits limits, ProcessUsage? usage, TimeSpan now)
+    {
+        if (limits.DataMib == PluginLimits.Unlimited)
+        {
+            _data.Remove(agent.Name);
+            agent.Account.DataBytes = null;
+            return null;
+        }
+
+        // A run is not blamed for what its predecessor wrote last. It keeps the baseline that was measured while it was loading.
+        if (!_data.TryGetValue(agent.Name, out var watch) || (watch.Run is not null && watch.Run != run))
+        {
+            _data[agent.Name] = watch = new DataWatch(new DataFolderMeter(Path.GetFullPath(env.Options.DataFolderOf(agent.Name))));
+        }
+
+        watch.Run = run;
+        if (watch.Meter.Poll(usage, now) is not { } bytes)
+        {
+            return null;
+        }
+
+        agent.Account.DataBytes = bytes;
+        var isOver = bytes > limits.DataMib * Mebibyte;
+
+        // The slack is for a cleanup that writes a journal first, and for the runner's own temporary files.
+        var hasGrown = bytes > watch.Baseline + Mebibyte;
+        watch.Baseline = isOver && !hasGrown ? Math.Min(bytes, watch.Baseline ?? bytes) : bytes;
+        return isOver && hasGrown
+            ? $"its data directory grew to {bytes / Mebibyte} MiB; its limit is {limits.DataMib} MiB {Advice(agent.Name, "data_mib")}"
+            : null;
+    }
+
+    private sealed record DataWatch(DataFolderMeter Meter)
+    {
+        /// <summary>Null while the run is loading.</summary>
+        public int? Run { get; set; }
+
+        /// <summary>The size from which growth is counted; null before the first measurement.</summary>
+        public long? Baseline { get; set; }
+    }
+}

@@ -1,0 +1,37 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Basics;
+
+namespace MgrPlatform.Modules.Tables;
+
+/// <summary>The output of the host's own commands.</summary>
+internal static class CommandOutput
+{
+    /// <summary>A table, or a list of objects for whoever asks for a format.</summary>
+    public static CommandResult Rows(CommandRequest request, string[] columns, IEnumerable<string[]> rows) => WantsJson(request)
+        ? Json(
+            new JsonArray([.. rows.Select(row => new JsonObject(
+                columns.Zip(row, static (column, cell) => KeyValuePair.Create(column, (JsonNode?)cell))))]),
+            request.Format)
+        : CommandResult.Success(Table([
+            [.. columns.Select(static column => column.ToUpperInvariant())],
+            .. rows.Select(static row => Array.ConvertAll(row, static cell => cell.Length > 0 ? ModuleText.Printable(cell) : "-")),
+        ]));
+
+    public static bool WantsJson(CommandRequest request) =>
+        request.Format.StartsWith("json", StringComparison.Ordinal) || request.Format == "yaml";
+
+    public static CommandResult Json(JsonNode json, string format) => Json(writer => json.WriteTo(writer), format);
+
+    /// <summary>As in Ceph, only the compact format <c>json</c> has no final newline.</summary>
+    public static CommandResult Json(Action<Utf8JsonWriter> write, string format) =>
+        new(0, JsonBytes.Write(write, isPretty: format == "json-pretty", endsLine: format != "json"), "");
+
+    public static string Table(List<string[]> rows)
+    {
+        var widths = Enumerable.Range(0, rows[0].Length).Select(column => rows.Max(row => row[column].Length)).ToArray();
+        return string.Concat(
+            rows.Select(row => string.Join("  ", row.Select((cell, column) => cell.PadRight(widths[column]))).TrimEnd() + '\n'));
+    }
+}
