@@ -1,4 +1,3 @@
-using System.Text.Json.Serialization;
 using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Actions;

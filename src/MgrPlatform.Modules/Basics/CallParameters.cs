@@ -1,11 +1,6 @@
-using System.Buffers;
-using System.Collections.Immutable;
-using System.Globalization;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.PluginSdk;
-using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Basics;
 

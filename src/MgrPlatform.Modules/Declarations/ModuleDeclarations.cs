@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Options;

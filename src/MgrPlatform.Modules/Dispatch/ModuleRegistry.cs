@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Lifecycle;

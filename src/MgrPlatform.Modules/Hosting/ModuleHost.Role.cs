@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Lifecycle;
 using Microsoft.Extensions.Logging;

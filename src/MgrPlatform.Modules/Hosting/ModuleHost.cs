@@ -1,12 +1,9 @@
-using System.Collections.Concurrent;
-using System.Threading.Channels;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Dispatch;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Settings;
-using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Hosting;
 

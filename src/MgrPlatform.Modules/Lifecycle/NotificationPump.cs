@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Runtimes.Rpc;

@@ -1,13 +1,9 @@
-using System.Buffers;
-using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.PluginSdk;
-using Microsoft.Extensions.Logging;
 using static MgrPlatform.Modules.Basics.CallParameters;
 
 namespace MgrPlatform.Modules.Placement;

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Logs;
@@ -7,7 +6,6 @@ using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Sandbox.Kernel;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.Modules.Storage;
-using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Sandbox;
 
