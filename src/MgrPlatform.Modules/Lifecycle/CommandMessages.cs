@@ -39,7 +39,7 @@ internal static class CommandMessages
     {
         if (response.ValueKind != JsonValueKind.Object
             || !response.TryGetProperty("retval", out var value) || value.ValueKind != JsonValueKind.Number
-            || !value.TryGetInt32(out var code)
+            || !value.TryGetInt32(out var code) || code == int.MinValue // Clients negate it.
             || !response.TryGetProperty("stderr", out var status) || status.ValueKind != JsonValueKind.String
             || !TryReadOutput(response, out var output))
         {

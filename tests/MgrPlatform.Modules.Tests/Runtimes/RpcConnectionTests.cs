@@ -80,6 +80,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
 
     [Theory]
     [InlineData("""{"id":1,"error":{"code":-32601,"message":"no such method"}}""", -38, "no such method")]
+    [InlineData("""{"id":1,"error":{"message":"cannot be negated","data":{"errno":-2147483648}}}""", -22, "cannot be negated")]
     [InlineData("""{"id":1,"error":{"code":"x"}}""", -22, "no reason given")]
     [InlineData("""{"id":1,"error":5}""", -22, "the response has neither result nor error")]
     [InlineData("""{"id":1}""", -22, "the response has neither result nor error")]

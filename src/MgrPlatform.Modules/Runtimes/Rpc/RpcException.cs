@@ -7,5 +7,5 @@ public sealed class RpcException(string reason) : Exception(reason)
 {
     /// <summary>A refused or failed call, as the other side put it.</summary>
     internal static ModuleCallException FromError(int code, string message, int? errno, string? traceback) =>
-        new(errno ?? (code == RpcConnection.MethodNotFound ? -38 : -22), message, traceback);
+        new(errno is > int.MinValue ? errno.Value : code == RpcConnection.MethodNotFound ? -38 : -22, message, traceback);
 }
