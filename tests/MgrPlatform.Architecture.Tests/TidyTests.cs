@@ -92,7 +92,8 @@ public sealed partial class TidyTests
             .Select(link => $"{link.path}: {link.target}"));
 
     /// <summary>struct statx of the kernel, and the length word of Ceph's admin socket: neither is Ceph's messenger.</summary>
-    private static readonly string[] ExcusedByteOrder = ["src/MgrPlatform.Modules/Basics/Posix.cs", "src/MgrPlatform.Commands/AdminSocket/"];
+    private static readonly string[] ExcusedByteOrder =
+        ["src/MgrPlatform.Modules/Basics/Posix.cs", "src/MgrPlatform.Commands/AdminSocket/"];
 
     // What stands in a raw string is text: to break it would change it.
     private static IEnumerable<string> LongLines(string path)

@@ -29,7 +29,7 @@ internal sealed partial class ModuleAgent
         return null;
     }
 
-    public string WhyUnavailable() => Unavailable(Volatile.Read(ref _route).Reason);
+    public string WhyUnavailable() => UnavailableModule.Describe(this, Because(Volatile.Read(ref _route).Reason));
 
     /// <summary>Checks the command and its caller against the declaration of the run that executes it, and executes it.</summary>
     public async Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken)
@@ -39,8 +39,8 @@ internal sealed partial class ModuleAgent
         {
             var denied = listed is null ? null : CommandAdmission.Refuse(listed, request, out _, passesMisfits: !HasManifest);
             return denied ?? (!_env.Backend.EnabledModules.Contains(Name)
-                ? CommandResult.Failure(Errno.NotSupported, NotEnabled(request.Prefix))
-                : CommandResult.Failure(AbsenceCode(), WhyUnavailable()));
+                ? CommandResult.Failure(Errno.NotSupported, UnavailableModule.NotEnabled(Name, request.Prefix))
+                : CommandResult.Failure(UnavailableModule.Code(this), WhyUnavailable()));
         }
 
         try
@@ -126,28 +126,4 @@ internal sealed partial class ModuleAgent
             _shared.Sessions.Close(session);
         }
     }
-
-    private int AbsenceCode() => State switch
-    {
-        ModuleState.Unsupported => Errno.NotSupported,
-
-        // What tools that were written for ceph-mgr take for a failed module.
-        ModuleState.Backoff or ModuleState.Failed when Plugin is { IsCephPlugin: true } => Errno.InputOutput,
-        _ => Errno.TryAgain,
-    };
-
-    private string Unavailable(string reason) => State switch
-    {
-        ModuleState.Starting when IsAttaching =>
-            $"module '{Name}' is waiting for a runner to be started by hand; to start it normally, run 'ceph module detach {Name}'",
-        ModuleState.Starting or ModuleState.Discovered => $"module '{Name}' is starting; try again in a moment{Because(reason)}",
-        ModuleState.Warm => $"module '{Name}' is waiting for this manager to become active",
-        ModuleState.Backoff => $"module '{Name}' is being restarted; try again in a moment{Because(reason)}",
-        ModuleState.Failed => $"module '{Name}' has failed{Because(reason)}",
-        _ => $"module '{Name}' is not running{Because(reason)}",
-    };
-
-    /// <summary>What Ceph's manager says.</summary>
-    private string NotEnabled(string command) =>
-        $"Module '{Name}' is not enabled/loaded (required by command '{command}'): use `ceph mgr module enable {Name}` to enable it";
 }

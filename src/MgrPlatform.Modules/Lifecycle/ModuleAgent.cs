@@ -220,7 +220,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
         }
         catch (Exception error)
         {
-            Logs.StepFailed(_env.Logger, error, Name); // A mistake of ours costs this step; the module must still be stoppable.
+            StepFailed(_env.Logger, error, Name); // A mistake of ours costs this step; the module must still be stoppable.
         }
 
         effects.ForEach(CompleteReloads); // After the state is published, so that a caller with the result also sees its state.
@@ -362,12 +362,6 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
 
     private sealed record Route(ModuleRun? Run, string Reason);
 
-    private static partial class Logs
-    {
-        [LoggerMessage(
-            EventId = 4003,
-            Level = LogLevel.Error,
-            Message = "Module {Module}: internal error during a state change")]
-        internal static partial void StepFailed(ILogger logger, Exception error, string module);
-    }
+    [LoggerMessage(EventId = 4003, Level = LogLevel.Error, Message = "Module {Module}: internal error during a state change")]
+    private static partial void StepFailed(ILogger logger, Exception error, string module);
 }

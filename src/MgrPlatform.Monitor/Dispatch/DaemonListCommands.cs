@@ -2,6 +2,7 @@ using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services;
+using MgrPlatform.Monitor.Services.Osd;
 
 namespace MgrPlatform.Monitor.Dispatch;
 

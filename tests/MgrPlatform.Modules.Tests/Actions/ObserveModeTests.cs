@@ -40,7 +40,8 @@ public sealed class ObserveModeTests : IAsyncDisposable
     [InlineData("mds", "a", "session evict", true)]
     public async Task Only_what_is_known_to_read_is_sent(string target, string id, string prefix, bool isChange)
     {
-        await _host.RunAsync("other", Declare(("other look", "r"), ("other change", "rw")), static _ => { });
+        await _host.RunAsync("other", Declare(("other look", "r"), ("other change", "rw")), static call =>
+            call.Answer("""{"retval": 0, "stdout": "from the module", "stderr": ""}"""));
         var agent = await ObserveAsync(Declare(("watched look", "r")));
         _host.Backend.Answer = static (_, _) => CommandResult.Success("from the cluster");
 

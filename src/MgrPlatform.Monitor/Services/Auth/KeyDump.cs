@@ -1,9 +1,9 @@
-using System.Buffers.Binary;
 using System.Text;
 using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Wire.Cephx;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Auth;
@@ -106,8 +106,8 @@ internal static class KeyDump
     // ceph-mon prints the encoded string, so its readers skip four characters.
     private static string WithLengthPrefix(string caps)
     {
-        Span<byte> length = stackalloc byte[sizeof(int)];
-        BinaryPrimitives.WriteInt32LittleEndian(length, Encoding.UTF8.GetByteCount(caps));
-        return Encoding.Latin1.GetString(length) + caps;
+        var writer = new WireWriter();
+        writer.WriteString(caps);
+        return Encoding.Latin1.GetString(writer.ToArray(), 0, sizeof(int)) + caps;
     }
 }

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Configuration;
+using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Wire.Maps.Health;
 
 namespace MgrPlatform.Monitor.Services.Health;

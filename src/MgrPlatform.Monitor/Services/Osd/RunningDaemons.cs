@@ -1,6 +1,4 @@
-using MgrPlatform.Monitor.Services.Osd;
-
-namespace MgrPlatform.Monitor.Services;
+namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>Selects the daemons whose versions count. An OSD keeps its metadata while it is down.</summary>
 internal static class RunningDaemons
