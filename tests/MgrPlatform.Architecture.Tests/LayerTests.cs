@@ -10,6 +10,11 @@ public sealed class LayerTests
             "Migration", "Daemon", "Connections", "Mkfs", "Dispatch", "Services", "Events", "Commands", "Sessions", "Configuration",
             "Store", "Caps",
         ],
+        ["Manager"] =
+        [
+            "Hosting", "Term", "Settings", "Role",
+            "Server", "Tell", "Backend", "Commands", "Placement", "State", "Daemons", "Pg", "Caps", "Basics",
+        ],
         ["Modules"] =
         [
             "Hosting",
@@ -50,10 +55,12 @@ public sealed class LayerTests
         Assert.Empty(features.SelectMany(feature => UsersOf("Modules", feature, host)));
     }
 
-    [Fact]
-    public void Only_the_registrations_use_the_container() => Assert.Equal(
-        ["HostServices.cs"],
-        Files("Modules", "").Where(path => Repository.Read(path).Contains("IServiceProvider", StringComparison.Ordinal))
+    [Theory]
+    [InlineData("Manager", "ManagerServices.cs")]
+    [InlineData("Modules", "HostServices.cs")]
+    public void Only_the_registrations_use_the_container(string project, string registrations) => Assert.Equal(
+        [registrations],
+        Files(project, "").Where(path => Repository.Read(path).Contains("IServiceProvider", StringComparison.Ordinal))
             .Select(Path.GetFileName));
 
     private static IEnumerable<string> Files(string project, string folder) =>

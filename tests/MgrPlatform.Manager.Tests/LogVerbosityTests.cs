@@ -1,11 +1,12 @@
 using MgrPlatform.Configuration;
+using MgrPlatform.Manager.Settings;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Manager.Tests;
 
 public sealed class LogVerbosityTests
 {
-    private const string Daemon = "MgrPlatform.Manager.ManagerDaemon";
+    private const string Daemon = "MgrPlatform.Manager.Hosting.ManagerDaemon";
     private const string Connection = "MgrPlatform.Messenger.MessengerEndpoint";
 
     private readonly LogVerbosity _verbosity = new(LogLevel.Information);

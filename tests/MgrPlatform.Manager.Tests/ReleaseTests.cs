@@ -1,3 +1,5 @@
+using MgrPlatform.Manager.Role;
+
 namespace MgrPlatform.Manager.Tests;
 
 public sealed class ReleaseTests

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
-using MgrPlatform.Manager;
+using MgrPlatform.Manager.Settings;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Cli.Daemons;

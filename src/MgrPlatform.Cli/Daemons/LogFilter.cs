@@ -1,4 +1,4 @@
-using MgrPlatform.Manager;
+using MgrPlatform.Manager.Settings;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Daemons;

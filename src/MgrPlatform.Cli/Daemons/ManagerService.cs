@@ -1,6 +1,7 @@
 using MgrPlatform.Client.Configuration;
-using MgrPlatform.Manager;
+using MgrPlatform.Manager.Hosting;
 using MgrPlatform.Manager.Role;
+using MgrPlatform.Manager.Settings;
 using MgrPlatform.Modules.Lifecycle;
 using Microsoft.Extensions.Logging;
 
@@ -55,11 +56,11 @@ internal static class ManagerService
         var verbosity = new LogVerbosity(level);
         using var loggers = new LoggerFactory([log], LogFilter.Of(verbosity));
         using var fatal = new FatalErrors(loggers.CreateLogger<ManagerDaemon>());
-        ManagerDaemon? daemon = null;
+        ManagerHost? host = null;
         try
         {
             var monitors = await MonitorHosts.FindAsync(options.Configuration, cancellationToken);
-            var starting = ManagerDaemon.StartAsync(
+            var starting = ManagerHost.StartAsync(
                 options with { ChooseAddress = find => ListenPlace.Choose(address, find, monitors[0].EndPoint!), Verbosity = verbosity },
                 loggers,
                 cancellationToken);
@@ -68,9 +69,9 @@ internal static class ManagerService
                 notices.SayReady(static _ => Task.FromResult("waiting for the monitors"));
             }
 
-            daemon = await starting;
-            notices.SayReady(token => StatusAsync(daemon, token));
-            await daemon.Running.WaitAsync(cancellationToken);
+            host = await starting;
+            notices.SayReady(token => StatusAsync(host.Daemon, token));
+            await host.Daemon.Running.WaitAsync(cancellationToken);
             return ExitCode.Failure; // It never ends by itself but with an error.
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -79,18 +80,18 @@ internal static class ManagerService
         }
         finally
         {
-            if (daemon is not null)
+            if (host is not null)
             {
-                await StopAsync(daemon);
+                await StopAsync(host);
             }
         }
     }
 
-    private static async Task StopAsync(ManagerDaemon daemon)
+    private static async Task StopAsync(ManagerHost host)
     {
         try
         {
-            await daemon.DisposeAsync().AsTask().WaitAsync(StopPatience);
+            await host.DisposeAsync().AsTask().WaitAsync(StopPatience);
         }
         catch (TimeoutException)
         {

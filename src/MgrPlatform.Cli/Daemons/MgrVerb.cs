@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Runtime.InteropServices;
 using MgrPlatform.Client;
 using MgrPlatform.Client.Configuration;
-using MgrPlatform.Manager;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Cli.Daemons;

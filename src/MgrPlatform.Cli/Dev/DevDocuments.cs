@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using MgrPlatform.Cli.Dev.Cluster;
 using MgrPlatform.Commands;
-using MgrPlatform.Manager;
+using MgrPlatform.Manager.Hosting;
 
 namespace MgrPlatform.Cli.Dev;
 

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using MgrPlatform.Manager;
+using MgrPlatform.Manager.Settings;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Dev;

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
+using MgrPlatform.Manager.State;
 using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Manager.Commands;

@@ -1,5 +1,6 @@
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.Pg.Health;
+using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Wire.Maps.Service;
 using MgrPlatform.Wire.Primitives;

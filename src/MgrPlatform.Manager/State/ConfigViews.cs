@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Configuration;
-using MgrPlatform.Manager.Commands;
 using MgrPlatform.Wire.Messages.Mgr;
 
 namespace MgrPlatform.Manager.State;

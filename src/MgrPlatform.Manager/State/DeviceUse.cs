@@ -1,5 +1,4 @@
 using System.Text.Json;
-using MgrPlatform.Manager.Commands;
 using MgrPlatform.Modules.Backend;
 
 namespace MgrPlatform.Manager.State;

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Manager.Pg;
-using MgrPlatform.Manager.Term;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;

@@ -6,7 +6,6 @@ using MgrPlatform.Configuration;
 using MgrPlatform.Configuration.CommandLines;
 using MgrPlatform.Manager.Commands;
 using MgrPlatform.Manager.State;
-using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Manager.Tell;
 

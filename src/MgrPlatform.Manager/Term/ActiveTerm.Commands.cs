@@ -1,5 +1,6 @@
 using System.Globalization;
 using MgrPlatform.Manager.Commands;
+using MgrPlatform.Manager.Pg.Health;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Messenger;
 using MgrPlatform.Modules.Backend;
@@ -13,8 +14,8 @@ internal sealed partial class ActiveTerm
     private OwnContext OwnContext() => new(_pgDocuments.Map, UTime.From(_time.GetUtcNow()))
     {
         Release = _state.Release,
-        Health = TermOptions.Health(_state.Config) with { Release = _state.Release },
-        Reweight = TermOptions.Reweight(_state.Config),
+        Health = new PgHealthOptions(_state.Config) { Release = _state.Release },
+        Reweight = new ReweightOptions(_state.Config),
         Services = _services.Current,
         ServiceStatus = ServiceStatus(),
         Daemons = [.. _daemons.Daemons],

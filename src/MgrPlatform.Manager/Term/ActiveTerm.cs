@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using MgrPlatform.Client.Daemons;
@@ -6,22 +5,23 @@ using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
 using MgrPlatform.Commands.AdminSocket;
 using MgrPlatform.Manager.Backend;
+using MgrPlatform.Manager.Basics;
 using MgrPlatform.Manager.Commands;
 using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Manager.Pg;
+using MgrPlatform.Manager.Pg.Scaling;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.Server;
+using MgrPlatform.Manager.Settings;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Manager.Tell;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Hosting;
-using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages.Mgr;
 using MgrPlatform.Wire.Primitives;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Manager.Term;
@@ -47,14 +47,14 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     private readonly InputQueue<TermInput> _inputs = TermQueue.Create();
     private readonly StatsRoom _statsRoom = new();
     private readonly CancellationTokenSource _stopping = new();
-    private readonly ServiceProvider _container;
+    private readonly IAsyncDisposable _scope;
     private readonly ManagerOptions _options;
     private readonly MonitorClient _monitors;
-    private readonly DaemonClient _tell;
+    private readonly ListenRange _place;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly MessengerEndpoint _endpoint;
-    private readonly ServiceRegistry _services = new();
+    private readonly ServiceRegistry _services;
     private readonly DaemonStateIndex _daemons;
     private readonly ClusterState _state;
     private PgMap _pgMap;
@@ -84,37 +84,26 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     private bool _isActive; // As the loop knows it.
 
     public ActiveTerm(
-        ManagerOptions options,
-        ClusterIdentity identity,
-        MonitorClient monitors,
-        TermFence fence,
-        MessengerEndpoint clientEndpoint,
-        RunningOptions running,
-        TellWords tell,
+        IAsyncDisposable scope, ManagerOptions options, ListenRange place, RunningOptions running, TellWords tell,
+        MonitorClient monitors, DaemonClient client, TermFence fence, ClusterCommands sender,
+        ServiceRegistry services, DaemonStateIndex daemons, ClusterState state, ManagerBackend backend, ModuleHost host,
         ILoggerFactory loggers)
     {
         (_options, _monitors, _running, _ownWords, _time, Fence) = (options, monitors, running, tell, options.Time, fence);
+        (_scope, _place, _services, _daemons, _state, Backend, Host) = (scope, place, services, daemons, state, backend, host);
         _logger = loggers.CreateLogger<ActiveTerm>();
-        _tell = new DaemonClient(monitors, clientEndpoint, _time);
-        _daemons = new DaemonStateIndex(_services);
         _daemons.Queries.Changed += () => Post(new TermInput.QueriesChanged());
         _tick = TermOptions.TickPeriod(running.Current);
-        _state = new ClusterState(running) { InstalledRelease = ClusterFacts.NumberOf(identity.CephVersion) };
-        _state.SetAddresses([ManagerDaemon.Place(options).Address.ToString()]); // Modules that serve on a standby listen there.
+        _state.SetAddresses([place.Address.ToString()]); // Modules that serve on a standby listen there.
         _pgDocuments = new PgDocumentSource(() => _state.Release, _time);
         _state.AddSource(_pgDocuments.Find);
         _pgMap = new PgMap(new PgMapOptions(), UTime.From(_time.GetUtcNow()));
-        var sender = new ClusterCommands(monitors, _tell, _state, fence, ExecuteOwnAsync);
         _learner = new OptionLearner(running, options.StateDirectory, sender.SendOwnAsync, _logger);
-        Backend = new ManagerBackend(identity, _state, _daemons, sender, _time) { ActiveCheck = fence.ConfirmActiveAsync };
-        _container = new ServiceCollection().AddModuleHost().AddSingleton(TermOptions.Host(options)).AddSingleton<IModuleBackend>(Backend)
-            .AddSingleton(_time).AddSingleton(loggers).BuildServiceProvider();
-        Host = _container.GetRequiredService<ModuleHost>();
         _commandLearner = new CommandLearner(monitors, Host, _time, _logger, _stopping.Token);
-        var executor = new OwnCommandExecutor(OwnContext, Connections, sender.SendOwnAsync, new MonitorOptionFetcher(_tell).FetchAsync);
-        _dispatcher = new CommandDispatcher(Host, executor, options.CommandPatience, _time);
+        var executor = new OwnCommandExecutor(OwnContext, Connections, sender.SendOwnAsync, new MonitorOptionFetcher(client).FetchAsync);
+        _dispatcher = sender.Dispatcher = new CommandDispatcher(Host, executor, options.CommandPatience, _time);
         _audit = new CommandAudit(line => sender.Log(new ClusterLogEntry("audit", "info", line)));
-        _words = new AdminSocketWords(() => identity.CephVersion, () => TellWords.With(_dispatcher.Table));
+        _words = new AdminSocketWords(() => backend.Identity.CephVersion, () => TellWords.With(_dispatcher.Table));
         _steering = new PoolSteering(sender.SendOwnAsync, loggers.CreateLogger<PoolSteering>());
         _metadata = new MetadataFetcher(monitors, _daemons, Post, _logger, _stopping.Token);
         _watch = new MonitorWatch(_state, Backend.Apply, _logger);
@@ -184,7 +173,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
             await _monitors.SubscribeAsync(subscription);
         }
 
-        var addresses = await ManagerDaemon.Place(_options).OpenAsync(place => _endpoint.ListenAsync(
+        var addresses = await _place.OpenAsync(place => _endpoint.ListenAsync(
             [place],
             new AcceptOptions(
                 () => _monitors.Credentials.VerifierFor(EntityType.Manager, TermOptions.Modes(_running.Current)),
@@ -243,7 +232,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         await (_timer?.DisposeAsync() ?? ValueTask.CompletedTask);
         await _server.DisposeAsync();
         await _endpoint.DisposeAsync();
-        await _container.DisposeAsync();
+        await _scope.DisposeAsync(); // Stops the module host first, then what it depends on.
         _listening?.Dispose(); // Only now, because a write in a module's shutdown waits for its echo.
         _inputs.Complete();
         await _loop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // Who runs the term has seen it.
@@ -251,7 +240,6 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         await _metadata.Asking;
         await _learner.Learning;
         await _steering.WhenDoneAsync();
-        await _tell.DisposeAsync();
         foreach (var subscription in (string[])[.. StandbySubscriptions, .. ActiveSubscriptions])
         {
             await _monitors.UnsubscribeAsync(subscription);
@@ -260,9 +248,6 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         _statsRoom.Dispose();
         _stopping.Dispose();
     }
-
-    private Task<CommandResult> ExecuteOwnAsync(JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken) =>
-        _dispatcher.ExecuteAsync(new CommandRequest(command, input, CommandCaller.Local), cancellationToken);
 
     private void SendQueries()
     {
@@ -471,6 +456,6 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         TermCounters.Publish(Counters(), _daemons, Backend.Identity.ManagerId, Seconds(now));
         _learner.Follow(_state.MonMap, _daemons, _stopping.Token);
         await _reporter.ReportAsync(_pgDocuments.Map, now);
-        _steering.Follow(_pgDocuments.Map, TermOptions.PgNumbers(_state.Config), _stopping.Token);
+        _steering.Follow(_pgDocuments.Map, new PgNumberOptions(_state.Config), _stopping.Token);
     }
 }

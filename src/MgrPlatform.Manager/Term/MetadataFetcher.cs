@@ -1,8 +1,3 @@
-using System.Collections.Immutable;
-using System.Diagnostics;
-using System.Globalization;
-using System.Text.Json.Nodes;
-using System.Threading.Channels;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Wire.Maps.Mgr;

@@ -1,8 +1,3 @@
-using System.Collections.Immutable;
-using System.Diagnostics;
-using System.Globalization;
-using System.Text.Json.Nodes;
-using System.Threading.Channels;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Manager.Backend;
 using MgrPlatform.Manager.Daemons;
@@ -31,7 +26,7 @@ internal sealed partial class MonitorReporter(
         }
 
         backend.Health.Set("daemons", DaemonHealth.Checks(daemons.HealthMetrics()));
-        var health = TermOptions.Health(state.Config) with { Release = state.Release };
+        var health = new PgHealthOptions(state.Config) { Release = state.Release };
         var digest = DigestBuilder.Build(map, state.MonitorRelease, UTime.From(now), health.StuckThreshold);
         if (!DigestGuard.TryEncode(digest, Features.Default, out var bytes, out var problem))
         {

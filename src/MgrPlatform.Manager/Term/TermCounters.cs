@@ -1,8 +1,4 @@
-using System.Collections.Immutable;
 using System.Diagnostics;
-using System.Globalization;
-using System.Text.Json.Nodes;
-using System.Threading.Channels;
 using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Manager.Server;
 using MgrPlatform.Manager.Tell;

@@ -1,4 +1,5 @@
 using MgrPlatform.Client.Monitors;
+using MgrPlatform.Manager.Basics;
 using MgrPlatform.Wire.Messages.Mon;
 
 namespace MgrPlatform.Manager.Term;

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Commands;
 using MgrPlatform.Manager.Pg;
+using MgrPlatform.Manager.State;
 using MgrPlatform.Manager.Tests.Pg;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Wire.Messages.Mgr;
@@ -137,7 +138,7 @@ public sealed class DaemonCommandTests
     {
         var scene = PgScene.Load("healthy");
         var context = new OwnContext(scene.PlayAtRest().Current, scene.Now);
-        var executor = new Manager.Term.OwnCommandExecutor(
+        var executor = new OwnCommandExecutor(
             () => context, static _ => [], static (_, _) => Task.FromResult(CommandResult.Success("", "from the monitors")),
             static (_, _) => Task.FromResult<DaemonOptions?>(null));
 

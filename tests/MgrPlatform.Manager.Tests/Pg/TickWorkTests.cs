@@ -1,7 +1,7 @@
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.Pg.Digest;
 using MgrPlatform.Manager.Pg.Health;
-using MgrPlatform.Manager.Term;
+using MgrPlatform.Manager.State;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using MgrPlatform.Client.Monitors;
+using MgrPlatform.Manager.Hosting;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.Term;
 using MgrPlatform.Manager.Tests.Role;

@@ -1,6 +1,7 @@
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
+using MgrPlatform.Manager.Pg.Health;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Manager.Term;
 using MgrPlatform.Wire.Handshake;
@@ -53,7 +54,7 @@ public sealed class RunningOptionsTests
 
         Assert.Equal(8589934592, (long)ConfigViews.FindTyped(config, "osd_memory_target")!);
         Assert.Equal(250, (long)ConfigViews.FindTyped(config, "mon_max_pg_per_osd")!);
-        Assert.Equal(20000, TermOptions.Health(config).SkewMinObjects);
+        Assert.Equal(20000, new PgHealthOptions(config).SkewMinObjects);
         Assert.Equal(TimeSpan.FromSeconds(5), TermOptions.TickPeriod(config));
     }
 

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Commands;
 using MgrPlatform.Manager.Pg;
-using MgrPlatform.Manager.Term;
+using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Hosting;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.TestKit.Backend;

@@ -1,6 +1,7 @@
 using System.Text;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Manager.Backend;
+using MgrPlatform.Manager.Basics;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Manager.Term;
 using MgrPlatform.Manager.Tests.Backend;

@@ -1,8 +1,9 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using MgrPlatform.Cli.Daemons;
-using MgrPlatform.Manager;
+using MgrPlatform.Manager.Hosting;
 using MgrPlatform.Manager.Role;
+using MgrPlatform.Manager.Settings;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Maps.Pg;
@@ -15,7 +16,7 @@ namespace MgrPlatform.Cli.Dev.Cluster;
 /// <param name="tell">Told of a manager's warnings and errors.</param>
 internal sealed class DevManagers(
     DevDirectory directory, DevOptions options, DevAdmin admin, DevLogs logs, Patience patience, Action<LogLevel, string> tell)
-    : DaemonGroup<ManagerDaemon>(line => tell(LogLevel.Error, line))
+    : DaemonGroup<ManagerHost>(line => tell(LogLevel.Error, line))
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan StrangerPatience = TimeSpan.FromSeconds(5);
@@ -32,7 +33,7 @@ internal sealed class DevManagers(
     public Func<PgMapImage?>? EarlierStatistics { get; set; }
 
     /// <summary>Null when none is, or one of another process.</summary>
-    public ManagerDaemon? Active => Running.Values.FirstOrDefault(static daemon => daemon.Role == ManagerRole.Active);
+    public ManagerDaemon? Active => Find(static role => role == ManagerRole.Active).Daemon;
 
     public IReadOnlyList<ModuleStatus> Modules => Active?.Modules ?? [];
 
@@ -66,23 +67,23 @@ internal sealed class DevManagers(
         return await patience.AwaitAsync(WhenServedAsync, Hindrance, cancellationToken);
     }
 
-    protected override async Task<ManagerDaemon> CreateAsync(string name, CancellationToken cancellationToken)
+    protected override async Task<ManagerHost> CreateAsync(string name, CancellationToken cancellationToken)
     {
         var verbosity = _verbosity.GetOrAdd(name, _ => new LogVerbosity(options.LogLevel));
-        var daemon = await ManagerDaemon.StartAsync(
+        var host = await ManagerHost.StartAsync(
             options.AdjustManager(OptionsOf(name)) with { Verbosity = verbosity },
             logs.Open(
                 name,
                 file => new DevLogProvider(file, TimeProvider.System, (level, category, line) => Remark(name, level, category, line)),
                 LogFilter.Of(verbosity)),
             cancellationToken);
-        daemon.ModuleChanged += status => ModuleChanged?.Invoke(name, status);
-        return daemon;
+        host.Daemon.ModuleChanged += status => ModuleChanged?.Invoke(name, status);
+        return host;
     }
 
-    protected override async Task<string> EndOf(ManagerDaemon daemon)
+    protected override async Task<string> EndOf(ManagerHost daemon)
     {
-        await daemon.Running;
+        await daemon.Daemon.Running;
         return "it was stopped";
     }
 
@@ -92,7 +93,7 @@ internal sealed class DevManagers(
         var askedAt = Stopwatch.GetTimestamp();
         while (true)
         {
-            var (name, active) = Running.FirstOrDefault(static pair => pair.Value.Role == ManagerRole.Active);
+            var (name, active) = Find(static role => role == ManagerRole.Active);
             if (active is not null)
             {
                 var settled = active.WhenSettledAsync(cancellationToken);
@@ -135,12 +136,15 @@ internal sealed class DevManagers(
         .. map.Standbys.Where(standby => $"mgr.{standby.Value.Name}" == name).Select(static standby => standby.Key),
     ];
 
+    private (string Name, ManagerDaemon? Daemon) Find(Func<ManagerRole, bool> hasRole) =>
+        Running.Select(static pair => (pair.Key, pair.Value.Daemon)).FirstOrDefault(manager => hasRole(manager.Daemon.Role));
+
     private bool IsOurs(MgrMap map) => Names.Contains($"mgr.{map.ActiveName}");
 
     /// <summary>Why no manager serves yet.</summary>
     private string Hindrance()
     {
-        var (name, ours) = Running.FirstOrDefault(static pair => pair.Value.Role is ManagerRole.Starting or ManagerRole.Active);
+        var (name, ours) = Find(static role => role is ManagerRole.Starting or ManagerRole.Active);
         if (ours is not null)
         {
             var modules = ours.Modules

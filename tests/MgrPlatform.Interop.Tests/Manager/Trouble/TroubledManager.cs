@@ -4,7 +4,8 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Commands;
-using MgrPlatform.Manager;
+using MgrPlatform.Manager.Hosting;
+using MgrPlatform.Manager.Settings;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Ceph;
 using MgrPlatform.Wire.Primitives;
@@ -18,7 +19,7 @@ internal sealed class TroubledManager : IAsyncDisposable
     private readonly ConcurrentQueue<(LogLevel Level, string Line)> _log = new();
     private readonly ILoggerFactory _loggers;
     private readonly RealCluster _cluster;
-    private ManagerDaemon? _daemon;
+    private ManagerHost? _host;
 
     private TroubledManager(RealCluster cluster)
     {
@@ -48,7 +49,7 @@ internal sealed class TroubledManager : IAsyncDisposable
                 Path = cluster.Conf,
                 Overrides = new Dictionary<string, string> { ["keyring"] = keyring },
             });
-            manager._daemon = await ManagerDaemon.StartAsync(
+            manager._host = await ManagerHost.StartAsync(
                 new ManagerOptions
                 {
                     Configuration = configuration,
@@ -78,7 +79,7 @@ internal sealed class TroubledManager : IAsyncDisposable
     }
 
     /// <summary>Asks it as its own user, past the monitors.</summary>
-    public async Task<CommandResult> AskAsync(string prefix, CancellationToken cancellationToken) => await _daemon!.ExecuteAsync(
+    public async Task<CommandResult> AskAsync(string prefix, CancellationToken cancellationToken) => await _host!.Daemon.ExecuteAsync(
         new CommandRequest(new JsonObject { ["prefix"] = prefix, ["format"] = "json" }, default, CommandCaller.Local), cancellationToken);
 
     /// <summary>Until every OSD that is up has reported some times more.</summary>
@@ -107,7 +108,7 @@ internal sealed class TroubledManager : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         Network.Heal();
-        await (_daemon?.DisposeAsync() ?? ValueTask.CompletedTask);
+        await (_host?.DisposeAsync() ?? ValueTask.CompletedTask);
         Network.Dispose();
         _loggers.Dispose();
     }

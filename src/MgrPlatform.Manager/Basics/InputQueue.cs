@@ -1,6 +1,6 @@
 using System.Threading.Channels;
 
-namespace MgrPlatform.Manager;
+namespace MgrPlatform.Manager.Basics;
 
 /// <summary>
 /// The inputs of one loop, in order. Writers never wait and nothing is dropped: once the loop is too far behind, a new input is merged into

@@ -1,43 +1,40 @@
 using System.Collections.Immutable;
-using System.Collections.ObjectModel;
 using System.Diagnostics.Metrics;
 using System.Reflection;
-using MgrPlatform.Client;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
 using MgrPlatform.Commands.AdminSocket;
-using MgrPlatform.Configuration;
 using MgrPlatform.Manager.Backend;
+using MgrPlatform.Manager.Basics;
 using MgrPlatform.Manager.Role;
+using MgrPlatform.Manager.Settings;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Manager.Tell;
 using MgrPlatform.Manager.Term;
-using MgrPlatform.Messenger;
-using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Processes;
 using MgrPlatform.Wire.Maps.Mgr;
-using MgrPlatform.Wire.Primitives;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Manager;
+namespace MgrPlatform.Manager.Hosting;
 
 /// <summary>
 /// A manager of a Ceph cluster: stands by, is made active by the monitors, serves, is replaced, stands by again. Runs until it is disposed.
 /// </summary>
-public sealed partial class ManagerDaemon : IAsyncDisposable
+public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
 {
     private const int MergeInputsAbove = 256;
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly ManagerOptions _options;
-    private readonly ILoggerFactory _loggers;
+    private readonly Func<TellWords, ActiveTerm> _openTerm;
     private readonly ILogger _logger;
     private readonly TimeProvider _time;
     private readonly long _started;
-    private readonly MessengerEndpoint _endpoint;
+    private readonly MonitorLogin _login;
     private readonly MonitorClient _monitors;
     private readonly RunningOptions _running;
     private readonly TellWords _tell;
@@ -45,13 +42,13 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
     private readonly RoleMachine _machine;
     private readonly MonitorQueries _queries;
     private readonly AdminSocketServer? _socket;
-    private readonly IDisposable _listening;
     private readonly Meter _meter;
-    private readonly ITimer _timer;
     private readonly CancellationTokenSource _stopping = new();
     private readonly Lock _postingCommands = new();
     private readonly InputQueue<RoleInput> _inputs = new(MergeInputsAbove, KindOf, static (_, later) => later);
-    private readonly Task _loop;
+    private IDisposable? _listening;
+    private ITimer? _timer;
+    private Task _loop = Task.CompletedTask;
     private volatile ActiveTerm? _term; // While we serve.
     private volatile ActiveTerm? _next; // While we stand by: the term that would begin.
     private ImmutableSortedSet<string> _modules = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
@@ -61,23 +58,21 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
     private CancellationTokenSource _standby;
     private string? _mapProblem;
 
-    private ManagerDaemon(
-        ManagerOptions options, MessengerEndpoint endpoint, MonitorClient monitors, ClusterFacts facts, ILoggerFactory loggers)
+    internal ManagerDaemon(
+        ManagerOptions options, MonitorLogin login, MonitorClient monitors, RunningOptions running, Func<TellWords, ActiveTerm> openTerm,
+        ILoggerFactory loggers)
     {
-        (_options, _endpoint, _monitors, _loggers, _time) = (options, endpoint, monitors, loggers, options.Time);
+        (_options, _login, _monitors, _running, _openTerm, _time) = (options, login, monitors, running, openTerm, options.Time);
         _logger = loggers.CreateLogger<ManagerDaemon>();
         _started = _time.GetTimestamp();
-        var fsid = monitors.Maps.MonMap!.Fsid;
-        _identity = new ClusterIdentity(options.Configuration.Name.Id, fsid, facts.Version, facts.Release);
-        var config = options.Configuration.Snapshot.ForDaemon(options.Obeyed);
-        _running = new RunningOptions(config.With(OptionLearner.Recall(options.StateDirectory) ?? config.Schema));
+        _identity = login.Identity;
         _running.Noticed += notice => Log.Notice(_logger, notice);
         _running.Changed += FollowOptions;
         FollowOptions();
         _tell = new TellWords(_running, Status, Counters);
         _meter = ManagerMeter.Create(_identity.ManagerId, Counters);
-        _machine = new RoleMachine(options.Role, options.Configuration.Name.Id, fsid);
-        _queries = new MonitorQueries(monitors, facts, Post, _time, _logger);
+        _machine = new RoleMachine(options.Role, options.Configuration.Name.Id, monitors.Maps.MonMap!.Fsid);
+        _queries = new MonitorQueries(monitors, login.Facts, Post, _time, _logger);
         // Before the first beacon: with it the monitors would take a second process of our name for the first one, come back.
         if (options.AdminSocket is { } path)
         {
@@ -85,7 +80,7 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
                 new AdminSocketOptions
                 {
                     Path = path,
-                    CephVersion = () => facts.Version,
+                    CephVersion = () => _identity.CephVersion,
                     FindRefusal = ModuleProcesses.FindRefusal,
                     OnRefused = (peer, reason) => _term?.Backend.WriteClusterLog(
                         new ClusterLogEntry("audit", "warning", $"from='{peer}': access denied: {reason}")),
@@ -98,32 +93,7 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
             _socket.Start();
         }
 
-        _listening = monitors.Listen(Hear);
         _standby = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
-        _changing = PrepareAsync();
-        _loop = Log.OnFailureAsync(_logger, _identity.ManagerId, Task.Run(RunAsync));
-        var version = Assembly.GetEntryAssembly()?.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "";
-        Post(new RoleInput.Described(facts.Describe(version, Place(options).Address.ToString())));
-        Post(new RoleInput.MonitorsKnown(facts.TakesTables));
-        Post(new RoleInput.ModulesChanged(ModuleWire.Modules(PluginCatalog.Scan(options.PluginPaths).Values)));
-        Post(new RoleInput.Identified(monitors.GlobalId));
-        if (monitors.Maps.MgrMap is { } map)
-        {
-            Post(new RoleInput.MapChanged(map));
-        }
-
-        _timer = _time.CreateTimer(_ => Post(new RoleInput.Tick()), null, TickInterval, TickInterval);
-        foreach (var missing in options.PluginPaths.Where(static path => !Directory.Exists(path)))
-        {
-            Log.PluginPathMissing(_logger, missing);
-        }
-
-        if (facts.Caution is { } caution)
-        {
-            Log.ReleaseUnknown(_logger, caution);
-        }
-
-        Log.StandsBy(_logger, _identity.ManagerId, fsid, facts.Version);
     }
 
     public ManagerRole Role => _machine.Role;
@@ -143,57 +113,39 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
     /// <summary>What a module gets for this name; null if there is no such document, or the manager is not active.</summary>
     public Document? FindDocument(string name) => _term?.Host.FindDocument(name);
 
-    public string? AdminSocketPath => _options.AdminSocket;
-
     public ClusterIdentity Identity => _identity;
 
     /// <summary>Faults when the manager cannot go on; whoever runs it ends the process then.</summary>
     public Task Running => _loop;
 
-    /// <summary>Logs in at the monitors and stands by.</summary>
-    /// <exception cref="ClientException">
-    /// The cluster refuses us, or is not there, or nobody could come to us; the message says what to do.
-    /// </exception>
-    /// <exception cref="IOException">The admin socket's path cannot be used.</exception>
-    public static async Task<ManagerDaemon> StartAsync(ManagerOptions options, ILoggerFactory loggers, CancellationToken cancellationToken)
+    public Task StartAsync(CancellationToken cancellationToken)
     {
-        // Before connecting, because a skipped setting may be the reason why that fails.
-        foreach (var notice in ConfigReport.Notices(options.Configuration.Snapshot.ForDaemon(options.Obeyed)))
+        _listening = _monitors.Listen(Hear);
+        _changing = PrepareAsync();
+        _loop = Log.OnFailureAsync(_logger, _identity.ManagerId, Task.Run(RunAsync));
+        var version = Assembly.GetEntryAssembly()?.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "";
+        Post(new RoleInput.Described(_login.Facts.Describe(version, _login.Place.Address.ToString())));
+        Post(new RoleInput.MonitorsKnown(_login.Facts.TakesTables));
+        Post(new RoleInput.ModulesChanged(ModuleWire.Modules(PluginCatalog.Scan(_options.PluginPaths).Values)));
+        Post(new RoleInput.Identified(_monitors.GlobalId));
+        if (_monitors.Maps.MgrMap is { } map)
         {
-            Log.Notice(loggers.CreateLogger<ManagerDaemon>(), notice);
+            Post(new RoleInput.MapChanged(map));
         }
 
-        var clientOptions =
-            await MonitorClientOptions.FromAsync(options.Configuration, cancellationToken) with { Subscriptions = ["mgrmap"] };
-        var endpoint = new MessengerEndpoint(
-            new LocalEntity(EntityType.Manager, EntityAddressVector.Empty, MessengerEndpoint.NewNonce(), Supported: Features.Client),
-            MessengerOptions.Default,
-            options.Transport,
-            options.Time,
-            loggers.CreateLogger<MessengerEndpoint>());
-        var monitors = new MonitorClient(clientOptions, endpoint, options.Time, loggers.CreateLogger<MonitorClient>());
-        try
+        _timer = _time.CreateTimer(_ => Post(new RoleInput.Tick()), null, TickInterval, TickInterval);
+        foreach (var missing in _options.PluginPaths.Where(static path => !Directory.Exists(path)))
         {
-            await monitors.ConnectAsync(options.ConnectLimit, cancellationToken);
-            if (options.ChooseAddress is { } choose)
-            {
-                var configured = monitors.Maps.Config ?? ReadOnlyDictionary<string, string>.Empty;
-                var place = choose(options.Configuration.Snapshot.With(ConfigLevel.Monitor, configured).FindSet);
-                options = options with { ChooseAddress = _ => place };
-            }
+            Log.PluginPathMissing(_logger, missing);
+        }
 
-            // The monitors must not choose one that cannot serve: for as long as it tries the cluster has no manager.
-            await Place(options).CheckAsync(options.Transport, cancellationToken);
-            var facts = await MonitorQueries.ReadFactsAsync(monitors, cancellationToken);
-            facts = facts.With(InstalledCeph.FindForModules(options.PluginPaths)?.Text);
-            return new ManagerDaemon(options, endpoint, monitors, facts, loggers);
-        }
-        catch
+        if (_login.Facts.Caution is { } caution)
         {
-            await monitors.DisposeAsync();
-            await endpoint.DisposeAsync();
-            throw;
+            Log.ReleaseUnknown(_logger, caution);
         }
+
+        Log.StandsBy(_logger, _identity.ManagerId, _identity.Fsid, _login.Facts.Version);
+        return Task.CompletedTask;
     }
 
     /// <summary>Completes when every enabled module runs, or has failed, or cannot run here; at once on a standby.</summary>
@@ -216,12 +168,19 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
             ? term.ExecuteAsync(request, isTell: true, cancellationToken)
             : Task.FromResult(_tell.TryAnswer(request) ?? CommandResult.Failure(Errno.TryAgain, StandsBy()));
 
+    public Task StopAsync(CancellationToken cancellationToken) => DisposeAsync().AsTask();
+
     public async ValueTask DisposeAsync()
     {
+        if (_stopping.IsCancellationRequested)
+        {
+            return; // The host stops the daemon, and its container then disposes it.
+        }
+
         await (_socket?.DisposeAsync() ?? ValueTask.CompletedTask);
-        await _timer.DisposeAsync();
+        await (_timer?.DisposeAsync() ?? ValueTask.CompletedTask);
         _meter.Dispose();
-        _listening.Dispose();
+        _listening?.Dispose();
         await _stopping.CancelAsync();
         _inputs.Complete();
         await _loop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -233,15 +192,12 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
 
         await (_term?.DisposeAsync() ?? ValueTask.CompletedTask);
         await (_next?.DisposeAsync() ?? ValueTask.CompletedTask);
-        await _monitors.DisposeAsync();
-        await _endpoint.DisposeAsync();
         _starting?.Dispose();
         _standby.Dispose();
         _stopping.Dispose();
     }
 
-    internal static ListenRange Place(ManagerOptions options) =>
-        options.ChooseAddress?.Invoke(static _ => null) ?? ListenRange.At(options.Address);
+    internal TermFence CreateFence() => _queries.CreateFence();
 
     private string StandsBy() => _monitors.Maps.MgrMap is { ActiveName: { Length: > 0 } active } && active != _identity.ManagerId
         ? $"mgr.{_identity.ManagerId} is a standby; send the command to the active manager, mgr.{active}"
@@ -410,7 +366,7 @@ public sealed partial class ManagerDaemon : IAsyncDisposable
     {
         await Task.Yield(); // The loop goes on: beacons must not wait for us.
         var token = Volatile.Read(ref _standby).Token;
-        var term = new ActiveTerm(_options, _identity, _monitors, _queries.CreateFence(), _endpoint, _running, _tell, _loggers);
+        var term = _openTerm(_tell);
         _next = term;
         ImmutableSortedSet<string> modules;
         do

@@ -1,10 +1,10 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Client.Daemons;
-using MgrPlatform.Manager.Commands;
+using MgrPlatform.Manager.State;
 using MgrPlatform.Wire.Messages.Mgr;
 
-namespace MgrPlatform.Manager.Term;
+namespace MgrPlatform.Manager.Commands;
 
 /// <summary>Fetches the options of an mgrp monitor, which does not report them to the manager as ceph-mon does.</summary>
 internal sealed class MonitorOptionFetcher(DaemonClient daemons)

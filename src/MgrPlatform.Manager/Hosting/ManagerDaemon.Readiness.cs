@@ -1,7 +1,7 @@
 using MgrPlatform.Manager.Backend;
 using MgrPlatform.Manager.Role;
 
-namespace MgrPlatform.Manager;
+namespace MgrPlatform.Manager.Hosting;
 
 // cephadm enables a module, waits until mgr_status shows that epoch of the MgrMap, and sends the module's commands at once. ceph-mgr
 // gets there by restarting. This manager does not restart, so it holds the epoch back until the monitors have the commands.

@@ -1,11 +1,11 @@
 using MgrPlatform.Configuration;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Manager;
+namespace MgrPlatform.Manager.Hosting;
 
 public sealed partial class ManagerDaemon
 {
-    private static partial class Log
+    internal static partial class Log
     {
         [LoggerMessage(
             EventId = 3001,

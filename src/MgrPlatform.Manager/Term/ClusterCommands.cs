@@ -4,26 +4,25 @@ using MgrPlatform.Client;
 using MgrPlatform.Client.Daemons;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
+using MgrPlatform.Manager.Backend;
+using MgrPlatform.Manager.Commands;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Wire.Messages.Mon;
 
-namespace MgrPlatform.Manager.Backend;
+namespace MgrPlatform.Manager.Term;
 
 /// <summary>Commands of modules and of the manager itself on their way to the cluster. All of them pass the fence.</summary>
-/// <param name="toManager">A command for whichever manager is active: for us.</param>
-internal sealed class ClusterCommands(
-    MonitorClient monitors,
-    DaemonClient daemons,
-    ClusterState state,
-    TermFence fence,
-    Func<JsonObject, ReadOnlyMemory<byte>, CancellationToken, Task<CommandResult>> toManager) : ICommandSender
+internal sealed class ClusterCommands(MonitorClient monitors, DaemonClient daemons, ClusterState state, TermFence fence) : ICommandSender
 {
     // A compaction takes many minutes, and ceph-mgr's modules wait as long as it takes: this ends what nobody waits for any more.
     private static readonly TimeSpan Limit = TimeSpan.FromHours(1);
     private static readonly TimeSpan MapPatience = TimeSpan.FromSeconds(10);
     private static readonly CommandTarget Monitors = new("mon", "");
+
+    /// <summary>Handles commands for the active manager. The term sets it, because it depends on the modules that send them.</summary>
+    public CommandDispatcher Dispatcher { get; set; } = null!;
 
     public async Task<CommandResult> SendAsync(
         CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
@@ -35,7 +34,8 @@ internal sealed class ClusterCommands(
             "osd" when int.TryParse(target.Id, NumberStyles.None, CultureInfo.InvariantCulture, out var osd) =>
                 await TellAsync((text, token) => daemons.TellOsdAsync(osd, text, input, Limit, token)),
             "mds" => await TellAsync((text, token) => daemons.TellMdsAsync(target.Id, text, input, Limit, token)),
-            "mgr" => await toManager(command, input, cancellationToken), // Runs in this term, so its changes come back here.
+            // Runs in this term, so its changes come back here.
+            "mgr" => await Dispatcher.ExecuteAsync(new CommandRequest(command, input, CommandCaller.Local), cancellationToken),
             _ => CommandResult.Failure(Errno.Invalid, $"cannot send a command to '{target.Type}.{target.Id}': no such daemon"),
         };
 

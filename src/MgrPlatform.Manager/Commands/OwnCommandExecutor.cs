@@ -1,8 +1,8 @@
 using MgrPlatform.Commands;
-using MgrPlatform.Manager.Commands;
+using MgrPlatform.Manager.State;
 using MgrPlatform.Messenger;
 
-namespace MgrPlatform.Manager.Term;
+namespace MgrPlatform.Manager.Commands;
 
 /// <summary>Carries out what the manager's own commands (<c>pg dump</c>, <c>osd df</c> …) answer and want done.</summary>
 /// <param name="connectionsOf">The connections of an OSD.</param>

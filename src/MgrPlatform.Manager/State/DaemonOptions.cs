@@ -1,6 +1,6 @@
 using MgrPlatform.Wire.Messages.Mgr;
 
-namespace MgrPlatform.Manager.Commands;
+namespace MgrPlatform.Manager.State;
 
 /// <summary>A daemon's options as it reported them when it opened its session.</summary>
 /// <param name="Config">Those that are set somewhere; absent when it has told none.</param>

@@ -1,10 +1,9 @@
 using System.Collections.Immutable;
 using MgrPlatform.Commands;
-using MgrPlatform.Manager.Role;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Wire.Primitives;
 
-namespace MgrPlatform.Manager;
+namespace MgrPlatform.Manager.Role;
 
 /// <summary>What the monitors' own metadata tells of a cluster, and what ours says in answer.</summary>
 /// <param name="Version">As the monitors print it; a manager shows the version whose words it speaks.</param>

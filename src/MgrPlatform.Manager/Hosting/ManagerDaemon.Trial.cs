@@ -2,7 +2,7 @@ using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Hosting;
 using MgrPlatform.Modules.Packages;
 
-namespace MgrPlatform.Manager;
+namespace MgrPlatform.Manager.Hosting;
 
 /// <content>For the commands of module authors: <c>mgrp dev</c>, <c>mgrp module check</c> and <c>mgrp module pack</c>.</content>
 public sealed partial class ManagerDaemon

@@ -6,7 +6,7 @@ using MgrPlatform.Manager.Term;
 using MgrPlatform.Wire.Maps.Mgr;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Manager;
+namespace MgrPlatform.Manager.Hosting;
 
 /// <summary>Asks the monitors what a manager needs for its role and cannot read from its own maps.</summary>
 internal sealed class MonitorQueries(MonitorClient monitors, ClusterFacts facts, Action<RoleInput> post, TimeProvider time, ILogger logger)

@@ -1,7 +1,7 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Hosting;
 
-namespace MgrPlatform.Manager.Term;
+namespace MgrPlatform.Manager.Commands;
 
 /// <summary>
 /// Where commands come in: the manager's own, the host's, the modules'. One whose module has not loaded yet waits, within bounds, instead

@@ -8,7 +8,7 @@ using MgrPlatform.Messenger.Transport;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.Wire.Maps.Pg;
 
-namespace MgrPlatform.Manager;
+namespace MgrPlatform.Manager.Settings;
 
 /// <summary>What a manager daemon is made of, and where it lives.</summary>
 public sealed record ManagerOptions
@@ -32,8 +32,6 @@ public sealed record ManagerOptions
 
     public string Node { get; init; } = "node";
 
-    public string DotNet { get; init; } = "dotnet";
-
     /// <summary>Build .NET plugins that are given as source; for development.</summary>
     public bool BuildSources { get; init; }
 
@@ -48,9 +46,6 @@ public sealed record ManagerOptions
     /// given what finds an option that somebody has set.
     /// </summary>
     public Func<Func<string, string?>, ListenRange>? ChooseAddress { get; init; }
-
-    /// <summary>How long the first session with a monitor may take; infinite is allowed.</summary>
-    public TimeSpan ConnectLimit { get; init; } = Timeout.InfiniteTimeSpan;
 
     /// <summary>A new active manager waits so long for the first maps before modules start without them.</summary>
     public TimeSpan MapPatience { get; init; } = TimeSpan.FromSeconds(5);

@@ -2,11 +2,10 @@ using System.Collections.Frozen;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.Pg.Documents;
-using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Wire.Primitives;
 
-namespace MgrPlatform.Manager.Term;
+namespace MgrPlatform.Manager.State;
 
 /// <summary>
 /// The documents of the PG map. A step of the map makes no new version by itself: a document is compared when a module asks for it after

@@ -2,7 +2,7 @@ using System.Globalization;
 using MgrPlatform.Configuration;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Manager;
+namespace MgrPlatform.Manager.Settings;
 
 /// <summary>
 /// How much a manager logs: what it was started with, until <c>debug_mgr</c> or, for its connections, <c>debug_ms</c> are set. For any

@@ -6,7 +6,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Messenger.Transport;
 using Microsoft.AspNetCore.Connections;
 
-namespace MgrPlatform.Manager;
+namespace MgrPlatform.Manager.Settings;
 
 /// <summary>An address of this machine with the ports that a manager may take there: the first one that is free.</summary>
 public sealed record ListenRange(IPAddress Address, int FirstPort, int LastPort)

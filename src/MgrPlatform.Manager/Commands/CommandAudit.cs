@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 
-namespace MgrPlatform.Manager.Term;
+namespace MgrPlatform.Manager.Commands;
 
 /// <summary>Writes who may change something through the manager, and who was refused, in the form of the monitors' audit lines.</summary>
 internal sealed class CommandAudit(Action<string> write)
