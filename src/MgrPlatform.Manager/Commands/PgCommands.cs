@@ -273,16 +273,7 @@ internal static class PgCommands
 
     private static void WriteBrief(Utf8JsonWriter json, PgMapSnapshot map)
     {
-        json.WriteStartArray("num_pg_by_state");
-        foreach (var (state, count) in map.PgsByState)
-        {
-            json.WriteStartObject();
-            json.WriteString("name", state.ToName());
-            json.WriteNumber("num", count);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
+        PgStatusSummary.WriteStates(json, "num_pg_by_state", map.PgsByState, stateKey: "name", countKey: "num");
         var statfs = map.OsdSum.Statfs;
         var traffic = new PgTraffic(map.Delta, map.DeltaDuration);
         json.WriteNumber("num_pgs", map.PgCount);

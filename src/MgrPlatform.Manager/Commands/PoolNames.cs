@@ -1,10 +1,37 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Commands;
 
 /// <summary>Pools by name.</summary>
 internal static class PoolNames
 {
+    /// <summary>Adds the PGs of the pools that a command names, or returns the error.</summary>
+    public static OwnAnswer? AddPools(CommandCall call, OwnContext context, ICollection<PgId> candidates)
+    {
+        var names = call.Arguments.Strings("who");
+        if (names.Length == 0)
+        {
+            return OwnAnswer.Refuse(Errno.Invalid, "must specify one or more pool names");
+        }
+
+        foreach (var name in names)
+        {
+            if (Find(context.Map.OsdMap, name) is not { } pool)
+            {
+                return OwnAnswer.Refuse(Errno.NotFound, $"unrecognized pool '{name}'");
+            }
+
+            for (var seed = 0; seed < (context.Map.PoolOf(pool)?.Groups.Count ?? 0); seed++)
+            {
+                candidates.Add(new PgId(pool, (uint)seed));
+            }
+        }
+
+        return null;
+    }
+
     public static long? Find(OsdMap map, string name)
     {
         foreach (var (id, known) in map.Client.PoolNames)

@@ -36,7 +36,7 @@ internal static class RecoveryCommands
                 }
             }
         }
-        else if (AddPools(call, context, candidates) is { } refusal)
+        else if (PoolNames.AddPools(call, context, candidates) is { } refusal)
         {
             return refusal;
         }
@@ -60,30 +60,6 @@ internal static class RecoveryCommands
         "cancel-force-recovery" => Recovery | Cancel,
         _ => Backfill | Cancel,
     };
-
-    private static OwnAnswer? AddPools(CommandCall call, OwnContext context, SortedSet<PgId> candidates)
-    {
-        var names = call.Arguments.Strings("who");
-        if (names.Length == 0)
-        {
-            return OwnAnswer.Refuse(Errno.Invalid, "must specify one or more pool names");
-        }
-
-        foreach (var name in names)
-        {
-            if (PoolNames.Find(context.Map.OsdMap, name) is not { } pool)
-            {
-                return OwnAnswer.Refuse(Errno.NotFound, $"unrecognized pool '{name}'");
-            }
-
-            for (var seed = 0; seed < (context.Map.PoolOf(pool)?.Groups.Count ?? 0); seed++)
-            {
-                candidates.Add(new PgId(pool, (uint)seed));
-            }
-        }
-
-        return null;
-    }
 
     private static List<PgId> Choose(OwnContext context, SortedSet<PgId> candidates, byte option, StringBuilder text, ref int code)
     {

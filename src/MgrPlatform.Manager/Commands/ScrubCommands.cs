@@ -82,21 +82,10 @@ internal static class ScrubCommands
 
     public static OwnAnswer OfPool(CommandCall call, OwnContext context)
     {
-        var names = call.Arguments.Strings("who");
-        if (names.Length == 0)
-        {
-            return OwnAnswer.Refuse(Errno.Invalid, "must specify one or more pool names");
-        }
-
         var groups = new List<PgId>();
-        foreach (var name in names)
+        if (PoolNames.AddPools(call, context, groups) is { } refusal)
         {
-            if (PoolNames.Find(context.Map.OsdMap, name) is not { } pool)
-            {
-                return OwnAnswer.Refuse(Errno.NotFound, $"unrecognized pool '{name}'");
-            }
-
-            groups.AddRange(Enumerable.Range(0, context.Map.PoolOf(pool)?.Groups.Count ?? 0).Select(seed => new PgId(pool, (uint)seed)));
+            return refusal;
         }
 
         var shards = new PrimaryShards(context.Map.OsdMap);

@@ -1,4 +1,5 @@
 using System.Collections.ObjectModel;
+using System.Net;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
@@ -12,7 +13,7 @@ namespace MgrPlatform.Manager.Hosting;
 /// <summary>Connects to the monitors before the host creates the daemon. Unlike the default lifetime, it handles no signals.</summary>
 internal sealed class MonitorLogin(ManagerOptions options, MonitorClient monitors) : IHostLifetime
 {
-    public ListenRange Place { get; private set; } = ListenRange.At(options.Address);
+    public ListenRange Place { get; private set; } = new(IPAddress.Loopback, 0, 0);
 
     public ClusterFacts Facts { get; private set; } = ClusterFacts.Unknown;
 

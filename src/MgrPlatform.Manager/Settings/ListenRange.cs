@@ -11,8 +11,6 @@ namespace MgrPlatform.Manager.Settings;
 /// <summary>An address of this machine with the ports that a manager may take there: the first one that is free.</summary>
 public sealed record ListenRange(IPAddress Address, int FirstPort, int LastPort)
 {
-    public static ListenRange At(IPEndPoint endPoint) => new(endPoint.Address, endPoint.Port, endPoint.Port);
-
     /// <summary>Finds out whether one could listen here now, and does not.</summary>
     /// <exception cref="ClientException">One could not; the message says what to do.</exception>
     internal Task CheckAsync(ITransport transport, CancellationToken cancellationToken) => OpenAsync(

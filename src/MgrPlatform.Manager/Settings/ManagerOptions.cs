@@ -1,9 +1,7 @@
 using System.Collections.Immutable;
-using System.Net;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Configuration;
 using MgrPlatform.Manager.Role;
-using MgrPlatform.Manager.Server;
 using MgrPlatform.Messenger.Transport;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.Wire.Maps.Pg;
@@ -38,11 +36,8 @@ public sealed record ManagerOptions
     /// <summary>Null: none.</summary>
     public string? AdminSocket { get; init; }
 
-    /// <summary>Where daemons and clients come to; port 0 for any free one. The map tells them.</summary>
-    public IPEndPoint Address { get; init; } = new(IPAddress.Loopback, 0);
-
     /// <summary>
-    /// Chooses among the addresses of this machine when the cluster's own options are known, too; null: <see cref="Address"/> it is. Is
+    /// Chooses among the addresses of this machine when the cluster's own options are known, too; null: any free loopback port. Is
     /// given what finds an option that somebody has set.
     /// </summary>
     public Func<Func<string, string?>, ListenRange>? ChooseAddress { get; init; }
@@ -57,8 +52,6 @@ public sealed record ManagerOptions
     public RestartBudget Restarts { get; init; } = new();
 
     public RoleOptions Role { get; init; } = new();
-
-    public DaemonServerOptions Server { get; init; } = new();
 
     /// <summary>What carries its connections, those that it opens and those that come to it.</summary>
     public ITransport Transport { get; init; } = new SocketTransport();

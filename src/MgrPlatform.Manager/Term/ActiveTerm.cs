@@ -108,7 +108,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         _metadata = new MetadataFetcher(monitors, _daemons, Post, _logger, _stopping.Token);
         _watch = new MonitorWatch(_state, Backend.Apply, _logger);
         _reporter = new MonitorReporter(monitors, Backend, _state, _daemons, _services, _logger);
-        _server = new DaemonServer(_daemons, options.Server, this, _time, loggers.CreateLogger<DaemonServer>());
+        _server = new DaemonServer(_daemons, new DaemonServerOptions(), this, _time, loggers.CreateLogger<DaemonServer>());
         // Another nonce each term: the monitors blocklist the address of a manager that was replaced.
         _endpoint = new MessengerEndpoint(
             new LocalEntity(EntityType.Manager, EntityAddressVector.Empty, MessengerEndpoint.NewNonce()),
@@ -300,7 +300,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
                     break;
                 case TermInput.OptionsChanged:
                     _state.PublishConfig();
-                    _server.Configure(TermOptions.Server(_state.Config, _options.Server), _endpoint.Connections);
+                    _server.Configure(TermOptions.Server(_state.Config, new DaemonServerOptions()), _endpoint.Connections);
                     if (TermOptions.TickPeriod(_state.Config) is var tick && tick != _tick)
                     {
                         _tick = tick;

@@ -15,16 +15,7 @@ public static class PgStatusSummary
             WritePoolStates(json, map);
         }
 
-        json.WriteStartArray("pgs_by_state");
-        foreach (var (state, count) in map.PgsByState.ByFrequency())
-        {
-            json.WriteStartObject();
-            json.WriteString("state_name", state.ToName());
-            json.WriteNumber("count", count);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
+        WriteStates(json, "pgs_by_state", map.PgsByState.ByFrequency());
         var statfs = map.OsdSum.Statfs;
         json.WriteNumber("num_pgs", map.PgCount);
         json.WriteNumber("num_pools", map.Pools.Count);
@@ -51,6 +42,22 @@ public static class PgStatusSummary
         traffic.WriteCache(json);
     }
 
+    internal static void WriteStates(
+        Utf8JsonWriter json, string name, IEnumerable<KeyValuePair<PgState, int>> counts,
+        string stateKey = "state_name", string countKey = "count")
+    {
+        json.WriteStartArray(name);
+        foreach (var (state, count) in counts)
+        {
+            json.WriteStartObject();
+            json.WriteString(stateKey, state.ToName());
+            json.WriteNumber(countKey, count);
+            json.WriteEndObject();
+        }
+
+        json.WriteEndArray();
+    }
+
     private static void WritePoolStates(Utf8JsonWriter json, PgMapSnapshot map)
     {
         json.WriteStartArray("pgs_by_pool_state");
@@ -58,16 +65,7 @@ public static class PgStatusSummary
         {
             json.WriteStartObject();
             json.WriteNumber("pool_id", pool.Id);
-            json.WriteStartArray("pg_state_counts");
-            foreach (var (state, count) in pool.ByState)
-            {
-                json.WriteStartObject();
-                json.WriteString("state_name", state.ToName());
-                json.WriteNumber("count", count);
-                json.WriteEndObject();
-            }
-
-            json.WriteEndArray();
+            WriteStates(json, "pg_state_counts", pool.ByState);
             json.WriteEndObject();
         }
 
