@@ -15,7 +15,8 @@ public static partial class SecretArguments
     public static bool IsHarmless(string prefix, string name, JsonNode? value)
     {
         var values = value is JsonArray list ? [.. list] : new[] { value };
-        return !Secret().IsMatch($"{prefix} {name}")
+        var words = $"{prefix} {name}";
+        return !SecretClassifier.MayBeSecret(words) && !TakesArbitraryText().IsMatch(words)
             && values.Length <= MostValues && values.All(static one => one is JsonValue && IsPlain(one.ToString()));
     }
 
@@ -29,7 +30,6 @@ public static partial class SecretArguments
     [GeneratedRegex(@"^[\w./*-]{0,64}\z")]
     private static partial Regex Plain();
 
-    [GeneratedRegex(
-        @"pass|secret|key|token|cred|cert|auth|login|user|value|header|community|inject|pwd?\b|\bval\b", RegexOptions.IgnoreCase)]
-    private static partial Regex Secret();
+    [GeneratedRegex(@"value|header|inject|\bval\b", RegexOptions.IgnoreCase)]
+    private static partial Regex TakesArbitraryText();
 }

@@ -3,7 +3,8 @@ import { shellLine } from '../format';
 import { SessionContext, useLive } from '../hooks';
 import { ShellLine } from '../parts/Notes';
 
-type Option = Record<'name' | 'type' | 'value' | 'default' | 'allowed' | 'description', string> & { secret?: boolean; is_set?: boolean };
+type Option = Record<'name' | 'type' | 'value' | 'default' | 'allowed' | 'description', string>
+  & { sensitive: boolean; secret?: boolean; is_set?: boolean };
 
 /** The console neither shows nor takes the value. */
 function Secret({ module, option }: { module: string; option: Option }) {
@@ -23,7 +24,7 @@ function Field({ option, onSave }: { option: Option; onSave: (value: string) => 
   const { read_only: isReadOnly } = useContext(SessionContext);
   const range = /^([^|]*)\.\.([^|]*)$/.exec(option.allowed);
   const choices = option.type === 'bool' ? ['true', 'false'] : range ? [] : option.allowed.split('|').filter(Boolean);
-  const kind = ['int', 'uint', 'float'].includes(option.type) ? 'number' : /password|secret|token/.test(option.name) ? 'password' : 'text';
+  const kind = ['int', 'uint', 'float'].includes(option.type) ? 'number' : option.sensitive ? 'password' : 'text';
   const common = {
     id: `option-${option.name}`, value, disabled: isReadOnly, onInput: (event: Event) => setValue((event.target as HTMLInputElement).value),
   };

@@ -49,7 +49,7 @@ internal static partial class ReadOnlyAccess
     /// </summary>
     public static bool Allows(CommandDescription command) =>
         command.IsReadOnly && !command.Arguments.Any(static argument => argument.IsSecret)
-        && (Commands.Contains(command.Prefix) || (command.HasManifest && !SuggestsSecret().IsMatch(command.Prefix)));
+        && (Commands.Contains(command.Prefix) || (command.HasManifest && !SuggestsSecret(command.Prefix)));
 
     public static bool AllowsDocument(string name) => Documents.Contains(name);
 
@@ -84,6 +84,8 @@ internal static partial class ReadOnlyAccess
         return [.. reader.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(static line => line[0] != '#')];
     }
 
-    [GeneratedRegex("key|pass|secret|token|cred|cert|auth|user|config|export|spec")]
-    private static partial Regex SuggestsSecret();
+    private static bool SuggestsSecret(string prefix) => SecretClassifier.MayBeSecret(prefix) || PrintsConfiguration().IsMatch(prefix);
+
+    [GeneratedRegex("config|export|spec")]
+    private static partial Regex PrintsConfiguration();
 }

@@ -58,7 +58,7 @@ internal static class ResponseSchemas
         ["ModuleAction"] = "number:integer time:string trigger:string command:string result:string code:integer message:string",
         ["ModuleLog"] = "next:integer lines:string[]",
         ["ModuleOption"] = "name:string type:string value:string default:string allowed:string description:string secret:boolean "
-            + "is_set:boolean",
+            + "is_set:boolean sensitive:boolean",
     };
 
     /// <summary>What GET returns, by path.</summary>

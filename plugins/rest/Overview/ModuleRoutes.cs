@@ -47,6 +47,11 @@ internal static class ModuleRoutes
         yield return new RestRoute("GET", Root + "/{name}/option", "A module's options; text is masked for read-only keys", async context =>
         {
             var options = JsonArray.Create(await AskAsync(context, new JsonObject { ["prefix"] = "module options" }))!;
+            foreach (var option in options.OfType<JsonObject>())
+            {
+                option["sensitive"] = SecretClassifier.MayBeSecret($"{option["name"]}");
+            }
+
             if (Caller.Of(context).IsReadOnly)
             {
                 ReadOnlyAccess.HideTextOptions(options);

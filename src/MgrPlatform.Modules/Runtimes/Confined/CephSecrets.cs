@@ -1,12 +1,11 @@
 using System.Text.Json;
-using System.Text.RegularExpressions;
 
 namespace MgrPlatform.Modules.Runtimes.Confined;
 
 /// <summary>The Ceph options that a sandboxed module cannot read. Ceph does not mark them, so they are recognized by name.</summary>
-internal static partial class CephSecrets
+internal static class CephSecrets
 {
-    public static bool IsSecret(string option) => SecretName().IsMatch(NormalizeName(option));
+    public static bool IsSecret(string option) => SecretClassifier.IsSecret(NormalizeName(option));
 
     /// <summary>Ceph treats spaces and dashes in an option's name as underscores.</summary>
     public static string NormalizeName(string option) =>
@@ -30,8 +29,4 @@ internal static partial class CephSecrets
 
         writer.WriteEndObject();
     }
-
-    // Not names such as mon_scrub_max_keys and rocksdb_bloom_bits_per_key, which are numbers.
-    [GeneratedRegex(@"(?i)(^|[_/])(password|passwd|passphrase|secret|token|credentials?|(?<!per_)key|encryption_keys)\z")]
-    private static partial Regex SecretName();
 }
