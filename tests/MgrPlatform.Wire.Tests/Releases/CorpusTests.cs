@@ -1,4 +1,3 @@
-using MgrPlatform.TestKit;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Fs;
@@ -47,8 +46,9 @@ public sealed class CorpusTests
     [Fact]
     public void Every_object_of_the_corpus_decodes()
     {
-        var corpus = Path.GetFullPath(RepositoryFolder.File("../shared/corpus"));
-        Assert.SkipUnless(Directory.Exists(corpus), $"needs a subset of ceph-object-corpus in {corpus}");
+        var corpus = Environment.GetEnvironmentVariable("MGRP_CORPUS") ?? "";
+        Assert.SkipWhen(corpus.Length == 0, "set MGRP_CORPUS to the absolute path of a subset of ceph-object-corpus");
+        Assert.True(Directory.Exists(corpus), $"MGRP_CORPUS is not a directory: {corpus}");
         var files = Directory.GetDirectories(corpus)
             .SelectMany(static release => Directory.GetFiles(Path.Combine(release, "objects"), "*", SearchOption.AllDirectories))
             .Order(StringComparer.Ordinal)
