@@ -1,4 +1,4 @@
-using MgrPlatform.CephTool.Words;
+using MgrPlatform.CephTool.Clusters;
 
 namespace MgrPlatform.CephTool;
 

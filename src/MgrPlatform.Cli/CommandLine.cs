@@ -1,4 +1,4 @@
-using MgrPlatform.CephTool.Words;
+using MgrPlatform.CephTool.Clusters;
 using MgrPlatform.Cli.AsCeph;
 using MgrPlatform.Cli.Completion;
 using MgrPlatform.Cli.Daemons;

@@ -6,6 +6,7 @@ using MgrPlatform.Configuration;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Messenger.Transport;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging;
 

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using MgrPlatform.Messenger.Connections;
 using MgrPlatform.Messenger.Protocol;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Handshake;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Primitives;

@@ -1,5 +1,5 @@
 using MgrPlatform.CephTool;
-using MgrPlatform.Cli.Monitors;
+using MgrPlatform.Cli.AsCeph;
 
 return MonitorProcess.Parse(ProgramName.AsVerb(args)) is { } monitor
     ? await monitor.RunAsync()

@@ -3,7 +3,6 @@ using System.IO.Compression;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using MgrPlatform.Wire.Encoding;
-using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Snapshots;
 

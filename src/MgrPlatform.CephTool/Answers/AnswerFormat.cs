@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using MgrPlatform.CephTool.Words;
 using MgrPlatform.Commands;
 
 namespace MgrPlatform.CephTool.Answers;

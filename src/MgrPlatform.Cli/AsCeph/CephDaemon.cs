@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Client;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Configuration;

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using MgrPlatform.CephTool.Words;
+using MgrPlatform.CephTool.Clusters;
 
 namespace MgrPlatform.Cli.Completion;
 

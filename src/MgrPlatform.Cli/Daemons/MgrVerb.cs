@@ -42,7 +42,7 @@ internal static class MgrVerb
             HelpName = "address",
         };
         var log = new Option<string?>("--log-file") { Description = "Log file [default: stderr]", HelpName = "file" };
-        var options = new Dev.RunOptions();
+        var options = new RunOptions();
         var run = new Command(
             "run", "Run a manager, as a standby until the monitors make it active") { id, conf, keyring, pluginPaths, state, address, log };
         options.AddTo(run);

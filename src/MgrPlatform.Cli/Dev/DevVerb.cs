@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.CommandLine;
+using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Cli.Dev.Cluster;
 
 namespace MgrPlatform.Cli.Dev;

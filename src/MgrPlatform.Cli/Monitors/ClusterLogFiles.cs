@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using MgrPlatform.Cli.AsCeph;
 using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Commands;
 using MgrPlatform.Configuration;

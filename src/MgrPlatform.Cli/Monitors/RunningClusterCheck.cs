@@ -7,6 +7,7 @@ using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Migration;
 using MgrPlatform.Monitor.Store;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Mon;
 using MgrPlatform.Wire.Maps.Service;
 using MgrPlatform.Wire.Primitives;

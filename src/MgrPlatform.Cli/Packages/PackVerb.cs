@@ -1,4 +1,5 @@
 using System.CommandLine;
+using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Cli.Dev;
 using MgrPlatform.Cli.Plugins;
 using MgrPlatform.Modules.Catalog;
@@ -88,7 +89,7 @@ internal sealed class PackVerb
         var package = PackageWriter.Write(files.Packed, found, files.Scratch);
         if (isChecked)
         {
-            await PackageTrial.RunAsync(package, _interpreters.Alone(parsed, plugin), cancellationToken);
+            await PackageTrial.RunAsync(package, DevOptions.Alone(_interpreters, parsed, plugin), cancellationToken);
         }
 
         var folder = parsed.GetRequiredValue(_folder);

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.CommandLine;
 using System.Diagnostics;
+using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Cli.Dev;
 using MgrPlatform.Cli.Dev.Cluster;
 using MgrPlatform.Commands;
@@ -51,7 +52,7 @@ internal static class CheckVerb
         command.SetAction((parsed, cancellationToken) =>
         {
             var plugin = SinglePlugin.Read(parsed.GetRequiredValue(path));
-            return RunAsync(plugin, options.Alone(parsed, plugin), parsed.InvocationConfiguration.Output, cancellationToken);
+            return RunAsync(plugin, DevOptions.Alone(options, parsed, plugin), parsed.InvocationConfiguration.Output, cancellationToken);
         });
         return command;
     }

@@ -29,7 +29,8 @@ internal static class ModuleDevVerb
         command.SetAction((parsed, cancellationToken) =>
         {
             var plugin = SinglePlugin.Read(parsed.GetRequiredValue(path));
-            var cluster = options.Alone(parsed, plugin) with { LogLevel = options.LogLevelOf(parsed), IsHeld = options.IsHeld(parsed) };
+            var cluster = DevOptions.Alone(options, parsed, plugin)
+                with { LogLevel = options.LogLevelOf(parsed), IsHeld = options.IsHeld(parsed) };
             return RunAsync(plugin, storage.Apply(parsed, cluster), cancellationToken);
         });
         return command;

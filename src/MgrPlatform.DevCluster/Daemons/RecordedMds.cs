@@ -4,9 +4,9 @@ using MgrPlatform.Client;
 using MgrPlatform.Client.Managers;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.DevCluster.Recording;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Messages.Fs;
 using MgrPlatform.Wire.Messages.Mgr;
-using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.DevCluster.Daemons;

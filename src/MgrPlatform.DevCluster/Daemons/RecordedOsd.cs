@@ -4,6 +4,7 @@ using System.Threading.Channels;
 using MgrPlatform.Client.Managers;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.DevCluster.Recording;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages.Mgr;
 using MgrPlatform.Wire.Messages.Osd;

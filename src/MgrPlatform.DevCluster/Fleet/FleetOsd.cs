@@ -6,6 +6,7 @@ using MgrPlatform.DevCluster.Model;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Wire.Cephx;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Osd;

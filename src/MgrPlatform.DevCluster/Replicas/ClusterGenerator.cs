@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Numerics;
 using MgrPlatform.DevCluster.Daemons;
 using MgrPlatform.Snapshots;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Fs;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;

@@ -6,6 +6,7 @@ using MgrPlatform.Manager.Pg.Digest;
 using MgrPlatform.Manager.Pg.Health;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging;
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Net;
 using MgrPlatform.Messenger.Auth;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Frames;
 using MgrPlatform.Wire.Handshake;
 using MgrPlatform.Wire.Primitives;

@@ -1,3 +1,4 @@
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Messenger.Protocol;

@@ -1,4 +1,4 @@
-using MgrPlatform.Wire.Primitives;
+using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Messenger.Protocol;
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using MgrPlatform.Messenger.Auth;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Frames;
 using MgrPlatform.Wire.Handshake;
 using MgrPlatform.Wire.Primitives;

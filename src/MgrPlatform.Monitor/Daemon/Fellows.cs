@@ -1,4 +1,5 @@
 using MgrPlatform.Consensus.Messages;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Mon;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Quorum;

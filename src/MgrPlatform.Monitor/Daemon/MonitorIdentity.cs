@@ -1,5 +1,6 @@
 using MgrPlatform.Consensus.Members;
 using MgrPlatform.Monitor.Services.Monmap;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Mon;
 using MgrPlatform.Wire.Primitives;
 

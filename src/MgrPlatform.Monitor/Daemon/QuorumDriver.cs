@@ -5,7 +5,7 @@ using MgrPlatform.Monitor.Dispatch;
 using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Services;
 using MgrPlatform.Monitor.Services.Monmap;
-using MgrPlatform.Wire.Primitives;
+using MgrPlatform.Wire.Encoding;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Monitor.Daemon;

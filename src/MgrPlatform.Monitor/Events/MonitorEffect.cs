@@ -1,6 +1,7 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
 using MgrPlatform.Consensus;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging;

@@ -5,6 +5,7 @@ using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Cephx;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Mon;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Commands;

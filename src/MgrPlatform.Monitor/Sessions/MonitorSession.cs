@@ -1,6 +1,7 @@
 using System.Globalization;
 using MgrPlatform.Commands.Caps;
 using MgrPlatform.Monitor.Caps;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Sessions;

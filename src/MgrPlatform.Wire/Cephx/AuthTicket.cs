@@ -34,8 +34,8 @@ public sealed record AuthTicket(
         var name = reader.Read<EntityName>();
         var globalId = reader.ReadUInt64();
         reader.ReadUInt64();
-        var created = reader.ReadUTime();
-        var expires = reader.ReadUTime();
+        var created = reader.Read<UTime>();
+        var expires = reader.Read<UTime>();
         reader.ReadByte();
         var allowAll = reader.ReadBool();
         var caps = reader.ReadBlob();
@@ -49,8 +49,8 @@ public sealed record AuthTicket(
         writer.Write(Name);
         writer.WriteUInt64(GlobalId);
         writer.WriteUInt64(NoUserId);
-        writer.WriteUTime(Created);
-        writer.WriteUTime(Expires);
+        writer.Write(Created);
+        writer.Write(Expires);
         writer.WriteByte(CapsVersion);
         writer.WriteBool(AllowAll);
         writer.WriteBlob(Caps);

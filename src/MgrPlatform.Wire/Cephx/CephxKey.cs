@@ -12,7 +12,7 @@ public sealed record CephxKey(KeyType Type, UTime Created, Secret Secret) : IWir
     public static CephxKey Decode(ref WireReader reader)
     {
         var type = (KeyType)reader.ReadUInt16();
-        var created = reader.ReadUTime();
+        var created = reader.Read<UTime>();
         var length = reader.ReadUInt16();
         if (type.SecretSize() != length)
         {
@@ -27,7 +27,7 @@ public sealed record CephxKey(KeyType Type, UTime Created, Secret Secret) : IWir
     public void Encode(WireWriter writer)
     {
         writer.WriteUInt16((ushort)Type);
-        writer.WriteUTime(Created);
+        writer.Write(Created);
         writer.WriteUInt16((ushort)Secret.Length);
         writer.WriteBytes(Secret.Bytes);
     }

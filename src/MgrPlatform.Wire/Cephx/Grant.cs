@@ -13,7 +13,7 @@ public sealed record Grant(CephxKey SessionKey, UTime Validity) : IWireType<Gran
     {
         reader.ReadByte();
         var sessionKey = reader.Read<CephxKey>();
-        var validity = reader.ReadUTime();
+        var validity = reader.Read<UTime>();
         return new Grant(sessionKey, validity);
     }
 
@@ -21,6 +21,6 @@ public sealed record Grant(CephxKey SessionKey, UTime Validity) : IWireType<Gran
     {
         writer.WriteByte(Version);
         writer.Write(SessionKey);
-        writer.WriteUTime(Validity);
+        writer.Write(Validity);
     }
 }

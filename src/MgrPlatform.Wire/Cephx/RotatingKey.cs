@@ -14,7 +14,7 @@ public sealed record RotatingKey(CephxKey Key, UTime Expires) : IWireType<Rotati
     {
         reader.ReadByte();
         var key = reader.Read<CephxKey>();
-        var expires = reader.ReadUTime();
+        var expires = reader.Read<UTime>();
         return new RotatingKey(key, expires);
     }
 
@@ -22,6 +22,6 @@ public sealed record RotatingKey(CephxKey Key, UTime Expires) : IWireType<Rotati
     {
         writer.WriteByte(Version);
         writer.Write(Key);
-        writer.WriteUTime(Expires);
+        writer.Write(Expires);
     }
 }

@@ -1,5 +1,3 @@
-using MgrPlatform.Wire.Primitives;
-
 namespace MgrPlatform.Wire.Encoding;
 
 /// <summary>The codecs of plain values, and how to compose them: <c>reader.ReadMap(Codecs.String, Codecs.List(Codecs.Int32))</c>.</summary>
@@ -20,8 +18,6 @@ public static class Codecs
     public static readonly Codec<string> String = new(static (ref r) => r.ReadString(), static (w, v) => w.WriteString(v), 4);
 
     public static readonly Codec<byte[]> Blob = new(static (ref r) => r.ReadBlob(), static (w, v) => w.WriteBlob(v), 4);
-
-    public static readonly Codec<UTime> UTime = new(static (ref r) => r.ReadUTime(), static (w, v) => w.WriteUTime(v), 8);
 
     public static readonly Codec<Guid> Uuid = new(static (ref r) => r.ReadUuid(), static (w, v) => w.WriteUuid(v), 16);
 

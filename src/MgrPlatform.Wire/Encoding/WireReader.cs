@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Encoding;
 
@@ -106,8 +105,6 @@ public ref struct WireReader
 
         throw new WireFormatException("a variable-length number is longer than 64 bits", Position);
     }
-
-    public UTime ReadUTime() => new(ReadUInt32(), ReadUInt32());
 
     /// <summary>Sixteen bytes in the order of the text form.</summary>
     public Guid ReadUuid() => new(Take(16), bigEndian: true);

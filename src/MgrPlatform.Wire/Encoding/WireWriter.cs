@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Encoding;
 
@@ -78,12 +77,6 @@ public sealed class WireWriter : IBufferWriter<byte>
         }
 
         WriteByte((byte)value);
-    }
-
-    public void WriteUTime(UTime value)
-    {
-        WriteUInt32(value.Seconds);
-        WriteUInt32(value.Nanoseconds);
     }
 
     /// <inheritdoc cref="WireReader.ReadUuid"/>

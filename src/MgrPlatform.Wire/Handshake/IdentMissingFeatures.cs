@@ -1,6 +1,5 @@
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Frames;
-using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Handshake;
 

@@ -11,7 +11,7 @@ public sealed record Keepalive2(UTime Stamp) : IFramePayload<Keepalive2>
 
     public static int MinimumSize => 8;
 
-    public static Keepalive2 Decode(ref WireReader reader) => new(reader.ReadUTime());
+    public static Keepalive2 Decode(ref WireReader reader) => new(reader.Read<UTime>());
 
-    public void Encode(WireWriter writer) => writer.WriteUTime(Stamp);
+    public void Encode(WireWriter writer) => writer.Write(Stamp);
 }

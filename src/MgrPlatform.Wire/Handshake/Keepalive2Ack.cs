@@ -11,7 +11,7 @@ public sealed record Keepalive2Ack(UTime Stamp) : IFramePayload<Keepalive2Ack>
 
     public static int MinimumSize => 8;
 
-    public static Keepalive2Ack Decode(ref WireReader reader) => new(reader.ReadUTime());
+    public static Keepalive2Ack Decode(ref WireReader reader) => new(reader.Read<UTime>());
 
-    public void Encode(WireWriter writer) => writer.WriteUTime(Stamp);
+    public void Encode(WireWriter writer) => writer.Write(Stamp);
 }

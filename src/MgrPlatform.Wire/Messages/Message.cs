@@ -1,5 +1,4 @@
 using MgrPlatform.Wire.Encoding;
-using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Messages;
 

@@ -8,7 +8,6 @@ using MgrPlatform.Wire.Messages.Mgr;
 using MgrPlatform.Wire.Messages.Mon;
 using MgrPlatform.Wire.Messages.Osd;
 using MgrPlatform.Wire.Messages.Quorum;
-using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Messages;
 

@@ -1,3 +1,5 @@
+using MgrPlatform.Wire.Encoding;
+
 namespace MgrPlatform.Wire.Primitives;
 
 /// <summary>What a peer's features tell of it.</summary>

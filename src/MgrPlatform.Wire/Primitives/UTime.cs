@@ -20,9 +20,13 @@ public readonly record struct UTime(uint Seconds, uint Nanoseconds) : IWireType<
 
     public bool IsZero => this == Zero;
 
-    public static UTime Decode(ref WireReader reader) => reader.ReadUTime();
+    public static UTime Decode(ref WireReader reader) => new(reader.ReadUInt32(), reader.ReadUInt32());
 
-    public void Encode(WireWriter writer) => writer.WriteUTime(this);
+    public void Encode(WireWriter writer)
+    {
+        writer.WriteUInt32(Seconds);
+        writer.WriteUInt32(Nanoseconds);
+    }
 
     public static UTime From(DateTimeOffset time) => From(time - DateTimeOffset.UnixEpoch);
 

@@ -5,6 +5,7 @@ using MgrPlatform.Benchmarks.Hosting;
 using MgrPlatform.Benchmarks.Measuring;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging.Abstractions;

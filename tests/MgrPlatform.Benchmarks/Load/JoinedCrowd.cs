@@ -3,6 +3,7 @@ using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Auth;
 using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Messenger.Transport;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Handshake;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Mgr;

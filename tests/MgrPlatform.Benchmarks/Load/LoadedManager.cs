@@ -15,6 +15,7 @@ using MgrPlatform.Messenger.Auth;
 using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Messenger.Transport;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Handshake;
 using MgrPlatform.Wire.Messages.Mgr;
 using MgrPlatform.Wire.Primitives;

@@ -7,6 +7,7 @@ using MgrPlatform.Messenger.Auth;
 using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Messenger.Transport;
 using MgrPlatform.Wire.Cephx;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Commands;

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Text;
 using MgrPlatform.Cli.AsCeph;
+using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Configuration;
 using MgrPlatform.Wire.Primitives;

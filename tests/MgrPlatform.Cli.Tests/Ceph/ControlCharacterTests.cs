@@ -1,5 +1,4 @@
 using MgrPlatform.CephTool.Answers;
-using MgrPlatform.Cli.AsCeph;
 using MgrPlatform.Cli.Daemons;
 using Microsoft.Extensions.Logging;
 

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using MgrPlatform.CephTool.Words;
+using MgrPlatform.CephTool.Clusters;
 using MgrPlatform.Commands;
 
 namespace MgrPlatform.Cli.Tests.Completion;

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using MgrPlatform.CephTool.Words;
+using MgrPlatform.CephTool.Clusters;
 using MgrPlatform.Cli.Completion;
 
 namespace MgrPlatform.Cli.Tests.Completion;

@@ -1,4 +1,3 @@
-using MgrPlatform.Cli.AsCeph;
 using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Cli.Dev;
 using MgrPlatform.Modules.Logs;

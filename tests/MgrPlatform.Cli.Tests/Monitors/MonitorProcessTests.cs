@@ -1,5 +1,5 @@
 using MgrPlatform.CephTool;
-using MgrPlatform.Cli.Monitors;
+using MgrPlatform.Cli.AsCeph;
 
 namespace MgrPlatform.Cli.Tests.Monitors;
 

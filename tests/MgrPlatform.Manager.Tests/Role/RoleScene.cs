@@ -1,4 +1,5 @@
 using MgrPlatform.Manager.Role;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Messages.Mgr;
 using MgrPlatform.Wire.Primitives;

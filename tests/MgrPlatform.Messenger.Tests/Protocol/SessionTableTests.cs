@@ -1,4 +1,5 @@
 using MgrPlatform.Messenger.Protocol;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Handshake;
 using MgrPlatform.Wire.Primitives;
 

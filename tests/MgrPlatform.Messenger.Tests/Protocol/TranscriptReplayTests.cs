@@ -2,6 +2,7 @@ using System.Buffers;
 using MgrPlatform.Messenger.Auth;
 using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Wire.Cephx;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Frames;
 using MgrPlatform.Wire.Handshake;
 using MgrPlatform.Wire.Primitives;

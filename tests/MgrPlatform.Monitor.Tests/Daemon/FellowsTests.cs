@@ -1,5 +1,6 @@
 using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Tests.Harness;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Mon;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Quorum;

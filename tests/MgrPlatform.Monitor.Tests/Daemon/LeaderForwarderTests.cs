@@ -8,6 +8,7 @@ using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Monitor.Tests.Harness;
 using MgrPlatform.Wire.Cephx;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Commands;
 using MgrPlatform.Wire.Messages.Osd;

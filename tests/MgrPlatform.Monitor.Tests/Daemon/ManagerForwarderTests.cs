@@ -3,6 +3,7 @@ using System.Text;
 using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Services.Mgr;
 using MgrPlatform.Monitor.Tests.Harness;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Messages.Commands;
 using MgrPlatform.Wire.Messages.Mgr;

@@ -1,10 +1,10 @@
 using System.Text;
 using System.Text.Json;
 using MgrPlatform.Monitor.Events;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Commands;
 using MgrPlatform.Wire.Messages.Mon;
-using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Tests.Harness;
 

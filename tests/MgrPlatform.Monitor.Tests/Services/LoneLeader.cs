@@ -8,6 +8,7 @@ using MgrPlatform.Monitor.Events;
 using MgrPlatform.Monitor.Services;
 using MgrPlatform.Monitor.Sessions;
 using MgrPlatform.Monitor.Store;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Mon;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Primitives;

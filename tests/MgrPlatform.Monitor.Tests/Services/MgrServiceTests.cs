@@ -6,6 +6,7 @@ using MgrPlatform.Monitor.Services.Mgr;
 using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Monitor.Tests.Harness;
 using MgrPlatform.Wire.Cephx;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Messages.Commands;
 using MgrPlatform.Wire.Messages.Mgr;

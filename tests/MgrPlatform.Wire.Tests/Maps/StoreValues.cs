@@ -19,10 +19,10 @@ internal static class StoreValues
     internal sealed record LogTail(byte Version, LogEntry[] Entries);
 
     public static Codec<ConfigChange> ConfigChanges { get; } = new(
-        static (ref r) => new ConfigChange(r.ReadUTime(), r.ReadString()),
+        static (ref r) => new ConfigChange(r.Read<UTime>(), r.ReadString()),
         static (w, v) =>
         {
-            w.WriteUTime(v.Stamp);
+            w.Write(v.Stamp);
             w.WriteString(v.Who);
         },
         12);

@@ -68,7 +68,7 @@ public sealed class EarlyPointReleaseTests
             writer.WriteInt32(13); // up:active.
             writer.WriteUInt64(5); // State sequence.
             writer.Write(Address);
-            writer.WriteUTime(UTime.Zero); // Not laggy.
+            writer.Write(UTime.Zero); // Not laggy.
             writer.WriteInt32(-1); // Standby for rank.
             writer.WriteString(""); // Standby for name.
             writer.WriteUInt32(0); // Export targets.
@@ -103,7 +103,7 @@ public sealed class EarlyPointReleaseTests
             writer.WriteUInt32(0); // Last map marked full.
             writer.WriteUInt32(0); // The same by pool.
             writer.WriteUInt32(16); // Last purged snaps.
-            writer.WriteUTime(new UTime(1_600_000_000, 0));
+            writer.Write(new UTime(1_600_000_000, 0));
         });
 
         var superblock = Decode<OsdSuperblock>(bytes);
@@ -122,7 +122,7 @@ public sealed class EarlyPointReleaseTests
         {
             writer.WriteBytes(pacific.AsSpan(StructHeader));
             writer.WriteInt32(4); // Duration of the last scrub.
-            writer.WriteUTime(UTime.Zero); // Scheduled at.
+            writer.Write(UTime.Zero); // Scheduled at.
             writer.WriteInt32(12); // Scrubbing for so many seconds.
             writer.WriteUInt16(0); // Schedule status.
             writer.WriteBool(true); // Active.
@@ -157,7 +157,7 @@ public sealed class EarlyPointReleaseTests
         writer.WriteString("iostat");
         writer.WriteUInt32(0); // Services.
         writer.WriteUInt32(0); // Available modules.
-        writer.WriteUTime(UTime.Zero); // Active since.
+        writer.Write(UTime.Zero); // Active since.
         writer.WriteUInt32(0); // Always-on modules.
         writer.WriteUInt64(0); // Features.
         writer.WriteUInt32(17); // OSD epoch of the last failure.

@@ -1,6 +1,5 @@
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Pg;
-using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Pg.Digest;
 

@@ -157,7 +157,7 @@ public sealed class ConfigService(MonitorContext monitor) : PaxosService(monitor
         var version = LastCommitted + 1;
         var prefix = $"{HistoryPrefix}{MonitorTransaction.Version(version)}/";
         var writer = new WireWriter();
-        writer.WriteUTime(_pending.Count == 0 ? UTime.Zero : Monitor.Now);
+        writer.Write(_pending.Count == 0 ? UTime.Zero : Monitor.Now);
         writer.WriteString(_pendingWho);
         transaction.Put(KvService.ValuesPrefix, prefix, writer.ToArray());
         foreach (var change in _pending)
@@ -184,7 +184,7 @@ public sealed class ConfigService(MonitorContext monitor) : PaxosService(monitor
             return null;
         }
 
-        var (stamp, who) = StoreReading.Decode(KvService.ValuesPrefix, prefix, head, static (ref r) => (r.ReadUTime(), r.ReadString()));
+        var (stamp, who) = StoreReading.Decode(KvService.ValuesPrefix, prefix, head, static (ref r) => (r.Read<UTime>(), r.ReadString()));
         var changes = new SortedDictionary<string, ConfigChange>(StringComparer.Ordinal);
         foreach (var (key, value) in Kv.Entries(prefix).Where(entry => entry.Key.Length > prefix.Length))
         {

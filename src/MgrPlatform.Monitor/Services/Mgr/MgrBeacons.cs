@@ -1,3 +1,4 @@
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Messages.Mgr;
 using MgrPlatform.Wire.Primitives;

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Osd.Texts;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;

@@ -16,7 +16,7 @@ internal sealed class BlocklistExtensions(IMonitorStore store, string prefix)
     private const byte Format = 1;
 
     // The time in the map identifies the entry: a leader of an earlier release may have removed and added it since.
-    private static readonly Codec<(UTime InMap, UTime Extended)> Times = Codecs.Pair(Codecs.UTime, Codecs.UTime);
+    private static readonly Codec<(UTime InMap, UTime Extended)> Times = Codecs.Pair(Codecs.Of<UTime>(), Codecs.Of<UTime>());
 
     private IReadOnlyDictionary<EntityAddress, (UTime InMap, UTime Extended)> _committed = new Dictionary<EntityAddress, (UTime, UTime)>();
 

@@ -1,5 +1,6 @@
 using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Configuration;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages.Osd;
 using MgrPlatform.Wire.Primitives;

@@ -3,6 +3,7 @@ using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Osd.Texts;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
 

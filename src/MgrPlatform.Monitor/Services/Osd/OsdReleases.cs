@@ -1,6 +1,7 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Services.Monmap;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps;
 using MgrPlatform.Wire.Maps.Health;
 using MgrPlatform.Wire.Primitives;

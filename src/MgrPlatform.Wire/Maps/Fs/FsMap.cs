@@ -56,7 +56,7 @@ public sealed record FsMap : IWireType<FsMap>
             Standbys = reader.ReadMap(Codecs.UInt64, Codecs.Of<MdsInfo>()),
             StandbyEpochs = reader.ReadMap(Codecs.UInt64, Codecs.UInt32),
             EverEnabledMultiple = reader.ReadBool(),
-            BirthTime = scope.Version >= TentacleVersion ? reader.ReadUTime() : UTime.Zero,
+            BirthTime = scope.Version >= TentacleVersion ? reader.Read<UTime>() : UTime.Zero,
         };
         reader.EndStruct(scope);
         return map;
@@ -77,7 +77,7 @@ public sealed record FsMap : IWireType<FsMap>
         writer.WriteBool(EverEnabledMultiple);
         if (StructVersion >= TentacleVersion)
         {
-            writer.WriteUTime(BirthTime);
+            writer.Write(BirthTime);
         }
 
         writer.EndStruct(scope);

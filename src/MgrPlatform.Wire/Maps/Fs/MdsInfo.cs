@@ -62,7 +62,7 @@ public sealed record MdsInfo : IWireType<MdsInfo>
             State = (MdsState)reader.ReadInt32(),
             StateSequence = reader.ReadUInt64(),
             Addresses = reader.Read<EntityAddressVector>(),
-            LaggySince = reader.ReadUTime(),
+            LaggySince = reader.Read<UTime>(),
             StandbyForRank = reader.ReadInt32(),
             StandbyForName = reader.ReadString(),
             ExportTargets = reader.ReadList(Codecs.Int32),
@@ -86,7 +86,7 @@ public sealed record MdsInfo : IWireType<MdsInfo>
         writer.WriteInt32((int)State);
         writer.WriteUInt64(StateSequence);
         writer.Write(Addresses);
-        writer.WriteUTime(LaggySince);
+        writer.Write(LaggySince);
         writer.WriteInt32(StandbyForRank);
         writer.WriteString(StandbyForName);
         writer.WriteList(ExportTargets, Codecs.Int32);

@@ -156,8 +156,8 @@ public sealed partial record MdsMap : IWireType<MdsMap>
             StructVersion = Math.Clamp(version, PacificVersion, TentacleVersion),
             Compat = reader.Read<CompatSet>(),
             MetadataPool = reader.ReadInt64(),
-            Created = reader.ReadUTime(),
-            Modified = reader.ReadUTime(),
+            Created = reader.Read<UTime>(),
+            Modified = reader.Read<UTime>(),
             Tableserver = reader.ReadInt32(),
             In = reader.ReadList(Codecs.Int32),
             Incarnations = reader.ReadMap(Codecs.Int32, Codecs.Int32),
@@ -191,8 +191,8 @@ public sealed partial record MdsMap : IWireType<MdsMap>
         writer.WriteUInt16(StructVersion);
         writer.Write(Compat);
         writer.WriteInt64(MetadataPool);
-        writer.WriteUTime(Created);
-        writer.WriteUTime(Modified);
+        writer.Write(Created);
+        writer.Write(Modified);
         writer.WriteInt32(Tableserver);
         writer.WriteList(In, Codecs.Int32);
         writer.WriteMap(Incarnations, Codecs.Int32, Codecs.Int32);

@@ -16,7 +16,7 @@ public sealed record HealthMute(string Code, UTime Until, bool Sticky, string Su
     {
         var scope = reader.BeginStruct(Version);
         var code = reader.ReadString();
-        var until = reader.ReadUTime();
+        var until = reader.Read<UTime>();
         var sticky = reader.ReadBool();
         var summary = reader.ReadString();
         var count = reader.ReadInt64();
@@ -28,7 +28,7 @@ public sealed record HealthMute(string Code, UTime Until, bool Sticky, string Su
     {
         var scope = writer.BeginStruct(Version, Version);
         writer.WriteString(Code);
-        writer.WriteUTime(Until);
+        writer.Write(Until);
         writer.WriteBool(Sticky);
         writer.WriteString(Summary);
         writer.WriteInt64(Count);

@@ -73,7 +73,7 @@ public sealed record MgrMap : IWireType<MgrMap>
             Modules = reader.ReadList(Codecs.String),
             Services = reader.ReadMap(Codecs.String, Codecs.String),
             AvailableModules = reader.ReadList<MgrModule>(),
-            ActiveChange = reader.ReadUTime(),
+            ActiveChange = reader.Read<UTime>(),
             AlwaysOnModules = reader.ReadMap(Codecs.UInt32, Names),
             ActiveFeatures = (Features)reader.ReadUInt64(),
             LastFailureOsdEpoch = reader.ReadUInt32(),
@@ -100,7 +100,7 @@ public sealed record MgrMap : IWireType<MgrMap>
         writer.WriteList(Modules, Codecs.String);
         writer.WriteMap(Services, Codecs.String, Codecs.String);
         writer.WriteList(AvailableModules);
-        writer.WriteUTime(ActiveChange);
+        writer.Write(ActiveChange);
         writer.WriteMap(AlwaysOnModules, Codecs.UInt32, Names);
         writer.WriteUInt64((ulong)ActiveFeatures);
         writer.WriteUInt32(LastFailureOsdEpoch);

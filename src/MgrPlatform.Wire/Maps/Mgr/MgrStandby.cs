@@ -1,6 +1,5 @@
 using System.Text.Json;
 using MgrPlatform.Wire.Encoding;
-using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Maps.Mgr;
 

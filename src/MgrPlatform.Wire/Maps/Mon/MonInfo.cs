@@ -39,7 +39,7 @@ public sealed record MonInfo : IWireType<MonInfo>
             Priority = reader.ReadUInt16(),
             Weight = reader.ReadUInt16(),
             CrushLocation = reader.ReadMap(Codecs.String, Codecs.String),
-            TimeAdded = scope.Version >= TentacleVersion ? reader.ReadUTime() : UTime.Zero,
+            TimeAdded = scope.Version >= TentacleVersion ? reader.Read<UTime>() : UTime.Zero,
         };
         reader.EndStruct(scope);
         return info;
@@ -55,7 +55,7 @@ public sealed record MonInfo : IWireType<MonInfo>
         writer.WriteMap(CrushLocation, Codecs.String, Codecs.String);
         if (StructVersion >= TentacleVersion)
         {
-            writer.WriteUTime(TimeAdded);
+            writer.Write(TimeAdded);
         }
 
         writer.EndStruct(scope);

@@ -68,8 +68,8 @@ public sealed record MonMap : IWireType<MonMap>
             StructVersion = Math.Min(scope.Version, TentacleVersion),
             Fsid = reader.ReadUuid(),
             Epoch = reader.ReadUInt32(),
-            Modified = reader.ReadUTime(),
-            Created = reader.ReadUTime(),
+            Modified = reader.Read<UTime>(),
+            Created = reader.Read<UTime>(),
             PersistentFeatures = MonFeaturesCodec.Read(ref reader),
             OptionalFeatures = MonFeaturesCodec.Read(ref reader),
             Monitors = reader.ReadMap(Codecs.String, Codecs.Of<MonInfo>()),
@@ -108,8 +108,8 @@ public sealed record MonMap : IWireType<MonMap>
         var scope = writer.BeginStruct(StructVersion, OldestReader);
         writer.WriteUuid(Fsid);
         writer.WriteUInt32(Epoch);
-        writer.WriteUTime(Modified);
-        writer.WriteUTime(Created);
+        writer.Write(Modified);
+        writer.Write(Created);
         MonFeaturesCodec.Write(writer, PersistentFeatures);
         MonFeaturesCodec.Write(writer, OptionalFeatures);
         writer.WriteMap(Monitors, Codecs.String, Codecs.Of<MonInfo>());
@@ -195,8 +195,8 @@ public sealed record MonMap : IWireType<MonMap>
             writer.Write(Monitors[name].Addresses);
         }
 
-        writer.WriteUTime(Modified);
-        writer.WriteUTime(Created);
+        writer.Write(Modified);
+        writer.Write(Created);
     }
 
     private void DumpAuth(Utf8JsonWriter json)

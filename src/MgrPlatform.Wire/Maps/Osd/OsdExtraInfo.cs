@@ -36,12 +36,12 @@ public sealed record OsdExtraInfo(
     public static OsdExtraInfo Decode(ref WireReader reader)
     {
         var scope = reader.BeginStruct(NautilusVersion, Version);
-        var downStamp = reader.ReadUTime();
+        var downStamp = reader.Read<UTime>();
         var laggyProbability = Keep(reader.ReadUInt32());
         var laggyInterval = reader.ReadUInt32();
         var features = (Features)reader.ReadUInt64();
         var oldWeight = reader.ReadUInt32();
-        var lastPurgedSnapsScrub = scope.Version >= Version ? reader.ReadUTime() : UTime.Zero;
+        var lastPurgedSnapsScrub = scope.Version >= Version ? reader.Read<UTime>() : UTime.Zero;
         var deadEpoch = scope.Version >= Version ? reader.ReadUInt32() : 0;
         reader.EndStruct(scope);
         return new OsdExtraInfo(downStamp, laggyProbability, laggyInterval, features, oldWeight, lastPurgedSnapsScrub, deadEpoch);
@@ -52,14 +52,14 @@ public sealed record OsdExtraInfo(
         // Monitors encode a map for require_osd_release, and its checksum depends on the version.
         var version = writer.Features.HasFlag(Features.ServerOctopus) ? Version : NautilusVersion;
         var scope = writer.BeginStruct(version, OldestReader);
-        writer.WriteUTime(DownStamp);
+        writer.Write(DownStamp);
         writer.WriteUInt32(LaggyProbability);
         writer.WriteUInt32(LaggyInterval);
         writer.WriteUInt64((ulong)Features);
         writer.WriteUInt32(OldWeight);
         if (version >= Version)
         {
-            writer.WriteUTime(LastPurgedSnapsScrub);
+            writer.Write(LastPurgedSnapsScrub);
             writer.WriteUInt32(DeadEpoch);
         }
 

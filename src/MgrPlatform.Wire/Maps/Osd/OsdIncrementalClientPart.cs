@@ -91,7 +91,7 @@ public sealed record OsdIncrementalClientPart : IWireType<OsdIncrementalClientPa
             StructVersion = Math.Min(scope.Version, ReefVersion),
             Fsid = reader.ReadUuid(),
             Epoch = reader.ReadUInt32(),
-            Modified = reader.ReadUTime(),
+            Modified = reader.Read<UTime>(),
             NewPoolMax = reader.ReadInt64(),
             NewFlags = reader.ReadInt32(),
             FullMap = reader.ReadBlob(),
@@ -114,8 +114,8 @@ public sealed record OsdIncrementalClientPart : IWireType<OsdIncrementalClientPa
             OldPgUpmapItems = reader.ReadList<PgId>(),
             NewRemovedSnaps = reader.ReadMap(Codecs.Int64, OsdMapCodecs.Snaps),
             NewPurgedSnaps = reader.ReadMap(Codecs.Int64, OsdMapCodecs.Snaps),
-            NewLastUpChange = reader.ReadUTime(),
-            NewLastInChange = reader.ReadUTime(),
+            NewLastUpChange = reader.Read<UTime>(),
+            NewLastInChange = reader.Read<UTime>(),
             NewPgUpmapPrimaries = scope.Version >= ReefVersion
                 ? reader.ReadMap(Codecs.Of<PgId>(), Codecs.Int32)
                 : ReadOnlyDictionary<PgId, int>.Empty,
@@ -130,7 +130,7 @@ public sealed record OsdIncrementalClientPart : IWireType<OsdIncrementalClientPa
         var scope = writer.BeginStruct(StructVersion, OldestReader);
         writer.WriteUuid(Fsid);
         writer.WriteUInt32(Epoch);
-        writer.WriteUTime(Modified);
+        writer.Write(Modified);
         writer.WriteInt64(NewPoolMax);
         writer.WriteInt32(NewFlags);
         writer.WriteBlob(FullMap);
@@ -153,8 +153,8 @@ public sealed record OsdIncrementalClientPart : IWireType<OsdIncrementalClientPa
         writer.WriteList(OldPgUpmapItems);
         writer.WriteMap(NewRemovedSnaps, Codecs.Int64, OsdMapCodecs.Snaps);
         writer.WriteMap(NewPurgedSnaps, Codecs.Int64, OsdMapCodecs.Snaps);
-        writer.WriteUTime(NewLastUpChange);
-        writer.WriteUTime(NewLastInChange);
+        writer.Write(NewLastUpChange);
+        writer.Write(NewLastInChange);
         if (StructVersion >= ReefVersion)
         {
             writer.WriteMap(NewPgUpmapPrimaries, Codecs.Of<PgId>(), Codecs.Int32);

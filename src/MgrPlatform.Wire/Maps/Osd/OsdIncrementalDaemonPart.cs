@@ -81,7 +81,7 @@ public sealed record OsdIncrementalDaemonPart : IWireType<OsdIncrementalDaemonPa
             NewUpThru = reader.ReadMap(Codecs.Int32, Codecs.UInt32),
             NewLastCleanInterval = reader.ReadMap(Codecs.Int32, OsdMapCodecs.Interval),
             NewLost = reader.ReadMap(Codecs.Int32, Codecs.UInt32),
-            NewBlocklist = reader.ReadMap(Codecs.Of<EntityAddress>(), Codecs.UTime),
+            NewBlocklist = reader.ReadMap(Codecs.Of<EntityAddress>(), Codecs.Of<UTime>()),
             OldBlocklist = reader.ReadList<EntityAddress>(),
             NewUpCluster = reader.ReadMap(Codecs.Int32, Codecs.Of<EntityAddressVector>()),
             ClusterSnapshot = reader.ReadString(),
@@ -98,7 +98,7 @@ public sealed record OsdIncrementalDaemonPart : IWireType<OsdIncrementalDaemonPa
             NewDeviceClassFlags = reader.ReadMap(Codecs.Int32, Codecs.UInt32),
             Stretch = scope.Version >= StretchVersion ? reader.Read<StretchModeChange>() : default,
             NewRangeBlocklist = scope.Version >= RangeBlocklistVersion
-                ? reader.ReadMap(Codecs.Of<EntityAddress>(), Codecs.UTime)
+                ? reader.ReadMap(Codecs.Of<EntityAddress>(), Codecs.Of<UTime>())
                 : ReadOnlyDictionary<EntityAddress, UTime>.Empty,
             OldRangeBlocklist = scope.Version >= RangeBlocklistVersion ? reader.ReadList<EntityAddress>() : [],
             MutateAllowCrimson = scope.Version >= CrimsonVersion ? reader.ReadByte() : (byte)0,
@@ -114,7 +114,7 @@ public sealed record OsdIncrementalDaemonPart : IWireType<OsdIncrementalDaemonPa
         writer.WriteMap(NewUpThru, Codecs.Int32, Codecs.UInt32);
         writer.WriteMap(NewLastCleanInterval, Codecs.Int32, OsdMapCodecs.Interval);
         writer.WriteMap(NewLost, Codecs.Int32, Codecs.UInt32);
-        writer.WriteMap(NewBlocklist, Codecs.Of<EntityAddress>(), Codecs.UTime);
+        writer.WriteMap(NewBlocklist, Codecs.Of<EntityAddress>(), Codecs.Of<UTime>());
         writer.WriteList(OldBlocklist);
         writer.WriteMap(NewUpCluster, Codecs.Int32, Codecs.Of<EntityAddressVector>());
         writer.WriteString(ClusterSnapshot);
@@ -136,7 +136,7 @@ public sealed record OsdIncrementalDaemonPart : IWireType<OsdIncrementalDaemonPa
 
         if (StructVersion >= RangeBlocklistVersion)
         {
-            writer.WriteMap(NewRangeBlocklist, Codecs.Of<EntityAddress>(), Codecs.UTime);
+            writer.WriteMap(NewRangeBlocklist, Codecs.Of<EntityAddress>(), Codecs.Of<UTime>());
             writer.WriteList(OldRangeBlocklist);
         }
 

@@ -82,8 +82,8 @@ public sealed record OsdMapClientPart : IWireType<OsdMapClientPart>
             StructVersion = Math.Min(scope.Version, ReefVersion),
             Fsid = reader.ReadUuid(),
             Epoch = reader.ReadUInt32(),
-            Created = reader.ReadUTime(),
-            Modified = reader.ReadUTime(),
+            Created = reader.Read<UTime>(),
+            Modified = reader.Read<UTime>(),
             Pools = reader.ReadMap(Codecs.Int64, Codecs.Of<PgPool>()),
             PoolNames = reader.ReadMap(Codecs.Int64, Codecs.String),
             PoolMax = reader.ReadInt32(),
@@ -102,8 +102,8 @@ public sealed record OsdMapClientPart : IWireType<OsdMapClientPart>
             CrushVersion = reader.ReadInt32(),
             NewRemovedSnaps = reader.ReadMap(Codecs.Int64, OsdMapCodecs.Snaps),
             NewPurgedSnaps = reader.ReadMap(Codecs.Int64, OsdMapCodecs.Snaps),
-            LastUpChange = reader.ReadUTime(),
-            LastInChange = reader.ReadUTime(),
+            LastUpChange = reader.Read<UTime>(),
+            LastInChange = reader.Read<UTime>(),
             PgUpmapPrimaries = scope.Version >= ReefVersion
                 ? reader.ReadMap(Codecs.Of<PgId>(), Codecs.Int32)
                 : ReadOnlyDictionary<PgId, int>.Empty,
@@ -117,8 +117,8 @@ public sealed record OsdMapClientPart : IWireType<OsdMapClientPart>
         var scope = writer.BeginStruct(StructVersion, OldestReader);
         writer.WriteUuid(Fsid);
         writer.WriteUInt32(Epoch);
-        writer.WriteUTime(Created);
-        writer.WriteUTime(Modified);
+        writer.Write(Created);
+        writer.Write(Modified);
         writer.WriteMap(Pools, Codecs.Int64, Codecs.Of<PgPool>());
         writer.WriteMap(PoolNames, Codecs.Int64, Codecs.String);
         writer.WriteInt32(PoolMax);
@@ -137,8 +137,8 @@ public sealed record OsdMapClientPart : IWireType<OsdMapClientPart>
         writer.WriteInt32(CrushVersion);
         writer.WriteMap(NewRemovedSnaps, Codecs.Int64, OsdMapCodecs.Snaps);
         writer.WriteMap(NewPurgedSnaps, Codecs.Int64, OsdMapCodecs.Snaps);
-        writer.WriteUTime(LastUpChange);
-        writer.WriteUTime(LastInChange);
+        writer.Write(LastUpChange);
+        writer.Write(LastInChange);
         if (StructVersion >= ReefVersion)
         {
             writer.WriteMap(PgUpmapPrimaries, Codecs.Of<PgId>(), Codecs.Int32);

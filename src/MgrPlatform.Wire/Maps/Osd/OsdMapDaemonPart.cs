@@ -70,7 +70,7 @@ public sealed record OsdMapDaemonPart : IWireType<OsdMapDaemonPart>
             StructVersion = Math.Min(scope.Version, CrimsonVersion),
             HeartbeatBackAddresses = reader.ReadList<EntityAddressVector>(),
             Infos = reader.ReadList<OsdInfo>(),
-            Blocklist = reader.ReadMap(Codecs.Of<EntityAddress>(), Codecs.UTime),
+            Blocklist = reader.ReadMap(Codecs.Of<EntityAddress>(), Codecs.Of<UTime>()),
             ClusterAddresses = reader.ReadList<EntityAddressVector>(),
             ClusterSnapshotEpoch = reader.ReadUInt32(),
             ClusterSnapshot = reader.ReadString(),
@@ -87,7 +87,7 @@ public sealed record OsdMapDaemonPart : IWireType<OsdMapDaemonPart>
             DeviceClassFlags = reader.ReadMap(Codecs.Int32, Codecs.UInt32),
             Stretch = scope.Version >= StretchVersion ? reader.Read<StretchMode>() : default,
             RangeBlocklist = scope.Version >= RangeBlocklistVersion
-                ? reader.ReadMap(Codecs.Of<EntityAddress>(), Codecs.UTime)
+                ? reader.ReadMap(Codecs.Of<EntityAddress>(), Codecs.Of<UTime>())
                 : ReadOnlyDictionary<EntityAddress, UTime>.Empty,
             AllowCrimson = scope.Version >= CrimsonVersion && reader.ReadBool(),
         };
@@ -100,7 +100,7 @@ public sealed record OsdMapDaemonPart : IWireType<OsdMapDaemonPart>
         var scope = writer.BeginStruct(StructVersion, OldestReader);
         writer.WriteList(HeartbeatBackAddresses);
         writer.WriteList(Infos);
-        writer.WriteMap(Blocklist, Codecs.Of<EntityAddress>(), Codecs.UTime);
+        writer.WriteMap(Blocklist, Codecs.Of<EntityAddress>(), Codecs.Of<UTime>());
         writer.WriteList(ClusterAddresses);
         writer.WriteUInt32(ClusterSnapshotEpoch);
         writer.WriteString(ClusterSnapshot);
@@ -122,7 +122,7 @@ public sealed record OsdMapDaemonPart : IWireType<OsdMapDaemonPart>
 
         if (StructVersion >= RangeBlocklistVersion)
         {
-            writer.WriteMap(RangeBlocklist, Codecs.Of<EntityAddress>(), Codecs.UTime);
+            writer.WriteMap(RangeBlocklist, Codecs.Of<EntityAddress>(), Codecs.Of<UTime>());
         }
 
         if (StructVersion >= CrimsonVersion)

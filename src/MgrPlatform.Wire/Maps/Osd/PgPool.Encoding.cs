@@ -1,5 +1,6 @@
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Pg;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Maps.Osd;
 
@@ -151,7 +152,7 @@ public sealed partial record PgPool
         Options = reader.Read<PoolOptions>(),
         LastForceOpResendPrenautilus = reader.ReadUInt32(),
         Applications = reader.ReadMap(Codecs.String, OsdMapCodecs.Profile),
-        CreateTime = reader.ReadUTime(),
+        CreateTime = reader.Read<UTime>(),
         PgCountTarget = reader.ReadUInt32(),
         PgpCountTarget = reader.ReadUInt32(),
         PgCountPending = reader.ReadUInt32(),
@@ -178,7 +179,7 @@ public sealed partial record PgPool
         writer.Write(Options);
         writer.WriteUInt32(LastForceOpResendPrenautilus);
         writer.WriteMap(Applications, Codecs.String, OsdMapCodecs.Profile);
-        writer.WriteUTime(CreateTime);
+        writer.Write(CreateTime);
         writer.WriteUInt32(PgCountTarget);
         writer.WriteUInt32(PgpCountTarget);
         writer.WriteUInt32(PgCountPending);

@@ -14,7 +14,7 @@ public sealed record PoolSnap(ulong Id, UTime Stamp, string Name) : IWireType<Po
     {
         var scope = reader.BeginStruct(Version, Version);
         var id = reader.ReadUInt64();
-        var stamp = reader.ReadUTime();
+        var stamp = reader.Read<UTime>();
         var name = reader.ReadString();
         reader.EndStruct(scope);
         return new PoolSnap(id, stamp, name);
@@ -24,7 +24,7 @@ public sealed record PoolSnap(ulong Id, UTime Stamp, string Name) : IWireType<Po
     {
         var scope = writer.BeginStruct(Version, Version);
         writer.WriteUInt64(Id);
-        writer.WriteUTime(Stamp);
+        writer.Write(Stamp);
         writer.WriteString(Name);
         writer.EndStruct(scope);
     }

@@ -73,15 +73,15 @@ public sealed record PgHistory : IWireType<PgHistory>
             SameUpSince = reader.ReadUInt32(),
             SamePrimarySince = reader.ReadUInt32(),
             LastScrub = reader.Read<EVersion>(),
-            LastScrubStamp = reader.ReadUTime(),
+            LastScrubStamp = reader.Read<UTime>(),
             LastDeepScrub = reader.Read<EVersion>(),
-            LastDeepScrubStamp = reader.ReadUTime(),
-            LastCleanScrubStamp = reader.ReadUTime(),
+            LastDeepScrubStamp = reader.Read<UTime>(),
+            LastCleanScrubStamp = reader.Read<UTime>(),
             LastEpochMarkedFull = reader.ReadUInt32(),
             LastIntervalStarted = reader.ReadUInt32(),
             LastIntervalClean = reader.ReadUInt32(),
             PoolCreated = reader.ReadUInt32(),
-            PriorReadableFor = reader.ReadUTime(),
+            PriorReadableFor = reader.Read<UTime>(),
         };
         reader.EndStruct(scope);
         return history;
@@ -98,15 +98,15 @@ public sealed record PgHistory : IWireType<PgHistory>
         writer.WriteUInt32(SameUpSince);
         writer.WriteUInt32(SamePrimarySince);
         writer.Write(LastScrub);
-        writer.WriteUTime(LastScrubStamp);
+        writer.Write(LastScrubStamp);
         writer.Write(LastDeepScrub);
-        writer.WriteUTime(LastDeepScrubStamp);
-        writer.WriteUTime(LastCleanScrubStamp);
+        writer.Write(LastDeepScrubStamp);
+        writer.Write(LastCleanScrubStamp);
         writer.WriteUInt32(LastEpochMarkedFull);
         writer.WriteUInt32(LastIntervalStarted);
         writer.WriteUInt32(LastIntervalClean);
         writer.WriteUInt32(PoolCreated);
-        writer.WriteUTime(PriorReadableFor);
+        writer.Write(PriorReadableFor);
         writer.EndStruct(scope);
     }
 }

@@ -82,9 +82,9 @@ public sealed record PgMapDigest : IWireType<PgMapDigest>
             PgsByPool = reader.ReadMap(Codecs.Int64, Codecs.Int64),
             OsdLastSequence = reader.ReadList(Codecs.UInt64),
             PoolDeltas = reader.ReadMap(Codecs.Int64, Codecs.Of<PoolStatDelta>()),
-            PoolDeltaDurations = reader.ReadMap(Codecs.Int64, Codecs.UTime),
+            PoolDeltaDurations = reader.ReadMap(Codecs.Int64, Codecs.Of<UTime>()),
             PoolSumDelta = reader.Read<PoolStat>(),
-            DeltaDuration = reader.ReadUTime(),
+            DeltaDuration = reader.Read<UTime>(),
             AvailableByRule = reader.ReadMap(Codecs.Int32, Codecs.Int64),
             PurgedSnaps = reader.ReadMap(Codecs.Int64, Snaps),
             OsdSumByClass = reader.ReadMap(Codecs.String, Codecs.Of<OsdStat>()),
@@ -111,9 +111,9 @@ public sealed record PgMapDigest : IWireType<PgMapDigest>
         writer.WriteMap(PgsByPool, Codecs.Int64, Codecs.Int64);
         writer.WriteList(OsdLastSequence, Codecs.UInt64);
         writer.WriteMap(PoolDeltas, Codecs.Int64, Codecs.Of<PoolStatDelta>());
-        writer.WriteMap(PoolDeltaDurations, Codecs.Int64, Codecs.UTime);
+        writer.WriteMap(PoolDeltaDurations, Codecs.Int64, Codecs.Of<UTime>());
         writer.Write(PoolSumDelta);
-        writer.WriteUTime(DeltaDuration);
+        writer.Write(DeltaDuration);
         writer.WriteMap(AvailableByRule, Codecs.Int32, Codecs.Int64);
         writer.WriteMap(PurgedSnaps, Codecs.Int64, Snaps);
         writer.WriteMap(OsdSumByClass, Codecs.String, Codecs.Of<OsdStat>());

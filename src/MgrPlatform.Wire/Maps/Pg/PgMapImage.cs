@@ -40,7 +40,7 @@ public sealed record PgMapImage : IWireType<PgMapImage>
             Osds = reader.ReadMap(Codecs.Int32, Codecs.Of<OsdStat>()),
             LastOsdMapEpoch = reader.ReadUInt32(),
             LastScan = reader.ReadUInt32(),
-            Stamp = reader.ReadUTime(),
+            Stamp = reader.Read<UTime>(),
             PoolStatfs = reader.ReadMap(PoolAndOsd, Codecs.Of<StoreStatfs>()),
         };
         reader.EndStruct(scope);
@@ -55,7 +55,7 @@ public sealed record PgMapImage : IWireType<PgMapImage>
         writer.WriteMap(Osds, Codecs.Int32, Codecs.Of<OsdStat>());
         writer.WriteUInt32(LastOsdMapEpoch);
         writer.WriteUInt32(LastScan);
-        writer.WriteUTime(Stamp);
+        writer.Write(Stamp);
         writer.WriteMap(PoolStatfs, PoolAndOsd, Codecs.Of<StoreStatfs>());
         writer.EndStruct(scope);
     }

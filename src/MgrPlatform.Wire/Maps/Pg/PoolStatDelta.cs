@@ -11,13 +11,13 @@ public sealed record PoolStatDelta(PoolStat Delta, UTime Stamp) : IWireType<Pool
     public static PoolStatDelta Decode(ref WireReader reader)
     {
         var delta = reader.Read<PoolStat>();
-        var stamp = reader.ReadUTime();
+        var stamp = reader.Read<UTime>();
         return new PoolStatDelta(delta, stamp);
     }
 
     public void Encode(WireWriter writer)
     {
         writer.Write(Delta);
-        writer.WriteUTime(Stamp);
+        writer.Write(Stamp);
     }
 }

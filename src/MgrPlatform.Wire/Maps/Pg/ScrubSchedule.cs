@@ -15,7 +15,7 @@ public sealed record ScrubSchedule(
 
     public static ScrubSchedule Decode(ref WireReader reader)
     {
-        var scheduledAt = reader.ReadUTime();
+        var scheduledAt = reader.Read<UTime>();
         var durationSeconds = reader.ReadInt32();
         var status = (ScrubStatus)reader.ReadUInt16();
         var isActive = reader.ReadBool();
@@ -26,7 +26,7 @@ public sealed record ScrubSchedule(
 
     public void Encode(WireWriter writer)
     {
-        writer.WriteUTime(ScheduledAt);
+        writer.Write(ScheduledAt);
         writer.WriteInt32(DurationSeconds);
         writer.WriteUInt16((ushort)Status);
         writer.WriteBool(IsActive);

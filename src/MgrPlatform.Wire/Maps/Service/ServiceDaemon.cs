@@ -24,7 +24,7 @@ public sealed record ServiceDaemon(
         var gid = reader.ReadUInt64();
         var address = reader.Read<EntityAddress>();
         var startEpoch = reader.ReadUInt32();
-        var startStamp = reader.ReadUTime();
+        var startStamp = reader.Read<UTime>();
         var metadata = reader.ReadMap(Codecs.String, Codecs.String);
         var taskStatus = reader.ReadMap(Codecs.String, Codecs.String);
         reader.EndStruct(scope);
@@ -37,7 +37,7 @@ public sealed record ServiceDaemon(
         writer.WriteUInt64(Gid);
         writer.Write(Address);
         writer.WriteUInt32(StartEpoch);
-        writer.WriteUTime(StartStamp);
+        writer.Write(StartStamp);
         writer.WriteMap(Metadata, Codecs.String, Codecs.String);
         writer.WriteMap(TaskStatus, Codecs.String, Codecs.String);
         writer.EndStruct(scope);

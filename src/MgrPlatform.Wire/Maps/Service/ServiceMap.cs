@@ -15,7 +15,7 @@ public sealed record ServiceMap(uint Epoch, UTime Modified, IReadOnlyDictionary<
     {
         var scope = reader.BeginStruct(Version);
         var epoch = reader.ReadUInt32();
-        var modified = reader.ReadUTime();
+        var modified = reader.Read<UTime>();
         var services = reader.ReadMap(Codecs.String, Codecs.Of<Service>());
         reader.EndStruct(scope);
         return new ServiceMap(epoch, modified, services);
@@ -25,7 +25,7 @@ public sealed record ServiceMap(uint Epoch, UTime Modified, IReadOnlyDictionary<
     {
         var scope = writer.BeginStruct(Version, Version);
         writer.WriteUInt32(Epoch);
-        writer.WriteUTime(Modified);
+        writer.Write(Modified);
         writer.WriteMap(Services, Codecs.String, Codecs.Of<Service>());
         writer.EndStruct(scope);
     }

@@ -3,7 +3,6 @@ using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Health;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Maps.Service;
-using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Messages.Mgr;
 

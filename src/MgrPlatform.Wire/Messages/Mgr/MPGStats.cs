@@ -37,7 +37,7 @@ public sealed record MPGStats : Message, IMessage<MPGStats>
         OsdStat = front.Read<OsdStat>(),
         PgStats = front.ReadMap(Codecs.Of<PgId>(), Codecs.Of<PgStat>()),
         Epoch = front.ReadUInt32(),
-        HadMapFor = front.ReadUTime(),
+        HadMapFor = front.Read<UTime>(),
         Pools = version >= PoolsVersion
             ? front.ReadMap(Codecs.Int64, Codecs.Of<StoreStatfs>())
             : ReadOnlyDictionary<long, StoreStatfs>.Empty,
@@ -50,7 +50,7 @@ public sealed record MPGStats : Message, IMessage<MPGStats>
         writer.Write(OsdStat);
         writer.WriteMap(PgStats, Codecs.Of<PgId>(), Codecs.Of<PgStat>());
         writer.WriteUInt32(Epoch);
-        writer.WriteUTime(HadMapFor);
+        writer.Write(HadMapFor);
         writer.WriteMap(Pools, Codecs.Int64, Codecs.Of<StoreStatfs>());
     }
 }

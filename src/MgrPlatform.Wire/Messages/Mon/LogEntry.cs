@@ -26,7 +26,7 @@ public sealed record LogEntry(
         var name = reader.Read<EntityName>();
         var rank = reader.Read<EntityInstance>();
         var addresses = reader.Read<EntityAddressVector>();
-        var stamp = reader.ReadUTime();
+        var stamp = reader.Read<UTime>();
         var sequence = reader.ReadUInt64();
         var level = (LogLevel)reader.ReadUInt16();
         var message = reader.ReadString();
@@ -41,7 +41,7 @@ public sealed record LogEntry(
         writer.Write(Name);
         writer.Write(Rank);
         writer.Write(Addresses);
-        writer.WriteUTime(Stamp);
+        writer.Write(Stamp);
         writer.WriteUInt64(Sequence);
         writer.WriteUInt16((ushort)Level);
         writer.WriteString(Message);

@@ -21,7 +21,7 @@ public sealed record MOSDBeacon(
         var paxosVersion = PaxosField.Read(ref front);
         var pgs = front.ReadList<PgId>();
         var minLastEpochClean = front.ReadUInt32();
-        var scrub = version >= ScrubVersion ? front.ReadUTime() : UTime.Zero;
+        var scrub = version >= ScrubVersion ? front.Read<UTime>() : UTime.Zero;
         var interval = version >= IntervalVersion ? front.ReadUInt32() : DefaultInterval;
         return new MOSDBeacon(paxosVersion, pgs, minLastEpochClean, scrub, interval);
     }
@@ -31,7 +31,7 @@ public sealed record MOSDBeacon(
         PaxosField.Write(writer, PaxosVersion);
         writer.WriteList(Pgs);
         writer.WriteUInt32(MinLastEpochClean);
-        writer.WriteUTime(LastPurgedSnapsScrub);
+        writer.Write(LastPurgedSnapsScrub);
         writer.WriteUInt32(IntervalSeconds);
     }
 }

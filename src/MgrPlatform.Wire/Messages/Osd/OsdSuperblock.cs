@@ -64,7 +64,7 @@ public sealed record OsdSuperblock : IWireType<OsdSuperblock>
             LastMapMarkedFull = reader.ReadUInt32(),
             PoolLastMapMarkedFull = reader.ReadMap(Codecs.Int64, Codecs.UInt32),
             PurgedSnapsLast = reader.ReadUInt32(),
-            LastPurgedSnapsScrub = reader.ReadUTime(),
+            LastPurgedSnapsScrub = reader.Read<UTime>(),
             ClusterMapTrimLowerBound = scope.Version >= Version ? reader.ReadUInt32() : 0,
         };
         reader.EndStruct(scope);
@@ -87,7 +87,7 @@ public sealed record OsdSuperblock : IWireType<OsdSuperblock>
         writer.WriteUInt32(LastMapMarkedFull);
         writer.WriteMap(PoolLastMapMarkedFull, Codecs.Int64, Codecs.UInt32);
         writer.WriteUInt32(PurgedSnapsLast);
-        writer.WriteUTime(LastPurgedSnapsScrub);
+        writer.Write(LastPurgedSnapsScrub);
         writer.WriteUInt32(ClusterMapTrimLowerBound);
         writer.EndStruct(scope);
     }

@@ -11,13 +11,13 @@ public readonly record struct PgCreation(uint Epoch, UTime Stamp) : IWireType<Pg
     public static PgCreation Decode(ref WireReader reader)
     {
         var epoch = reader.ReadUInt32();
-        var stamp = reader.ReadUTime();
+        var stamp = reader.Read<UTime>();
         return new PgCreation(epoch, stamp);
     }
 
     public void Encode(WireWriter writer)
     {
         writer.WriteUInt32(Epoch);
-        writer.WriteUTime(Stamp);
+        writer.Write(Stamp);
     }
 }

@@ -52,8 +52,8 @@ public sealed record MMonPaxos : Message, IMessage<MMonPaxos>
         PnFrom = front.ReadUInt64(),
         Pn = front.ReadUInt64(),
         UncommittedPn = front.ReadUInt64(),
-        Lease = front.ReadUTime(),
-        Sent = front.ReadUTime(),
+        Lease = front.Read<UTime>(),
+        Sent = front.Read<UTime>(),
         LatestVersion = front.ReadUInt64(),
         LatestValue = front.ReadBlob(),
         Values = front.ReadMap(Codecs.UInt64, Codecs.Blob),
@@ -69,8 +69,8 @@ public sealed record MMonPaxos : Message, IMessage<MMonPaxos>
         writer.WriteUInt64(PnFrom);
         writer.WriteUInt64(Pn);
         writer.WriteUInt64(UncommittedPn);
-        writer.WriteUTime(Lease);
-        writer.WriteUTime(Sent);
+        writer.Write(Lease);
+        writer.Write(Sent);
         writer.WriteUInt64(LatestVersion);
         writer.WriteBlob(LatestValue);
         writer.WriteMap(Values, Codecs.UInt64, Codecs.Blob);

@@ -17,7 +17,7 @@ public sealed record MMonPing(MonPingOperation Operation, UTime Stamp, Connectio
     public static MMonPing Decode(ref WireReader front, ushort version)
     {
         var operation = (MonPingOperation)front.ReadByte();
-        var stamp = front.ReadUTime();
+        var stamp = front.Read<UTime>();
         var scores = front.ReadOptionalBlob(static (ref r) => r.Read<ConnectionTracker>());
         var padding = front.ReadBlobSpan().Length;
         return new MMonPing(operation, stamp, scores, padding);
@@ -26,7 +26,7 @@ public sealed record MMonPing(MonPingOperation Operation, UTime Stamp, Connectio
     public override void EncodeFront(WireWriter writer)
     {
         writer.WriteByte((byte)Operation);
-        writer.WriteUTime(Stamp);
+        writer.Write(Stamp);
         writer.WriteOptionalBlob(Scores, static (w, scores) => scores.Encode(w));
         writer.WriteUInt32((uint)Padding);
         writer.WriteZeros(Padding);

@@ -23,7 +23,7 @@ public sealed record MTimeCheck2(
         var operation = (TimeCheckOperation)front.ReadInt32();
         var epoch = front.ReadUInt64();
         var round = front.ReadUInt64();
-        var timestamp = front.ReadUTime();
+        var timestamp = front.Read<UTime>();
         var skews = front.ReadMap(Codecs.Int32, Codecs.Double);
         var latencies = front.ReadMap(Codecs.Int32, Codecs.Double);
         return new MTimeCheck2(operation, epoch, round, timestamp, skews, latencies);
@@ -34,7 +34,7 @@ public sealed record MTimeCheck2(
         writer.WriteInt32((int)Operation);
         writer.WriteUInt64(Epoch);
         writer.WriteUInt64(Round);
-        writer.WriteUTime(Timestamp);
+        writer.Write(Timestamp);
         writer.WriteMap(Skews, Codecs.Int32, Codecs.Double);
         writer.WriteMap(Latencies, Codecs.Int32, Codecs.Double);
     }

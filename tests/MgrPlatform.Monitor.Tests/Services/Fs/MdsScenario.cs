@@ -1,11 +1,11 @@
 using MgrPlatform.Monitor.Services.Fs;
 using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Monitor.Sessions;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps;
 using MgrPlatform.Wire.Maps.Fs;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Fs;
-using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Tests.Services.Fs;
 

@@ -6,7 +6,6 @@ using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Commands;
 using MgrPlatform.Wire.Messages.Osd;
-using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Tests.Services.Osd;
 

@@ -1,10 +1,10 @@
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services.Osd;
 using MgrPlatform.Monitor.Sessions;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Osd;
-using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Tests.Services.Osd;
 

@@ -1,5 +1,6 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Services.Osd;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
 

@@ -1,7 +1,7 @@
-using MgrPlatform.Cli.AsCeph;
 using MgrPlatform.Cli.Daemons;
+using MgrPlatform.Cli.Monitors;
 
-namespace MgrPlatform.Cli.Monitors;
+namespace MgrPlatform.Cli.AsCeph;
 
 /// <summary>The entry point of <c>mgrp-mon</c>, which contains only <c>mgrp mon run</c> and <c>ceph-mon</c>.</summary>
 internal sealed class MonitorProcess(Func<CancellationToken, Task<int>> run)

@@ -1,8 +1,7 @@
 using System.CommandLine;
-using MgrPlatform.Modules.Catalog;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Cli.Dev;
+namespace MgrPlatform.Cli.Daemons;
 
 /// <summary>The options that every verb has which runs modules.</summary>
 internal sealed class RunOptions
@@ -49,8 +48,4 @@ internal sealed class RunOptions
     public string NodeOf(ParseResult parsed) => parsed.GetRequiredValue(_node);
 
     public bool IsHeld(ParseResult parsed) => parsed.GetValue(_hold);
-
-    /// <summary>A cluster for one plugin alone; whoever starts it gives it a folder.</summary>
-    public DevOptions Alone(ParseResult parsed, Plugin plugin) =>
-        new("", 1, 1, null, [plugin.Folder], PythonOf(parsed), NodeOf(parsed), LogLevel.Information) { HasBundledModules = false };
 }

@@ -1,11 +1,10 @@
 using System.Globalization;
 using System.Text;
-using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
 using Microsoft.Extensions.Logging;
 
-namespace MgrPlatform.Cli.AsCeph;
+namespace MgrPlatform.Cli.Daemons;
 
 /// <summary>A log in Ceph's format (time, thread, level, text), in the places that Ceph's options name.</summary>
 internal sealed class CephLog(string program, TimeProvider time, TextWriter stderr, string journal = CephLog.JournalSocket)

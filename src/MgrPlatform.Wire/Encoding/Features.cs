@@ -1,4 +1,4 @@
-namespace MgrPlatform.Wire.Primitives;
+namespace MgrPlatform.Wire.Encoding;
 
 /// <summary>
 /// What a peer understands, by Ceph's bits. Bits without a name here were retired or are younger than our sources;

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
-using MgrPlatform.CephTool.Clusters;
+using MgrPlatform.CephTool.Words;
 using MgrPlatform.Commands;
 using MgrPlatform.Configuration.CommandLines;
 
-namespace MgrPlatform.CephTool.Words;
+namespace MgrPlatform.CephTool.Clusters;
 
 /// <summary>Completes the words of a cluster's command from the cluster's own descriptions; silent when there is no cluster.</summary>
 public static class CephCompletion
