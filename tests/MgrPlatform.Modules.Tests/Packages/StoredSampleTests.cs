@@ -59,6 +59,17 @@ public sealed class StoredSampleTests
         Assert.Equal(new PendingWatch("5f1c0a9be2d47c36", 5, record.Watch!.Older), record.Watch);
     }
 
+    [Fact]
+    public void A_pending_watch_keeps_the_schedules_that_were_already_failing()
+    {
+        var records = Read("records-failing-schedules.json");
+
+        var record = new PackageRecords(KeySnapshot.Of(records)).Find("hello")!;
+
+        Assert.Equal("check report", record.Watch!.FailingSchedules);
+        Assert.Equal(records.Values.Single(), PackageRecords.Installations.Encode(record));
+    }
+
     /// <summary>The output of <c>config-key dump</c>.</summary>
     private static Dictionary<string, string> Read(string file) => JsonNode.Parse(File.ReadAllText($"{Folder}/{file}"))!.AsObject()
         .ToDictionary(static pair => pair.Key, static pair => (string)pair.Value!);
