@@ -38,3 +38,26 @@ jobs:
         with:
           name: test-results
           path: artifacts/results
+
+  native:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    container:
+      image: debian:12
+      options: --privileged --init
+    steps:
+      - name: Install the base tools and the C toolchain
+        run: |
+          apt-get update -q
+          apt-get install -y -q --no-install-recommends binutils ca-certificates clang curl git libicu72 python3 zlib1g-dev
+      - uses: actions/checkout@v4
+      - uses: actions/setup-dotnet@v4
+        with:
+          dotnet-version: 10.0.x
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      - name: Publish and test the native executables
+        run: |
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+          .ci/native

@@ -1,0 +1,68 @@
+#!/bin/bash
+# published.sh MGRP: runs three monitors, a manager, the CLI and a module of each language on a published mgrp.
+# shellcheck source=steps.sh
+. "$(dirname "$0")/steps.sh"
+mgrp=$(realpath "$1")
+work=$(mktemp -d /tmp/mgrp-published-XXXXXX)
+cd "$work"
+
+clean_up() {
+  [ "$1" = 0 ] || tail -n 25 ./*.log >&2 || true
+  jobs -p | xargs -r kill || true
+  wait
+  rm -rf "$work"
+}
+trap 'clean_up $?' EXIT
+
+unset CEPH_ARGS
+ceph() { timeout 60 "$mgrp" ceph -c "$work/ceph.conf" "$@"; }
+
+step "three monitors form a quorum"
+fsid=$(cat /proc/sys/kernel/random/uuid)
+read -r a b c < <(python3 -c '
+import socket
+servers = [socket.create_server(("127.0.0.1", 0)) for _ in range(3)]
+print(*("%s:%d" % server.getsockname() for server in servers))')
+printf '%s\n' '[global]' "fsid = $fsid" "mon_host = v2:$a,v2:$b,v2:$c" "keyring = $work/keyring" "run_dir = $work" > ceph.conf
+declare -A monitors
+for id in a b c; do
+  "$mgrp" mon mkfs --id "$id" --data "mon.$id" --keyring keyring --fsid "$fsid" --mon "a=$a" --mon "b=$b" --mon "c=$c"
+  "$mgrp" mon run --id "$id" --data "mon.$id" --no-v1 > "mon.$id.log" 2>&1 &
+  monitors[$id]=$!
+done
+soon says 'quorum a,b,c' ceph -s
+if [ -e "$mgrp-mon" ]; then
+  says '/mgrp-mon$' readlink "/proc/${monitors[a]}/exe"
+fi
+
+step "a manager becomes active"
+ceph auth get-or-create mgr.x mon 'profile mgr' osd 'allow *' mds 'allow *' > mgr.keyring
+"$mgrp" mgr run --id x -c ceph.conf -k mgr.keyring --state "$work/mgr.x" > mgr.x.log 2>&1 &
+soon says 'mgr: x\(active, since' ceph -s
+
+for language in python javascript typescript dotnet; do
+  "$mgrp" module new "in_$language" --lang "$language" > /dev/null
+done
+"$mgrp" module new in_jint --lang javascript > /dev/null
+sed -i 's/"language"/"engine": "jint", &/' in_jint/plugin.json
+modules=(in_*)
+for module in "${modules[@]}"; do
+  step "$module is checked, packed and installed"
+  "$mgrp" module check "$module"
+  "$mgrp" module pack "$module"
+  ceph module install -i "$module-0.1.0.mgrp"
+  soon says 'Hello, Ada' ceph "$module" Ada
+done
+says '"engine": *"jint"' ceph module info in_jint -f json
+says '"engine": *"node' ceph module info in_javascript -f json
+
+step "the cluster survives the loss of its leader"
+ceph config-key set sample kept
+kill -KILL "${monitors[a]}"
+soon says 'quorum b,c' ceph -s
+says kept ceph config-key get sample
+for module in "${modules[@]}"; do
+  ceph config set mgr "mgr/$module/greeting" Welcome
+  soon says 'Welcome, Ada' ceph "$module" Ada
+done
+step passed
