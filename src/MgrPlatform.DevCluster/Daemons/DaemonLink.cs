@@ -1,3 +1,4 @@
+using System.Net;
 using MgrPlatform.Client.Managers;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Messenger;
@@ -21,8 +22,8 @@ internal sealed class DaemonLink : IAsyncDisposable
     private MonitorClient? _monitors;
     private ManagerClient? _manager;
 
-    private DaemonLink(EntityType type, long? number, TimeProvider time, ILoggerFactory loggers) => _endpoint = new MessengerEndpoint(
-        new LocalEntity(type, EntityAddressVector.Empty, MessengerEndpoint.NewNonce(), number),
+    private DaemonLink(EntityType type, TimeProvider time, ILoggerFactory loggers) => _endpoint = new MessengerEndpoint(
+        new LocalEntity(type, EntityAddressVector.Empty, MessengerEndpoint.NewNonce()),
         MessengerOptions.Default,
         _transport,
         time,
@@ -50,13 +51,12 @@ internal sealed class DaemonLink : IAsyncDisposable
         var name = options.Configuration.Name;
         var clientOptions = await MonitorClientOptions.FromAsync(options.Configuration, cancellationToken)
             with { Subscriptions = subscriptions };
-        var link = new DaemonLink(
-            name.Type, name.Type == EntityType.Osd && int.TryParse(name.Id, out var id) ? id : null, options.Time, loggers);
+        var link = new DaemonLink(name.Type, options.Time, loggers);
         try
         {
             var accept = new AcceptOptions(
                 () => link._monitors?.Credentials.VerifierFor(name.Type, Modes), static _ => PeerPolicy.Lossy, handler);
-            await link._endpoint.ListenAsync([options.Address], accept, cancellationToken);
+            await link._endpoint.ListenAsync([new IPEndPoint(IPAddress.Loopback, 0)], accept, cancellationToken);
             link._monitors = new MonitorClient(clientOptions, link._endpoint, options.Time, loggers.CreateLogger<MonitorClient>());
             link._monitors.Listen(told => listener(link, told));
             await link._monitors.ConnectAsync(options.ConnectLimit, cancellationToken);

@@ -31,7 +31,7 @@ public sealed class PlacementGroups(RecordedStorage recorded, TimeProvider time)
     }
 
     /// <summary>What an OSD tells of itself and of the groups that it leads.</summary>
-    internal MPGStats Report(int osd, OsdMap map, ulong sequence, uint latencyMilliseconds, bool isHeld)
+    internal MPGStats Report(int osd, OsdMap map, bool isHeld)
     {
         lock (_gate)
         {
@@ -56,25 +56,20 @@ public sealed class PlacementGroups(RecordedStorage recorded, TimeProvider time)
                 }
             }
 
-            var latency = latencyMilliseconds * 1_000_000UL;
             return new MPGStats
             {
                 Fsid = _map!.Client.Fsid,
                 Epoch = _map.Epoch,
                 PgStats = stats,
-                OsdStat = Describe(osd, _map, held, stored.Values.Aggregate(0UL, static (sum, each) => sum + each), sequence) with
-                {
-                    Performance = new ObjectStorePerformance(ObjectStorePerformance.MillisecondsVersion, latency, latency),
-                },
+                OsdStat = Describe(osd, _map, held, stored.Values.Aggregate(0UL, static (sum, each) => sum + each)),
                 Pools = stored.ToDictionary(static pool => pool.Key, static pool => Filled(pool.Value)),
             };
         }
     }
 
-    private static OsdStat Describe(int osd, OsdMap map, uint held, ulong stored, ulong sequence)
+    private static OsdStat Describe(int osd, OsdMap map, uint held, ulong stored)
     {
         var used = Math.Min(Capacity, stored + Overhead);
-        var upFrom = osd < map.Daemons.Infos.Count ? map.Daemons.Infos[osd].UpFrom : 0;
         return new OsdStat
         {
             Kb = (long)(Capacity / 1024),
@@ -83,8 +78,7 @@ public sealed class PlacementGroups(RecordedStorage recorded, TimeProvider time)
             KbUsedData = (long)(stored / 1024),
             KbUsedMeta = (long)(Overhead / 1024),
             HeartbeatPeers = [.. Enumerable.Range(0, map.Client.MaxOsd).Where(other => other != osd && map.IsUp(other))],
-            UpFrom = upFrom,
-            Sequence = ((ulong)upFrom << 32) + sequence,
+            Performance = new ObjectStorePerformance(ObjectStorePerformance.MillisecondsVersion, 0, 0),
             PgCount = held,
             OsdCount = 1,
             PerPoolOsdCount = 1,

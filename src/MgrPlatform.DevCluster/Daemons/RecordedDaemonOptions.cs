@@ -1,5 +1,4 @@
 using System.Collections.ObjectModel;
-using System.Net;
 using MgrPlatform.Client.Configuration;
 
 namespace MgrPlatform.DevCluster.Daemons;
@@ -9,9 +8,6 @@ public sealed record RecordedDaemonOptions
 {
     /// <summary>Of <c>osd.0</c> or <c>mds.m</c>: the daemon's name, where the monitors are, its key.</summary>
     public required CephConfiguration Configuration { get; init; }
-
-    /// <summary>Where it listens; port 0 for any free one.</summary>
-    public IPEndPoint Address { get; init; } = new(IPAddress.Loopback, 0);
 
     /// <summary>What it tells of itself and its host; <c>hostname</c> and <c>ceph_version</c> at least.</summary>
     public IReadOnlyDictionary<string, string> Metadata { get; init; } = ReadOnlyDictionary<string, string>.Empty;

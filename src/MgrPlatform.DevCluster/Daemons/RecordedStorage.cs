@@ -33,9 +33,12 @@ public sealed class RecordedStorage
         foreach (var pool in RecordedFiles.Json(moment, "osd_dump")["pools"]!.AsArray())
         {
             var name = pool!["pool_name"]!.GetValue<string>();
-            names[pool["pool"]!.Int()] = name;
+            names[pool["pool"]!.GetValue<int>()] = name;
             pools.Add(new RecordedPool(
-                name, pool["type"]!.Int() == 3, pool["pg_num"]!.Int(), pool["application_metadata"]!.AsObject().First().Key));
+                name,
+                pool["type"]!.GetValue<int>() == 3,
+                pool["pg_num"]!.GetValue<int>(),
+                pool["application_metadata"]!.AsObject().First().Key));
         }
 
         Pools = pools;
@@ -64,8 +67,8 @@ public sealed class RecordedStorage
 
     internal ClientRate RateOf(string pool) => _rates.GetValueOrDefault(pool);
 
-    private static double Number(JsonObject rates, string name) => rates[name]?.Double() ?? 0;
+    private static double Number(JsonObject rates, string name) => rates[name]?.GetValue<double>() ?? 0;
 
     private static ObjectStatSum Sum(JsonObject recorded) =>
-        ObjectStatSum.Of([.. Stats.Select(stat => (stat.Value, recorded[stat.Key]!.Long()))]);
+        ObjectStatSum.Of([.. Stats.Select(stat => (stat.Value, recorded[stat.Key]!.GetValue<long>()))]);
 }

@@ -2,10 +2,8 @@ using System.Net;
 using System.Text.Json.Nodes;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.DevCluster.Daemons;
-using MgrPlatform.DevCluster.Model;
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Protocol;
-using MgrPlatform.Wire.Cephx;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Messages;
@@ -31,7 +29,7 @@ internal sealed partial class FleetOsd : ISimulatedOsd
         KeepaliveLimit = TimeSpan.FromMinutes(10),
     };
 
-    private readonly FleetContext _fleet;
+    private readonly OsdFleet _fleet;
     private readonly MessengerEndpoint _endpoint;
     private readonly OsdMachine _machine;
     private readonly IReadOnlyDictionary<string, string> _metadata;
@@ -41,18 +39,17 @@ internal sealed partial class FleetOsd : ISimulatedOsd
     private readonly TaskCompletionSource<string> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool _isStopRequested;
 
-    /// <param name="former">The address that the map has for an OSD that is up. With it, the OSD continues without booting.</param>
-    private FleetOsd(int id, CephxKey key, OsdMap map, EntityAddress? former, FleetContext fleet)
+    private FleetOsd(OsdIdentity identity, OsdFleet fleet)
     {
-        Id = id;
+        Id = identity.Id;
         _fleet = fleet;
-        _uuid = map.Daemons.Uuids[id];
-        _metadata = fleet.MetadataOf(id, map);
-        _machine = new OsdMachine(id, _ => fleet.Model.FindCreated(id));
-        var entity = new LocalEntity(EntityType.Osd, EntityAddressVector.Empty, former?.Nonce ?? MessengerEndpoint.NewNonce(), id);
-        _endpoint = new MessengerEndpoint(entity, Options, fleet.Transport, fleet.Time, fleet.EndpointLogger);
-        Link = new OsdLink(id, key, _endpoint, fleet.Wake);
-        Reporter = new OsdReporter(id, fleet.Playback);
+        _uuid = identity.Uuid;
+        _metadata = identity.Metadata;
+        _machine = new OsdMachine(Id, _ => fleet.FindCreated(Id));
+        var entity = new LocalEntity(EntityType.Osd, EntityAddressVector.Empty, identity.Former?.Nonce ?? MessengerEndpoint.NewNonce(), Id);
+        _endpoint = fleet.CreateEndpoint(entity, Options);
+        Link = new OsdLink(Id, identity.Key, _endpoint, fleet.Wake);
+        Reporter = new OsdReporter(Id, fleet);
     }
 
     public int Id { get; }
@@ -68,18 +65,16 @@ internal sealed partial class FleetOsd : ISimulatedOsd
     private EntityAddressVector Addresses => _endpoint.Us.Addresses;
 
     /// <summary>Listens on loopback. Safe from any thread.</summary>
-    public static async Task<FleetOsd> ListenAsync(
-        int id, CephxKey key, OsdMap map, FleetContext fleet, CancellationToken cancellationToken)
+    public static async Task<FleetOsd> ListenAsync(OsdIdentity identity, OsdFleet fleet, CancellationToken cancellationToken)
     {
-        var former = map.IsUp(id) ? map.Client.ClientAddresses[id].Msgr2 : null;
-        var osd = new FleetOsd(id, key, map, former, fleet);
+        var osd = new FleetOsd(identity, fleet);
         var accept = new AcceptOptions(
             () => fleet.Monitors.Credentials.VerifierFor(EntityType.Osd, OsdLink.Modes), static _ => PeerPolicy.Lossy, osd.Commands());
         try
         {
             try
             {
-                var port = former?.EndPoint?.Port ?? 0;
+                var port = identity.Former?.EndPoint?.Port ?? 0;
                 await osd._endpoint.ListenAsync([new IPEndPoint(IPAddress.Loopback, port)], accept, cancellationToken);
             }
             catch (AddressInUseException)
@@ -116,7 +111,7 @@ internal sealed partial class FleetOsd : ISimulatedOsd
     /// <summary>Reacts to the map, the connections and the time, and reports if that is due.</summary>
     public void Run(ClusterMaps maps, TimeSpan now, ref int handshakes)
     {
-        var map = _fleet.Model.Map;
+        var map = _fleet.AppliedMap;
         var hasNewSession = Link.Maintain(maps, now, ref handshakes);
         if (Link.Refusal is { } refusal)
         {
@@ -141,17 +136,17 @@ internal sealed partial class FleetOsd : ISimulatedOsd
 
         if (IsUp)
         {
-            Reporter.ReportIfDue(Link.Manager, _fleet.Model, now);
+            Reporter.ReportIfDue(Link.Manager, now);
         }
     }
 
     public void Tick(TimeSpan now)
     {
         Step(new OsdInput.TimePassed(), now);
-        var model = _fleet.Model;
-        if (IsUp && model.FullnessOf(Id) is var fullness && fullness != (model.Map.StateOf(Id) & Fullness))
+        var map = _fleet.AppliedMap;
+        if (IsUp && _fleet.FullnessOf(Id) is { } fullness && fullness != (map.StateOf(Id) & Fullness))
         {
-            Send(new MOSDFull(model.Map.Epoch, model.Map.Epoch, fullness));
+            Send(new MOSDFull(map.Epoch, map.Epoch, fullness));
         }
     }
 
@@ -173,10 +168,13 @@ internal sealed partial class FleetOsd : ISimulatedOsd
 
     private void Execute(OsdEffect effect)
     {
-        var map = _fleet.Model.Map;
+        var map = _fleet.AppliedMap;
         switch (effect)
         {
+            case OsdEffect.Boot when Link.Monitor is not { IsReady: true }:
+                break; // The machine boots again when a session opens.
             case OsdEffect.Boot:
+                LogBoot(_fleet.Logger, Id, map.Epoch);
                 Send(Boot(map));
                 break;
             case OsdEffect.MarkMeDown down:
@@ -232,7 +230,7 @@ internal sealed partial class FleetOsd : ISimulatedOsd
         ["version"] = ("report version of the daemon", () =>
             new JsonObject { ["version"] = _metadata.GetValueOrDefault("ceph_version", "") }),
         ["perf dump"] = ("dump the counters", () => CounterJson.Dump(Reporter.ReadCounters())),
-        ["smart"] = ("show the health of its devices", static () => new JsonObject()),
+        ["smart"] = ("show the health of its devices", () => JsonNode.Parse(_fleet.Options.Smart)!),
         ["status"] = ("high-level status of OSD", () => new JsonObject
         {
             ["whoami"] = Id,
@@ -242,6 +240,9 @@ internal sealed partial class FleetOsd : ISimulatedOsd
             ["recorded"] = true,
         }),
     });
+
+    [LoggerMessage(EventId = 6101, Level = LogLevel.Information, Message = "osd.{Osd} is booting at epoch {Epoch}")]
+    private static partial void LogBoot(ILogger logger, int osd, uint epoch);
 
     [LoggerMessage(EventId = 6301, Level = LogLevel.Information, Message = "osd.{Osd}: {Note}")]
     private static partial void LogNote(ILogger logger, int osd, string note);

@@ -1,6 +1,5 @@
 using MgrPlatform.Client.Managers;
 using MgrPlatform.DevCluster.Daemons;
-using MgrPlatform.DevCluster.Model;
 using MgrPlatform.DevCluster.Recording;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Messages.Mgr;
@@ -8,16 +7,19 @@ using MgrPlatform.Wire.Messages.Mgr;
 namespace MgrPlatform.DevCluster.Fleet;
 
 /// <summary>
-/// Sends one simulated OSD's counters and statistics to the manager. PGs are included only around a change and once a minute, so that a
+/// Sends one simulated OSD's counters and statistics to the manager. PGs are required only around a change and once a minute, so that a
 /// large idle cluster uses little CPU.
 /// </summary>
-internal sealed class OsdReporter(int osd, Playback playback)
+internal sealed class OsdReporter(int osd, OsdFleet fleet)
 {
     // The manager ignores a report that arrives before the OSD map that it belongs to.
     private static readonly TimeSpan RepeatTime = TimeSpan.FromSeconds(8);
     private static readonly TimeSpan RefreshTime = TimeSpan.FromMinutes(1);
 
-    private volatile PlayedCounters _counters = new(CounterRecording.Of("osd", $"{osd % 3}"), playback);
+    // A tick that comes slightly early must not delay the report until the next one.
+    private static readonly TimeSpan TickJitter = TimeSpan.FromMilliseconds(100);
+
+    private volatile PlayedCounters _counters = new(CounterRecording.Of("osd", $"{osd % 3}"), fleet.Options.Playback);
     private volatile OsdStat _stat = OsdStat.Zero;
     private volatile int _latencyMilliseconds = -1;
     private bool _hasNewCounters;
@@ -41,6 +43,7 @@ internal sealed class OsdReporter(int osd, Playback playback)
         _latencyMilliseconds = (int)milliseconds;
         _counters = _counters.WithLatency(TimeSpan.FromMilliseconds(milliseconds));
         Volatile.Write(ref _hasNewCounters, true);
+        fleet.Wake();
     }
 
     /// <inheritdoc cref="SetLatency"/>
@@ -49,23 +52,19 @@ internal sealed class OsdReporter(int osd, Playback playback)
         var changed = _counters.With(path, value);
         _counters = changed ?? _counters;
         Volatile.Write(ref _hasNewCounters, true);
+        fleet.Wake();
         return changed is not null;
     }
 
-    /// <summary>The recorded counters, with this OSD's own size and PG count. Safe from any thread.</summary>
+    /// <summary>The recorded counters, with the fleet's overrides. Safe from any thread.</summary>
     public IReadOnlyList<(PerfCounterType Type, PerfCounterValue Value)> ReadCounters()
     {
         var stat = _stat;
-        return [.. _counters.Read().Select(counter => (counter.Type, counter.Type.Path switch
-        {
-            "osd.numpg" => new PerfCounterValue(stat.PgCount, 0, 0),
-            "osd.stat_bytes" => new PerfCounterValue(stat.Statfs.Total, 0, 0),
-            "osd.stat_bytes_used" => new PerfCounterValue(stat.Statfs.UsedRaw, 0, 0),
-            _ => counter.Value,
-        }))];
+        return [.. _counters.Read().Select(counter =>
+            fleet.OverrideCounter(counter.Type.Path, stat) is { } value ? (counter.Type, new PerfCounterValue(value, 0, 0)) : counter)];
     }
 
-    public void ReportIfDue(OsdSession? session, ClusterModel model, TimeSpan now)
+    public void ReportIfDue(OsdSession? session, TimeSpan now)
     {
         if (session is not { IsReady: true, Configuration: { } wanted })
         {
@@ -86,9 +85,9 @@ internal sealed class OsdReporter(int osd, Playback playback)
 
         var withPgs = now >= _refreshAt || now < _repeatUntil;
         _refreshAt = withPgs ? now + RefreshTime : _refreshAt;
-        _due = now + TimeSpan.FromSeconds(Math.Max(1, wanted.StatsPeriodSeconds));
-        var report = model.Report(osd, withPgs);
-        var upFrom = model.Map.Daemons.Infos[osd].UpFrom;
+        _due = now + TimeSpan.FromSeconds(Math.Max(1, wanted.StatsPeriodSeconds)) - TickJitter;
+        var report = fleet.Report(osd, withPgs);
+        var upFrom = fleet.AppliedMap.Daemons.Infos[osd].UpFrom;
         _stat = report.OsdStat with
         {
             UpFrom = upFrom,

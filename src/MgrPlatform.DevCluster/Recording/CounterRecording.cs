@@ -29,7 +29,8 @@ internal static class CounterRecording
         var seconds = later is null ? UptimeSeconds : (TimeOf(RecordedFiles.Later) - TimeOf(RecordedFiles.Healthy)).TotalSeconds;
         foreach (var (group, counters) in RecordedFiles.Json(RecordedFiles.Cluster, $"{type}.perf_schema").AsObject())
         {
-            foreach (var (name, schema) in counters!.AsObject().Where(static pair => pair.Value!["priority"]!.Int() >= ReportedPriority))
+            var reported = counters!.AsObject().Where(static pair => pair.Value!["priority"]!.GetValue<int>() >= ReportedPriority);
+            foreach (var (name, schema) in reported)
             {
                 // A few come and go with the clients of a daemon.
                 if (now[group]?[name] is not { } first || (later ?? now)[group]?[name] is not { } second)
@@ -67,8 +68,9 @@ internal static class CounterRecording
     // Time is kept in nanoseconds and printed in seconds.
     private static (double Value, double Count) Reading(PerfCounterType counter, JsonNode node) =>
         counter.Kind.HasFlag(PerfCounterKind.Average)
-            ? (Math.Round(node["sum"]!.Double() * (counter.Kind.HasFlag(PerfCounterKind.Time) ? 1e9 : 1)), node["avgcount"]!.Double())
-            : (node.Double(), 0);
+            ? (Math.Round(node["sum"]!.GetValue<double>() * (counter.Kind.HasFlag(PerfCounterKind.Time) ? 1e9 : 1)),
+                node["avgcount"]!.GetValue<double>())
+            : (node.GetValue<double>(), 0);
 
     private static DateTimeOffset TimeOf(string moment) =>
         DateTimeOffset.Parse(RecordedFiles.Text(moment, "TIME").Split('\n')[0], CultureInfo.InvariantCulture);
@@ -77,7 +79,7 @@ internal static class CounterRecording
         path,
         schema["description"]!.GetValue<string>(),
         schema["nick"]!.GetValue<string>(),
-        (PerfCounterKind)schema["type"]!.Int(),
-        (byte)schema["priority"]!.Int(),
+        (PerfCounterKind)schema["type"]!.GetValue<int>(),
+        (byte)schema["priority"]!.GetValue<int>(),
         schema["units"]!.GetValue<string>() == "bytes" ? PerfCounterUnit.Bytes : PerfCounterUnit.None);
 }

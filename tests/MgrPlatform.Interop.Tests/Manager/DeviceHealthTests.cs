@@ -1,4 +1,5 @@
 using MgrPlatform.DevCluster.Daemons;
+using MgrPlatform.DevCluster.Fleet;
 using MgrPlatform.Interop.Tests.Clients;
 using MgrPlatform.Interop.Tests.Clusters;
 using MgrPlatform.TestKit.Ceph;
@@ -51,7 +52,7 @@ public sealed class DeviceHealthTests
         Assert.Contains("\"restarts\": 0", await cluster.AskAsync("module info devicehealth", Token), StringComparison.Ordinal);
     }
 
-    private static async Task<RecordedOsd> StartOsdAsync(RealCluster cluster)
+    private static async Task<ISimulatedOsd> StartOsdAsync(RealCluster cluster)
     {
         var uuid = Guid.NewGuid();
         await cluster.AskAsync("osd set nodown", Token); // It answers no heartbeats.
@@ -65,7 +66,7 @@ public sealed class DeviceHealthTests
             Metadata = new Dictionary<string, string> { ["hostname"] = "lab", ["device_ids"] = "nvme0n1=NVME_1,sda=SSD_2,sdb=DISK_3" },
             Smart = Smart,
         };
-        return await RecordedOsd.StartAsync(
+        return await RecordedFleet.StartAsync(
             uuid, new PlacementGroups(new RecordedStorage(), TimeProvider.System), options, NullLoggerFactory.Instance, Token);
     }
 }

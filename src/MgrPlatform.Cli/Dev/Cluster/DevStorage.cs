@@ -1,6 +1,7 @@
 using System.Globalization;
 using MgrPlatform.Cli.Daemons;
 using MgrPlatform.DevCluster.Daemons;
+using MgrPlatform.DevCluster.Fleet;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Cli.Dev.Cluster;
@@ -96,14 +97,11 @@ internal sealed class DevStorage(DevDirectory directory, DevAdmin admin, DevLogs
     {
         var loggers = logs.Open(name, static file => new DaemonLogProvider(file, TimeProvider.System));
         var (type, id) = name.StartsWith("osd.", StringComparison.Ordinal) ? (EntityType.Osd, name[4..]) : (EntityType.Mds, name[4..]);
-        var options = new RecordedDaemonOptions
-        {
-            Configuration = directory.Load(new EntityName(type, id)), ConnectLimit = Patience.Limit, Playback = Playback,
-        };
+        var options = OptionsOf(directory, type, id);
         if (type == EntityType.Osd)
         {
             var osd = int.Parse(id, CultureInfo.InvariantCulture);
-            return await RecordedOsd.StartAsync(
+            return await RecordedFleet.StartAsync(
                 directory.OsdUuid(osd),
                 _groups,
                 options with { Metadata = RecordedMetadata.OfOsd(osd, RecordedMetadata.HostOf(osd, _count), directory.Daemon(name)) },

@@ -33,10 +33,10 @@ internal sealed class ReplicaStorage(
 
     private readonly string[] _mds = [.. ReplicaSnapshot.MdsNames(snapshot.FsMap).Select(static name => $"mds.{name}")];
     private readonly ConcurrentDictionary<string, CephxKey> _startKeys = new(StringComparer.Ordinal);
-    private OsdFleet? _fleet;
+    private ReplicaFleet? _fleet;
 
     /// <summary>From <see cref="StartAllAsync"/> on.</summary>
-    public OsdFleet Fleet => _fleet ?? throw new InvalidOperationException("the replica's OSDs have not started");
+    public ReplicaFleet Fleet => _fleet ?? throw new InvalidOperationException("the replica's OSDs have not started");
 
     public override IReadOnlyList<string> Names => [.. OsdIds.Select(static osd => $"osd.{osd}"), .. _mds];
 
@@ -101,13 +101,7 @@ internal sealed class ReplicaStorage(
             return await Fleet.StartOsdAsync(int.Parse(id, CultureInfo.InvariantCulture), key, cancellationToken);
         }
 
-        var options = new RecordedDaemonOptions
-        {
-            Configuration = directory.Load(new EntityName(EntityType.Mds, id)),
-            ConnectLimit = Patience.Limit,
-            Playback = Playback,
-            Metadata = MetadataOf(name),
-        };
+        var options = OptionsOf(directory, EntityType.Mds, id) with { Metadata = MetadataOf(name) };
         return await RecordedMds.StartAsync(options, logs.Open(name, NewLog), cancellationToken);
     }
 
@@ -119,16 +113,9 @@ internal sealed class ReplicaStorage(
     private async Task StartFleetAsync(double? backfillSpeed, CancellationToken cancellationToken)
     {
         await admin.MakeKeyAsync($"osd.{FleetId}", OsdCaps, cancellationToken);
-        var options = new FleetOptions
-        {
-            Configuration = directory.Load(new EntityName(EntityType.Osd, FleetId)),
-            Snapshot = snapshot,
-            StateFile = new ReplicaFiles(directory).StateFile,
-            Playback = Playback,
-            BackfillSpeed = backfillSpeed,
-            ConnectLimit = Patience.Limit,
-        };
-        _fleet = await OsdFleet.StartAsync(options, logs.Open("osds", NewLog), cancellationToken);
+        var daemon = OptionsOf(directory, EntityType.Osd, FleetId);
+        var options = new FleetOptions(daemon, snapshot, new ReplicaFiles(directory).StateFile, backfillSpeed);
+        _fleet = await ReplicaFleet.StartAsync(options, logs.Open("osds", NewLog), cancellationToken);
         _ = _fleet.Running.ContinueWith(
             failed => Warn($"the simulated OSDs have stopped because of a bug in mgrp: {failed.Exception!.InnerException}"),
             CancellationToken.None,

@@ -1,6 +1,7 @@
 using System.Globalization;
 using MgrPlatform.Client;
 using MgrPlatform.DevCluster.Daemons;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Cli.Dev.Cluster;
 
@@ -31,6 +32,9 @@ internal abstract class SimulatedStorage(Action<string> warn) : DaemonGroup<IRec
         : throw new CommandLineException($"{name} has no counter {path}; 'tell {name} perf dump' shows them");
 
     protected override Task<string> EndOf(IRecordedDaemon daemon) => daemon.Completion;
+
+    protected RecordedDaemonOptions OptionsOf(DevDirectory directory, EntityType type, string id) =>
+        new() { Configuration = directory.Load(new EntityName(type, id)), ConnectLimit = Patience.Limit, Playback = Playback };
 
     /// <summary>A daemon that the cluster refuses, because it or its key was removed, does not keep the others from starting.</summary>
     protected async Task TryOpenAsync(string name, CancellationToken cancellationToken)
