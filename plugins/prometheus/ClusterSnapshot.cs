@@ -25,7 +25,7 @@ internal sealed record ClusterSnapshot(
     public static int MajorOf(ModuleIdentity identity) =>
         identity.CephVersion.Split(' ', '.') is [_, _, var number, ..] && int.TryParse(number, out var major) ? major : 16;
 
-    /// <returns>Null right after a take-over: empty pools and unknown groups would fire alerts.</returns>
+    /// <returns>Null right after a failover: empty pools and unknown PGs would fire alerts.</returns>
     public static async Task<ClusterSnapshot?> ReadAsync(ModuleHost host, CancellationToken cancellationToken)
     {
         if ((await ReadAsync(host, "pg_ready", cancellationToken)).At("pg_ready").ValueKind != JsonValueKind.True)

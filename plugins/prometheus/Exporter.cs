@@ -17,7 +17,7 @@ internal sealed class Exporter(ModuleHost host, ImageStats images, ILogger log) 
 {
     private const string OpenMetrics = "application/openmetrics-text";
 
-    // The port asks for no key: whoever reaches it gets so much of the manager, and no more.
+    // The port is unauthenticated, so the resources that a client can use are limited.
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
     private readonly SemaphoreSlim _turns = new(4);
 

@@ -8,7 +8,7 @@ using MgrPlatform.Configuration.CommandLines;
 namespace MgrPlatform.CephTool;
 
 /// <summary>
-/// <c>mgrp ceph</c>: the official tool's words to a running cluster, its answer to stdout, its status to stderr, its errno as exit code.
+/// <c>mgrp ceph</c>: sends a Ceph CLI command to a cluster. Output goes to stdout and status to stderr; the errno is the exit code.
 /// </summary>
 public static class CephVerb
 {

@@ -1,8 +1,6 @@
 namespace MgrPlatform.CephTool;
 
-/// <summary>
-/// What <c>mgrp</c> exits with; <c>mgrp ceph</c> exits with the command's errno value instead, as the official tool does.
-/// </summary>
+/// <summary>What <c>mgrp</c> exits with; <c>mgrp ceph</c> exits with the command's errno value instead, as Ceph's CLI does.</summary>
 public static class ExitCode
 {
     public const int Success = 0;

@@ -26,7 +26,7 @@ internal static class CommandLine
         [ProgramName.Monitor, .. var words] => new CephMonitor().RunAsync(words, token),
         _ when ProgramName.AsksCephsVersion(args) => CephVersion.PrintOfClusterAsync(null, token),
 
-        // These two read words that are not ours to judge, and must be quick: the verbs' parser stays unloaded.
+        // These two parse their own arguments and must start quickly, so the subcommand parser is not loaded.
         ["ceph", .. var words] => CephVerb.RunAsync(words, TemplateAnswer.Render, token),
         [CephCompletion.Hidden, .. var words] => CompletionVerb.CompleteAsync(words, Console.Out, token),
         ["help", "ceph", ..] => RunAsync(["ceph", "--help", .. args[2..]], token),

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace MgrPlatform.Commands;
 
-/// <summary>Turns the words that somebody typed into a command map, choosing among all commands as the official tool does.</summary>
+/// <summary>Turns command-line arguments into a command map, choosing among all commands as Ceph's CLI does.</summary>
 public static class ArgumentBinder
 {
     private const int MaximumListed = 10;

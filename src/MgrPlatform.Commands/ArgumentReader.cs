@@ -26,7 +26,7 @@ internal static class ArgumentReader
     }
 
     /// <summary>Reads <c>{"name": "fs", "type": "CephString", "req": false}</c>. Fields that a newer server adds are skipped.</summary>
-    /// <remarks>As in the official tool, "req" is false unless it is true: a monitor of 16.2.15 describes one as "fasle".</remarks>
+    /// <remarks>As in Ceph's CLI, "req" is false unless it is true: a monitor of 16.2.15 describes one as "fasle".</remarks>
     internal static bool TryReadJson(JsonElement fields, out ArgumentDeclaration? argument, out string error)
     {
         var known = fields.EnumerateObject().Where(static field => Fields.Contains(field.Name))

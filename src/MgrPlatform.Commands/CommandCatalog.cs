@@ -1,8 +1,8 @@
 namespace MgrPlatform.Commands;
 
 /// <summary>
-/// The commands that a daemon has of its own: a file of <c>Tables/</c>, a row a command. The daemon's code says only which handler does
-/// which. The room's README has the columns.
+/// A daemon's built-in commands: a file in <c>Tables/</c> with one row per command. The daemon's code only maps commands to handlers. The
+/// project's README describes the columns.
 /// </summary>
 public sealed class CommandCatalog
 {

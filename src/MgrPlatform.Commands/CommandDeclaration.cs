@@ -7,7 +7,7 @@ namespace MgrPlatform.Commands;
 /// <param name="Signature">Ceph's declaration: <c>fs status name=fs,type=CephString,req=false</c>.</param>
 /// <param name="Description">Its help, one sentence.</param>
 /// <param name="Permission">What the caller needs: <c>r</c>, <c>w</c>, <c>rw</c> or with <c>x</c>.</param>
-/// <param name="Poll">The official tool repeats it by itself (<c>--period</c>).</param>
+/// <param name="Poll">Ceph's CLI repeats the command automatically (<c>--period</c>).</param>
 public sealed record CommandDeclaration(string Signature, string Description, string Permission, bool Poll = false)
 {
     /// <summary>Ceph's word for the part of the cluster that answers it, which capabilities name; <c>mgr</c> for every module.</summary>

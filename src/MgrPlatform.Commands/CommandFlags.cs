@@ -18,7 +18,7 @@ public enum CommandFlags
     /// <summary>The manager answers it, not the monitor that describes it.</summary>
     Manager = 1 << 3,
 
-    /// <summary>The official tool repeats it by itself.</summary>
+    /// <summary>Ceph's CLI repeats the command automatically.</summary>
     Poll = 1 << 4,
 
     /// <summary>Works, but is meant for programs and tests; help does not show it.</summary>

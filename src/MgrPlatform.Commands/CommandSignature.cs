@@ -33,7 +33,7 @@ public sealed class CommandSignature
     /// <summary>Words and required arguments together.</summary>
     internal int RequiredCount { get; }
 
-    /// <exception cref="FormatException">With a sentence that names the word and the field.</exception>
+    /// <exception cref="FormatException">The message names the invalid token and field.</exception>
     public static CommandSignature Parse(string text) =>
         TryParse(text, out var signature, out var error) ? signature! : throw new FormatException(error);
 

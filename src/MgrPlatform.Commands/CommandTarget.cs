@@ -1,4 +1,4 @@
 namespace MgrPlatform.Commands;
 
-/// <summary>Whom a command is for: <c>mon</c>, <c>osd</c>, <c>mds</c> or <c>mgr</c>, and its id (empty: whoever serves).</summary>
+/// <summary>A command's target: <c>mon</c>, <c>osd</c>, <c>mds</c> or <c>mgr</c>, and an ID (empty: the serving daemon).</summary>
 public readonly record struct CommandTarget(string Type, string Id);

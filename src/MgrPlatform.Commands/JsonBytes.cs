@@ -14,7 +14,7 @@ public static class JsonBytes
     // Ceph's json-pretty indents by four.
     private static readonly JsonWriterOptions Pretty = Compact with { Indented = true, IndentSize = 4 };
 
-    /// <summary>For whoever has a buffer of its own. It does not validate: whole documents are embedded as they are.</summary>
+    /// <summary>For callers with their own buffer. It does not validate: whole documents are embedded as they are.</summary>
     public static Utf8JsonWriter Writer(IBufferWriter<byte> buffer, bool isPretty = false) => new(buffer, isPretty ? Pretty : Compact);
 
     public static string Text(Action<Utf8JsonWriter> write) => Encoding.UTF8.GetString(Write(write).Span);

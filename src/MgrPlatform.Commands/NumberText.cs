@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace MgrPlatform.Commands;
 
-/// <summary>Numbers as the official tool reads them from a word, and as Ceph wants them in JSON.</summary>
+/// <summary>Parses numeric arguments as Ceph's CLI does, and formats them as Ceph expects in JSON.</summary>
 public static class NumberText
 {
     /// <summary>Reads <c>5</c>, <c>-5</c>, <c>0x1f</c>, <c>0o17</c>, <c>0b101</c>; not <c>010</c>, which may mean 8 or 10.</summary>

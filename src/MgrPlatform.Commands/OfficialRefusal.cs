@@ -2,9 +2,7 @@ using System.Text;
 
 namespace MgrPlatform.Commands;
 
-/// <summary>
-/// What the official tool prints to stderr when words are no command that the cluster knows; scripts look for these lines.
-/// </summary>
+/// <summary>What Ceph's CLI prints to stderr for an unknown command. Scripts match these lines.</summary>
 public static class OfficialRefusal
 {
     private const int MaximumListed = 10;

@@ -5,7 +5,7 @@ using Scriban.Syntax;
 
 namespace MgrPlatform.Commands;
 
-/// <summary>JSON through a Scriban template that anybody may have written: it sees no file and no object of ours, and it ends.</summary>
+/// <summary>Renders JSON with an untrusted Scriban template, which cannot access files or host objects and always terminates.</summary>
 public static class ScribanTemplate
 {
     private const int LongestTemplate = 64 * 1024;

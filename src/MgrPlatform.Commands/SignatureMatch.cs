@@ -15,10 +15,10 @@ internal enum MatchOutcome
 /// <summary>The result of laying words against one signature.</summary>
 internal sealed record SignatureMatch(MatchOutcome Outcome, JsonObject? Command, string Error)
 {
-    /// <summary>The official tool's words for <see cref="Error"/>, where they are known.</summary>
+    /// <summary>The message of Ceph's CLI for <see cref="Error"/>, if known.</summary>
     internal string? OfficialError { get; init; }
 
-    /// <summary>What the official tool says before it: why a word that was left over did not fit an argument.</summary>
+    /// <summary>What Ceph's CLI prints before the error: why a leftover token did not match an argument.</summary>
     internal string OfficialRemark { get; init; } = "";
 
     internal static SignatureMatch Fail(MatchOutcome outcome, string error) => new(outcome, null, error);

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace MgrPlatform.Commands;
 
-/// <summary>Lays words against one signature, in the order and with the tolerance of the official tool.</summary>
+/// <summary>Matches arguments against one signature, in the order and with the tolerance of Ceph's CLI.</summary>
 /// <remarks>Used once per attempt: it keeps where it is.</remarks>
 internal sealed partial class SignatureMatcher(IReadOnlyList<string> words, CommandSignature signature)
 {

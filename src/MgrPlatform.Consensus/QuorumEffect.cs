@@ -32,8 +32,8 @@ public abstract record QuorumEffect
     public sealed record CancelTimer(QuorumTimer Timer) : QuorumEffect;
 
     /// <summary>
-    /// This member's role, quorum or epoch is another. Requests that wait for a quorum are tried again or given up; routed ones are sent
-    /// anew.
+    /// This member's role, quorum or epoch changed. Requests waiting for a quorum are retried or abandoned, and forwarded requests are
+    /// resent.
     /// </summary>
     /// <param name="Quorum">Ranks; empty outside a quorum.</param>
     /// <param name="Leader">A rank; -1 for none.</param>
@@ -54,7 +54,7 @@ public abstract record QuorumEffect
     /// <summary>The store now has this version: services look whether their keys are among its operations.</summary>
     public sealed record Committed(ulong Version, StoreTransaction Value) : QuorumEffect;
 
-    /// <summary>The whole store is another one (a sync is done): every service reads its state anew.</summary>
+    /// <summary>A sync has replaced the whole store, so every service reloads its state.</summary>
     public sealed record Reloaded(ulong Version) : QuorumEffect;
 
     /// <summary>

@@ -22,7 +22,7 @@ public abstract record QuorumInput
     /// <summary>The session with a peer is over (what was under way may be lost), or its process is gone.</summary>
     public sealed record ConnectionReset(string Address) : QuorumInput;
 
-    /// <summary>The wait is over. One that was cancelled or set anew is recognised and ignored.</summary>
+    /// <summary>A timer expired. One that was cancelled or reset is detected and ignored.</summary>
     public sealed record TimerFired(QuorumTimer Timer) : QuorumInput;
 
     /// <summary>The write of this number, and with it each one before it, is on the disk.</summary>

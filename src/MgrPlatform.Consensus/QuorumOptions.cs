@@ -1,12 +1,12 @@
 namespace MgrPlatform.Consensus;
 
 /// <summary>
-/// The waits and sizes of the quorum. Names are Ceph's (without <c>mon_</c>); the defaults are ours, <see cref="Ceph"/> has Ceph's.
-/// All members must have the same <see cref="Lease"/>: a new leader waits for its own idea of it.
+/// The timeouts and size limits of the quorum. Names are Ceph's (without <c>mon_</c>); the defaults are mgrp's, and <see cref="Ceph"/> has
+/// Ceph's. All members must have the same <see cref="Lease"/>: a new leader waits for its own value.
 /// </summary>
 public sealed record QuorumOptions
 {
-    /// <summary>The defaults of Ceph 16.2.15. The pings and the bounded waits are ours all the same.</summary>
+    /// <summary>The defaults of Ceph 16.2.15. mgrp's pings and bounded waits still apply.</summary>
     public static QuorumOptions Ceph(IReadOnlyList<string> syncPrefixes) => new()
     {
         Lease = TimeSpan.FromSeconds(5),
@@ -29,15 +29,15 @@ public sealed record QuorumOptions
     public double AcceptTimeoutFactor { get; init; } = 2.0;
 
     /// <summary>
-    /// Ours: a value that begins sooner than this after the last commit is one of many, and its commit waits only for a majority; the
-    /// others may read when there was no commit for so long.
+    /// mgrp only: a proposal that begins within this time of the last commit is part of a burst, and its commit waits only for a majority.
+    /// The other members may read once this time has passed without a commit.
     /// </summary>
     public TimeSpan GrantDelay { get; init; } = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>Ours: however many values follow each other, after so long all may read between two of them.</summary>
+    /// <summary>mgrp only: during a burst of proposals, all members may read between two of them at this interval.</summary>
     public TimeSpan GrantInterval { get; init; } = TimeSpan.FromMilliseconds(25);
 
-    /// <summary>Ours: by which part of a lease two clocks may differ while it runs; a new leader waits so much longer.</summary>
+    /// <summary>mgrp only: the allowed clock drift as a fraction of the lease. A new leader waits that much longer.</summary>
     public double LeaseMargin { get; init; } = 0.02;
 
     /// <summary><c>mon_election_timeout</c>: an election without a majority begins again. Ceph: 5 s.</summary>
@@ -46,13 +46,13 @@ public sealed record QuorumOptions
     /// <summary><c>mon_probe_timeout</c>: asks again. Ceph: 2 s.</summary>
     public TimeSpan ProbeTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Ours: each member tells each other that it lives, unless it told it something else meanwhile.</summary>
+    /// <summary>mgrp only: how often a member pings each peer to which it has sent no other message.</summary>
     public TimeSpan PingInterval { get; init; } = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Ours: after so long without a word a peer counts as gone. Above two pings.</summary>
+    /// <summary>mgrp only: a peer that is silent for this long is considered down. Longer than two ping intervals.</summary>
     public TimeSpan PingGrace { get; init; } = TimeSpan.FromMilliseconds(700);
 
-    /// <summary>Ours: how long a candidate waits for reachable members beyond a majority, and a voter for a better candidate.</summary>
+    /// <summary>mgrp only: the time a candidate waits for reachable members beyond a majority, or a voter for a better one.</summary>
     public TimeSpan SettleTime { get; init; } = TimeSpan.FromMilliseconds(400);
 
     /// <summary><c>mon_sync_timeout</c>; a provider forgets a copying after twice this. Ceph: 60 s.</summary>
@@ -76,10 +76,10 @@ public sealed record QuorumOptions
     /// <summary><c>paxos_trim_max</c>: no more at once.</summary>
     public ulong PaxosTrimMax { get; init; } = 500;
 
-    /// <summary>Ours: so many proposals wait, the next one is told "again".</summary>
+    /// <summary>mgrp only: the maximum number of queued proposals. Further ones get a "try again" result.</summary>
     public int MaxWaitingProposals { get; init; } = 4096;
 
-    /// <summary>Ours: a peon asks the leader not to repeat a value of at least this many bytes in the commit message.</summary>
+    /// <summary>mgrp only: a peon asks the leader not to repeat a value of at least this many bytes in the commit message.</summary>
     public int LargeValueSize { get; init; } = 16 * 1024;
 
     /// <summary>Prefixes of the store that a sync copies: the services'. Never <c>paxos</c>, <c>monitor</c> or <c>mon_sync</c>.</summary>
@@ -93,7 +93,7 @@ public sealed record QuorumOptions
     /// <summary>Who lacks one of these features of a monitor may not take part in an election.</summary>
     public ulong RequiredMonFeatures { get; init; }
 
-    /// <summary>Who is of an older release may not take part.</summary>
+    /// <summary>Members of an older release may not join.</summary>
     public byte MinRelease { get; init; }
 
     /// <summary>Tests only: say where a kill would be of interest. Costs a comparison when it is off.</summary>

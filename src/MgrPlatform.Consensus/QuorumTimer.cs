@@ -6,7 +6,7 @@ public enum QuorumTimer
     Probe,
     Election,
 
-    /// <summary>A candidate's patience with members that are reachable and silent; a voter's with a better candidate.</summary>
+    /// <summary>How long a candidate waits for reachable but silent members, or a voter for a better candidate.</summary>
     Settle,
     Ping,
     LeaseRenew,

@@ -1,8 +1,6 @@
 namespace MgrPlatform.Messenger;
 
-/// <summary>
-/// One line of log for what happens within ten seconds: whoever floods us must not fill the log as well. From any thread.
-/// </summary>
+/// <summary>Allows one log line per ten seconds, so that a flooding peer cannot also fill the log. Thread-safe.</summary>
 public sealed class BurstLimit(TimeProvider time)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);

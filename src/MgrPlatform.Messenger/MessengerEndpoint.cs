@@ -70,7 +70,7 @@ public sealed partial class MessengerEndpoint : IAsyncDisposable
     /// <param name="advertised">What peers are told, if it differs from what is bound.</param>
     /// <returns>Our addresses, with the real ports.</returns>
     /// <exception cref="AddressInUseException">Somebody listens there already; nothing is bound then.</exception>
-    /// <exception cref="System.Net.Sockets.SocketException">The address is not ours; nothing is bound then.</exception>
+    /// <exception cref="System.Net.Sockets.SocketException">The address is not local. Nothing is bound.</exception>
     public async Task<EntityAddressVector> ListenAsync(
         IReadOnlyList<IPEndPoint> addresses,
         AcceptOptions options,

@@ -186,7 +186,7 @@ public sealed partial class PeerConnection
         Abort(reason);
     }
 
-    /// <summary>Called under the gate. What this returns must end before the link uses the session.</summary>
+    /// <summary>Called under the lock. The returned task must complete before the link uses the session.</summary>
     internal Task? Carry(Link link, Session? instead = null)
     {
         var before = _link;
@@ -199,14 +199,14 @@ public sealed partial class PeerConnection
     }
 
     /// <summary>
-    /// Called under the gate. The peer is there: if we pause before the next attempt, the pause is over. It waits for this attempt, or its
-    /// own connection is to be watched to its end.
+    /// Called under the lock. The peer is reachable, so any reconnect backoff ends now. Either the peer is waiting for this attempt, or its
+    /// own connection must be watched until it closes.
     /// </summary>
     internal void Hurry() => _connector?.Hurry();
 
     /// <summary>
-    /// Called under the gate. The peer has seen our attempt end and forgets what it answered; if that is still on its way to us, it must
-    /// not open the session any more, or we would receive everything twice.
+    /// Called under the lock. The peer has seen the attempt end and forgets its reply. If that reply is still in flight, it must not open
+    /// the session, or every message would be received twice.
     /// </summary>
     internal void AbandonAttempt() =>
         _link?.Stop(new CloseReason(CloseKind.Replaced, "the peer is reconnecting"));
@@ -419,7 +419,7 @@ public sealed partial class PeerConnection
 
         if (isFirst)
         {
-            // Not here: what this wakes must not run under the locks of whoever ends us.
+            // Not inline: the continuations must not run under the locks of the caller that closes the connection.
             if (IsOurs)
             {
                 _context.Tasks.Run(_closed.CancelAsync);

@@ -13,7 +13,7 @@ internal sealed record Arguments(IReadOnlyList<string> Filters, string? JsonFile
           --json FILE  write the figures to a file too
         """;
 
-    /// <exception cref="FormatException">The message says what is wrong.</exception>
+    /// <exception cref="FormatException">The message describes the error.</exception>
     public static Arguments Parse(string[] words)
     {
         var parsed = new Arguments([], null, false, false);

@@ -12,7 +12,7 @@ internal sealed record ToolRun(int ExitCode, string Output, string Error)
     public static Task<ToolRun> RunAsync(string folder, string program, params string[] arguments) =>
         RunAsync(folder, new ProcessStartInfo(program, arguments));
 
-    /// <summary>Runs <c>mgrp</c>: ours, or the published one that is to be tested.</summary>
+    /// <summary>Runs <c>mgrp</c>: the local build, or the published executable under test.</summary>
     public static Task<ToolRun> RunMgrpAsync(string folder, params string[] arguments) =>
         RunAsync(folder, MgrpProgram.StartInfo(Path.Combine(AppContext.BaseDirectory, "mgrp.dll"), arguments));
 
@@ -21,7 +21,7 @@ internal sealed record ToolRun(int ExitCode, string Output, string Error)
         info.WorkingDirectory = folder;
         info.RedirectStandardInput = info.RedirectStandardOutput = info.RedirectStandardError = true;
         info.Environment["NO_COLOR"] = "1";
-        info.Environment.Remove("CEPH_CONF"); // No real cluster of whoever runs the tests.
+        info.Environment.Remove("CEPH_CONF"); // Never use the developer's real cluster.
         info.Environment.Remove("CEPH_ARGS");
         using var process = Process.Start(info)!;
         process.StandardInput.Close(); // "mgrp ceph" without a command reads commands from it.

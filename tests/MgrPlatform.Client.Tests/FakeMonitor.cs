@@ -52,7 +52,7 @@ internal sealed class FakeMonitor(TestKeys keys, ITransport transport, IPEndPoin
 
     public bool SendsConfig { get; init; } = true;
 
-    /// <summary>Who has opened a session, by global id.</summary>
+    /// <summary>The global IDs of the clients that have opened a session.</summary>
     public ConcurrentQueue<ulong> Logins { get; } = [];
 
     public ConcurrentQueue<(ulong TransactionId, string Command)> Commands { get; } = [];

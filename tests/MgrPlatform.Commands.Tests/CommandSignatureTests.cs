@@ -51,7 +51,7 @@ public sealed class CommandSignatureTests
     [InlineData("x name=a,type=CephInt,range=0.5", "'range' in 'name=a,type=CephInt,range=0.5' is '0.5'")]
     [InlineData("x name=a,type=CephString,range=0", "'range' in 'name=a,type=CephString,range=0' needs type CephInt or CephFloat")]
     [InlineData("x name=a,type=CephString,goodchars=[", "'goodchars' in 'name=a,type=CephString,goodchars=[' is '['")]
-    [InlineData("x name=a,type=CephString,goodchars=(?:a?|b?|c?){40}z", "'goodchars' in")] // It backtracks without end.
+    [InlineData("x name=a,type=CephString,goodchars=(?:a?|b?|c?){40}z", "'goodchars' in")] // Catastrophic backtracking.
     [InlineData("x name=a,type=CephChoices", "'strings' is missing")]
     [InlineData("x name=a,type=CephInt,strings=a", "needs type CephChoices")]
     [InlineData("x name=a,type=CephString y", "the word 'y' comes after an argument")]

@@ -4,10 +4,10 @@ using System.Text.Json.Nodes;
 
 namespace MgrPlatform.Commands.Tests;
 
-/// <summary>The official tool and ours make the same of the same words.</summary>
+/// <summary>Ceph's CLI and mgrp parse the same arguments identically.</summary>
 /// <remarks>
-/// Ours differs on purpose where the tool is at fault: it ends with a traceback on <c>[::1]</c>, refuses an IPv4 address after
-/// <c>v2:</c>, every CephFragment and every character beyond ASCII, and keeps only the last value of <c>n=2</c>.
+/// mgrp differs on purpose where Ceph's CLI has bugs: it exits with a traceback on <c>[::1]</c>, refuses an IPv4 address after <c>v2:</c>,
+/// every CephFragment and every character beyond ASCII, and keeps only the last value of <c>n=2</c>.
 /// </remarks>
 public sealed class OfficialBindingTests
 {
@@ -73,7 +73,7 @@ public sealed class OfficialBindingTests
     public async Task Real_commands_bind_as_the_official_tool_binds_them(string daemon)
     {
         OfficialTool.Require();
-        // Every sixth: the official tool needs a second for five lists among all of them.
+        // Every sixth: Ceph's CLI needs a second for five lists among all of them.
         var table = Real(daemon, every: 6);
         var random = new WordCases(seed: 16);
 

@@ -4,10 +4,10 @@ using System.Text.Json.Nodes;
 
 namespace MgrPlatform.Commands.Tests;
 
-/// <summary>Words that are no command are refused with the official tool's lines.</summary>
+/// <summary>Invalid commands are rejected with the messages of Ceph's CLI.</summary>
 public sealed class OfficialRefusalTests
 {
-    /// <summary>Reasons that we give in its words; of others the command is the same, and the sentence is ours.</summary>
+    /// <summary>Errors that mgrp words exactly as Ceph's CLI does. For the others the command matches, but the message differs.</summary>
     private static readonly string[] SameWords =
     [
         "no valid command found", "missing required parameter", "saw 0 of", "unused arguments", "Unexpected argument", " not in ",

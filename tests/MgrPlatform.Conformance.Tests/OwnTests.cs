@@ -3,7 +3,7 @@ using MgrPlatform.Conformance.Tests.Replay;
 
 namespace MgrPlatform.Conformance.Tests;
 
-/// <summary>The SDKs and the bundled plugins have tests in their own languages; here they are part of the gate.</summary>
+/// <summary>The SDKs and the bundled plugins have tests in their own languages; here they are part of CI.</summary>
 [Trait("tier", "slow")]
 public sealed class OwnTests
 {

@@ -9,7 +9,7 @@ public sealed class TranscriptTests
 {
     private static readonly string[] Main = ["calls-that-read", "documents", "load-error", "opening"];
 
-    /// <summary>Each SDK plays all of them in the gate; its other runtimes, which have the same runner, play the main ones.</summary>
+    /// <summary>Each SDK plays all of them in CI; its other runtimes, which have the same runner, play the main ones.</summary>
     public static IEnumerable<TheoryDataRow<string, string>> Conversations(bool inGate) =>
         from name in Transcript.Names
         let languages = Transcript.Load(name).Languages

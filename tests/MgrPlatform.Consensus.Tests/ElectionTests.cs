@@ -219,7 +219,7 @@ public sealed class ElectionTests
     }
 
     /// <summary>
-    /// Found by these tests: a member that had joined in a new cluster did not count as one that may vote, until it began anew itself.
+    /// Found by these tests: a member that had joined in a new cluster did not count as one that may vote, until it restarted.
     /// </summary>
     [Fact]
     public void A_quorum_that_is_minutes_old_elects_as_fast_as_any()

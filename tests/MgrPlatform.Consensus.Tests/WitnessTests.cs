@@ -7,7 +7,7 @@ namespace MgrPlatform.Consensus.Tests;
 
 /// <summary>
 /// Of two members, one holds everything that was ever acknowledged: the other may begin with an empty store. In any other map it may not,
-/// for there a majority can do without whoever is asked.
+/// because a majority need not include the member that is asked.
 /// </summary>
 public sealed class WitnessTests
 {

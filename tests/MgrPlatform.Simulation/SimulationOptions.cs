@@ -31,6 +31,6 @@ public sealed record SimulationOptions
 
     public int Clients { get; init; } = 4;
 
-    /// <summary>Made anew for each life of a member.</summary>
+    /// <summary>Created each time a member starts.</summary>
     public Func<PlantedBug> Bug { get; init; } = static () => new NoBug();
 }

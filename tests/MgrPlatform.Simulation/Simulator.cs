@@ -4,7 +4,7 @@ using MgrPlatform.Simulation.Scheduling;
 
 namespace MgrPlatform.Simulation;
 
-/// <summary>Runs one seed: faults for minutes, then everything is mended and the quorum must be whole and quick again.</summary>
+/// <summary>Runs one seed: minutes of faults, then all are repaired and the quorum must be complete and responsive again.</summary>
 public static class Simulator
 {
     /// <summary>3 * (election timeout + 2 leases), as the facts ask, with our defaults.</summary>

@@ -29,7 +29,7 @@ public static class Eventually
                 throw new TimeoutException($"after {Limit.TotalSeconds:0} s still not: {what}. Seen instead:\n{seen}");
             }
 
-            // Whoever starts a program to look leaves four times as long to what it waits for, which needs the processor too.
+            // A check may start a program. Pause four times as long as it took, to leave CPU time for the awaited work.
             var rest = 4 * (watch.Elapsed - begun);
             await Task.Delay(rest < Pause ? Pause : rest > LongestPause ? LongestPause : rest, cancellationToken);
         }

@@ -3,8 +3,8 @@ using System.Net.Sockets;
 namespace MgrPlatform.PluginSdk.Runner;
 
 /// <summary>
-/// Sends whole messages in order. Whoever comes first sends for all who come meanwhile, so a message that meets no
-/// other goes out without a change of thread. Bounded: when the host does not read, senders wait.
+/// Sends whole messages in order. The first caller also sends the messages queued meanwhile, so an uncontended message needs no thread
+/// switch. The queue is bounded: senders wait when the host does not read.
 /// </summary>
 internal sealed class SendQueue(Socket socket)
 {

@@ -18,7 +18,7 @@ public sealed record CommandReply(int Code, string Output, string Status)
     /// <returns>The reply.</returns>
     public static CommandReply Success(string output = "", string status = "") => new(0, output, status);
 
-    /// <summary>A failure with a sentence for the operator.</summary>
+    /// <summary>A failure with an error message for the operator.</summary>
     /// <param name="errno">One of <see cref="ErrorCode"/>; the sign does not matter.</param>
     /// <param name="status">A sentence that says what to do.</param>
     /// <returns>The reply.</returns>

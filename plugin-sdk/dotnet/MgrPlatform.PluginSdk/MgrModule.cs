@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.PluginSdk;
 
 /// <summary>
-/// A module: derive one public class from it and mark its methods with <see cref="ModuleCommandAttribute"/>.
-/// The constructor must not start anything: while a module is replaced the old code is still in charge.
+/// A module: derive one public class from it and mark its methods with <see cref="ModuleCommandAttribute"/>. The constructor must not start
+/// anything: while a module is replaced the old code is still active.
 /// </summary>
 public abstract class MgrModule
 {
@@ -53,14 +53,14 @@ public abstract class MgrModule
     /// <returns>Null when it can, else the reason in a sentence: the module is then shown as <c>unsupported</c>.</returns>
     protected virtual string? CanRun() => null;
 
-    /// <summary>The module's own work, for as long as it is in charge. It should end soon after the token is cancelled.</summary>
+    /// <summary>The module's background work while it is active. It should return soon after the token is cancelled.</summary>
     /// <param name="cancellationToken">Cancelled when the module is stopped or replaced.</param>
     /// <returns>A task; when it fails, the module is restarted.</returns>
     protected virtual Task ServeAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>
-    /// Runs in place of <see cref="ServeAsync"/> on a manager that stands by, when the manifest says <c>"standby": "serve"</c>. It may read
-    /// and change nothing; at a take-over it ends, and a new object serves.
+    /// Runs instead of <see cref="ServeAsync"/> on a standby manager when the manifest sets <c>"standby": "serve"</c>. It has read-only
+    /// access. On failover it is stopped, and a new instance serves.
     /// </summary>
     /// <param name="cancellationToken">Cancelled when the module is stopped or replaced.</param>
     /// <returns>A task; when it fails, the module is restarted.</returns>
@@ -78,7 +78,7 @@ public abstract class MgrModule
     protected virtual Task ConfigChangedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Releases what the module holds. Called once, after <see cref="ServeAsync"/> was asked to end.</summary>
-    /// <param name="cancellationToken">Cancelled when the time for it is over.</param>
+    /// <param name="cancellationToken">Cancelled when the shutdown timeout expires.</param>
     /// <returns>A task that completes when nothing of the module runs any more.</returns>
     protected virtual Task ShutdownAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

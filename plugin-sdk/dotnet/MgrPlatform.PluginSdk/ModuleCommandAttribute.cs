@@ -18,6 +18,6 @@ public sealed class ModuleCommandAttribute(string prefix) : Attribute
     /// <summary>The command's help, one sentence.</summary>
     public string Description { get; init; } = "";
 
-    /// <summary>The official tool repeats the command by itself.</summary>
+    /// <summary>Ceph's CLI repeats the command automatically.</summary>
     public bool Poll { get; init; }
 }

@@ -269,11 +269,11 @@ public sealed class ModuleHost
     public async Task RemovePerfQueryAsync(long id, CancellationToken cancellationToken) =>
         await _channel.CallAsync("perf_query_remove", new JsonObject { ["id"] = id }, cancellationToken).ConfigureAwait(false);
 
-    /// <summary>Reckons where the placement groups of a pool lie. Needs the document <c>osd_map</c>.</summary>
+    /// <summary>Computes the placement of a pool's PGs. Requires the document <c>osd_map</c>.</summary>
     /// <param name="pool">The pool's number.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <param name="seed">Only the group of this number.</param>
-    /// <param name="draft">Changes to reckon with: <c>{"weights": {"3": 0.5}}</c>. The callee owns it from now on.</param>
+    /// <param name="seed">Only the PG of this number.</param>
+    /// <param name="draft">Changes to simulate: <c>{"weights": {"3": 0.5}}</c>. The callee owns it from now on.</param>
     /// <returns>A list of <c>{"up": [2, 0], "up_primary": 2, "acting": [2, 0], "acting_primary": 2}</c>, by the group's number.</returns>
     public async ValueTask<JsonElement> GetPlacementAsync(
         long pool, CancellationToken cancellationToken, uint? seed = null, JsonObject? draft = null)
@@ -292,7 +292,7 @@ public sealed class ModuleHost
     /// <param name="maxDeviation">So many groups an OSD may be off its share.</param>
     /// <param name="maxMoves">At most so many changes.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <param name="draft">Changes to reckon with: <c>{"weights": {"3": 0.5}}</c>. The callee owns it from now on.</param>
+    /// <param name="draft">Changes to simulate: <c>{"weights": {"3": 0.5}}</c>. The callee owns it from now on.</param>
     /// <returns><c>{"moves": 1, "upmap_items": {"1.a": [[0, 4]]}}</c>, for <c>osd pg-upmap-items</c>.</returns>
     public ValueTask<JsonElement> GetUpmapsAsync(
         IEnumerable<string> pools, int maxDeviation, int maxMoves, CancellationToken cancellationToken, JsonObject? draft = null) =>
@@ -323,7 +323,7 @@ public sealed class ModuleHost
     /// <summary>Has the monitors shut out a client of the module when this manager is replaced; call it once that is connected.</summary>
     /// <param name="addresses">As librados tells them: <c>10.0.0.1:0/123</c>.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <param name="name">The module's unless told.</param>
+    /// <param name="name">Defaults to the module's name.</param>
     /// <param name="replace">Takes off this run's other clients of that name.</param>
     /// <returns>A task that completes when the host has it.</returns>
     public async Task RegisterClientAsync(

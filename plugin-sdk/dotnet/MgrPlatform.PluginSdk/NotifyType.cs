@@ -1,6 +1,6 @@
 namespace MgrPlatform.PluginSdk;
 
-/// <summary>Ceph's names for what a module can be told of.</summary>
+/// <summary>Ceph's names for the notifications that a module can receive.</summary>
 public static class NotifyType
 {
     /// <summary>The monitors' map changed.</summary>

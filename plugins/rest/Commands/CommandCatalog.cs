@@ -6,9 +6,7 @@ using MgrPlatform.Plugins.Rest.Server;
 
 namespace MgrPlatform.Plugins.Rest.Commands;
 
-/// <summary>
-/// All commands of the modules, or of the monitors; asked for anew when one is wanted that it does not know, and for every listing.
-/// </summary>
+/// <summary>All module or monitor commands. They are fetched again for an unknown command and for every listing.</summary>
 internal sealed class CommandCatalog(ModuleHost host, CephTarget target)
 {
     private ImmutableSortedDictionary<string, CommandDescription> _known = ImmutableSortedDictionary<string, CommandDescription>.Empty;

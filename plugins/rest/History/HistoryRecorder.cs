@@ -41,7 +41,7 @@ internal sealed class HistoryRecorder(ModuleHost host)
                 Groups.Add(
                     now, [.. states.Select(static one => ($"{one.GetProperty("state_name")}", one.GetProperty("count").GetDouble()))]);
 
-                // Every five minutes, and so not while pools look empty after a take-over.
+                // Every five minutes, and so not while pools look empty after a failover.
                 if (tick % (300 / Seconds) == 0)
                 {
                     await Pools.KeepAsync(_cluster, cancellationToken);

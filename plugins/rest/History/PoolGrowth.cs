@@ -5,9 +5,9 @@ using MgrPlatform.PluginSdk;
 namespace MgrPlatform.Plugins.Rest.History;
 
 /// <summary>
-/// What each pool held, every three hours for 14 days. It is in the cluster's store, so a take-over loses nothing: a key for each pool,
-/// of <c>SECONDS:BYTES</c> with blanks between. Ceph overstates what a pool stores while it has degraded objects, so those samples are
-/// left out.
+/// The usage of each pool, sampled every three hours for 14 days. It is in the cluster's store, so a failover loses nothing: a key for each
+/// pool, of <c>SECONDS:BYTES</c> separated by spaces. Ceph overstates what a pool stores while it has degraded objects, so those samples
+/// are left out.
 /// </summary>
 internal sealed class PoolGrowth(ModuleStore store, TimeProvider time)
 {

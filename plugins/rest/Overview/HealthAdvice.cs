@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace MgrPlatform.Plugins.Rest.Overview;
 
-/// <summary>What a health check means, and the command that mends it or shows its cause: <c>health-advice.tsv</c>.</summary>
+/// <summary>What a health check means, and the command that fixes it or shows its cause: <c>health-advice.tsv</c>.</summary>
 internal static partial class HealthAdvice
 {
     private static readonly Dictionary<string, string[]> Rows = Read();

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace MgrPlatform.Plugins.Rest.Routes;
 
-/// <summary>Reads typed members of a body, with a sentence when one has another type.</summary>
+/// <summary>Reads typed members of a request body and reports an error for a wrong type.</summary>
 internal static class Bodies
 {
     public static long? Integer(this JsonObject body, string name) => body[name] switch

@@ -25,7 +25,7 @@ internal sealed class PortChoice
     public int Current { get; private set; }
 
     /// <summary>The present one is taken: goes to the next. False when it is to be tried again.</summary>
-    /// <param name="isPatienceOver">Whoever had the port of the last time, as the manager before us, has had time to leave it.</param>
+    /// <param name="isPatienceOver">The port's previous owner, such as the previous manager, has had time to release it.</param>
     public bool TryNext(bool isPatienceOver)
     {
         if (_isKept)

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace MgrPlatform.Plugins.Rest.Server;
 
-/// <summary>All that makes the server another one: when it changes the server is started anew.</summary>
+/// <summary>The settings whose change restarts the server.</summary>
 /// <param name="FindsPort">Another port will do when this one is taken.</param>
 internal sealed record ServerSettings(string Address, int Port, bool FindsPort, bool Ssl, string CertificateFile, string KeyFile)
 {

@@ -6,7 +6,7 @@ namespace MgrPlatform.CephTool.Answers;
 /// <summary>Prints an answer as it was asked for: the output to stdout or a file, the status to stderr.</summary>
 internal sealed class AnswerPrinter(AnswerFormat format, CephArguments arguments)
 {
-    /// <returns>The exit code: the command's errno, as the official tool's.</returns>
+    /// <returns>The exit code: the command's errno, as in Ceph's CLI.</returns>
     public async Task<int> PrintAsync(CommandResult result, CancellationToken cancellationToken)
     {
         if (!result.IsSuccess)

@@ -1,6 +1,6 @@
 namespace MgrPlatform.CephTool.Answers;
 
-/// <summary>The C names of errno values, as the official tool prints them: <c>Error EINVAL: …</c>.</summary>
+/// <summary>The C names of errno values, as Ceph's CLI prints them: <c>Error EINVAL: …</c>.</summary>
 internal static class ErrnoName
 {
     private static readonly Dictionary<int, string> Names = new()

@@ -4,8 +4,7 @@ using MgrPlatform.Commands;
 namespace MgrPlatform.CephTool.Answers;
 
 /// <summary>
-/// Prints answers byte for byte as the official tool does: the output to stdout or a file, with an empty line before JSON, the status to
-/// stderr.
+/// Prints answers byte for byte as Ceph's CLI does: the output to stdout or a file, with an empty line before JSON, the status to stderr.
 /// </summary>
 /// <param name="file">
 /// Open already, so that it is known to be writable before a command is sent; null for <paramref name="stdout"/>.

@@ -6,7 +6,7 @@ using MgrPlatform.Commands;
 
 namespace MgrPlatform.CephTool.Clusters;
 
-/// <summary><c>mgrp ceph</c> towards a real cluster: the official tool's words, texts and exit codes.</summary>
+/// <summary><c>mgrp ceph</c> against a real cluster, with the commands, output and exit codes of Ceph's CLI.</summary>
 internal sealed class ClusterVerb(ICluster cluster, CephArguments arguments, Stream stdout, TextWriter stderr)
 {
     /// <summary>Help should not wait for long for what is only an addition to it.</summary>
@@ -150,7 +150,7 @@ internal sealed class ClusterVerb(ICluster cluster, CephArguments arguments, Str
         }
     }
 
-    /// <summary>All daemons of a kind, as the official tool finds them for <c>tell osd.*</c>.</summary>
+    /// <summary>All daemons of a kind, as Ceph's CLI finds them for <c>tell osd.*</c>.</summary>
     private async Task<CommandTarget[]> FindAllAsync(string type, CancellationToken cancellationToken)
     {
         var prefix = type switch

@@ -42,7 +42,7 @@ internal sealed class ConnectedCluster(ClusterClient client, ConfigSnapshot opti
         }
         catch (ClientException error)
         {
-            // The official tool's codes: its own for a refusal, 1 for all else.
+            // Exit codes as in Ceph's CLI: a specific one for a refusal, 1 otherwise.
             throw new CommandLineException(
                 $"ceph: {error.Message}", error.Errno == Errno.AccessDenied ? Errno.AccessDenied : ExitCode.Failure);
         }

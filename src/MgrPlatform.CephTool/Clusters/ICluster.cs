@@ -6,7 +6,7 @@ namespace MgrPlatform.CephTool.Clusters;
 /// <summary>A cluster that takes commands.</summary>
 internal interface ICluster : IAsyncDisposable
 {
-    /// <summary>Whether all its monitors are of 18.2 or newer; from there on the official tool writes usage in another way.</summary>
+    /// <summary>Whether all monitors run 18.2 or later, where Ceph's CLI formats usage text differently.</summary>
     bool IsReefOrNewer { get; }
 
     /// <param name="target">Of the kinds in <see cref="TargetWords"/>.</param>
@@ -19,7 +19,7 @@ internal interface ICluster : IAsyncDisposable
     /// <returns>Its JSON as output.</returns>
     Task<CommandResult> PingAsync(string monitor, CancellationToken cancellationToken);
 
-    /// <summary>Hands over each line of the cluster log, as the official tool prints it, until it is cancelled.</summary>
+    /// <summary>Hands over each line of the cluster log, as Ceph's CLI prints it, until it is cancelled.</summary>
     /// <param name="level"><c>info</c> and the other levels of <see cref="Words.WatchArguments.Level"/>.</param>
     /// <param name="print">The channel and the line.</param>
     Task WatchAsync(string level, Action<string, string> print, CancellationToken cancellationToken);

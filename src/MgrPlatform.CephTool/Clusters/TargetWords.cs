@@ -5,7 +5,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.CephTool.Clusters;
 
-/// <summary>Finds out from its words whom a command is for, as the official tool does before it asks for any descriptions.</summary>
+/// <summary>Determines a command's target from its arguments, as Ceph's CLI does before it fetches command descriptions.</summary>
 /// <param name="Target">
 /// <c>mon</c> (id empty: any of them, who answer for the cluster), <c>mgr</c> (empty: the active one), <c>osd</c>, <c>mds</c>, or <c>pg</c>
 /// with its id. The id <c>*</c> stands for all daemons of that kind.

@@ -6,7 +6,7 @@ using MgrPlatform.Configuration.CommandLines;
 
 namespace MgrPlatform.CephTool.Words;
 
-/// <summary>Which cluster is meant, and who we are to it: the official tool's options, none of them set by default.</summary>
+/// <summary>The options of Ceph's CLI that select the cluster and the client identity. None is set by default.</summary>
 public sealed record ConnectionArguments
 {
     private const int LongestTimeout = 24 * 60 * 60;

@@ -13,7 +13,7 @@ public sealed record WatchArguments
 
     private bool IsLevelGiven { get; init; }
 
-    /// <param name="option"><c>--watch</c>, or <c>--watch-LEVEL</c>; of several levels the highest counts, as in the official tool.</param>
+    /// <param name="option"><c>--watch</c>, or <c>--watch-LEVEL</c>; of several levels the highest counts, as in Ceph's CLI.</param>
     internal WatchArguments With(string option)
     {
         var level = option == "--watch" ? null : option["--watch-".Length..];

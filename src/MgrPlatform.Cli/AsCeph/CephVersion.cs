@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MgrPlatform.Cli.AsCeph;
 
-/// <summary><c>--version</c> in the form that orchestrators split into words, with ours behind it.</summary>
+/// <summary><c>--version</c> in the format that orchestrators parse, followed by the mgrp version.</summary>
 internal static class CephVersion
 {
     private const string Own = "ceph version 16.2.15 (618f440892089921c3e944a991122ddc44e60516) pacific (stable)";

@@ -6,7 +6,7 @@ namespace MgrPlatform.Cli.AsCeph;
 internal sealed class PidFile(FileStream file) : IDisposable
 {
     /// <returns>Null without a path.</returns>
-    /// <exception cref="CommandLineException">A daemon that runs has it, ours or Ceph's.</exception>
+    /// <exception cref="CommandLineException">A running mgrp or Ceph daemon holds the file.</exception>
     public static PidFile? Take(string path)
     {
         if (path.Length == 0)

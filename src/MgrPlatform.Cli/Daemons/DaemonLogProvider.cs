@@ -15,7 +15,7 @@ internal sealed class DaemonLogProvider(LogFile? file, TimeProvider time, TextWr
 
     public void Dispose()
     {
-        // The file belongs to whoever opened it: it must outlive every logger.
+        // The code that opened the file owns it, because it must outlive every logger.
     }
 
     private void Write(LogLevel level, string category, string message, Exception? error)

@@ -168,7 +168,7 @@ internal sealed class LogFile : IAsyncDisposable
         }
         catch (IOException)
         {
-            // It is closed all the same.
+            // It is closed anyway.
         }
 
         _file = null;

@@ -6,7 +6,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Cli.Daemons;
 
-/// <summary><c>mgrp mgr run</c>: a manager of a cluster, ours or a real Ceph, in the foreground until SIGTERM.</summary>
+/// <summary><c>mgrp mgr run</c>: runs a manager of an mgrp or Ceph cluster in the foreground until SIGTERM.</summary>
 internal static class MgrVerb
 {
     public static Command Create()

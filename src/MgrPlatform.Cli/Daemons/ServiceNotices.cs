@@ -3,7 +3,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace MgrPlatform.Cli.Daemons;
 
-/// <summary>Tells whoever has started this daemon how it is, in the words of sd_notify(3).</summary>
+/// <summary>Reports this daemon's state to the service manager with the sd_notify(3) protocol.</summary>
 internal sealed class ServiceNotices : BackgroundService
 {
     public const string SocketVariable = "NOTIFY_SOCKET";

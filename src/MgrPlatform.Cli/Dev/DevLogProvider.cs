@@ -4,14 +4,14 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Dev;
 
-/// <summary>Every line to the log file, and to whoever decides what of it the terminal shows: level, category, text.</summary>
+/// <summary>Writes every line to the log file and passes its level, category and text to the terminal's filter.</summary>
 internal sealed class DevLogProvider(LogFile file, TimeProvider time, Action<LogLevel, string, string> toTerminal) : ILoggerProvider
 {
     public ILogger CreateLogger(string categoryName) => new LineLogger(categoryName, Write);
 
     public void Dispose()
     {
-        // The file belongs to whoever opened it: it must outlive every logger.
+        // The code that opened the file owns it, because it must outlive every logger.
     }
 
     private void Write(LogLevel level, string category, string message, Exception? error)

@@ -43,7 +43,7 @@ internal sealed record DevOptions(
     /// <summary>Changes the options of each manager, for tests that must not depend on its timeouts.</summary>
     public Func<ManagerOptions, ManagerOptions> AdjustManager { get; init; } = static options => options;
 
-    /// <summary>A cluster for one plugin alone; whoever starts it gives it a folder.</summary>
+    /// <summary>Options for a single-plugin cluster. The caller supplies the folder.</summary>
     public static DevOptions Alone(RunOptions run, ParseResult parsed, Plugin plugin) =>
         new("", 1, 1, null, [plugin.Folder], run.PythonOf(parsed), run.NodeOf(parsed), LogLevel.Information) { HasBundledModules = false };
 }

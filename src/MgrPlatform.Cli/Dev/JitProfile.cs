@@ -5,7 +5,7 @@ namespace MgrPlatform.Cli.Dev;
 
 /// <summary>
 /// Lets a second core compile what the last start needed. Most of a cluster's start is the JIT: generic code of the framework over value
-/// types, which cannot be compiled beforehand without the framework itself.
+/// types, which cannot be compiled ahead of time without the framework itself.
 /// </summary>
 internal sealed class JitProfile : IDisposable
 {
@@ -14,7 +14,7 @@ internal sealed class JitProfile : IDisposable
 
     private JitProfile(string own, string kept) => (_own, _kept) = (own, kept);
 
-    /// <returns>Null in machine code, and where the user has no cache to write to: there the start takes longer.</returns>
+    /// <returns>Null under NativeAOT, or when the user has no writable cache, which makes startup slower.</returns>
     public static JitProfile? Start()
     {
         if (!RuntimeFeature.IsDynamicCodeCompiled || UserCache.Folder is not { } cache)

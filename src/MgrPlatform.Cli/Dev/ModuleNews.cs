@@ -3,7 +3,7 @@ using MgrPlatform.Modules.Lifecycle;
 
 namespace MgrPlatform.Cli.Dev;
 
-/// <summary>Tells what is new about a module: a state, a reason, or other code in charge. Safe from any thread.</summary>
+/// <summary>Reports changes to a module's state, reason or active code. Thread-safe.</summary>
 internal sealed class ModuleNews
 {
     private readonly ConcurrentDictionary<string, ModuleStatus> _known = new(StringComparer.Ordinal);

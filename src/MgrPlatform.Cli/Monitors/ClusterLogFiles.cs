@@ -64,7 +64,7 @@ internal sealed partial class ClusterLogFiles(Func<string, string> expand, CephL
         Close().Wait(FlushLimit);
     }
 
-    /// <summary>Each file is opened anew for its next line.</summary>
+    /// <summary>Each file is reopened for its next line.</summary>
     public Task Close()
     {
         lock (_lock)

@@ -212,7 +212,7 @@ public sealed class DaemonClient(MonitorClient monitors, MessengerEndpoint endpo
                 $"mds.{mds} does not exist; known MDSs: {string.Join(", ", Daemons(map).Select(static daemon => daemon.Name))}");
     }
 
-    /// <summary>Who has a rank: <c>cephfs:0</c>, <c>1:0</c> by the file system's number, <c>0</c> of the default one.</summary>
+    /// <summary>The MDS with a rank: <c>cephfs:0</c>, <c>1:0</c> by file system ID, or <c>0</c> in the default file system.</summary>
     private static MdsInfo? FindRank(FsMap map, string role)
     {
         var colon = role.LastIndexOf(':');

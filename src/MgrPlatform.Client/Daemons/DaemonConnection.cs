@@ -7,7 +7,7 @@ using MgrPlatform.Wire.Messages.Mon;
 
 namespace MgrPlatform.Client.Daemons;
 
-/// <summary>One connection to one daemon, for questions that it answers itself. When it breaks, whoever waits is told so.</summary>
+/// <summary>A connection for commands that one daemon handles itself. Pending requests fail when it breaks.</summary>
 internal sealed class DaemonConnection : IPeerHandler
 {
     private readonly ConcurrentDictionary<ulong, TaskCompletionSource<Message>> _questions = [];

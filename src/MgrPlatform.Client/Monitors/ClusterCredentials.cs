@@ -85,7 +85,7 @@ public sealed class ClusterCredentials
     private CephxKey? FindRotatingKey(ulong id) =>
         RotatingKeys is { } rotating && rotating.Keys.TryGetValue(id, out var found) ? found.Key : null;
 
-    /// <summary>Whoever is refused may be right, and our keys old: we ask for them then.</summary>
+    /// <summary>A rejected peer may be valid and the local keys stale, so a rejection triggers a key refresh.</summary>
     private sealed class DoubtingVerifier(IServerAuthenticator inner, Action doubt) : IServerAuthenticator
     {
         public ServerAuthAnswer Begin(AuthRequest request) => Pass(inner.Begin(request));

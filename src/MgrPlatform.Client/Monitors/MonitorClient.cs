@@ -88,7 +88,7 @@ public sealed partial class MonitorClient : IAsyncDisposable
 
     /// <summary>Sends a command to the monitors, again after each reconnect until there is an answer.</summary>
     /// <param name="command">A JSON object with the key <c>prefix</c>.</param>
-    /// <param name="input">What the official tool takes with <c>-i</c>.</param>
+    /// <param name="input">The input that Ceph's CLI reads with <c>-i</c>.</param>
     /// <param name="limit">Then the answer is ETIMEDOUT; the command may have been executed all the same.</param>
     public async Task<CommandResult> CommandAsync(
         string command, ReadOnlyMemory<byte> input, TimeSpan? limit, CancellationToken cancellationToken)
@@ -287,7 +287,7 @@ public sealed partial class MonitorClient : IAsyncDisposable
         }
 
         _connected.TrySetException(new ClientException(Errno.NotConnected, "the client is closed"));
-        _ = _connected.Task.Exception; // Whoever waits gets it; if nobody does it is no news.
+        _ = _connected.Task.Exception; // Waiters receive it; without any, it needs no report.
     }
 
     private void ArmTimer()

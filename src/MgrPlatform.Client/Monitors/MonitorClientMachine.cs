@@ -60,7 +60,7 @@ public sealed class MonitorClientMachine
 
     public MonMap? MonMap => _inbox.MonMap;
 
-    /// <summary>What we are waiting for, for an operator whose patience has ended.</summary>
+    /// <summary>What the client is waiting for, to show in a timeout message.</summary>
     public string WaitingFor => _session is null ? _hunt.LastFailure
         : MonMap is null ? "the monitor has sent no monmap"
         : !_inbox.HasConfig ? "the monitor has sent no configuration"

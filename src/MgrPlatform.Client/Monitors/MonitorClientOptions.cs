@@ -44,7 +44,7 @@ public sealed record MonitorClientOptions
     public Guid? Fsid { get; init; }
 
     /// <summary>
-    /// Monitors of another cluster are refused: a daemon must not join the wrong one. Ceph's tools talk to any, so ours only warns.
+    /// Rejects monitors of another cluster, which a daemon must not join. Ceph's tools accept any, so mgrp's CLI only warns.
     /// </summary>
     public bool RequiresFsid { get; init; } = true;
 

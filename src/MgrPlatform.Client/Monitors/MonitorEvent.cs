@@ -55,7 +55,7 @@ public abstract record MonitorEvent
     /// <param name="Monitor">Its name; empty before there is a monmap.</param>
     public sealed record SessionOpened(string Monitor, ulong GlobalId) : MonitorEvent;
 
-    /// <param name="IsPlanned">We left, to log in anew.</param>
+    /// <param name="IsPlanned">The client closed the session to authenticate again.</param>
     public sealed record SessionLost(string Reason, bool IsPlanned = false) : MonitorEvent;
 
     /// <summary>

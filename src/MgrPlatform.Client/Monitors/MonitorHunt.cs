@@ -157,7 +157,7 @@ internal sealed class MonitorHunt
         _candidates = next.Count > 0 ? next : known;
     }
 
-    /// <summary>A session that ended soon after it began counts as a failure, or we would come back at once without end.</summary>
+    /// <summary>Counts a short-lived session as a failure, to prevent a tight reconnect loop.</summary>
     public void Punish(EntityAddress address, TimeSpan now) =>
         _candidates.Find(candidate => Equals(candidate.Address.EndPoint, address.EndPoint))?.Fail(now);
 

@@ -34,7 +34,7 @@ internal sealed class MonitorInbox(SubscriptionTable subscriptions)
     /// <summary>The last OSD map message could not be applied, and a full map was requested.</summary>
     public bool NeedsWholeOsdMap => _osdMaps.NeedsWhole;
 
-    /// <summary>A subscription that begins anew makes known maps welcome again.</summary>
+    /// <summary>A restarted subscription accepts already known maps again.</summary>
     public void Want(string name, ulong start, bool once)
     {
         if (name.StartsWith(LogPrefix, StringComparison.Ordinal))

@@ -8,7 +8,7 @@ namespace MgrPlatform.Client.Monitors;
 /// Questions that wait for an answer. They outlive sessions: what has no answer is sent again, in the same order and with the same number.
 /// </summary>
 /// <param name="capacity">The most that may wait; one more is answered EAGAIN at once.</param>
-/// <param name="bytes">The most input that waiting commands may hold together; one is always let in.</param>
+/// <param name="bytes">The maximum total input of pending commands. One command is always accepted.</param>
 public sealed class PendingCommands(int capacity, long bytes)
 {
     private readonly OrderedDictionary<ulong, Waiting> _waiting = [];

@@ -79,7 +79,7 @@ public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType se
     /// <summary>The AUTH ticket is old, or the monitors refused it: log in again.</summary>
     public bool MustLogIn(Moment now) => LoginDue <= now.Uptime;
 
-    /// <summary>The session is gone; a login brings all tickets anew.</summary>
+    /// <summary>The session is lost. The next authentication fetches all tickets again.</summary>
     public void LoseSession()
     {
         _renewAt = Never;
@@ -131,7 +131,7 @@ public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType se
         }
     }
 
-    /// <summary>The services' keys were replaced, and the new ones have the numbers of the old: everything must be fetched anew.</summary>
+    /// <summary>Fetches everything again, because the service keys were replaced by new ones with the same IDs.</summary>
     public void RenewAll(Moment now)
     {
         _renewAt = Tickets is null ? _renewAt : now.Uptime;

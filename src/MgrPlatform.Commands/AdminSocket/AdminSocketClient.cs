@@ -6,7 +6,7 @@ using System.Text.Json.Nodes;
 
 namespace MgrPlatform.Commands.AdminSocket;
 
-/// <summary>Sends commands to a daemon's admin socket, ours or a real Ceph daemon's.</summary>
+/// <summary>Sends commands to the admin socket of an mgrp or Ceph daemon.</summary>
 public sealed class AdminSocketClient(string path, AdminSocketClientOptions? options = null)
 {
     private readonly AdminSocketClientOptions _options = options ?? new AdminSocketClientOptions();

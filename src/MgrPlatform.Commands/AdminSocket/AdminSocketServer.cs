@@ -24,7 +24,7 @@ public sealed partial class AdminSocketServer : IAsyncDisposable
     private Task _accepting = Task.CompletedTask;
     private int _isStopped;
 
-    /// <param name="table">What there is to call, asked anew for each <c>help</c> and <c>get_command_descriptions</c>.</param>
+    /// <param name="table">The available commands, queried for each <c>help</c> and <c>get_command_descriptions</c>.</param>
     /// <param name="handler">Answers every command but those that each admin socket has; also words that it does not know.</param>
     public AdminSocketServer(
         AdminSocketOptions options,

@@ -16,7 +16,7 @@ public sealed class AdminSocketWords(Func<string> cephVersion, Func<CommandTable
 
     private string Commit => cephVersion().Split('(', ')').ElementAtOrDefault(1) ?? "";
 
-    /// <returns>The answer, or null when the word is not ours.</returns>
+    /// <returns>The reply, or null when the command is not built in.</returns>
     public CommandResult? TryAnswer(CommandRequest request) => request.Prefix switch
     {
         "0" => CommandResult.Success(ProtocolVersion),
@@ -49,7 +49,7 @@ public sealed class AdminSocketWords(Func<string> cephVersion, Func<CommandTable
         return request with { Command = command };
     }
 
-    // A word of ours that somebody else has too stays listed once, as theirs, and is answered here.
+    // A built-in command that the daemon also declares is listed once, with the daemon's declaration, but is handled here.
     private CommandTable All() => table().Or(CommandCatalog.Socket.Table);
 
     private JsonObject Help() => new(All().Entries

@@ -23,7 +23,7 @@ public sealed class ArgumentConstraint
     /// <summary>
     /// The whole argument must match. A pattern that cannot be run in linear time, or is none, matches nothing, as in Ceph.
     /// </summary>
-    /// <remarks>It is compiled when the first argument is held against it: that takes milliseconds, and most are never asked.</remarks>
+    /// <remarks>The pattern is compiled on first use, because that takes milliseconds and most patterns are never used.</remarks>
     public static ArgumentConstraint Fits(string pattern)
     {
         var regex = new Lazy<Regex?>(() => Compile(pattern));

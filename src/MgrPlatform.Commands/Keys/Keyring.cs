@@ -16,7 +16,7 @@ public sealed class Keyring
     private const int LongestKey = 80; // aes256k has 60.
 
     private readonly OrderedDictionary<EntityName, KeyringEntry> _entries;
-    private readonly CephxKey? _nameless; // All that the file has: the key of whoever is asked for.
+    private readonly CephxKey? _nameless; // The file's only content: a key used for any entity.
 
     private Keyring(OrderedDictionary<EntityName, KeyringEntry> entries, CephxKey? nameless = null) =>
         (_entries, _nameless) = (entries, nameless);

@@ -30,7 +30,7 @@ internal sealed class CandidateOrder(MachineContext context)
 
     private bool IsHeard(int rank) => context.Peers.IsReachable(context.Map.Members[rank].Address, context.Now);
 
-    /// <summary>Who has not proposed yet may hear everybody.</summary>
+    /// <summary>A member that has not proposed yet may be able to reach all others.</summary>
     private (bool IsDisallowed, int Silent, int Rank) Place(int rank) => (
         context.Map.Members.ElementAtOrDefault(rank) is not { } member || context.Map.DisallowedLeaders.Contains(member.Name),
         _told.TryGetValue(rank, out var told) && told.Epoch == _epoch ? told.Silent : 0,

@@ -158,7 +158,7 @@ internal sealed class Elector(MachineContext context)
         return true;
     }
 
-    /// <summary>Patience is over, or who can be reached has changed. True when the election is won.</summary>
+    /// <summary>Called when the settle timeout expires or reachability changes. Returns true when the election is won.</summary>
     public bool OnSettled()
     {
         if (!IsElecting)

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Consensus.Messages;
 
-/// <summary>Ceph's numbers, and one of ours.</summary>
+/// <summary>Ceph's operation codes, plus one mgrp extension.</summary>
 public enum ElectionOperation
 {
     Propose = 1,
@@ -8,6 +8,6 @@ public enum ElectionOperation
     Nak = 3,
     Victory = 4,
 
-    /// <summary>Ours: the sender leaves the quorum of this epoch of its own will; it holds no lease any more and does not lead.</summary>
+    /// <summary>mgrp only: the sender voluntarily leaves this epoch's quorum. It no longer holds a lease or leads.</summary>
     StepDown = 5,
 }

@@ -40,7 +40,7 @@ internal sealed class LeaseKeeper(MachineContext context, LeasePromise promise)
         End = TimeSpan.Zero;
     }
 
-    /// <summary>The leader gives up its lease and with it all that it could grant, until all have promised anew.</summary>
+    /// <summary>The leader gives up its lease and with it all that it could grant, until all have promised again.</summary>
     public void Renounce()
     {
         if (_peons.Count > 0)

@@ -12,7 +12,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
 {
     private readonly HashSet<int> _answered = []; // Who answered the question under way: collect, begin or lease.
     private readonly HashSet<int> _leaseAcks = [];
-    private readonly HashSet<int> _behind = [];  // Who has not accepted the value that was committed last.
+    private readonly HashSet<int> _behind = [];  // Members that have not accepted the last committed value.
     private readonly HashSet<int> _readers = []; // Who was granted a lease and has accepted nothing since.
     private readonly Dictionary<int, ulong> _peerLast = [];
     private readonly Dictionary<int, ulong> _heldPn = []; // By peon, the number under which it holds the value and needs no second copy.
@@ -91,7 +91,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
         BeginNext();
     }
 
-    /// <summary>The lease of the quorum before is over, or time to renew ours.</summary>
+    /// <summary>The previous quorum's lease has expired, or the current lease is due for renewal.</summary>
     public void OnTimer(QuorumTimer timer)
     {
         if (timer == QuorumTimer.OldLease)
@@ -286,7 +286,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
         Begin(context.Codec.Encode(transaction), transaction);
     }
 
-    /// <summary>Our own disk and the peons' work at the same time: we count ourselves only when ours is done.</summary>
+    /// <summary>The leader and the peons write in parallel. The leader counts itself only after its own write completes.</summary>
     private void Begin(byte[] bytes, StoreTransaction transaction)
     {
         _answered.Clear();
@@ -380,7 +380,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
         Phase = PaxosPhase.Active;
         if (changesMap)
         {
-            RenewLease(); // Of no use when the map is a new one, for then we begin anew; but not all that is written there is a map.
+            RenewLease(); // Redundant after a new map, which restarts the quorum, but not every write there is a map.
         }
         else
         {

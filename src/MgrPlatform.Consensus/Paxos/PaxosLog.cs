@@ -45,7 +45,7 @@ internal sealed class PaxosLog(MachineContext context)
             return false;
         }
 
-        // Ceph's old stores have no number for the value; ours always do, when it is the same version.
+        // Ceph's old stores have no number for the value; mgrp stores always do, when it is the same version.
         var pn = Read(StoreKeys.PendingVersion) == Last + 1 ? Read(StoreKeys.PendingPn) : AcceptedPn;
         Pending = new PendingValue(Last + 1, pn, bytes, transaction);
         return true;
@@ -115,8 +115,8 @@ internal sealed class PaxosLog(MachineContext context)
     }
 
     /// <summary>
-    /// Takes what another member has committed: only a run that continues ours, in one transaction. Null when something in it cannot be
-    /// decoded (nothing is taken then).
+    /// Stores what another member has committed: only versions that continue the local log, in one transaction. Null when something in it
+    /// cannot be decoded (nothing is stored then).
     /// </summary>
     public List<QuorumEffect.Committed>? StoreState(IReadOnlyDictionary<ulong, byte[]> values, ulong upTo)
     {
@@ -186,8 +186,8 @@ internal sealed class PaxosLog(MachineContext context)
     };
 
     /// <summary>
-    /// What is said then names the number of then. If another has been promised meanwhile, that one is not on the disk yet, and who asked
-    /// for this one has asked anew.
+    /// A deferred reply carries the proposal number that is current when it is sent. If another number was promised meanwhile, that one is
+    /// not on disk yet, and the requester of this one has sent a new request.
     /// </summary>
     public Action UnderThisNumber(Action then)
     {

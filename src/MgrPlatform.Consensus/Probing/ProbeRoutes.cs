@@ -77,7 +77,7 @@ internal sealed class ProbeRoutes(
 
         if (machine.IsInQuorum && rank != QuorumMap.NoRank && rank != context.Rank && machine.Quorum.Contains(rank))
         {
-            // Who probes is in no quorum any more. It may even have lost its store: then ours must not be what it copies and joins.
+            // A probing member has left the quorum. It may have lost its store, and then must not copy from and join this quorum.
             context.Want(Transition.Bootstrap, $"{context.NameOf(from)} has restarted probing");
             context.SendTo(from, Message(ProbeOperation.Reply) with { Quorum = [], Leader = QuorumMap.NoRank });
         }

@@ -16,7 +16,7 @@ public static class StoreKeys
     public const string Joined = "joined";
 
     /// <summary>
-    /// Ours: this store was copied whole from a live quorum, so its owner's votes count although it never was in a quorum itself.
+    /// mgrp only: this store was copied whole from a live quorum, so its owner's votes count although it never was in a quorum itself.
     /// </summary>
     public const string CaughtUp = "caught_up";
 

@@ -5,8 +5,8 @@ using MgrPlatform.Consensus.Store;
 namespace MgrPlatform.Consensus.Sync;
 
 /// <summary>
-/// Lets others copy our store: the versions of Paxos, and for a full copy the services' keys in order. Writes go on meanwhile; whoever
-/// copies catches up with them by carrying out the versions since the copying began.
+/// Lets other members copy this store: the Paxos versions and, for a full sync, the services' keys in order. Writes continue meanwhile; the
+/// requester catches up by applying the versions committed since the sync began.
 /// </summary>
 internal sealed class SyncProvider(MachineContext context, PaxosLog log)
 {
@@ -26,7 +26,7 @@ internal sealed class SyncProvider(MachineContext context, PaxosLog log)
         context.Pass(Failpoint.SyncProvider1CookieAsked);
         var isFull = message.Operation == SyncOperation.GetCookieFull;
 
-        // Who has nothing may have lost it: only from who knows everything does it learn all that it ever promised to keep.
+        // An empty member may have lost its store. Only a fully up-to-date provider can restore all that it promised to keep.
         var isRefused = !canProvide
             || log.Last == 0
             || (isFull ? message.LastCommitted == 0 && !knowsAll : message.LastCommitted + 1 < log.First)

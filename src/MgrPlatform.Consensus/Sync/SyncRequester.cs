@@ -6,9 +6,8 @@ using MgrPlatform.Consensus.Store;
 namespace MgrPlatform.Consensus.Sync;
 
 /// <summary>
-/// Copies another member's store. Recent: only the versions that we lack. Full: our own store is cleared and filled anew; from the flag to
-/// its removal it is no state of the cluster, and a crash in between begins again. What was promised (the two numbers of Paxos) outlives
-/// the clearing.
+/// Copies another member's store. A recent sync fetches only the missing versions. A full sync clears and refills the local store, which is
+/// invalid while the sync flag is set; after a crash the sync restarts. The promises (the two Paxos numbers) survive the clearing.
 /// </summary>
 internal sealed class SyncRequester(MachineContext context, PaxosLog log)
 {
@@ -25,7 +24,7 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
         context.Store.Get(StoreKeys.MonSync, StoreKeys.InSync) is not null
             || context.Store.Get(StoreKeys.MonSync, StoreKeys.ForceSync) is not null;
 
-    /// <summary>Who has less than this must not be copied.</summary>
+    /// <summary>A member whose last version is below this must not be used as a sync source.</summary>
     public ulong Floor => context.Store.GetNumber(StoreKeys.MonSync, StoreKeys.LastCommittedFloor);
 
     public bool IsForced => context.Now < _forcedUntil;

@@ -15,6 +15,6 @@ internal abstract record MdsEffect
     /// <summary>It has another state in the map.</summary>
     public sealed record Moved(MdsState State) : MdsEffect;
 
-    /// <param name="Restarts">It begins anew, as somebody new: the cluster has taken it out of the map.</param>
+    /// <param name="Restarts">It restarts with a new identity, because the cluster removed it from the map.</param>
     public sealed record Ended(string Reason, bool Restarts) : MdsEffect;
 }

@@ -3,8 +3,8 @@ using MgrPlatform.Wire.Maps.Fs;
 namespace MgrPlatform.DevCluster.Daemons;
 
 /// <summary>
-/// The life of a metadata server as the map of file systems sees it: it boots, stands by, is given a rank, goes through what Ceph's goes
-/// through until it is active, and begins anew when it was taken out. Pure.
+/// The lifecycle of an MDS as the FS map sees it: it boots, becomes a standby, gets a rank, passes through Ceph's states until it is
+/// active, and restarts when it is removed. Pure.
 /// </summary>
 /// <param name="gid">Who it is to the monitors, for this life.</param>
 internal sealed class MdsMachine(ulong gid)
@@ -61,7 +61,7 @@ internal sealed class MdsMachine(ulong gid)
         }
     }
 
-    /// <summary>Ceph's way up; what takes a real one its time (the journal, clients that come back) takes ours none.</summary>
+    /// <summary>Ceph's startup states. The slow steps of a real MDS (journal replay, client reconnect) take no time here.</summary>
     private static MdsState After(MdsState state) => state switch
     {
         MdsState.Creating or MdsState.Starting or MdsState.Rejoin or MdsState.ClientReplay => MdsState.Active,

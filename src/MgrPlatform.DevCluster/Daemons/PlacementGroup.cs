@@ -6,15 +6,15 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.DevCluster.Daemons;
 
 /// <summary>
-/// A group of recorded objects: which OSDs hold it, what each of them lacks, and what its primary would tell of it. Whoever comes back
-/// lacks what was written while it was away; whoever is new lacks everything; both are made whole at a steady pace.
+/// A PG of recorded objects: which OSDs hold it, what each is missing, and what its primary would report. A returning OSD is missing the
+/// writes made while it was down, and a new OSD is missing everything. Both recover at a constant rate.
 /// </summary>
 internal sealed class PlacementGroup(ObjectStatSum recorded, ClientRate rate, uint created, DateTimeOffset start)
 {
     /// <summary>A whole copy takes so long.</summary>
     private static readonly TimeSpan CopyTime = TimeSpan.FromSeconds(20);
 
-    /// <summary>After so long away everything has been written anew.</summary>
+    /// <summary>After this much downtime, all objects count as rewritten.</summary>
     private static readonly TimeSpan RewriteTime = TimeSpan.FromSeconds(60);
 
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(15);

@@ -6,9 +6,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.DevCluster.Daemons;
 
-/// <summary>
-/// The data of the recorded OSDs of this process, group by group: a group is the same whoever leads it. Safe from any thread.
-/// </summary>
+/// <summary>The data of this process's recorded OSDs, by PG. A PG keeps its state when its primary changes. Thread-safe.</summary>
 public sealed class PlacementGroups(RecordedStorage recorded, TimeProvider time)
 {
     private const ulong Capacity = 1UL << 30; // What the recorded OSDs had.

@@ -12,8 +12,8 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.DevCluster.Daemons;
 
 /// <summary>
-/// A metadata server without a file system: it logs in with its own key, sends beacons, takes the rank that it is given, and reports
-/// recorded counters, those of a busy one while it is active. Taken out of the map it begins anew, as Ceph's does. It serves no clients.
+/// A metadata server without a file system: it authenticates with its own key, sends beacons, takes the rank that it is given, and reports
+/// recorded counters, those of a busy one while it is active. It restarts when removed from the map, as Ceph's does. It serves no clients.
 /// </summary>
 public sealed partial class RecordedMds : IRecordedDaemon, IManagerReporter
 {

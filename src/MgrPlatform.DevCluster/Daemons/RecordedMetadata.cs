@@ -21,7 +21,7 @@ public static class RecordedMetadata
     public static IReadOnlyDictionary<string, string> OfMds(int index, string host) =>
         new Dictionary<string, string>(Of("mds_metadata", index)) { ["hostname"] = host };
 
-    /// <summary>The host of an OSD of a cluster that is made anew: three hosts at least, so that copies can lie apart.</summary>
+    /// <summary>The host of an OSD in a new cluster. There are at least three hosts, so that replicas can be separated.</summary>
     public static string HostOf(int osd, int osds) => $"node-{(osd % Math.Max(3, (osds + 3) / 4)) + 1:D3}";
 
     internal static IReadOnlyDictionary<string, string> WithAddresses(

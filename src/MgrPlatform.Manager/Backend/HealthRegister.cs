@@ -3,7 +3,7 @@ using MgrPlatform.Modules.Backend;
 
 namespace MgrPlatform.Manager.Backend;
 
-/// <summary>The health checks of the manager, its host and its modules, each owner's as a whole. For any thread.</summary>
+/// <summary>The health checks of the manager, its host and its modules, replaced per owner. Thread-safe.</summary>
 public sealed class HealthRegister
 {
     private static readonly ImmutableSortedDictionary<string, HealthCheck> None =
@@ -12,7 +12,7 @@ public sealed class HealthRegister
     private ImmutableSortedDictionary<string, ImmutableSortedDictionary<string, HealthCheck>> _byOwner =
         ImmutableSortedDictionary.Create<string, ImmutableSortedDictionary<string, HealthCheck>>(StringComparer.Ordinal);
 
-    /// <summary>All checks by code. Of two owners with one code the worse counts, with the details of both.</summary>
+    /// <summary>All checks by code. If two owners raise the same code, the worse one wins, with the details of both.</summary>
     public ImmutableSortedDictionary<string, HealthCheck> All
     {
         get

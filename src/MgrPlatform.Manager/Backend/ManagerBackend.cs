@@ -14,20 +14,20 @@ namespace MgrPlatform.Manager.Backend;
 public sealed class ManagerBackend(
     ClusterIdentity identity, ClusterState state, DaemonStateIndex daemons, ICommandSender sender, TimeProvider time) : IModuleBackend
 {
-    // Guards the state's writes and keeps events in the order of what they tell of.
+    // Guards the state's writes and keeps events in the order of the changes.
     private readonly Lock _gate = new();
     private ImmutableArray<Action<BackendEvent>> _handlers = [];
     private ImmutableDictionary<string, Document> _pinned = [];
     private ImmutableSortedDictionary<string, string> _uris = ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
     private ImmutableSortedSet<string> _enabled = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
 
-    /// <summary>The modules told what they are; the whole list.</summary>
+    /// <summary>Raised with the complete list of module reports.</summary>
     public event Action<ImmutableArray<ModuleReport>>? ModulesReported;
 
     /// <summary>Some module answers elsewhere now; all addresses by module.</summary>
     public event Action<ImmutableSortedDictionary<string, string>>? UrisChanged;
 
-    /// <summary>The clients that modules are; the whole list.</summary>
+    /// <summary>Raised with the complete list of the modules' cluster clients.</summary>
     public event Action<ImmutableArray<ModuleClient>>? ClientsChanged;
 
     public ClusterIdentity Identity { get; } = identity;
@@ -60,7 +60,7 @@ public sealed class ManagerBackend(
         Volatile.Read(ref _pinned).GetValueOrDefault(name)
         ?? (name == DaemonStateIndex.HealthMetricsName ? daemons.HealthMetricsDocument() : state.FindDocument(name));
 
-    /// <summary>From now on modules read this in place of the cluster's own document: for authors who try one on a dev cluster.</summary>
+    /// <summary>Overrides a cluster document for modules, so that authors can test them on a dev cluster.</summary>
     /// <param name="replacedVersion">The version that modules get now, which may be that of a document of the module host.</param>
     public void PinDocument(string name, ReadOnlyMemory<byte> json, long replacedVersion) => Change(events =>
     {
@@ -79,7 +79,7 @@ public sealed class ManagerBackend(
         return new Subscription(this, handler);
     }
 
-    /// <summary>The monitors told something.</summary>
+    /// <summary>Applies an event from the monitors.</summary>
     public void Apply(MonitorEvent told) => Change(events => state.Apply(told, events));
 
     /// <summary>What daemons are has changed.</summary>
@@ -94,7 +94,7 @@ public sealed class ManagerBackend(
         }
     });
 
-    /// <summary>A document changed that somebody else keeps.</summary>
+    /// <summary>Announces a change to a document that another component owns.</summary>
     public void Announce(BackendEvent happened) => Change(events => events.Add(happened));
 
     public Task SetOptionAsync(string key, string? value, CancellationToken cancellationToken) =>

@@ -23,7 +23,7 @@ internal static partial class ModuleWire
                 .DistinctBy(static option => option.Name)
                 .ToImmutableSortedDictionary(static option => option.Name, Option, StringComparer.Ordinal)))];
 
-    /// <summary>What a standby says: what it could run. What options there are is known when a module runs.</summary>
+    /// <summary>The modules that a standby reports it could run. Their options are known only once they run.</summary>
     public static IReadOnlyList<MgrModule> Modules(IEnumerable<Plugin> plugins) =>
         [.. plugins.Select(static plugin => new MgrModule(
             plugin.Name, plugin.Problem is null, plugin.Problem ?? "", ReadOnlyDictionary<string, MgrModuleOption>.Empty))];
@@ -56,7 +56,7 @@ internal static partial class ModuleWire
         return known;
     }
 
-    /// <summary>The field, and the word after which all arguments are so.</summary>
+    /// <summary>Matches the field, and the marker that applies it to all later arguments.</summary>
     [GeneratedRegex(",positional=[^ ,]*| --(?= )")]
     private static partial Regex Positional();
 

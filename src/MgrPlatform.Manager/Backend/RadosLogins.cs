@@ -4,10 +4,10 @@ using MgrPlatform.Modules.Settings;
 
 namespace MgrPlatform.Manager.Backend;
 
-/// <summary>What the librados of a module needs to be this manager, from what we were started with.</summary>
+/// <summary>The settings, taken from the manager's own, with which a module's librados authenticates as this manager.</summary>
 internal static class RadosLogins
 {
-    // The command line or the environment may say these otherwise than the file, which is all that librados reads.
+    // The command line or the environment may override these, but librados reads only the file.
     private static readonly string[] Said = ["mon_host", "mon_host_override", "mon_dns_srv_name", "mgr_data", "keyfile"];
 
     public static RadosLogin Of(CephConfiguration configuration)

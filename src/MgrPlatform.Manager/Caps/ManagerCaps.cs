@@ -28,7 +28,7 @@ internal sealed class ManagerCaps
 
     public bool Allows(CommandClaim claim)
     {
-        // Each letter that a command needs may come from another grant. One that names none is not for everybody.
+        // Each required permission may come from a different grant. A command that declares none is not open to all clients.
         var needed = claim.Needs switch
         {
             "" => CapPermissions.All,

@@ -3,12 +3,12 @@ using MgrPlatform.Commands;
 
 namespace MgrPlatform.Manager.Commands;
 
-/// <summary>Writes who may change something through the manager, and who was refused, in the form of the monitors' audit lines.</summary>
+/// <summary>Logs allowed changes and denied commands with their callers, in the format of the monitors' audit lines.</summary>
 internal sealed class CommandAudit(Action<string> write)
 {
     private const int MostArguments = 16;
 
-    /// <summary>The request with a caller whose first check is written down: before anything is done, whoever answers it.</summary>
+    /// <summary>Wraps the request so that its first permission check is audited, before any handler acts on it.</summary>
     public CommandRequest Watch(CommandRequest request)
     {
         var checks = 0;

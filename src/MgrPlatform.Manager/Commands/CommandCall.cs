@@ -4,14 +4,14 @@ using MgrPlatform.Commands;
 
 namespace MgrPlatform.Manager.Commands;
 
-/// <summary>A command as it came: JSON with its words under <c>prefix</c> and its arguments under their names.</summary>
+/// <summary>A received command: JSON with its name under <c>prefix</c> and its arguments under their names.</summary>
 public sealed class CommandCall(JsonObject command)
 {
     public CommandArguments Arguments { get; } = CommandArguments.Parse(command.ToJsonString());
 
     public string Prefix => Arguments.Prefix;
 
-    /// <summary>Whether JSON is wanted; <c>pg dump_json</c> and its like always want it.</summary>
+    /// <summary>Whether the output is JSON, as it always is for commands such as <c>pg dump_json</c>.</summary>
     public bool WantsJson =>
         Format is "json" or "json-pretty" or "xml" or "xml-pretty" || Prefix.EndsWith("_json", StringComparison.Ordinal);
 

@@ -4,8 +4,8 @@ using MgrPlatform.Modules.Hosting;
 namespace MgrPlatform.Manager.Commands;
 
 /// <summary>
-/// Where commands come in: the manager's own, the host's, the modules'. One whose module has not loaded yet waits, within bounds, instead
-/// of failing.
+/// Dispatches the commands of the manager, the host and the modules. A command whose module has not loaded yet waits for a limited time
+/// instead of failing.
 /// </summary>
 internal sealed class CommandDispatcher(ModuleHost host, OwnCommandExecutor own, TimeSpan patience, TimeProvider time)
 {
@@ -15,7 +15,7 @@ internal sealed class CommandDispatcher(ModuleHost host, OwnCommandExecutor own,
     private volatile TableOfAll? _table;
     private int _waiting;
 
-    /// <summary>Every command; a module's that has a name of ours is not reached.</summary>
+    /// <summary>All commands. A built-in command hides a module's command of the same name.</summary>
     public CommandTable Table
     {
         get
@@ -30,7 +30,7 @@ internal sealed class CommandDispatcher(ModuleHost host, OwnCommandExecutor own,
         }
     }
 
-    /// <summary>The modules have loaded, or never will: nobody waits any longer.</summary>
+    /// <summary>Releases waiting commands, because the modules have loaded or never will.</summary>
     public void MarkSettled() => _settled.TrySetResult();
 
     public async Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken)
@@ -56,7 +56,7 @@ internal sealed class CommandDispatcher(ModuleHost host, OwnCommandExecutor own,
         return await host.ExecuteAsync(request, cancellationToken); // The table may be another one by now.
     }
 
-    /// <summary>Whoever sends a command of a module that is not enabled is to be told so, not that there is none.</summary>
+    /// <summary>A command of a disabled module must fail as "not enabled", not as an unknown command.</summary>
     private async Task WhenKnownAsync(string prefix, CancellationToken limit)
     {
         await _settled.Task.WaitAsync(limit);
@@ -84,7 +84,7 @@ internal sealed class CommandDispatcher(ModuleHost host, OwnCommandExecutor own,
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            // The host says what it knows.
+            // The host replies based on its current state.
         }
         finally
         {

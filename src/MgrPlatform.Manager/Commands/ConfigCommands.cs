@@ -49,7 +49,7 @@ internal static class ConfigCommands
             : OwnAnswer.Text(Table(options, settings));
     }
 
-    /// <summary>Who has set a value of this level.</summary>
+    /// <summary>The name of the source of values at this level.</summary>
     public static string NameOf(int level) => level >= 0 && level < Levels.Length ? Levels[level] : "???";
 
     private static OwnAnswer One(OwnContext context, DaemonOptions options, string key)

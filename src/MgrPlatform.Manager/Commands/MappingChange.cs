@@ -6,7 +6,7 @@ using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Manager.Commands;
 
-/// <summary>What a change of the OSD map moves: how many copies of groups, and how evenly they lie before and after.</summary>
+/// <summary>The effect of an OSD map change: how many PG replicas move, and how evenly they are spread before and after.</summary>
 internal sealed class MappingChange
 {
     private readonly int[] _before;

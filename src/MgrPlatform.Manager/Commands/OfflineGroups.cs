@@ -131,7 +131,7 @@ internal sealed class OfflineGroups
             return;
         }
 
-        // Of a degraded group only the OSDs that miss nothing count.
+        // Of a degraded PG only the OSDs that miss nothing count.
         var isDegraded = (stat.State & PgState.Degraded) != 0;
         var holders = isDegraded ? stat.AvailableNoMissing.Select(static shard => shard.Osd) : stat.Acting;
         var left = new HashSet<int>();

@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Manager.Commands;
 
-/// <summary><c>ceph osd …</c> as far as the PG map tells it: latencies, use, what blocks, what goes on in pools.</summary>
+/// <summary>The <c>ceph osd …</c> commands served from the PG map: latencies, usage, blockers and pool activity.</summary>
 internal static class OsdCommands
 {
     private const ulong NanosecondsPerMillisecond = 1_000_000;

@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Maps.Crush;
 
 namespace MgrPlatform.Manager.Commands;
 
-/// <summary>A line of <c>ceph osd df</c>: an OSD, or a bucket with what lies below it.</summary>
+/// <summary>A line of <c>ceph osd df</c>: an OSD, or a bucket with its descendants.</summary>
 /// <param name="Reweight">From 0 to 1; -1 for a bucket.</param>
 /// <param name="Utilization">In percent.</param>
 /// <param name="Deviation">From the average, which is 1.</param>

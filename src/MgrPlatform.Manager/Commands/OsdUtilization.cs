@@ -55,7 +55,7 @@ internal sealed class OsdUtilization
 
     public OsdStat Sum { get; }
 
-    /// <summary>Of all OSDs, or those of a CRUSH node, a device class or a pool; null when there is nothing of that name.</summary>
+    /// <summary>The usage of all OSDs, or of a CRUSH node, device class or pool; null when the name is unknown.</summary>
     public static OsdUtilization? Of(PgMapSnapshot map, string filter)
     {
         var crush = CrushIndex.Of(map.OsdMap.Client.Crush);

@@ -80,7 +80,7 @@ internal static class OsdUtilizationReport
 
     private static IEnumerable<OsdUse> Shown(OsdUtilization use, bool asTree)
     {
-        // An OSD that stands twice in the tree is listed once where there is no tree to see.
+        // An OSD that appears twice in the tree is listed once in the flat view.
         var seen = new HashSet<int>();
         return use.Lines.Where(line => asTree || (!line.IsBucket && seen.Add(line.Id)));
     }

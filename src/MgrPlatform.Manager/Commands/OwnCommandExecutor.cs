@@ -4,7 +4,7 @@ using MgrPlatform.Messenger;
 
 namespace MgrPlatform.Manager.Commands;
 
-/// <summary>Carries out what the manager's own commands (<c>pg dump</c>, <c>osd df</c> …) answer and want done.</summary>
+/// <summary>Runs the manager's built-in commands (<c>pg dump</c>, <c>osd df</c> …) and carries out their effects.</summary>
 /// <param name="connectionsOf">The connections of an OSD.</param>
 internal sealed class OwnCommandExecutor(
     Func<OwnContext> context,
@@ -22,7 +22,7 @@ internal sealed class OwnCommandExecutor(
             return refusal;
         }
 
-        // Away from the connection's turn: some walk over all placement groups.
+        // Run outside the connection's loop, because some commands iterate over all PGs.
         var isListing = request.Prefix is "pg dump" or "pg dump_json" or "pg getmap" or "pg ls" or "pg ls-by-pool";
         var answer = await Task.Factory.StartNew(
             () => isListing && request.HasClientGone()

@@ -20,7 +20,7 @@ public sealed record OwnContext(PgMapSnapshot Map, UTime Now)
     /// <summary>Absent before the monitors have sent it.</summary>
     public ServiceMap? Services { get; init; }
 
-    /// <summary>By type and name what service daemons said of themselves.</summary>
+    /// <summary>The status that service daemons reported, by type and name.</summary>
     public IReadOnlyDictionary<string, IReadOnlyDictionary<string, ServiceDaemonStatus>> ServiceStatus { get; init; } =
         new SortedList<string, IReadOnlyDictionary<string, ServiceDaemonStatus>>();
 
@@ -33,6 +33,6 @@ public sealed record OwnContext(PgMapSnapshot Map, UTime Now)
     /// <summary>Whether an OSD has a connection on which a message can be sent.</summary>
     public Func<int, bool> IsConnected { get; init; } = static _ => true;
 
-    /// <summary>By type and name a daemon's options; null for one that is not known.</summary>
+    /// <summary>Returns a daemon's options by type and name; null for an unknown daemon.</summary>
     public Func<string, string, DaemonOptions?> OptionsOf { get; init; } = static (_, _) => null;
 }

@@ -12,7 +12,7 @@ public abstract record OwnEffect
     /// <summary>Send a message to an OSD, on each of its connections.</summary>
     public sealed record Send(int Osd, Message Message) : OwnEffect;
 
-    /// <summary>Fetch a monitor's options and run the command again with them. If that fails, the answer's result stands.</summary>
+    /// <summary>Fetch a monitor's options and run the command again with them. If that fails, the first result is used.</summary>
     public sealed record FetchMonitorOptions(string Monitor) : OwnEffect;
 
     /// <summary>Ask the monitors; their code and both texts are the command's answer.</summary>

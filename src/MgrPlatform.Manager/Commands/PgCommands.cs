@@ -9,7 +9,7 @@ using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Manager.Commands;
 
-/// <summary><c>ceph pg …</c> as far as it only looks.</summary>
+/// <summary>The read-only <c>ceph pg …</c> commands.</summary>
 internal static class PgCommands
 {
     private const string NotReady = "Warning: due to ceph-mgr restart, some PG states may not be up to date\n";

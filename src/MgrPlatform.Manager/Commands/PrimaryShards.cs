@@ -4,12 +4,12 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Commands;
 
-/// <summary>Which OSD leads a group by the OSD map, and under which shard it knows the group.</summary>
+/// <summary>Finds a PG's primary OSD in the OSD map, and the shard of the PG that it holds.</summary>
 internal sealed class PrimaryShards(OsdMap map)
 {
     private readonly PgMapper _mapper = new(map);
 
-    /// <summary>The primary is -1 when no OSD leads the group.</summary>
+    /// <summary>The primary is -1 when the PG has none.</summary>
     public (int Primary, ShardedPgId Group) Of(PgId id)
     {
         var placement = _mapper.Map(id);
@@ -32,6 +32,6 @@ internal sealed class PrimaryShards(OsdMap map)
 
     public bool Exists(PgId id) => map.Client.Pools.TryGetValue(id.Pool, out var pool) && id.Seed < pool.PgCount;
 
-    /// <summary>As Ceph prints it: a shard of an erasure-coded group by its number.</summary>
+    /// <summary>As Ceph prints it: a shard of an erasure-coded PG by its number.</summary>
     public static string Text(ShardedPgId id) => id.Shard == PgShard.NoShard ? $"{id.Pg}" : $"{id.Pg}s{id.Shard}";
 }

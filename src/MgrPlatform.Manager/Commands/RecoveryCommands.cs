@@ -6,7 +6,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Commands;
 
-/// <summary>Which groups recover or backfill first.</summary>
+/// <summary>Which PGs recover or backfill first.</summary>
 internal static class RecoveryCommands
 {
     private const byte Recovery = 1;

@@ -29,7 +29,7 @@ internal sealed class Reweight(PgMapSnapshot map, ReweightOptions bounds)
 
     public IReadOnlyList<(int Osd, uint Old, uint New, bool IsRaised)> Changes => _changes;
 
-    /// <summary>Computes the changes; otherwise says in Ceph's words why not.</summary>
+    /// <summary>Computes the changes, or returns Ceph's error message.</summary>
     public bool TryRun(out string refusal)
     {
         var use = ByGroups ? UseByGroups(out refusal) : UseBySpace(out refusal);

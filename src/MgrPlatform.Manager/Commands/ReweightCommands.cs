@@ -66,7 +66,7 @@ internal static class ReweightCommands
         var report = Report(call, context, reweight, pools);
         if (changes.Count == 0 || call.Prefix.StartsWith("osd test-", StringComparison.Ordinal))
         {
-            // The code is the number of changes: a leftover in Ceph that its tool shows to nobody.
+            // The code is the number of changes: a leftover in Ceph that its CLI never shows.
             return OwnAnswer.Coded(changes.Count, report, "no change");
         }
 

@@ -144,7 +144,7 @@ internal static class SafetyCommands
 
         public int AffectedPgs { get; set; }
 
-        /// <summary>Nothing can be said of any OSD.</summary>
+        /// <summary>No conclusion is possible for any OSD.</summary>
         public bool IsBlind => Unknown > 0;
 
         public int Code =>

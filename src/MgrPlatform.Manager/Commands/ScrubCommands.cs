@@ -5,7 +5,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Commands;
 
-/// <summary>Scrub, deep-scrub and repair of a group, an OSD, a pool: messages to the OSDs that lead.</summary>
+/// <summary>Scrub, deep-scrub and repair of a PG, an OSD or a pool, sent as messages to the primary OSDs.</summary>
 internal static class ScrubCommands
 {
     public static OwnAnswer OfGroup(CommandCall call, OwnContext context)
@@ -65,7 +65,7 @@ internal static class ScrubCommands
         var connected = osds.Where(context.IsConnected).ToArray();
         if (connected.Length == 0 && osds.Count > 0)
         {
-            // Ceph says so and answers 0 all the same.
+            // Ceph prints this message but still returns 0.
             return OwnAnswer.Text("", $"failed to instruct osd(s) {OsdIds.Join(osds)} to {what} (not connected)");
         }
 

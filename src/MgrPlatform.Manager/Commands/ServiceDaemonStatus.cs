@@ -2,5 +2,5 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Commands;
 
-/// <summary>What a service's daemon said of itself, and when it was last heard.</summary>
+/// <summary>The status that a service daemon reported, and the time of its last beacon.</summary>
 public sealed record ServiceDaemonStatus(UTime StatusStamp, UTime LastBeacon, IReadOnlyDictionary<string, string> Status);

@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Commands;
 
-/// <summary>Groups that have been in a bad state for longer than a threshold.</summary>
+/// <summary>PGs that have been in a bad state for longer than a threshold.</summary>
 internal static class StuckGroups
 {
     private static readonly Dictionary<string, (Func<PgStat, bool> Is, Func<PgStat, UTime> Since)> Kinds = new()

@@ -44,7 +44,7 @@ internal static partial class UpgradeCheck
         return OwnAnswer.Coded(-errno, (byte[])[.. report.Span, (byte)'\n'], status);
     }
 
-    /// <summary>Those with the fewest groups first: they are the least in each other's way.</summary>
+    /// <summary>OSDs with the fewest PGs come first, because they conflict least with each other.</summary>
     private static List<int> OsdsOf(string bucket, PgMapSnapshot map)
     {
         var tree = CrushIndex.Of(map.OsdMap.Client.Crush);

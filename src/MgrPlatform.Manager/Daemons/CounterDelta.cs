@@ -3,8 +3,8 @@ using MgrPlatform.Wire.Encoding;
 namespace MgrPlatform.Manager.Daemons;
 
 /// <summary>
-/// The difference between two readings in few bytes: most counters stand still or move a little. A zero is followed by how many there
-/// are in a row; any other difference is zigzag (<see cref="ShortNumbers"/>).
+/// The difference between two readings in few bytes: most counters change little or not at all. A zero is followed by how many there are in
+/// a row; any other difference is zigzag (<see cref="ShortNumbers"/>).
 /// </summary>
 internal static class CounterDelta
 {

@@ -1,9 +1,9 @@
 namespace MgrPlatform.Manager.Daemons;
 
 /// <summary>
-/// The differences between the last readings (<see cref="CounterDelta"/>), one behind the other in one buffer that stays. As objects of
-/// their own they would live for twenty reports, and each megabyte of what else a report leaves for the old generation would wait for them:
-/// 100 MB with 5000 daemons.
+/// The differences between recent readings (<see cref="CounterDelta"/>), stored consecutively in one reused buffer. As separate objects
+/// they would survive twenty reports and delay the collection of the other garbage that reports leave in the old generation: 100 MB with
+/// 5000 daemons.
 /// </summary>
 /// <param name="capacity">How many are kept.</param>
 internal sealed class CounterDeltas(int capacity)
@@ -29,7 +29,7 @@ internal sealed class CounterDeltas(int capacity)
         }
     }
 
-    /// <summary>Behind the others; the oldest goes when there are more than are kept.</summary>
+    /// <summary>Appends a delta, and drops the oldest when the capacity is exceeded.</summary>
     public void Add(ReadOnlySpan<byte> delta)
     {
         ref var length = ref _lengths[_added % capacity];

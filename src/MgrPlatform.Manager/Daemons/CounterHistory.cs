@@ -3,7 +3,7 @@ using MgrPlatform.Modules.Backend;
 namespace MgrPlatform.Manager.Daemons;
 
 /// <summary>
-/// The last readings of all counters of one daemon: the newest as numbers, the older ones as differences. Not for several threads.
+/// The last readings of all counters of one daemon: the newest as numbers, the older ones as differences. Not thread-safe.
 /// </summary>
 /// <param name="capacity">Readings kept; Ceph keeps 20.</param>
 internal sealed class CounterHistory(int capacity = CounterHistory.CephCapacity)

@@ -4,8 +4,8 @@ using MgrPlatform.Wire.Messages.Mgr;
 namespace MgrPlatform.Manager.Daemons;
 
 /// <summary>
-/// The counters that a daemon declares, in the order of their paths, and where their values stand. Shared by all daemons that declare the
-/// same.
+/// The counters that a daemon declares, in the order of their paths, and the positions of their values. Shared by all daemons that declare
+/// the same.
 /// </summary>
 internal sealed class CounterLayout
 {

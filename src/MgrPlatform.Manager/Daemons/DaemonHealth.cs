@@ -6,7 +6,7 @@ using MgrPlatform.Wire.Messages.Mgr;
 
 namespace MgrPlatform.Manager.Daemons;
 
-/// <summary>The health checks that daemons' own words add up to, in Ceph's sentences.</summary>
+/// <summary>Builds health checks from the metrics that daemons report, with Ceph's messages.</summary>
 internal static class DaemonHealth
 {
     private const int Named = 10;

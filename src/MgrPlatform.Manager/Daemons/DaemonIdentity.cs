@@ -4,16 +4,16 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Daemons;
 
-/// <summary>For whom a peer may speak: who it is says its ticket, not its messages.</summary>
+/// <summary>Decides which daemon a peer may report as. Its identity comes from its ticket, not from its messages.</summary>
 internal static class DaemonIdentity
 {
     private const int LongestName = 512;
 
     private static readonly string[] CephTypes = ["mon", "mds", "osd", "mgr"];
 
-    /// <param name="peer">Of the ticket; a monitor's has no id, all monitors share one key.</param>
-    /// <param name="serviceName">As the message says; empty for the peer's own kind.</param>
-    /// <param name="refusal">Why it may not, in a sentence.</param>
+    /// <param name="peer">The name in the ticket. A monitor's has no ID, because all monitors share one key.</param>
+    /// <param name="serviceName">The name in the message; empty for the peer's own type.</param>
+    /// <param name="refusal">The error message when the peer is rejected.</param>
     public static bool TryResolve(EntityName peer, string serviceName, string daemonName, out DaemonKey key, out string refusal)
     {
         key = new DaemonKey(serviceName.Length > 0 ? serviceName : peer.Type.ToName(), daemonName);

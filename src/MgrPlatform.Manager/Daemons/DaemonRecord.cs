@@ -29,7 +29,7 @@ internal sealed class DaemonRecord
     /// <summary>The connection that speaks for it; null when that is gone.</summary>
     public DaemonSession? Owner { get; set; }
 
-    /// <summary>Who has registered it as a service; null when it is none.</summary>
+    /// <summary>The entity that registered it as a service; null when it is not a service.</summary>
     public EntityName? Registrant { get; set; }
 
     public DaemonState State => _state;
@@ -45,20 +45,20 @@ internal sealed class DaemonRecord
         }
     }
 
-    /// <summary>When it was last heard of, in seconds since 1970.</summary>
+    /// <summary>When it was last seen, in seconds since 1970.</summary>
     public double LastHeard { get; set; }
 
-    /// <summary>The monitors have something to say of it that we have not heard: it has started, or is new to us.</summary>
+    /// <summary>Its metadata must be fetched from the monitors, because it has started or was not known before.</summary>
     public bool NeedsMetadata { get; set; }
 
-    /// <summary>When it last said something of its state, in seconds since 1970.</summary>
+    /// <summary>When it last reported its status, in seconds since 1970.</summary>
     public double StatusHeard { get; set; }
 
     public IReadOnlyList<DaemonHealthMetric> HealthMetrics { get; set; } = [];
 
     public IReadOnlyDictionary<string, string> TaskStatus { get; set; } = NoTexts;
 
-    /// <summary>Options that are not at their default; null before it has said so.</summary>
+    /// <summary>The non-default options; null until the daemon reports them.</summary>
     public DaemonConfig? Config { get; set; }
 
     public IReadOnlyDictionary<string, string> Defaults { get; set; } = NoTexts;
@@ -115,7 +115,7 @@ internal sealed class DaemonRecord
         }
     }
 
-    /// <summary>Where a counter stands now that was found in an earlier layout.</summary>
+    /// <summary>The current index of a counter that was found in an earlier layout.</summary>
     private int Locate(CounterLayout layout, int index) =>
         ReferenceEquals(layout, _history.Layout) ? index : _history.Layout.IndexOf(layout.Schemas[index].Path);
 }

@@ -2,7 +2,7 @@ using MgrPlatform.Modules.Backend;
 
 namespace MgrPlatform.Manager.Daemons;
 
-/// <summary>What one connection has said of itself. Its messages are handled one after the other.</summary>
+/// <summary>The state reported over one connection. Its messages are handled sequentially.</summary>
 public sealed class DaemonSession(DaemonPeer peer)
 {
     public DaemonPeer Peer { get; } = peer;
@@ -15,6 +15,6 @@ public sealed class DaemonSession(DaemonPeer peer)
 
     internal DaemonRecord? Record { get; set; }
 
-    /// <summary>What it has declared; begins anew with every connection.</summary>
+    /// <summary>The counters that the daemon has declared. Reset for every connection.</summary>
     internal CounterLayout Layout { get; set; } = CounterLayout.Empty;
 }

@@ -14,7 +14,7 @@ namespace MgrPlatform.Manager.Daemons;
 /// </summary>
 public sealed class DaemonStateIndex(ServiceRegistry services)
 {
-    // A key that many gateways share has some dozens; whoever has one key must not fill the service map.
+    // Gateways that share a key register a few dozen services. One key must not be able to fill the service map.
     private const int ServicesPerName = 1000;
 
     private readonly ConcurrentDictionary<DaemonKey, DaemonRecord> _records = new();
@@ -33,7 +33,7 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
     /// <summary>Changes with every report.</summary>
     public long Version => Volatile.Read(ref _version);
 
-    /// <summary>Changes when a daemon comes or goes for good, or its metadata or options change.</summary>
+    /// <summary>Changes when a daemon is added or permanently removed, or its metadata or options change.</summary>
     public long MetadataVersion => Volatile.Read(ref _metadataVersion);
 
     public IReadOnlyCollection<DaemonState> Daemons => Array.ConvertAll(Records, static record => record.State);
@@ -57,10 +57,10 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
 
     public DaemonState? Find(DaemonKey key) => _records.GetValueOrDefault(key)?.State;
 
-    /// <summary>Those of one kind: <c>osd</c>.</summary>
+    /// <summary>The daemons of one type, such as <c>osd</c>.</summary>
     public IEnumerable<DaemonState> OfType(string type) => Daemons.Where(state => state.Key.Type == type);
 
-    /// <summary>Those on one host.</summary>
+    /// <summary>The daemons on one host.</summary>
     public IEnumerable<DaemonState> OnHost(string hostname) => Daemons.Where(state => state.Hostname == hostname);
 
     /// <summary>Daemons that have opened and of which the monitors have not been asked since.</summary>
@@ -186,8 +186,8 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
     }
 
     /// <summary>
-    /// A connection is gone. What it reported stays until the daemon is known to be gone; that of a client that is no service goes with it,
-    /// for no map tells when it has gone.
+    /// Handles a closed connection. Its reports are kept until the daemon is known to be gone. Those of a client that is not a service are
+    /// removed now, because no map tracks such clients.
     /// </summary>
     public void Lost(DaemonSession session) =>
         Release(session, isForgotten: session.Peer.Name.Type == EntityType.Client && !session.IsService);
@@ -269,7 +269,7 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
         return silent;
     }
 
-    /// <summary>What daemons say of themselves that is a bad sign.</summary>
+    /// <summary>The health metrics with which daemons report problems.</summary>
     public IReadOnlyList<(DaemonKey Key, IReadOnlyList<DaemonHealthMetric> Metrics)> HealthMetrics() =>
         [.. Records
             .Where(static record => record.HealthMetrics.Any(static metric => metric.Value != 0))
@@ -278,10 +278,10 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
     /// <summary>The document <c>daemon_health_metrics</c>: each daemon's own counts, also when nothing is wrong.</summary>
     public Document HealthMetricsDocument() => new(HealthMetricsName, Version + 1, () => DaemonHealth.Serialize(_records.Values));
 
-    /// <summary>The options of a daemon that are not at their default, by level; null when it has not said so.</summary>
+    /// <summary>The options of a daemon that are not at their default, by level; null when it has not reported them.</summary>
     public DaemonConfig? ConfigOf(DaemonKey key) => _records.GetValueOrDefault(key)?.Config;
 
-    /// <summary>A daemon's defaults; empty when it has not said so.</summary>
+    /// <summary>A daemon's defaults; empty when it has not reported them.</summary>
     public IReadOnlyDictionary<string, string> DefaultsOf(DaemonKey key) =>
         _records.GetValueOrDefault(key)?.Defaults ?? ImmutableSortedDictionary<string, string>.Empty;
 
@@ -289,7 +289,7 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
     public ImmutableSortedSet<string> ModifiedOptions() =>
         _records.Values.SelectMany(static record => record.Config?.Values.Keys ?? []).ToImmutableSortedSet(StringComparer.Ordinal);
 
-    /// <summary>What services said of themselves, and when they were last heard of.</summary>
+    /// <summary>The status that services reported, and when they were last seen.</summary>
     public IReadOnlyList<(DaemonState Daemon, double StatusHeard, double Heard)> Services() =>
         [.. Records
             .Where(static record => record.Owner is { IsService: true })

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace MgrPlatform.Manager.Daemons;
 
 /// <summary>
-/// The path of a counter taken apart. Since Tentacle labels stand in it between NULs:
+/// A parsed counter path. Since Tentacle, it contains labels between NULs:
 /// <c>mds_client_metrics-cephfs␀client␀client.4700␀rank␀0␀.avg_read_latency</c>.
 /// </summary>
 /// <param name="Group">The collection: <c>osd</c>, <c>AsyncMessenger::Worker</c>.</param>

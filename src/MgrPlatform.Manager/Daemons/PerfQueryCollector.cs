@@ -15,7 +15,7 @@ public sealed class PerfQueryCollector : IPerfQueries
     private long _last;
     private bool _isChanged;
 
-    /// <summary>Daemons are to be told. Must only hand over.</summary>
+    /// <summary>Raised when daemons must be notified. Handlers must only queue the work.</summary>
     public event Action? Changed;
 
     public long Add(PerfQuery query)
@@ -49,10 +49,10 @@ public sealed class PerfQueryCollector : IPerfQueries
         }
     }
 
-    /// <summary>Whether daemons are to be told: many changes are one message to each.</summary>
+    /// <summary>Whether daemons must be notified. Several changes are combined into one message per daemon.</summary>
     public bool TakeChange() => Interlocked.Exchange(ref _isChanged, false);
 
-    /// <summary>What daemons of a type are asked. Of equal queries one without a limit lifts the others' limits.</summary>
+    /// <summary>The queries for daemons of a type. Among equal queries, one without a limit removes the others' limits.</summary>
     public IReadOnlyList<PerfMetricRequest> RequestsFor(string service)
     {
         List<PerfMetricRequest> requests = [];
@@ -73,7 +73,7 @@ public sealed class PerfQueryCollector : IPerfQueries
         return requests;
     }
 
-    /// <param name="sender">As its ticket says: a client's figures are nobody's.</param>
+    /// <param name="sender">The type in the sender's ticket. Metrics from clients are ignored.</param>
     public void Report(EntityType sender, MMgrReport report, double now)
     {
         var reports = report.Metrics?.Reports ?? report.OsdMetrics;

@@ -1,7 +1,7 @@
 namespace MgrPlatform.Manager.Daemons;
 
-/// <summary>What came of a daemon's message.</summary>
-/// <param name="Refusal">Null, or why it was not believed, in a sentence: the connection is to be closed.</param>
+/// <summary>The result of processing a daemon's message.</summary>
+/// <param name="Refusal">Null, or why the report was rejected, in which case the connection must be closed.</param>
 /// <param name="SchemaChanged">It declared counters.</param>
 public readonly record struct ReportOutcome(string? Refusal, bool SchemaChanged = false)
 {

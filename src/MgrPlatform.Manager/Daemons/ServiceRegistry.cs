@@ -13,7 +13,7 @@ public sealed class ServiceRegistry
     private static readonly ImmutableSortedDictionary<string, string> NoTexts =
         ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
 
-    // What was sent and does not come back from the monitors is sent again.
+    // An update that the monitors have not confirmed within this time is resent.
     private const double ConfirmPatience = 10;
 
     private readonly Lock _lock = new();
@@ -40,7 +40,7 @@ public sealed class ServiceRegistry
         }
     }
 
-    /// <summary>The monitors' map. The first of a term is where we begin; later ones tell that ours has arrived.</summary>
+    /// <summary>Loads the monitors' map. The first of a term is the initial state; later ones confirm this manager's updates.</summary>
     public void Load(ServiceMap map, double now)
     {
         lock (_lock)
@@ -122,7 +122,7 @@ public sealed class ServiceRegistry
         }
     }
 
-    /// <summary>Those that have not been heard of for so long.</summary>
+    /// <summary>The daemons that have not been seen within the grace period.</summary>
     public ImmutableArray<DaemonKey> Silent(double now, double grace)
     {
         lock (_lock)
@@ -132,7 +132,7 @@ public sealed class ServiceRegistry
     }
 
     /// <summary>
-    /// The map for the monitors when it has changed, or when they seem to have missed it; null when there is nothing to say.
+    /// The map for the monitors when it has changed, or when they seem to have missed it; null when there is nothing to send.
     /// </summary>
     public ServiceMap? Next(double now)
     {
@@ -140,7 +140,7 @@ public sealed class ServiceRegistry
         {
             if (!_isLoaded)
             {
-                return null; // Ours would replace what the monitors have.
+                return null; // The local map would overwrite the monitors' map.
             }
 
             if (_isChanged)

@@ -21,9 +21,7 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Manager.Hosting;
 
-/// <summary>
-/// A manager of a Ceph cluster: stands by, is made active by the monitors, serves, is replaced, stands by again. Runs until it is disposed.
-/// </summary>
+/// <summary>A manager of a Ceph cluster. It switches between standby and active as the monitors decide, until it is disposed.</summary>
 public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
 {
     private const int MergeInputsAbove = 256;
@@ -73,7 +71,7 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
         _meter = ManagerMeter.Create(_identity.ManagerId, Counters);
         _machine = new RoleMachine(options.Role, options.Configuration.Name.Id, monitors.Maps.MonMap!.Fsid);
         _queries = new MonitorQueries(monitors, login.Facts, Post, _time, _logger);
-        // Before the first beacon: with it the monitors would take a second process of our name for the first one, come back.
+        // Before the first beacon, which would make the monitors mistake a second process of this name for a restart of the first.
         if (options.AdminSocket is { } path)
         {
             _socket = new AdminSocketServer(
@@ -85,7 +83,7 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
                     OnRefused = (peer, reason) => _term?.Backend.WriteClusterLog(
                         new ClusterLogEntry("audit", "warning", $"from='{peer}': access denied: {reason}")),
                 },
-                // Clients look here first: a standby is to say that it is one.
+                // Clients check this first, and a standby must report that it is a standby.
                 () => TellWords.With(Commands),
                 ExecuteAsync,
                 loggers.CreateLogger<AdminSocketServer>(),
@@ -115,7 +113,7 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
 
     public ClusterIdentity Identity => _identity;
 
-    /// <summary>Faults when the manager cannot go on; whoever runs it ends the process then.</summary>
+    /// <summary>Faults when the manager cannot continue. The caller then exits the process.</summary>
     public Task Running => _loop;
 
     public Task StartAsync(CancellationToken cancellationToken)
@@ -261,7 +259,7 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
 
     private void PostCommands(ActiveTerm term)
     {
-        // Several threads come here, and an older table must not overtake a newer one.
+        // Several threads call this, and an older table must not overtake a newer one.
         lock (_postingCommands)
         {
             Post(new RoleInput.CommandsChanged(ModuleWire.Commands(term.Commands, _monitors.Maps.MonMap!.MinMonRelease)));
@@ -361,7 +359,7 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
         }
     }
 
-    /// <summary>Stands by: the next term has what it needs before anybody asks for it.</summary>
+    /// <summary>Enters standby and prepares the next term in advance.</summary>
     private async Task PrepareAsync()
     {
         await Task.Yield(); // The loop goes on: beacons must not wait for us.

@@ -12,7 +12,7 @@ public sealed class ManagerHost(IHost host) : IAsyncDisposable
 {
     public ManagerDaemon Daemon { get; } = host.Services.GetRequiredService<ManagerDaemon>();
 
-    /// <summary>Logs in at the monitors and stands by.</summary>
+    /// <summary>Authenticates with the monitors and starts as a standby.</summary>
     /// <exception cref="Client.ClientException">
     /// The cluster refuses us, or is not there, or nobody could come to us; the message says what to do.
     /// </exception>

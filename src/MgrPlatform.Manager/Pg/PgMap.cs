@@ -7,13 +7,13 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Manager.Pg;
 
 /// <summary>
-/// What OSDs report of their placement groups, held against the OSD map, with sums and rates. Reports become visible with
-/// <see cref="Advance"/> and <see cref="Follow"/>, as in Ceph's manager with each tick and each map: between two steps nothing that a
-/// reader sees changes. Pure and single-threaded; <see cref="Current"/> may be read by anyone.
+/// The PG statistics that OSDs report, checked against the OSD map, with sums and rates. Reports become visible with <see cref="Advance"/>
+/// and <see cref="Follow"/>, as in Ceph's manager with each tick and each map: between two steps nothing that a reader sees changes. Pure
+/// and single-threaded; <see cref="Current"/> may be read from any thread.
 /// </summary>
 public sealed class PgMap
 {
-    // Ceph's monitors allow 65536; what a map says beyond this is not believed.
+    // Ceph's monitors allow 65536. A count above this limit in a map is not trusted.
     private const uint GroupsPerPoolLimit = 1 << 20;
 
     private readonly PgMapOptions _options;
@@ -81,7 +81,7 @@ public sealed class PgMap
         return restored.Follow(map, image.Stamp);
     }
 
-    /// <summary>Notes the report of an OSD whose session says that it is <paramref name="osd"/>.</summary>
+    /// <summary>Records the report of an OSD whose session identifies it as <paramref name="osd"/>.</summary>
     public PgReportResult Ingest(int osd, MPGStats report)
     {
         if (_osdMap is not { } map || !map.IsUp(osd))
@@ -105,7 +105,7 @@ public sealed class PgMap
     }
 
     /// <summary>
-    /// Takes over an OSD map: groups of pools that are gone go, those of new ones are unknown, those of primaries that are down are stale.
+    /// Applies an OSD map: PGs of deleted pools are removed, those of new pools are unknown, and those whose primary is down are stale.
     /// </summary>
     public PgMapSnapshot Follow(OsdMap map, UTime now)
     {
@@ -114,7 +114,7 @@ public sealed class PgMap
         return Step(now, map, isNewMap: true);
     }
 
-    /// <summary>Takes over what was reported. Call it with each tick (<c>mgr_tick_period</c>, 2 s), before the digest is made.</summary>
+    /// <summary>Applies the pending reports. Call it with each tick (<c>mgr_tick_period</c>, 2 s), before the digest is made.</summary>
     public PgMapSnapshot Advance(UTime now)
     {
         if (_osdMap is not { } map)
@@ -131,7 +131,7 @@ public sealed class PgMap
 
     private void NoteOsd(int osd, OsdStat stat, OsdMap map)
     {
-        // An OSD that is out counts for nothing, but its sequence tells who waits for it that it lives.
+        // An out OSD is excluded from the sums, but its sequence number shows waiting clients that it is alive.
         if (!map.IsIn(osd))
         {
             _newOsds[osd] = OsdStat.Zero with { Sequence = stat.Sequence };
@@ -218,8 +218,7 @@ public sealed class PgMap
             MarkStale(map, now);
         }
 
-        // While not all was known the sums of those who report late would look like a burst of writes.
-        // Ceph looks only whether anything was.
+        // Until everything is known, late reports would look like a burst of writes. Ceph checks only whether anything was known.
         var total = Total();
         if (_wasReady && _totalBefore.AsSpan().ContainsAnyExcept(0))
         {

@@ -6,9 +6,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Pg;
 
-/// <summary>
-/// The PG map after a step, with the OSD map that it was held against. Immutable; what costs more is made when first read.
-/// </summary>
+/// <summary>The PG map after a step, with the OSD map it was checked against. Immutable; expensive values are computed lazily.</summary>
 public sealed class PgMapSnapshot
 {
     public static readonly PgMapSnapshot Empty =
@@ -52,10 +50,10 @@ public sealed class PgMapSnapshot
     /// <summary>OSDs that are up or in, and that no sum includes because they have not reported to this manager.</summary>
     public IEnumerable<int> MissingOsds => FindMissing(OsdMap, Osds);
 
-    /// <summary>By number.</summary>
+    /// <summary>Sorted by pool ID.</summary>
     public IReadOnlyList<PoolSnapshot> Pools { get; }
 
-    /// <summary>What the OSDs told of themselves, by number.</summary>
+    /// <summary>The statistics that the OSDs reported, by OSD ID.</summary>
     public IReadOnlyDictionary<int, OsdStat> Osds { get; }
 
     public int PgCount { get; init; }
@@ -64,16 +62,16 @@ public sealed class PgMapSnapshot
 
     public int UnknownPgCount { get; init; }
 
-    /// <summary>By state's bits.</summary>
+    /// <summary>PG counts by state bits.</summary>
     public IReadOnlyDictionary<PgState, int> PgsByState { get; init; } = ReadOnlyDictionary<PgState, int>.Empty;
 
-    /// <summary>By OSD; 2147483647 is the one that is missing.</summary>
+    /// <summary>PG counts by OSD. 2147483647 represents a missing OSD.</summary>
     public IReadOnlyDictionary<int, OsdPgCount> PgsByOsd { get; init; } = ReadOnlyDictionary<int, OsdPgCount>.Empty;
 
-    /// <summary>By OSD how many groups wait for it to peer.</summary>
+    /// <summary>By OSD how many PGs wait for it to peer.</summary>
     public IReadOnlyDictionary<int, int> BlockedBy { get; init; } = ReadOnlyDictionary<int, int>.Empty;
 
-    /// <summary>Of all pools. What the stores use is not in it, as in Ceph.</summary>
+    /// <summary>The sum over all pools. As in Ceph, it excludes the stores' usage.</summary>
     public PoolStat Sum { get; }
 
     public PoolStat Delta { get; init; } = PoolStat.Zero;
@@ -84,13 +82,13 @@ public sealed class PgMapSnapshot
 
     public IReadOnlyDictionary<string, OsdStat> OsdSumByClass => _osdSumByClass.Value;
 
-    /// <summary>By CRUSH rule that a pool uses the bytes that can be written until the first OSD is full, all copies counted.</summary>
+    /// <summary>For each CRUSH rule in use, the bytes that can be written until the first OSD is full, counting all replicas.</summary>
     public IReadOnlyDictionary<int, long> AvailableByRule => _availableByRule.Value;
 
-    /// <summary>By pool the snapshots that are purged from all of its groups.</summary>
+    /// <summary>By pool the snapshots that are purged from all of its PGs.</summary>
     public IReadOnlyDictionary<long, SnapInterval[]> PurgedSnaps => _purgedSnaps.Value;
 
-    /// <summary>All groups, by pool and number.</summary>
+    /// <summary>All PGs, by pool and number.</summary>
     public IEnumerable<KeyValuePair<PgId, PgStat>> Groups
     {
         get

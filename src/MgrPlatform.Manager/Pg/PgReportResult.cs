@@ -1,10 +1,8 @@
 namespace MgrPlatform.Manager.Pg;
 
 /// <summary>What became of an OSD's report.</summary>
-/// <param name="Taken">Groups whose statistics are taken over with the next step.</param>
-/// <param name="Dropped">
-/// Groups that are not believed: of no pool, beyond its number, older than what is known, or of another primary.
-/// </param>
+/// <param name="Taken">PGs whose statistics are applied in the next step.</param>
+/// <param name="Dropped">Rejected PGs: in an unknown pool, beyond the pool's PG count, outdated, or with another primary.</param>
 public readonly record struct PgReportResult(int Taken, int Dropped)
 {
     /// <summary>The reporter is not an OSD that is up: nothing was taken.</summary>

@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Manager.Pg;
 
-/// <summary>Questions that more than one answer asks of a group's state.</summary>
+/// <summary>PG state predicates that several commands share.</summary>
 internal static class PgStateSet
 {
     public const PgState ActiveClean = PgState.Active | PgState.Clean;

@@ -8,8 +8,8 @@ using MgrPlatform.Wire.Text;
 namespace MgrPlatform.Manager.Pg;
 
 /// <summary>
-/// What the changes of sums say as rates: recovery, clients, cache tiers; in Ceph's words, as JSON members and as text.
-/// Sums can fall (an OSD sends what it has not committed): what is negative counts as zero.
+/// Rates derived from changes in the sums: recovery, clients, cache tiers; in Ceph's format, as JSON members and as text. Sums can fall (an
+/// OSD sends what it has not committed): a negative change counts as zero.
 /// </summary>
 public sealed class PgTraffic(PoolStat delta, UTime duration)
 {

@@ -4,9 +4,9 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Manager.Pg;
 
 /// <summary>A pool's placement groups at one moment. Immutable.</summary>
-/// <param name="Groups">By number in the pool.</param>
+/// <param name="Groups">Indexed by PG number.</param>
 /// <param name="CheckFields">In the order of <paramref name="Groups"/>.</param>
-/// <param name="ByState">How many groups are in each state.</param>
+/// <param name="ByState">How many PGs are in each state.</param>
 /// <param name="Delta">How the sums changed; absent in the pool's first step.</param>
 /// <param name="DeltaDuration">The time that it covers.</param>
 /// <param name="Statfs">What the OSDs' stores use for the pool, in no order.</param>

@@ -82,7 +82,7 @@ internal sealed class ClusterPlacement(OsdMapHistory maps) : IPlacement
         }
     }
 
-    /// <param name="pools">Those that will be read whole.</param>
+    /// <param name="pools">The pools whose PGs will all be read.</param>
     private static PgMapper WithDraft(PgMapper mapper, OsdMapDraft draft, long[] pools)
     {
         // The draft's mapping is derived from the epoch's, which is kept. A weight set changes every draw, so nothing could be reused.

@@ -93,7 +93,7 @@ internal static class DraftedMap
             },
         };
 
-        // A bucket weighs what its items do, and so on to the root; who made a PgMapper of the map knows that it has no circles.
+        // A bucket's weight is the sum of its items, up to the root. Building a PgMapper has shown that the map has no cycles.
         void Set(int item, uint weight)
         {
             foreach (var (bucket, place) in holders.GetValueOrDefault(item) ?? [])

@@ -3,15 +3,15 @@ using MgrPlatform.Wire.Maps.Crush;
 namespace MgrPlatform.Manager.Placement;
 
 /// <summary>
-/// Which OSD may take the place of which in a placement group, so that the group lies as its CRUSH rule could have placed it: below the
-/// same root, in the same bucket of all levels that the rule chooses but the last, and there in one that the group does not use yet.
+/// Which OSD may replace which in a PG without violating its CRUSH rule: one under the same root, in the same bucket at every level that
+/// the rule chooses except the last, and at that level in a bucket that the PG does not use yet.
 /// </summary>
 internal sealed class StandIns
 {
-    // By OSD the bucket that it is in, for each level that the rule chooses; one dictionary for each root.
+    // Maps each OSD to its bucket at every level that the rule chooses. There is one dictionary per root.
     private readonly List<Dictionary<int, int[]>> _roots = [];
 
-    /// <param name="crush">One that a <see cref="CrushMapper"/> was made of: its buckets form trees.</param>
+    /// <param name="crush">A map that <see cref="CrushMapper"/> has accepted, so its buckets form trees.</param>
     public StandIns(CrushMap crush, CrushRule rule)
     {
         int? root = null;

@@ -7,9 +7,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Manager.Placement;
 
 /// <summary>
-/// Spreads the groups of some pools over their OSDs by weight. Exceptions that are in the way are taken back first; then one
-/// copy of a group after the other goes from the OSD that has the most beyond its share to the one that lacks the most, if the
-/// group's rule allows it. Pure.
+/// Balances the PGs of some pools over their OSDs by weight. Counterproductive upmaps are removed first. Then replicas move one at a time
+/// from the most overfull OSD to the most underfull one, if the PG's rule allows it. Pure.
 /// </summary>
 internal sealed class UpmapPlanner
 {
@@ -49,7 +48,7 @@ internal sealed class UpmapPlanner
         }
     }
 
-    /// <summary>How many groups the fullest OSD has beyond its share, or the emptiest below it.</summary>
+    /// <summary>How many PGs the fullest OSD has beyond its share, or the emptiest below it.</summary>
     public double Deviation => _loads.Values.Select(static load => Math.Abs(load.Deviation)).DefaultIfEmpty(0).Max();
 
     /// <inheritdoc cref="IPlacement.Balance"/>
@@ -185,7 +184,7 @@ internal sealed class UpmapPlanner
         }
     }
 
-    /// <summary>An OSD: the groups that it has, and how many it should have.</summary>
+    /// <summary>An OSD: the PGs that it has, and how many it should have.</summary>
     private sealed class Load(int osd)
     {
         public int Osd => osd;
@@ -199,10 +198,10 @@ internal sealed class UpmapPlanner
 
     /// <param name="crush">Where CRUSH has it.</param>
     /// <param name="now">Where it is with its exceptions.</param>
-    /// <param name="standIns">Null for a group that somebody has placed by hand as a whole.</param>
+    /// <param name="standIns">Null for a PG whose whole mapping was set manually.</param>
     private sealed class Group(PgId id, int[] crush, int[] now, StandIns? standIns)
     {
-        // Exceptions replace OSDs one after the other: they cannot say that one comes to where another was chosen by CRUSH.
+        // Upmaps replace OSDs sequentially, so they cannot move one OSD to the position where CRUSH chose another.
         private readonly bool _isPlain = crush.AsSpan().SequenceEqual(now) || IsPlain(crush, now);
 
         public PgId Id => id;

@@ -5,20 +5,20 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Role;
 
-/// <summary>What the monitors' own metadata tells of a cluster, and what ours says in answer.</summary>
-/// <param name="Version">As the monitors print it; a manager shows the version whose words it speaks.</param>
+/// <summary>Cluster facts from the monitors' metadata, and the metadata that this manager reports in turn.</summary>
+/// <param name="Version">As the monitors print it. A manager reports the version that it emulates.</param>
 /// <param name="Release">In lower case: <c>pacific</c>.</param>
 /// <param name="Monitors">From keys in <c>mon metadata</c> that Ceph's monitors do not have.</param>
 internal sealed record ClusterFacts(string Version, string Release, MonitorKind Monitors)
 {
-    /// <summary>When the monitors tell nothing.</summary>
+    /// <summary>Used when the monitors provide no metadata.</summary>
     public static readonly ClusterFacts Unknown = new(
         "ceph version 16.2.15 (618f440892089921c3e944a991122ddc44e60516) pacific (stable)", "pacific", MonitorKind.Ceph);
 
     /// <summary>The monitors take a changed command table at any time.</summary>
     public bool TakesTables => Monitors >= MonitorKind.Mgrp;
 
-    /// <summary>What an operator must know of a release that is not in our table; null for one that is.</summary>
+    /// <summary>A warning for the operator about an unknown release; null for a known one.</summary>
     public string? Caution => NumberOf(Version) is < ReleaseTraits.Oldest or > ReleaseTraits.Newest
         ? $"This manager supports Ceph {(int)ReleaseTraits.Oldest} to {(int)ReleaseTraits.Newest}, but the cluster runs {Version}. "
             + "That release is untested, and some of its features are missing; keep a ceph-mgr as a standby, and check for a newer mgrp"
@@ -47,7 +47,7 @@ internal sealed record ClusterFacts(string Version, string Release, MonitorKind 
             ? this with { Version = build.Text, Release = build.ReleaseName }
             : this;
 
-    /// <summary>What <c>mgr metadata</c> shows of us.</summary>
+    /// <summary>What <c>mgr metadata</c> shows for this manager.</summary>
     public ImmutableSortedDictionary<string, string> Describe(string productVersion, string addresses)
     {
         var metadata = HostMetadata.Read();

@@ -1,17 +1,17 @@
 namespace MgrPlatform.Manager.Role;
 
-/// <summary>Where the command table is on its way to the monitors.</summary>
+/// <summary>The progress of publishing the command table to the monitors.</summary>
 internal enum CommandPhase
 {
-    /// <summary>Not yet to be known.</summary>
+    /// <summary>The table must not be published yet.</summary>
     Withheld,
 
-    /// <summary>Beacons say available and list it; the map does not say so yet.</summary>
+    /// <summary>Beacons report the manager as available and carry the table, but the map does not confirm it yet.</summary>
     Offered,
 
-    /// <summary>The map says available: the monitors have it.</summary>
+    /// <summary>The map shows the manager as available, so the monitors have the table.</summary>
     Published,
 
-    /// <summary>Beacons say not available, so that a changed table can be offered.</summary>
+    /// <summary>Beacons report the manager as unavailable, so that a changed table can be offered.</summary>
     Withdrawn,
 }

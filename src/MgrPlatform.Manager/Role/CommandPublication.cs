@@ -5,10 +5,10 @@ using MgrPlatform.Wire.Maps.Mgr;
 namespace MgrPlatform.Manager.Role;
 
 /// <summary>
-/// How the monitors come to know our commands. Ceph's take a table only when a manager becomes available, so a change is a beacon that says
-/// not available and, once the map says so too, one that says available again; sessions and commands under way do not notice. Changes that
-/// come close together are one, and two publications keep a distance. mgrp monitors take a table at any time. They get it in every
-/// beacon until its version appears in the manager's metadata, which they commit together with the table.
+/// Publishes the command table to the monitors. Ceph's take a table only when a manager becomes available, so a change is a beacon that
+/// reports unavailable and, once the map agrees, one that reports available again; sessions and commands in progress are unaffected.
+/// Changes are batched, and publications are rate-limited. mgrp monitors take a table at any time. They get it in every beacon until its
+/// version appears in the manager's metadata, which they commit together with the table.
 /// </summary>
 internal sealed class CommandPublication(RoleOptions options)
 {
@@ -25,7 +25,7 @@ internal sealed class CommandPublication(RoleOptions options)
 
     public CommandPhase Phase { get; private set; } = CommandPhase.Withheld;
 
-    /// <summary>What the next beacon says.</summary>
+    /// <summary>Whether the next beacon reports the manager as available.</summary>
     public bool SaysAvailable => Phase is CommandPhase.Offered or CommandPhase.Published;
 
     /// <summary>What the next beacon lists.</summary>
@@ -69,7 +69,7 @@ internal sealed class CommandPublication(RoleOptions options)
         _changedLast = now;
     }
 
-    /// <summary>A map names us. True when a beacon should follow at once.</summary>
+    /// <summary>Handles a map that names this manager. True when a beacon should follow at once.</summary>
     public bool SeeMap(bool available, bool takeTables, TimeSpan now)
     {
         // The new epoch may come from a delayed beacon with an older table.

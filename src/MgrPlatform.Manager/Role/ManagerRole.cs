@@ -1,9 +1,9 @@
 namespace MgrPlatform.Manager.Role;
 
-/// <summary>What a manager is to its cluster.</summary>
+/// <summary>A manager's role in its cluster.</summary>
 public enum ManagerRole
 {
-    /// <summary>Known to the monitors, or about to be; serves nobody.</summary>
+    /// <summary>Known to the monitors, or about to be; serves no clients.</summary>
     Standby,
 
     /// <summary>The map names it; it is getting ready.</summary>
@@ -12,6 +12,6 @@ public enum ManagerRole
     /// <summary>It serves.</summary>
     Active,
 
-    /// <summary>Another one is active, or none: it stops what it has, and stands by again.</summary>
+    /// <summary>No longer the active manager. It stops its services and returns to standby.</summary>
     Stopping,
 }

@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Maps.Mgr;
 
 namespace MgrPlatform.Manager.Role;
 
-/// <summary>Which modules a map wants running: those that an operator enabled, and those that the release always runs.</summary>
+/// <summary>The modules to run for a map: those that an operator enabled, and those that the release always runs.</summary>
 internal static class ModuleChoice
 {
     public static readonly ImmutableSortedSet<string> None = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);

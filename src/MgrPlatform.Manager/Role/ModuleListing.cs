@@ -24,8 +24,8 @@ internal sealed class ModuleListing
         _attempts = 0;
     }
 
-    /// <summary>What the next beacon says.</summary>
-    /// <param name="known">What the newest map has of us. The last beacon may not be in it yet, or be lost.</param>
+    /// <summary>Whether the next beacon reports the manager as available.</summary>
+    /// <param name="known">This manager's modules in the latest map. The last beacon may be delayed or lost.</param>
     public IReadOnlyList<MgrModule> Next(IReadOnlyList<MgrModule> known)
     {
         // After a reordered list the usual one is a change, too.

@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Messages.Mgr;
 
 namespace MgrPlatform.Manager.Role;
 
-/// <summary>What a <see cref="RoleMachine"/> wants done.</summary>
+/// <summary>An action that a <see cref="RoleMachine"/> requests.</summary>
 public abstract record RoleEffect
 {
     private RoleEffect()
@@ -18,12 +18,12 @@ public abstract record RoleEffect
     public sealed record Start(MgrMap Map) : RoleEffect;
 
     /// <summary>Stop all of that; then <see cref="RoleInput.Stopped"/>.</summary>
-    /// <param name="Reason">A sentence for the log.</param>
+    /// <param name="Reason">A message for the log.</param>
     public sealed record Stop(string Reason) : RoleEffect;
 
-    /// <summary>The modules that the cluster wants running are others than before.</summary>
+    /// <summary>The set of enabled modules has changed.</summary>
     public sealed record RunModules(ImmutableSortedSet<string> Modules) : RoleEffect;
 
-    /// <summary>The monitors have the command table; clients see us.</summary>
+    /// <summary>The monitors have the command table; clients see this manager.</summary>
     public sealed record Available : RoleEffect;
 }

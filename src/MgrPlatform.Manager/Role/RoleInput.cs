@@ -10,7 +10,7 @@ public abstract record RoleInput
     {
     }
 
-    /// <summary>A monitor let us in under this global id.</summary>
+    /// <summary>A monitor authenticated this manager under this global id.</summary>
     public sealed record Identified(ulong Gid) : RoleInput;
 
     public sealed record MapChanged(MgrMap Map) : RoleInput;
@@ -18,7 +18,7 @@ public abstract record RoleInput
     /// <param name="Problem">Why a map cannot be decoded, which makes this manager unfit to serve; null when all maps decode.</param>
     public sealed record MapProblemChanged(string? Problem) : RoleInput;
 
-    /// <summary>The monitors take us for a standby, whatever the newest map says that we have.</summary>
+    /// <summary>The monitors treat this manager as a standby, regardless of the latest map it has received.</summary>
     public sealed record Dismissed : RoleInput;
 
     /// <summary>The answer to <see cref="RoleEffect.Start"/>: all that serves is there, at these addresses.</summary>
@@ -30,7 +30,7 @@ public abstract record RoleInput
     /// <summary>The answer to <see cref="RoleEffect.Stop"/>.</summary>
     public sealed record Stopped : RoleInput;
 
-    /// <summary>All commands that we answer; the whole list each time.</summary>
+    /// <summary>The complete list of commands that this manager handles.</summary>
     public sealed record CommandsChanged(IReadOnlyList<MonCommand> Commands) : RoleInput;
 
     public sealed record ModulesChanged(IReadOnlyList<MgrModule> Modules) : RoleInput;
@@ -38,7 +38,7 @@ public abstract record RoleInput
     /// <summary>Where modules answer, by module.</summary>
     public sealed record ServicesChanged(IReadOnlyDictionary<string, string> Services) : RoleInput;
 
-    /// <summary>The clients of the cluster that our modules have: name and addresses of each; the whole list.</summary>
+    /// <summary>The complete list of the modules' cluster clients, with their names and addresses.</summary>
     public sealed record ClientsChanged(IReadOnlyList<KeyValuePair<string, EntityAddressVector>> Clients) : RoleInput;
 
     /// <summary>What <c>mgr metadata</c> shows.</summary>
@@ -48,7 +48,7 @@ public abstract record RoleInput
     /// <param name="MapEpoch">The machine's epoch when the query was sent.</param>
     public sealed record MetadataStored(IReadOnlyDictionary<string, string> Metadata, uint MapEpoch) : RoleInput;
 
-    /// <summary>Whether the monitors take a changed command table at any time; Ceph's take it only when we become available.</summary>
+    /// <summary>Whether the monitors accept a new command table at any time. Ceph's do only when a manager becomes available.</summary>
     public sealed record MonitorsKnown(bool TakeTables) : RoleInput;
 
     /// <summary>Time has passed. Several a second.</summary>

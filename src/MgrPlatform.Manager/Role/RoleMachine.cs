@@ -8,7 +8,7 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Manager.Role;
 
 /// <summary>
-/// Standby or active, as the monitors decide: reads maps, says what to start and stop, and what to tell the monitors. Pure: times come in
+/// Standby or active, as the monitors decide: reads maps, and decides what to start, stop and report to the monitors. Pure: times come in
 /// as inputs, beacons go out as effects.
 /// </summary>
 public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
@@ -33,7 +33,7 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
 
     public ManagerRole Role { get; private set; } = ManagerRole.Standby;
 
-    /// <summary>The map says that clients may come to us.</summary>
+    /// <summary>The map shows this manager as available to clients.</summary>
     public bool IsAvailable => Role == ManagerRole.Active && _commands.Phase == CommandPhase.Published;
 
     public uint MapEpoch => _map?.Epoch ?? 0;
@@ -122,13 +122,13 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
         }
     }
 
-    /// <summary>What the newest map has of us.</summary>
+    /// <summary>This manager's modules in the latest map.</summary>
     private IReadOnlyList<MgrModule> Known =>
         IsNamed ? _map!.AvailableModules
         : _map is { } map && map.Standbys.TryGetValue(_gid, out var standby) ? standby.AvailableModules
         : [];
 
-    /// <summary>Modules write for the cluster already while we start.</summary>
+    /// <summary>Modules already write to the cluster while the manager is starting.</summary>
     private bool IsInCharge => Role is ManagerRole.Starting or ManagerRole.Active;
 
     private bool IsNamed => _gid != 0 && _map is { } map && map.ActiveGid == _gid;
@@ -169,7 +169,7 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
         }
         else if (Role is ManagerRole.Starting or ManagerRole.Active && _map!.ActiveChange != _term)
         {
-            // Failed and made active again before we knew: our old addresses are blocklisted.
+            // This manager was failed and reactivated before it noticed, so its old addresses are blocklisted.
             Leave("the monitors failed this manager and then made it active again", effects);
         }
         else if (Role == ManagerRole.Active)
@@ -236,7 +236,7 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
     private void Tick(TimeSpan now, ICollection<RoleEffect> effects)
     {
         Advance(now, effects);
-        // A client that the monitors do not know of could still write when we are replaced. Those of one tick are one beacon.
+        // A client unknown to the monitors could still write after a failover. The changes of one tick share one beacon.
         var isAtOnce = (Role == ManagerRole.Active && _commands.Tick(_takeTables, now)) || (IsInCharge && _hasNews);
         if (isAtOnce || _lastBeacon is not { } last || now - last >= options.BeaconInterval)
         {
@@ -255,7 +255,7 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
         _lastBeacon = now;
         _hasNews &= !IsInCharge; // A standby's beacon has none.
 
-        // Our own monitors take new options as they come.
+        // mgrp monitors accept new options at any time.
         var modules = _takeTables ? _modules.Wanted : _modules.Next(Known);
         effects.Add(new RoleEffect.Send(new MMgrBeacon
         {

@@ -2,7 +2,7 @@ using System.ComponentModel.DataAnnotations;
 
 namespace MgrPlatform.Manager.Role;
 
-/// <summary>How often a manager is heard of, and how patient it is with changes.</summary>
+/// <summary>A manager's beacon interval, and its timeouts and delays for changes.</summary>
 public sealed record RoleOptions
 {
     public const string Section = "Manager:Role";
@@ -11,11 +11,11 @@ public sealed record RoleOptions
     [Range(typeof(TimeSpan), "00:00:00.100", "00:00:10")]
     public TimeSpan BeaconInterval { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>A new active manager waits so long for its modules before it says that it is available.</summary>
+    /// <summary>How long a newly active manager waits for its modules before it reports itself available.</summary>
     [Range(typeof(TimeSpan), "00:00:00", "00:01:00")]
     public TimeSpan SettlePatience { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Changes of the command table that come within this time are one.</summary>
+    /// <summary>Changes to the command table within this time are batched.</summary>
     [Range(typeof(TimeSpan), "00:00:00", "00:00:10")]
     public TimeSpan TableQuiet { get; init; } = TimeSpan.FromMilliseconds(500);
 

@@ -4,8 +4,8 @@ using System.Collections.Immutable;
 namespace MgrPlatform.Manager.Role;
 
 /// <summary>
-/// The modules of ceph-mgr that every cluster wants without anybody having asked for them: the always-on ones and those of a new cluster,
-/// of all releases. Health names their absence once, not module by module.
+/// The modules of ceph-mgr that every cluster enables by default: the always-on ones and those of a new cluster, of all releases. Health
+/// reports their absence once, not module by module.
 /// </summary>
 internal static class UsualModules
 {
@@ -14,7 +14,7 @@ internal static class UsualModules
         "balancer", "crash", "devicehealth", "iostat", "nfs", "nvmeof", "orchestrator", "pg_autoscaler", "progress", "rbd_support",
         "restful", "status", "telemetry", "volumes");
 
-    /// <summary>Enabled in clusters whose packages lack them, where ceph-mgr says nothing: no command would bring them.</summary>
+    /// <summary>Enabled even where Ceph's packages lack them. ceph-mgr does not warn, and no command would install them.</summary>
     public static ImmutableArray<string> NotAlwaysShipped { get; } = ["nvmeof", "restful"];
 
     public static bool Contains(string name) => Names.Contains(name);

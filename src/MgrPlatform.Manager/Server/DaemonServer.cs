@@ -19,8 +19,8 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Manager.Server;
 
 /// <summary>
-/// Where daemons report and clients send commands. A peer is who its ticket says; what does not fit that costs its connection and is said
-/// once. Reports are taken in on the connection's own turn, commands run beside it.
+/// The server for daemon reports and client commands. A peer's ticket defines its identity; a message that contradicts it closes the
+/// connection and is logged once. Reports are processed inline on the connection, and commands run concurrently.
 /// </summary>
 public sealed partial class DaemonServer(
     DaemonStateIndex daemons, DaemonServerOptions options, IDaemonServerOwner owner, TimeProvider time, ILogger<DaemonServer> logger)
@@ -46,7 +46,7 @@ public sealed partial class DaemonServer(
     /// <summary>True once after the last large reply has been sent, when its memory can be collected.</summary>
     public bool TakeLargeRepliesSent() => _replies.TakeIdle();
 
-    /// <summary>What daemons are asked to report from now on; those that are connected are told.</summary>
+    /// <summary>Changes what daemons must report, and notifies the connected ones.</summary>
     public void Configure(DaemonServerOptions changed, IEnumerable<PeerConnection> connections)
     {
         var before = Interlocked.Exchange(ref _options, changed);
@@ -56,10 +56,10 @@ public sealed partial class DaemonServer(
         }
     }
 
-    /// <summary>Tells the daemons among them how often to report, and which queries to answer.</summary>
+    /// <summary>Sends the report interval and the performance queries to the daemons among these connections.</summary>
     public void SendConfiguration(IEnumerable<PeerConnection> connections)
     {
-        // Else a daemon that opens just now may hear the older configuration last.
+        // Otherwise a daemon that is connecting now could receive the older configuration last.
         lock (_configuring)
         {
             foreach (var type in connections.Where(static connection => connection.Tag is ServerPeer { Session.Key: not null })
@@ -74,7 +74,7 @@ public sealed partial class DaemonServer(
         }
     }
 
-    /// <summary>A metadata server forgets the queries that it hears before it has rank 0, and nothing tells when it listens.</summary>
+    /// <summary>An MDS drops queries that it receives before it has rank 0, and does not signal when it is ready for them.</summary>
     public void RemindMetadataServers(IEnumerable<PeerConnection> connections)
     {
         if (daemons.Queries.RequestsFor("mds").Count > 0)
@@ -140,7 +140,7 @@ public sealed partial class DaemonServer(
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>Ends the commands that are under way.</summary>
+    /// <summary>Cancels the commands in progress.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_stopping.IsCancellationRequested)
@@ -235,12 +235,12 @@ public sealed partial class DaemonServer(
             daemon == EntityType.Mds ? new MetricRequests(MetricKind.Mds, daemons.Queries.RequestsFor("mds")) : null);
     }
 
-    /// <summary>False when the outcome is a refusal: then the connection is on its way out.</summary>
+    /// <summary>False when the outcome is a refusal: then the connection is being closed.</summary>
     private bool Accept(PeerConnection connection, ServerPeer peer, ReportOutcome outcome)
     {
         if (outcome.Refusal is { } refusal)
         {
-            // By who it is: what it says it is it may say differently each time.
+            // Keyed by the authenticated name, because the claimed name may differ each time.
             if (_sayOnce.ShouldSay($"refusal {peer.Identity.Name}"))
             {
                 Log.Refused(logger, refusal);
@@ -390,7 +390,7 @@ public sealed partial class DaemonServer(
         return request;
     }
 
-    /// <summary>Ceph's word for who answers: all modules together are <c>py</c>, whatever they are written in.</summary>
+    /// <summary>Ceph's name for the handling service. All modules are <c>py</c>, regardless of their language.</summary>
     private static string ServiceOf(CommandPermission asked) => asked.Module.Length > 0 ? "py" : asked.Service;
 
     private void Reply(PeerConnection connection, ulong transaction, CommandResult result, bool isTell) =>

@@ -16,11 +16,11 @@ public sealed record DaemonServerOptions
     [Range(0, 11)]
     public int StatsThreshold { get; init; } = ManagerKeys.StatsThreshold.Default;
 
-    /// <summary>Commands under way at the same time; one more is answered EAGAIN.</summary>
+    /// <summary>The maximum number of concurrent commands. Further ones fail with EAGAIN.</summary>
     [Range(1, 100_000)]
     public int Commands { get; init; } = 1024;
 
-    /// <summary>Of these, for one connection.</summary>
+    /// <summary>The maximum number of concurrent commands per connection.</summary>
     [Range(1, 10_000)]
     public int CommandsPerConnection { get; init; } = 256;
 

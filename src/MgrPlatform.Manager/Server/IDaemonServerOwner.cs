@@ -4,10 +4,10 @@ using MgrPlatform.Wire.Messages.Mgr;
 
 namespace MgrPlatform.Manager.Server;
 
-/// <summary>Who runs a <see cref="DaemonServer"/>. Calls come from many connections at once.</summary>
+/// <summary>The owner of a <see cref="DaemonServer"/>. Calls come from many connections at once.</summary>
 public interface IDaemonServerOwner
 {
-    /// <summary>An OSD's report of its placement groups; who it is says its ticket. Awaited: it holds back that OSD alone.</summary>
+    /// <summary>Handles the PG report of an OSD, identified by its ticket. The call is awaited and delays only that OSD.</summary>
     ValueTask OnPgStatsAsync(int osd, MPGStats report);
 
     void OnSchemaChanged(DaemonKey daemon);

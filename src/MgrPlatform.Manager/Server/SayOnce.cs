@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace MgrPlatform.Manager.Server;
 
-/// <summary>Whether something should be said: the first time, and again after a long while. Bounded; for any thread.</summary>
+/// <summary>Allows a log message the first time, and again after a long interval. Bounded and thread-safe.</summary>
 internal sealed class SayOnce(TimeSpan silence, TimeProvider time)
 {
     private const int Remembered = 10_000;

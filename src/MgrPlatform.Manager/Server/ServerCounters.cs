@@ -1,6 +1,6 @@
 namespace MgrPlatform.Manager.Server;
 
-/// <summary>What a server has taken in and answered since it was made. For any thread.</summary>
+/// <summary>Counts what a server has received and handled since it was created. Thread-safe.</summary>
 public sealed class ServerCounters
 {
     private long _reports;

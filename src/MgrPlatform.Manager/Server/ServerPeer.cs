@@ -14,7 +14,7 @@ internal sealed class ServerPeer(AuthenticatedPeer identity, DaemonPeer daemon, 
 
     public ManagerCaps Caps { get; } = caps;
 
-    /// <summary>Commands of this peer that are under way.</summary>
+    /// <summary>Commands of this peer that are in progress.</summary>
     public int Commands;
 
     public volatile bool IsClosed;

@@ -12,7 +12,7 @@ namespace MgrPlatform.Manager.Settings;
 public sealed record ListenRange(IPAddress Address, int FirstPort, int LastPort)
 {
     /// <summary>Finds out whether one could listen here now, and does not.</summary>
-    /// <exception cref="ClientException">One could not; the message says what to do.</exception>
+    /// <exception cref="ClientException">Listening is not possible. The message explains the fix.</exception>
     internal Task CheckAsync(ITransport transport, CancellationToken cancellationToken) => OpenAsync(
         async endPoint =>
         {
@@ -21,7 +21,7 @@ public sealed record ListenRange(IPAddress Address, int FirstPort, int LastPort)
         });
 
     /// <summary>Listens at the first port that is free.</summary>
-    /// <exception cref="ClientException">There is none, or the address is not ours; the message says what to do.</exception>
+    /// <exception cref="ClientException">No port is free, or the address is not local. The message explains the fix.</exception>
     internal async Task<T> OpenAsync<T>(Func<IPEndPoint, Task<T>> listen)
     {
         for (var port = FirstPort; ; port++)

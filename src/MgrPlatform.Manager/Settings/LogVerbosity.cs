@@ -18,7 +18,7 @@ public sealed class LogVerbosity
     private volatile LogLevel _manager;
     private volatile LogLevel _messenger;
 
-    /// <param name="usual">While nobody has set anything.</param>
+    /// <param name="usual">The level used when none is configured.</param>
     public LogVerbosity(LogLevel usual) => _usual = _manager = _messenger = usual;
 
     /// <param name="category">The logger's; null for none.</param>
@@ -36,7 +36,7 @@ public sealed class LogVerbosity
             _ => LogLevel.Trace,
         };
 
-        // Ceph's 1 tells of each message already, and 0 of nothing that is in order.
+        // In Ceph, level 1 already logs every message, and level 0 logs only problems.
         _messenger = Read(options, Messenger) switch
         {
             null => _manager,
@@ -45,7 +45,7 @@ public sealed class LogVerbosity
         };
     }
 
-    /// <summary>Of <c>N/M</c> what is logged; what Ceph keeps in memory besides has no counterpart.</summary>
+    /// <summary>Reads the log level from <c>N/M</c>. Ceph's in-memory level has no equivalent here.</summary>
     private static int? Read(ConfigSnapshot options, string name) =>
         options.FindSet(name)?.Split('/') is [var logged, ..]
             && int.TryParse(logged, CultureInfo.InvariantCulture, out var level)

@@ -8,10 +8,10 @@ using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Manager.Settings;
 
-/// <summary>What a manager daemon is made of, and where it lives.</summary>
+/// <summary>The components and locations of a manager daemon.</summary>
 public sealed record ManagerOptions
 {
-    /// <summary>Of <c>mgr.NAME</c>: who we are, where the monitors are, our key.</summary>
+    /// <summary>The configuration of <c>mgr.NAME</c>: its identity, the monitor addresses and its key.</summary>
     public required CephConfiguration Configuration { get; init; }
 
     /// <summary>Folders of plugins, or plugin folders; of two with one name the first wins.</summary>
@@ -42,10 +42,10 @@ public sealed record ManagerOptions
     /// </summary>
     public Func<Func<string, string?>, ListenRange>? ChooseAddress { get; init; }
 
-    /// <summary>A new active manager waits so long for the first maps before modules start without them.</summary>
+    /// <summary>A new active manager waits this long for the first maps before modules start without them.</summary>
     public TimeSpan MapPatience { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>A command whose module has not loaded yet waits so long.</summary>
+    /// <summary>A command whose module has not loaded yet waits this long.</summary>
     public TimeSpan CommandPatience { get; init; } = TimeSpan.FromSeconds(20);
 
     /// <summary>How often and how soon a module that fails is restarted.</summary>
@@ -53,19 +53,19 @@ public sealed record ManagerOptions
 
     public RoleOptions Role { get; init; } = new();
 
-    /// <summary>What carries its connections, those that it opens and those that come to it.</summary>
+    /// <summary>The transport for outgoing and incoming connections.</summary>
     public ITransport Transport { get; init; } = new SocketTransport();
 
-    /// <summary>Follows <c>debug_mgr</c> and <c>debug_ms</c>; null when the loggers ask nobody.</summary>
+    /// <summary>Follows <c>debug_mgr</c> and <c>debug_ms</c>; null when the loggers do not use them.</summary>
     public LogVerbosity? Verbosity { get; init; }
 
-    /// <summary>Told of Ceph's options at the start and whenever they change, from any thread.</summary>
+    /// <summary>Called with Ceph's options at the start and whenever they change, from any thread.</summary>
     public Action<ConfigSnapshot>? OptionsChanged { get; init; }
 
     /// <summary>The options that the process obeys, including those that <see cref="OptionsChanged"/> applies.</summary>
     public ObeyedOptions Obeyed { get; init; } = ManagerKeys.All;
 
-    /// <summary>What health advises when Ceph's own modules are missing; null where nobody expects them.</summary>
+    /// <summary>The health advice for missing Ceph modules; null when they are not expected.</summary>
     public string? CephModulesAdvice { get; init; }
 
     /// <summary>

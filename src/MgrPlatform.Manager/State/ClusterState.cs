@@ -17,8 +17,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Manager.State;
 
 /// <summary>
-/// What the monitors say of the cluster, as typed maps and as the documents of <c>get(name)</c>. One loop writes, anybody reads. A
-/// document's version changes with its content only, and it is serialised when somebody asks for it.
+/// The cluster state from the monitors, as typed maps and as the documents of <c>get(name)</c>. One loop writes, and any thread may read. A
+/// document's version changes only with its content, and it is serialized on demand.
 /// </summary>
 public sealed class ClusterState
 {
@@ -71,7 +71,7 @@ public sealed class ClusterState
     /// <summary>What the monitors keep of devices, full keys.</summary>
     public ImmutableSortedDictionary<string, string> DeviceRecords { get; private set; } = NoTexts;
 
-    /// <summary>Of the modules on this host. An upgrade begins with the managers, so it may be newer than the monitors'.</summary>
+    /// <summary>The local modules' release. An upgrade begins with the managers, so it may be newer than the monitors'.</summary>
     public Release InstalledRelease { get; init; }
 
     /// <summary>Whose shapes documents have.</summary>
@@ -79,7 +79,7 @@ public sealed class ClusterState
 
     public Release MonitorRelease => MonMap?.MinMonRelease is { } release and > Release.Unknown ? release : Release.Pacific;
 
-    /// <summary>Adds documents that somebody else computes: what this state lacks is looked for there.</summary>
+    /// <summary>Adds a fallback source for documents that another component computes.</summary>
     public void AddSource(Func<string, Document?> find) =>
         ImmutableInterlocked.Update(ref _sources, static (sources, find) => sources.Add(find), find);
 
@@ -115,7 +115,7 @@ public sealed class ClusterState
             : null;
     }
 
-    /// <summary>Takes what the monitors told, and says what modules are to be told of it.</summary>
+    /// <summary>Applies a monitor event and collects the resulting notifications for modules.</summary>
     public void Apply(MonitorEvent told, ICollection<BackendEvent> events)
     {
         switch (told)
@@ -180,7 +180,7 @@ public sealed class ClusterState
         }
     }
 
-    /// <summary>Daemons came, went, or said something new of themselves.</summary>
+    /// <summary>Called when daemons were added or removed, or reported changes.</summary>
     /// <param name="modifiedOptions">The options that some daemon does not have at its default.</param>
     public void SetDaemons(IReadOnlyCollection<DaemonState> daemons, IReadOnlyCollection<string> modifiedOptions)
     {

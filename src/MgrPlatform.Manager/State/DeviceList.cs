@@ -3,7 +3,7 @@ using MgrPlatform.Modules.Backend;
 
 namespace MgrPlatform.Manager.State;
 
-/// <summary>The devices that daemons live on, as their metadata names them: the documents <c>devices</c> and <c>device ID</c>.</summary>
+/// <summary>The devices that daemons use, as their metadata names them: the documents <c>devices</c> and <c>device ID</c>.</summary>
 internal static class DeviceList
 {
     private const string Prefix = "device ";
@@ -27,7 +27,7 @@ internal static class DeviceList
     }
 
     /// <summary>One device, or an empty object as ceph-mgr gives for one that it does not know.</summary>
-    /// <param name="name">Of the document: <c>device MODEL_SERIAL</c>.</param>
+    /// <param name="name">The document name: <c>device MODEL_SERIAL</c>.</param>
     public static void WriteOne(IReadOnlyDictionary<string, DeviceUse> devices, string name, Utf8JsonWriter json)
     {
         json.WriteStartObject();

@@ -37,7 +37,7 @@ internal sealed record DeviceRecord(ImmutableSortedDictionary<string, string> Fi
         }
     }
 
-    /// <summary>A day, a day with a time, or seconds since 1970 with a fraction; UTC unless it says otherwise.</summary>
+    /// <summary>A date, a date and time, or fractional seconds since 1970. The default time zone is UTC.</summary>
     public static UTime? ParseTime(string text) =>
         DateTimeOffset.TryParseExact(text, TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
             ? UTime.From(time)

@@ -3,7 +3,7 @@ using MgrPlatform.Modules.Backend;
 
 namespace MgrPlatform.Manager.State;
 
-/// <summary>A device that daemons live on, as their metadata names it.</summary>
+/// <summary>A device that daemons use, as their metadata names it.</summary>
 /// <param name="Id">Its model and serial number.</param>
 /// <param name="Locations">Where it is, sorted.</param>
 /// <param name="Daemons">Whose it is, sorted.</param>
@@ -11,7 +11,7 @@ internal sealed record DeviceUse(string Id, IReadOnlyList<(string Host, string N
 {
     public required DeviceRecord Record { get; init; }
 
-    /// <param name="records">By their full keys. A device that has one is listed when no daemon lives on it any more.</param>
+    /// <param name="records">The records by full key. A device with a record stays listed when no daemon uses it.</param>
     public static IEnumerable<DeviceUse> Of(IEnumerable<DaemonState> daemons, IReadOnlyDictionary<string, string> records)
     {
         var uses = daemons.SelectMany(Devices).ToLookup(static use => use.Id, StringComparer.Ordinal);

@@ -46,7 +46,7 @@ internal static class RealNumbers
         return restored;
     }
 
-    /// <summary>Behind each whole number that is a real one by its name.</summary>
+    /// <summary>The end offsets of the integers whose member name marks them as floating-point.</summary>
     private static List<int> Places(ReadOnlySpan<byte> json)
     {
         List<int> places = [];

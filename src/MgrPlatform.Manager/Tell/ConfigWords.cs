@@ -9,7 +9,7 @@ using MgrPlatform.Manager.State;
 
 namespace MgrPlatform.Manager.Tell;
 
-/// <summary>The options that a manager runs with: shown and changed, in Ceph's words.</summary>
+/// <summary>Ceph-compatible commands that show and change a running manager's options.</summary>
 internal static class ConfigWords
 {
     public static CommandResult Get(CommandCall call, ConfigSnapshot options)
@@ -23,7 +23,7 @@ internal static class ConfigWords
     public static CommandResult Show(CommandCall call, ConfigSnapshot options) =>
         new(0, call.JsonAnyway(json => ConfigViews.Write(options, json)), "");
 
-    /// <summary>All options that somebody has set, or the one that is asked for, with the values that it has at each level.</summary>
+    /// <summary>All explicitly set options, or the requested one, with the values at each level.</summary>
     public static CommandResult Diff(CommandCall call, ConfigSnapshot options)
     {
         var asked = call.Arguments.Find("var");
@@ -83,7 +83,7 @@ internal static class ConfigWords
         return Answer(call, static _ => { }, Say(name, before, options.Current));
     }
 
-    /// <summary>Options in the form of a command line; the first that is refused is said, those before it hold.</summary>
+    /// <summary>Applies options in command-line form. The first rejected one is reported; those before it stay in effect.</summary>
     public static CommandResult Inject(CommandCall call, RunningOptions options)
     {
         var (given, others) = CephCommandLine.ParseInjected(call.Arguments.Strings("injected_args"));
@@ -115,7 +115,7 @@ internal static class ConfigWords
         return Answer(call, static _ => { }, remarks.ToString());
     }
 
-    /// <param name="said">What is told of a change that was made.</param>
+    /// <param name="said">The message returned for a successful change.</param>
     /// <returns>0 or an errno value, and the reason.</returns>
     private static (int Errno, string Reason) Change(RunningOptions options, string name, string text, out string said)
     {

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Manager.Tell;
 
-/// <summary>Ceph's bits: 1 a time, 2 a whole number, 4 with the number of events, 8 only grows.</summary>
+/// <summary>Ceph's type bits: 1 time, 2 integer, 4 with an event count, 8 monotonic.</summary>
 internal enum CounterKind
 {
     Time = 1,

@@ -3,7 +3,7 @@ using System.Diagnostics.Metrics;
 namespace MgrPlatform.Manager.Tell;
 
 /// <summary>
-/// The manager's own counters as instruments, for dotnet-counters and OpenTelemetry. They cost nothing while nobody looks.
+/// The manager's own counters as instruments, for dotnet-counters and OpenTelemetry. They cost nothing without a listener.
 /// </summary>
 internal static class ManagerMeter
 {

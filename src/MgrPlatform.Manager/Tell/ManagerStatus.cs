@@ -5,11 +5,9 @@ using MgrPlatform.Wire.Maps;
 namespace MgrPlatform.Manager.Tell;
 
 /// <summary>What a manager does at a moment.</summary>
-/// <param name="State">
-/// Ceph's word for its role: <c>active</c>, <c>standby</c> or, on the way from one to the other, <c>starting</c>.
-/// </param>
-/// <param name="MapEpoch">Of the newest manager map that it knows.</param>
-/// <param name="Active">Who is active by that map; empty for nobody.</param>
+/// <param name="State">Ceph's name for its role: <c>active</c>, <c>standby</c> or, in transition, <c>starting</c>.</param>
+/// <param name="MapEpoch">The epoch of its latest manager map.</param>
+/// <param name="Active">The active manager according to that map; empty if there is none.</param>
 internal sealed record ManagerStatus(string Name, string State, uint MapEpoch, string Active, TimeSpan Uptime)
 {
     /// <summary>Lags behind <see cref="MapEpoch"/> while a module that was just enabled does not take commands yet.</summary>

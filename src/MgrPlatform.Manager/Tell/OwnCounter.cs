@@ -2,7 +2,7 @@ namespace MgrPlatform.Manager.Tell;
 
 /// <summary>One counter of the manager itself.</summary>
 /// <param name="Value">Seconds when it is a time, then of all events together.</param>
-/// <param name="Events">Of a time: how many it is the sum of.</param>
+/// <param name="Events">For a time, the number of summed samples.</param>
 internal sealed record OwnCounter(string Name, CounterKind Kind, string Description, double Value, long Events = 0)
 {
     private const int Interesting = 8;

@@ -5,20 +5,20 @@ using MgrPlatform.Manager.State;
 namespace MgrPlatform.Manager.Tell;
 
 /// <summary>
-/// What a manager answers of itself, active or standing by, as ceph-mgr does when it is told by name or at its admin socket: its options
-/// and its counters.
+/// The option and counter commands that an active or standby manager handles, as ceph-mgr does, through <c>ceph tell</c> or its admin
+/// socket.
 /// </summary>
-/// <param name="status">What <c>status</c> says, for this moment.</param>
-/// <param name="counters">What there is to count now.</param>
+/// <param name="status">Returns the current output of <c>status</c>.</param>
+/// <param name="counters">Returns the current counters.</param>
 internal sealed class TellWords(RunningOptions options, Func<ManagerStatus> status, Func<IReadOnlyList<CounterGroup>> counters)
 {
-    /// <summary>These words and others; of two with one name these are shown, as they are answered first.</summary>
+    /// <summary>Merges these commands with others. On a name conflict these are listed, because they are handled first.</summary>
     public static CommandTable With(CommandTable others) => CommandCatalog.ManagerTell.Table.Or(others);
 
-    /// <returns>The answer, or null when the word is not ours.</returns>
+    /// <returns>The reply, or null when the command is not built in.</returns>
     public CommandResult? TryAnswer(CommandRequest request)
     {
-        // "config show osd.0" is for the cluster's daemons, not for us.
+        // "config show osd.0" is for the cluster's daemons, not for this manager.
         if (CommandCatalog.ManagerTell.Table.Find(request.Prefix) is not { } entry
             || (request.Prefix == "config show" && request.Command.ContainsKey("who")))
         {

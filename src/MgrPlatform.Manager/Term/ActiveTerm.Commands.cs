@@ -8,7 +8,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Term;
 
-/// <summary>What the manager's own commands are answered from, and whom they reach.</summary>
+/// <summary>The data sources and targets of the manager's built-in commands.</summary>
 internal sealed partial class ActiveTerm
 {
     private OwnContext OwnContext() => new(_pgDocuments.Map, UTime.From(_time.GetUtcNow()))

@@ -27,13 +27,12 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Manager.Term;
 
 /// <summary>
-/// All that an active manager has: the server for daemons and clients, the cluster's state, the module host. One term of office; the next
-/// one has another. A standby has it in readiness (<see cref="StandByAsync"/>):
-/// it knows the maps and keeps modules loaded, but serves nobody.
+/// The components of an active manager: the server for daemons and clients, the cluster state and the module host. Each term has its own
+/// instance. A standby keeps one ready (<see cref="StandByAsync"/>), which follows the maps and keeps modules loaded but serves no clients.
 /// </summary>
 internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
 {
-    // After a fail-over all daemons of a cluster come within a second, those of a large host from one address.
+    // After a failover all daemons of a cluster connect within a second, those of a large host from one address.
     private static readonly MessengerOptions Storm =
         MessengerOptions.Default with
         {
@@ -128,8 +127,8 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     public int Turns { get; private set; }
 
     /// <summary>
-    /// What follows the cluster and looks after the modules, from <see cref="StandByAsync"/> on.
-    /// It ends before the term does only when it fails.
+    /// The loop that follows the cluster and supervises the modules, from <see cref="StandByAsync"/> on. It ends before the term does only
+    /// when it fails.
     /// </summary>
     public Task Running => Host.Running.IsFaulted ? Host.Running : _loop;
 
@@ -167,7 +166,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     public async Task<EntityAddressVector> StartAsync(CancellationToken cancellationToken)
     {
         Post(new TermInput.Begun());
-        var commands = _commandLearner.LearnAsync(cancellationToken); // The previous manager's list, which ours replaces soon.
+        var commands = _commandLearner.LearnAsync(cancellationToken); // The previous manager's list, which is replaced soon.
         foreach (var subscription in ActiveSubscriptions)
         {
             await _monitors.SubscribeAsync(subscription);
@@ -334,9 +333,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// What is reckoned from the beginning of the term on: who has reported, how fast things go, since when services are silent.
-    /// </summary>
+    /// <summary>Starts the per-term tracking of which daemons have reported, of rates, and of how long services have been silent.</summary>
     private void Begin()
     {
         _isActive = true;

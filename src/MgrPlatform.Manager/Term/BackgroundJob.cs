@@ -6,7 +6,7 @@ namespace MgrPlatform.Manager.Term;
 /// <param name="name">For the log, such as "fetching daemon metadata".</param>
 internal sealed partial class BackgroundJob(string name, ILogger logger)
 {
-    /// <summary>Of the latest run; never faults.</summary>
+    /// <summary>The task of the latest run; never faults.</summary>
     public Task Completion { get; private set; } = Task.CompletedTask;
 
     public bool IsIdle => Completion.IsCompleted;

@@ -13,10 +13,10 @@ using MgrPlatform.Wire.Messages.Mon;
 
 namespace MgrPlatform.Manager.Term;
 
-/// <summary>Commands of modules and of the manager itself on their way to the cluster. All of them pass the fence.</summary>
+/// <summary>Sends the commands of modules and of the manager to the cluster. All of them pass the fence.</summary>
 internal sealed class ClusterCommands(MonitorClient monitors, DaemonClient daemons, ClusterState state, TermFence fence) : ICommandSender
 {
-    // A compaction takes many minutes, and ceph-mgr's modules wait as long as it takes: this ends what nobody waits for any more.
+    // A compaction takes many minutes, and ceph-mgr's modules wait for it. This timeout only cleans up abandoned commands.
     private static readonly TimeSpan Limit = TimeSpan.FromHours(1);
     private static readonly TimeSpan MapPatience = TimeSpan.FromSeconds(10);
     private static readonly CommandTarget Monitors = new("mon", "");
@@ -68,7 +68,7 @@ internal sealed class ClusterCommands(MonitorClient monitors, DaemonClient daemo
         JsonObject command, ReadOnlyMemory<byte> input, TimeSpan timeout, CancellationToken cancellationToken) =>
         fence.SendAsync(Monitors, command, timeout, (text, token) => monitors.CommandAsync(text, input, timeout, token), cancellationToken);
 
-    /// <summary>A module that has made a pool looks for it next: the answer waits for the OSD map that the monitors have by then.</summary>
+    /// <summary>Delays the reply until the monitors' current OSD map has arrived, so that a module sees a pool it just created.</summary>
     private async Task<CommandResult> AskMonitorsAsync(JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
     {
         var result = await SendToMonitorsAsync(command, input, Limit, cancellationToken);
@@ -81,7 +81,7 @@ internal sealed class ClusterCommands(MonitorClient monitors, DaemonClient daemo
             }
             catch (Exception error) when (error is TimeoutException or ClientException)
             {
-                // It is done all the same, and its sender must hear so.
+                // The command has still been executed, and its sender must get the result.
             }
         }
 

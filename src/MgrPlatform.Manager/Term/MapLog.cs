@@ -4,8 +4,8 @@ using MgrPlatform.Manager.Pg;
 namespace MgrPlatform.Manager.Term;
 
 /// <summary>
-/// The PG map's line in the cluster log: who looks for when something began finds it there. Ceph's manager writes one with every report,
-/// ours when it says something new.
+/// Writes the PG map summary to the cluster log, where operators can find when a problem began. ceph-mgr writes it with every report, mgrp
+/// only when it changes.
 /// </summary>
 /// <param name="write">A line for the cluster log, at the level debug.</param>
 internal sealed class MapLog(Action<string> write)

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Manager.Term;
 
-/// <summary>What the monitors know of daemons: asked for all at the beginning, and for those that come later.</summary>
+/// <summary>Fetches daemon metadata from the monitors: for all daemons at the start, then for each new one.</summary>
 internal sealed partial class MetadataFetcher(
     MonitorClient monitors, DaemonStateIndex daemons, Action<TermInput> post, ILogger logger, CancellationToken stopping)
 {
@@ -19,10 +19,10 @@ internal sealed partial class MetadataFetcher(
     private HashSet<(string Name, ulong Gid)> _managers = [];
     private bool _hasNewManagers;
 
-    /// <summary>Completes when no request is under way.</summary>
+    /// <summary>Completes when no request is in progress.</summary>
     public Task Asking => Task.WhenAll(_all.Completion, _missing.Completion);
 
-    /// <summary>Standbys of this project report to nobody: the map tells when one comes.</summary>
+    /// <summary>mgrp standbys send no reports, so new ones are detected from the map.</summary>
     public void FollowManagers(MgrMap map)
     {
         HashSet<(string Name, ulong Gid)> managers =
@@ -33,7 +33,7 @@ internal sealed partial class MetadataFetcher(
 
     public void AskAll() => _all.Start(AskAllMetadataAsync);
 
-    /// <summary>Does nothing while earlier requests are under way.</summary>
+    /// <summary>Does nothing while earlier requests are in progress.</summary>
     public void AskMissing(DateTimeOffset now)
     {
         if (_all.IsIdle && _missing.IsIdle)
@@ -62,7 +62,7 @@ internal sealed partial class MetadataFetcher(
             .Where(static key => MetadataQuery.Types.Contains(key.Type))
             .GroupBy(static key => key.Type, StringComparer.Ordinal))
         {
-            // After a fail-over all daemons come at once.
+            // After a failover all daemons connect at once.
             foreach (var id in type.Skip(AskedOneByOne).Any() ? [null] : type.Select(static string? (key) => key.Id).ToArray())
             {
                 var what = $"{type.Key}.{id}";

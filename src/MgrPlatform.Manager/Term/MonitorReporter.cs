@@ -12,7 +12,7 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Manager.Term;
 
-/// <summary>What the active manager tells the monitors: the digest of all groups, health, services, progress.</summary>
+/// <summary>Sends the active manager's reports to the monitors: the PG digest, health, services and progress.</summary>
 internal sealed partial class MonitorReporter(
     MonitorClient monitors, ManagerBackend backend, ClusterState state, DaemonStateIndex daemons, ServiceRegistry services, ILogger logger)
 {

@@ -91,7 +91,7 @@ internal sealed partial class OptionLearner(
                 json.WriteEndObject();
             });
             options.SetSchema(OptionSchema.FromDocument(document.ToArray()));
-            await File.WriteAllBytesAsync(Path.Combine(folder, FileName), document, cancellationToken); // A torn one is learned anew.
+            await File.WriteAllBytesAsync(Path.Combine(folder, FileName), document, cancellationToken); // A torn file is refetched.
         }
         catch (Exception error) when (IsUnreadable(error))
         {

@@ -6,13 +6,13 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Manager.Term;
 
 /// <summary>
-/// Sends the monitors what <see cref="PgNumberPlan"/> wants, one round at a time: what they have not done yet is asked for again.
+/// Sends the commands of <see cref="PgNumberPlan"/> to the monitors, one round at a time. Unapplied changes are requested again.
 /// </summary>
 internal sealed partial class PoolSteering(Func<string, CancellationToken, Task<CommandResult>> askMonitors, ILogger<PoolSteering> logger)
 {
     private readonly BackgroundJob _round = new("adjusting pg_num", logger);
 
-    /// <summary>Begins a round unless one is under way. Called by the term's loop.</summary>
+    /// <summary>Begins a round unless one is in progress. Called by the term's loop.</summary>
     public void Follow(PgMapSnapshot map, PgNumberOptions options, CancellationToken cancellationToken)
     {
         if (!_round.IsIdle || !map.IsReady)
@@ -27,7 +27,7 @@ internal sealed partial class PoolSteering(Func<string, CancellationToken, Task<
         }
     }
 
-    /// <summary>When the round that was under way is over.</summary>
+    /// <summary>Completes when the current round has finished.</summary>
     public Task WhenDoneAsync() => _round.Completion;
 
     private async Task SendAsync(IReadOnlyList<string> commands, CancellationToken cancellationToken)

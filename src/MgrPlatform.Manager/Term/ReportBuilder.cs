@@ -14,8 +14,8 @@ using WireSeverity = MgrPlatform.Wire.Maps.Health.HealthSeverity;
 namespace MgrPlatform.Manager.Term;
 
 /// <summary>
-/// What the active manager tells the monitors every two seconds. A monitor aborts on a malformed one, so it is read again before it is
-/// sent, and one that does not come out equal is not sent at all.
+/// Builds the report that the active manager sends to the monitors every two seconds. A monitor aborts on a malformed report, so each is
+/// decoded again first and is not sent unless it round-trips.
 /// </summary>
 internal static class ReportBuilder
 {

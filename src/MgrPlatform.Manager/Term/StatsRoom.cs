@@ -3,15 +3,15 @@ using System.Collections.Concurrent;
 namespace MgrPlatform.Manager.Term;
 
 /// <summary>
-/// How many reports of placement groups may wait to be taken in: the monitors' news always have room beside them, and an OSD that reports
-/// without end waits for itself and not before the others. For any thread.
+/// Limits the number of queued PG reports, so that monitor updates always fit in the queue. An OSD that floods the manager is throttled
+/// without delaying other OSDs. Thread-safe.
 /// </summary>
 internal sealed class StatsRoom : IDisposable
 {
-    /// <summary>Of all OSDs together.</summary>
+    /// <summary>The limit for all OSDs together.</summary>
     public const int Limit = 1024;
 
-    /// <summary>Of one OSD.</summary>
+    /// <summary>The limit for one OSD.</summary>
     public const int LimitOfOne = 2;
 
     private readonly SemaphoreSlim _all = new(Limit);

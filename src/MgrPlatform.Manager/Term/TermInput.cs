@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Messages.Mgr;
 
 namespace MgrPlatform.Manager.Term;
 
-/// <summary>What the loop of an active manager is told.</summary>
+/// <summary>An input to the active manager's loop.</summary>
 internal abstract record TermInput
 {
     private TermInput()

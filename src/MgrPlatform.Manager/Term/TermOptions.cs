@@ -8,7 +8,7 @@ using MgrPlatform.Wire.Handshake;
 
 namespace MgrPlatform.Manager.Term;
 
-/// <summary>The options of a term's parts, most of them made of Ceph's.</summary>
+/// <summary>The options of a term's parts, most of them derived from Ceph options.</summary>
 internal static class TermOptions
 {
     public static ModuleHostOptions Host(ManagerOptions options) => new()
@@ -46,7 +46,7 @@ internal static class TermOptions
     public static double ServiceGrace(ConfigSnapshot config) => config.Get(ManagerKeys.ServiceGrace).TotalSeconds;
 
     /// <summary>
-    /// After so long without a digest the monitors count as lost: the time to give up a silent monitor, plus six missed digests, which
+    /// After this long without a digest the monitors count as lost: the time to give up a silent monitor, plus six missed digests, which
     /// covers an election. 60 s by default.
     /// </summary>
     public static TimeSpan MonitorTimeout(ConfigSnapshot config) =>

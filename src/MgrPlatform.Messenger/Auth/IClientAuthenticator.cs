@@ -2,7 +2,7 @@ using MgrPlatform.Wire.Handshake;
 
 namespace MgrPlatform.Messenger.Auth;
 
-/// <summary>The client's side of one authentication. Made anew for every connection.</summary>
+/// <summary>The client's side of one authentication. Created for every connection.</summary>
 public interface IClientAuthenticator
 {
     AuthMethod Method { get; }

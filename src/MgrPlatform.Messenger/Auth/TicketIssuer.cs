@@ -24,7 +24,7 @@ public sealed class TicketIssuer(IKeyServer keys, UTime now, FillRandom random)
     }
 
     /// <summary>
-    /// A ticket for every service asked for, with or without caps: a client that misses one logs in again at once, without end.
+    /// Issues a ticket for every requested service, even without caps, because a client that lacks one reauthenticates endlessly.
     /// </summary>
     public SealedTickets IssueAll(
         EntityType wanted, EntityName name, ulong globalId, EntityCredentials credentials, CephxKey authSession) =>

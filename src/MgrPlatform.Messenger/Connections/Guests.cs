@@ -5,8 +5,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Messenger.Connections;
 
 /// <summary>
-/// The lossy sessions that peers have opened. Each costs a descriptor and memory for as long as its peer likes, so there are only so many,
-/// and whoever has one key cannot take the places of all others.
+/// The lossy sessions that peers have opened. Each holds a descriptor and memory until its peer closes it, so their number is limited, and
+/// a single key cannot use all slots.
 /// </summary>
 internal sealed class Guests(int limit)
 {

@@ -92,7 +92,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
         }
 
         _writer?.Wake();
-        await _writing.ConfigureAwait(ConfigureAwaitOptions.ForceYielding); // It may end within a call of whoever sends something.
+        await _writing.ConfigureAwait(ConfigureAwaitOptions.ForceYielding); // It may complete inside a sender's call.
         machine.Dispose();
         await CloseTransportAsync();
     }
@@ -111,7 +111,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
         }
     }
 
-    /// <summary>The loop may have seen the reason already and closed the transport: whoever stops a link must not pay for that.</summary>
+    /// <summary>The loop may already have seen the reason and closed the transport. Stopping the link must still succeed.</summary>
     private void CancelFlush()
     {
         try

@@ -10,10 +10,10 @@ internal sealed record LinkContext(
     /// <summary>For lines about clients that break the format before they have proved who they are.</summary>
     public BurstLimit Strangers { get; } = new(Time);
 
-    /// <summary>For lines about clients that are not let in.</summary>
+    /// <summary>Rate-limits log lines about rejected clients.</summary>
     public BurstLimit Denials { get; } = new(Time);
 
-    /// <summary>For lines about clients that are let in and find no place.</summary>
+    /// <summary>Rate-limits log lines about authenticated clients that exceed the session limit.</summary>
     public BurstLimit Crowds { get; } = new(Time);
 
     /// <summary>For lines about peers that break the format.</summary>

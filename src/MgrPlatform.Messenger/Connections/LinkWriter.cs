@@ -14,7 +14,7 @@ internal sealed partial class LinkWriter(Link link, LinkContext context, PipeWri
     // Preamble, header and epilogue of a message in either mode, padding included.
     private const int FrameOverhead = 160;
 
-    // More than this is encrypted by the loop and not by whoever sends it.
+    // Larger messages are encrypted by the loop instead of on the sender's thread.
     private const int InlineLimit = 16 * 1024;
 
     private readonly AsyncSignal _work = new();
@@ -24,7 +24,7 @@ internal sealed partial class LinkWriter(Link link, LinkContext context, PipeWri
     private long _flushStarted;
     private long _flushing;
 
-    /// <summary>Used under the gate.</summary>
+    /// <summary>Used under the lock.</summary>
     public WireWriter Answers { get; } = new(capacity: 64);
 
     public long Flushing => Volatile.Read(ref _flushing);
@@ -103,7 +103,7 @@ internal sealed partial class LinkWriter(Link link, LinkContext context, PipeWri
         }
         catch (Exception error)
         {
-            // A message that cannot be framed, or a mistake of ours: it must cost this connection only, and be seen.
+            // An unframeable message or an internal error must be logged and must affect only this connection.
             Log.Failed(context.Logger, link.Remote, error);
             link.Stop(new CloseReason(CloseKind.HandlerFailed, $"internal error while writing: {error.Message}"));
         }

@@ -16,7 +16,7 @@ internal sealed class SessionDesk(LocalEntity us, MessengerOptions options, Fill
     private readonly Guests _guests = new(options.Accepted);
     private SessionTable _table = new(us, options.Outbox, options.Sessions, random);
 
-    /// <summary>Which addresses are ours decides who wins when both connect. False when there are sessions already.</summary>
+    /// <summary>Sets the local addresses, which decide a connection race. Returns false when sessions already exist.</summary>
     public bool TryMove(LocalEntity to)
     {
         lock (_gate)
@@ -133,7 +133,7 @@ internal sealed class SessionDesk(LocalEntity us, MessengerOptions options, Fill
         }
     }
 
-    /// <summary>The peer has begun anew. Whoever asked for the connection keeps it; one that the peer opened ends.</summary>
+    /// <summary>The peer has restarted. A locally requested connection is kept; one that the peer opened is closed.</summary>
     private SessionRuling Replace(
         Link link, IServerMachine server, SessionDecision.Open open, EntityAddressVector peer, PeerConnection existing)
     {

@@ -18,7 +18,7 @@ public abstract record ConnectionEffect
 
     public sealed record Delivered(IncomingMessage Message) : ConnectionEffect;
 
-    /// <summary>The peer was alive when it sent this; the stamp is ours.</summary>
+    /// <summary>The peer was alive when it sent this; the timestamp is from the local clock.</summary>
     public sealed record KeepaliveAnswered(UTime Stamp) : ConnectionEffect;
 
     /// <summary>
@@ -29,7 +29,7 @@ public abstract record ConnectionEffect
     /// <summary>The peer connects to us at the same time, and its attempt goes first: close this one and wait.</summary>
     public sealed record WaitForPeer : ConnectionEffect;
 
-    /// <summary>Server: the client was told that it is not let in; it may try once more. The reason is for an operator.</summary>
+    /// <summary>Server: the client was sent a rejection and may retry once. The reason is for the operator.</summary>
     public sealed record Denied(string Reason) : ConnectionEffect;
 
     /// <summary>Send what is written, then close. The reason is for an operator.</summary>

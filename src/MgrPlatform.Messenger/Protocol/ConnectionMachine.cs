@@ -85,7 +85,7 @@ public abstract class ConnectionMachine : ILinkMachine
         return Session!.HasWaiting;
     }
 
-    /// <summary>Writes an acknowledgement of what no message of ours has acknowledged; false when there is nothing.</summary>
+    /// <summary>Acknowledges what no outgoing message has acknowledged yet. Returns false when nothing is pending.</summary>
     public bool WriteOwedAcknowledgement(IBufferWriter<byte> output)
     {
         if (Phase != ConnectionPhase.Ready || !Session!.PeerKeeps || Session.Received == _acknowledged)

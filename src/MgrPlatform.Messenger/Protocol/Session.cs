@@ -151,8 +151,8 @@ public sealed class Session(bool isLossy, SessionLimits limits)
     }
 
     /// <summary>
-    /// The peer has forgotten the session. What it may have received already is lost with it when <paramref name="full"/>,
-    /// for sending it again could act twice; otherwise it is sent anew.
+    /// The peer has forgotten the session. What it may have received already is lost with it when <paramref name="full"/>, because
+    /// resending could apply it twice; otherwise it is resent.
     /// </summary>
     internal void Reset(bool full)
     {

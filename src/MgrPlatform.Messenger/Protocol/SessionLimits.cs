@@ -5,6 +5,6 @@ namespace MgrPlatform.Messenger.Protocol;
 /// <param name="Bytes">Of these.</param>
 public sealed record SessionLimits(int Messages, long Bytes)
 {
-    /// <summary>Room for a burst; one message is always let in, however large.</summary>
+    /// <summary>Large enough for a burst; one message is always accepted, however large.</summary>
     public static readonly SessionLimits Default = new(Messages: 4096, Bytes: 128 * 1024 * 1024);
 }

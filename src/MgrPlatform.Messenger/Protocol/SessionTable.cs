@@ -67,7 +67,7 @@ public sealed class SessionTable(LocalEntity us, SessionLimits limits, int capac
             return IsBefore(ident.Addresses) ? TakeOver(existing, ident) : new SessionDecision.Wait();
         }
 
-        // The same cookie before anything was received: our answer to the first attempt was lost. Otherwise the peer has begun anew.
+        // The same cookie before anything was received means that the first reply was lost. Otherwise the peer has restarted.
         return session.ClientCookie == ident.Cookie && session is { Received: 0, Acknowledged: 0 }
             ? Continue(session, ident)
             : OpenNew(ident, policy, name, session);
@@ -85,7 +85,7 @@ public sealed class SessionTable(LocalEntity us, SessionLimits limits, int capac
         var session = existing.Session;
         if (session.ServerCookie == 0)
         {
-            // It accepted the session that we want to open, but its answer was lost. Nothing has passed in it yet; it is opened anew.
+            // The peer accepted the session, but its reply was lost. The session has carried no messages yet, so it is reopened.
             return new SessionDecision.Reset(Full: false);
         }
 
@@ -127,7 +127,7 @@ public sealed class SessionTable(LocalEntity us, SessionLimits limits, int capac
         return Continue(session, ident) with { Replaced = replaced };
     }
 
-    /// <summary>What we wanted to send goes out over the peer's connection instead of ours.</summary>
+    /// <summary>The queued messages are sent over the peer's connection instead of the locally opened one.</summary>
     private SessionDecision.Open TakeOver(Entry existing, ClientIdent ident)
     {
         _entries[ident.Addresses] = existing with { IsOurs = false };

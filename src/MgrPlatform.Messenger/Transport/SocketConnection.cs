@@ -64,8 +64,8 @@ internal sealed class SocketConnection : ConnectionContext
     }
 
     /// <summary>
-    /// Until the peer has closed its side too. A socket that is closed with something unread in it resets the connection, and what the peer
-    /// has not taken yet of our last words is lost. Whoever disposes of us sets the limit, and aborts.
+    /// Discards input until the peer closes its side. Closing a socket with unread data resets the connection, which loses the final bytes
+    /// that the peer has not read. The code that disposes the connection sets the timeout and aborts.
     /// </summary>
     private async Task DiscardAsync()
     {

@@ -23,7 +23,7 @@ internal sealed class SocketListener(Socket socket, Action<SocketListener> onUnb
             }
             catch (SocketException error) when (error.SocketErrorCode is SocketError.ConnectionReset or SocketError.ConnectionAborted)
             {
-                // It went before it was ours.
+                // The connection closed before it was accepted.
             }
             catch (Exception error) when (_isUnbound && error is SocketException or ObjectDisposedException)
             {

@@ -13,7 +13,7 @@ public sealed class SocketTransport : ITransport, IDisposable
     private readonly ConcurrentDictionary<SocketListener, bool> _listeners = [];
 
     /// <exception cref="AddressInUseException">Somebody listens there already.</exception>
-    /// <exception cref="SocketException">The address is not ours, or the port not allowed.</exception>
+    /// <exception cref="SocketException">The address is not local, or the port is not allowed.</exception>
     public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
     {
         var socket = new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);

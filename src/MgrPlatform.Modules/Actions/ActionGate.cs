@@ -22,7 +22,7 @@ internal sealed class ActionGate(
     public bool IsChange(CommandTarget target, CommandRequest request) =>
         ChangeRules.IsChange(commands, modules, modes, target, request);
 
-    /// <param name="parameters">Of the runner's call, for its trigger.</param>
+    /// <param name="parameters">The parameters of the runner's call, which identify its trigger.</param>
     /// <returns>The result of <paramref name="send"/>, or an empty success in observe mode.</returns>
     public async Task<CommandResult> PassAsync(ModuleCalls caller, ActionText text, JsonElement parameters, Func<Task<CommandResult>> send)
     {

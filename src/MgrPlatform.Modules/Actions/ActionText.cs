@@ -34,7 +34,7 @@ internal readonly record struct ActionText(string Line, bool HidesSomething)
         return new ActionText(ModuleText.Cut(line.ToString(), LongestLine), hides);
     }
 
-    /// <summary>The arguments of a method have no names by which to tell a secret, so none is shown.</summary>
+    /// <summary>The arguments of a method have no names by which to recognize a secret, so none is shown.</summary>
     public static ActionText OfRemoteCall(string module, string method) =>
         new(ModuleText.Cut($"remote {module}.{method}", LongestLine), true);
 

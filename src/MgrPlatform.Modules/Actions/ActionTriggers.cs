@@ -7,7 +7,7 @@ namespace MgrPlatform.Modules.Actions;
 
 /// <summary>
 /// Finds out what a module was doing when it made a call. A runner may report the kind of work in <c>trigger</c>. Otherwise it is inferred
-/// from the requests that the module is handling. The details always come from the host. Safe from any thread.
+/// from the requests that the module is handling. The details always come from the host. Thread-safe.
 /// </summary>
 internal sealed class ActionTriggers(CallerSessions sessions, ModuleCommandTable commands)
 {

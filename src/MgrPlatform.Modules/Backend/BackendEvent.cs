@@ -3,14 +3,14 @@ using System.Text.Json.Nodes;
 
 namespace MgrPlatform.Modules.Backend;
 
-/// <summary>What a backend tells the host.</summary>
+/// <summary>An event that a backend sends to the host.</summary>
 public abstract record BackendEvent
 {
     private BackendEvent()
     {
     }
 
-    /// <summary>Something that modules may ask to be told, see <see cref="NotifyTypes"/>.</summary>
+    /// <summary>A notification that modules can subscribe to; see <see cref="NotifyTypes"/>.</summary>
     /// <param name="Type">One of <see cref="NotifyTypes"/>.</param>
     /// <param name="Id">Empty, a tag, or for <c>clog</c> the entry as an object. Shared: not to be changed.</param>
     /// <param name="Version">Version of the document of that name, or 0.</param>

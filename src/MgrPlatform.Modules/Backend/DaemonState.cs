@@ -4,7 +4,7 @@ namespace MgrPlatform.Modules.Backend;
 
 /// <summary>What is known of one daemon. An immutable snapshot but for <see cref="Counters"/>, whose series grow.</summary>
 /// <param name="Metadata">As the daemon reported it, <c>hostname</c> and <c>ceph_version</c> included.</param>
-/// <param name="Status">What a service daemon said of itself; empty for others.</param>
+/// <param name="Status">The status that a service daemon reported; empty for other daemons.</param>
 /// <param name="Counters">By path, in the order of the paths.</param>
 public sealed record DaemonState(
     DaemonKey Key,

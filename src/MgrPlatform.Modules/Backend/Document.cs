@@ -1,6 +1,6 @@
 namespace MgrPlatform.Modules.Backend;
 
-/// <summary>One version of a snapshot document. Immutable; its JSON is made at most once, on the first request, whoever asks.</summary>
+/// <summary>One immutable version of a snapshot document. Its JSON is serialized at most once, on the first request.</summary>
 public sealed class Document
 {
     private readonly Lazy<ReadOnlyMemory<byte>> _json;

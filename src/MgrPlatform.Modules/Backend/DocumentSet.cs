@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace MgrPlatform.Modules.Backend;
 
-/// <summary>The named documents of a cluster. Written by one loop, read by anybody.</summary>
+/// <summary>The named documents of a cluster. Written by one loop, read from any thread.</summary>
 public sealed class DocumentSet
 {
     private readonly ConcurrentDictionary<string, Document> _documents = new(StringComparer.Ordinal);
@@ -11,7 +11,7 @@ public sealed class DocumentSet
 
     public Document? Find(string name) => _documents.GetValueOrDefault(name);
 
-    /// <summary>Replaces a document whose content is known to have changed; it is serialised only when somebody reads it.</summary>
+    /// <summary>Replaces a document whose content is known to have changed; it is serialised only when it is read.</summary>
     public Document Replace(string name, Func<ReadOnlyMemory<byte>> serialize)
     {
         var document = new Document(name, (Find(name)?.Version ?? 0) + 1, serialize);
@@ -19,7 +19,7 @@ public sealed class DocumentSet
         return document;
     }
 
-    /// <summary>Publishes a content that may be the same as before; tells whether it was new.</summary>
+    /// <summary>Publishes content that may be unchanged, and returns whether it changed.</summary>
     public bool Publish(string name, ReadOnlyMemory<byte> json)
     {
         if (Find(name) is { } current && current.Json.Span.SequenceEqual(json.Span))

@@ -29,13 +29,13 @@ public interface IModuleBackend : IClusterStore
     /// <summary>Changes whenever counters of any daemon change; what <c>get_counters</c> compares.</summary>
     long CountersVersion { get; }
 
-    /// <summary>Null where there is no OSD map to reckon with.</summary>
+    /// <summary>Null when the backend has no OSD map.</summary>
     IPlacement? Placement { get; }
 
     /// <summary>Null where there are no daemons to ask.</summary>
     IPerfQueries? PerfQueries { get; }
 
-    /// <summary>Names of the modules that the cluster wants running, always-on ones included.</summary>
+    /// <summary>Names of the enabled modules, always-on ones included.</summary>
     ImmutableSortedSet<string> EnabledModules { get; }
 
     /// <summary>Stored module options, full keys: <c>mgr/&lt;module&gt;/&lt;name&gt;</c>.</summary>
@@ -69,12 +69,9 @@ public interface IModuleBackend : IClusterStore
     /// <summary>Publishes (null: withdraws) where a module answers; shown by <c>mgr services</c>.</summary>
     void SetServiceUri(string module, string? uri);
 
-    /// <summary>
-    /// The clients of the cluster that modules have themselves; the whole list each time.
-    /// They are shut out when another manager takes over.
-    /// </summary>
+    /// <summary>Sets the complete list of the modules' own cluster clients. They are blocklisted on failover.</summary>
     void SetClients(ImmutableArray<ModuleClient> clients);
 
-    /// <summary>Tells the cluster what modules there are; the whole list each time.</summary>
+    /// <summary>Reports the available modules to the cluster, always as a complete list.</summary>
     void ReportModules(ImmutableArray<ModuleReport> modules);
 }

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace MgrPlatform.Modules.Backend;
 
-/// <summary>Counters of a daemon whose newest values lie side by side.</summary>
+/// <summary>Counters of a daemon whose newest values are stored contiguously.</summary>
 public interface IPackedCounters
 {
     /// <summary>Appends a number for each counter, and two for an average: its sum and its count.</summary>

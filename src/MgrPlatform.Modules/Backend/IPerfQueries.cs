@@ -7,6 +7,6 @@ public interface IPerfQueries
 
     void Remove(long id);
 
-    /// <summary>Hands out a query's rows, and begins anew; null when there is no such query.</summary>
+    /// <summary>Returns and resets a query's rows; null when there is no such query.</summary>
     PerfQueryResult? Take(long id);
 }

@@ -4,7 +4,7 @@ using MgrPlatform.Modules.Options;
 
 namespace MgrPlatform.Modules.Backend;
 
-/// <summary>What a cluster is told of a module, running or not.</summary>
+/// <summary>What is reported to the cluster about a module, running or not.</summary>
 /// <param name="Reason">Why it cannot run; empty when it can.</param>
 public sealed record ModuleReport(
     string Name, bool CanRun, string Reason, ImmutableArray<OptionDeclaration> Options, ImmutableArray<CommandDeclaration> Commands);

@@ -4,7 +4,7 @@ namespace MgrPlatform.Modules.Backend;
 
 /// <summary>What OSDs or metadata servers are to count, for each distinct key. The numbers are Ceph's.</summary>
 /// <param name="Service"><c>osd</c> or <c>mds</c>.</param>
-/// <param name="Keys">What is looked at, and the regular expression whose groups make a row's key.</param>
+/// <param name="Keys">The field to match, and the regular expression whose groups make a row's key.</param>
 /// <param name="Limit">Each daemon reports only a sample of its rows, chosen by this counter.</param>
 public sealed record PerfQuery(
     string Service,

@@ -1,7 +1,7 @@
 namespace MgrPlatform.Modules.Backend;
 
-/// <param name="Moves">So many copies of groups are moved.</param>
+/// <param name="Moves">The number of PG replicas that are moved.</param>
 /// <param name="Items">
-/// By placement group (<c>1.a</c>) all its exceptions from now on: which OSD takes the place of which; none for a group that loses its own.
+/// The complete new upmaps by PG (<c>1.a</c>): which OSD replaces which. Empty for a PG whose upmaps are removed.
 /// </param>
 public sealed record UpmapPlan(int Moves, IReadOnlyDictionary<string, IReadOnlyList<(int From, int To)>> Items);

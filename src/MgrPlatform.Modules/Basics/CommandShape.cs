@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace MgrPlatform.Modules.Basics;
 
-/// <summary>Checks that a command can be carried in a message to or from a module, so that a bad one costs only its sender.</summary>
+/// <summary>Checks that a command can be carried in a message to or from a module, so that a bad one affects only its sender.</summary>
 internal static class CommandShape
 {
     /// <summary>The same limit as for the manager's and the monitors' own commands.</summary>

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace MgrPlatform.Modules.Basics;
 
-/// <summary>The few calls of the C library that .NET has no word for.</summary>
+/// <summary>The few C library calls that have no .NET equivalent.</summary>
 internal static partial class Posix
 {
     private const int FollowNoLinks = 0x100; // AT_SYMLINK_NOFOLLOW
@@ -55,7 +55,7 @@ internal static partial class Posix
     /// <summary>Sends a signal; a negative id names a process group. Nothing happens when it is gone.</summary>
     public static void Signal(int processId, int signal) => _ = Kill(processId, signal);
 
-    /// <summary>Lets everybody else compute first. Nothing happens when it is gone.</summary>
+    /// <summary>Gives a process the lowest CPU priority. Does nothing if it has exited.</summary>
     public static void Defer(int processId) => _ = SetPriority(0, processId, 19);
 
     [LibraryImport("libc", EntryPoint = "setpriority")]

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Modules.Basics;
 
-/// <summary>Folders that only the manager's user may look into.</summary>
+/// <summary>Folders that only the manager's user may access.</summary>
 internal static class PrivateFolder
 {
     private const UnixFileMode Mode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;

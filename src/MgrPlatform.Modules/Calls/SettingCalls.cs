@@ -133,7 +133,7 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
 
     /// <summary>Validates and stores an option of a module; the change comes back through the backend.</summary>
     /// <param name="isLoading">
-    /// The module sets it while it is constructed, as cephadm does: it has not told yet what options there are, so nothing is validated.
+    /// The module sets it while it is constructed, as cephadm does: it has not declared its options yet, so nothing is validated.
     /// </param>
     /// <returns>The text that was stored.</returns>
     private async Task<string?> SetOptionAsync(

@@ -10,8 +10,8 @@ public static class CommandNames
     private const int ShortestCorrected = 4;
 
     /// <summary>
-    /// How the commands begin that mgrp's tables lack: those of Ceph's modules, OSDs and metadata servers, and some of ceph-mon's.
-    /// Any words may follow.
+    /// Prefixes of the commands that mgrp's tables lack: those of Ceph's modules, OSDs and metadata servers, and some of ceph-mon's. Any
+    /// arguments may follow.
     /// </summary>
     private const string OtherCommands = """
         alerts, balancer, bench, bluestore, cache, cephadm, client, cluster, cluster_log, compact, connection, counter dump

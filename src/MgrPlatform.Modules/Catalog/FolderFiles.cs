@@ -13,12 +13,10 @@ internal static class FolderFiles
     private static readonly HashSet<string> Skipped =
         new(StringComparer.Ordinal) { "__pycache__", "obj", "node_modules", "site-packages", "artifacts" };
 
-    /// <summary>
-    /// A folder with more files than this, watched or not, is not loaded: to look at them would hold up the modules beside it.
-    /// </summary>
+    /// <summary>A folder with more files than this, watched or not, is not loaded: scanning it would delay other modules.</summary>
     public const int LimitOfAll = 200_000;
 
-    /// <summary>What is not watched is run all the same (node_modules, compiled Python): everything in a folder.</summary>
+    /// <summary>Lists everything in a folder, because unwatched files (node_modules, compiled Python) are run too.</summary>
     public static IEnumerable<FileSystemInfo> EnumerateAll(string folder) => Enumerate(folder, static name => name is ".git");
 
     public static IEnumerable<FileSystemInfo> Enumerate(string folder) => Enumerate(folder, IsSkipped).Take(Limit);

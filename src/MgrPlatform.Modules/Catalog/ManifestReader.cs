@@ -5,7 +5,7 @@ using MgrPlatform.Modules.Basics;
 
 namespace MgrPlatform.Modules.Catalog;
 
-/// <summary>Reads <c>plugin.json</c> and says everything that is wrong with it at once, each with the field's name.</summary>
+/// <summary>Reads <c>plugin.json</c> and reports all its errors at once, each with the field's name.</summary>
 public static partial class ManifestReader
 {
     internal const int MaximumLength = 256 * 1024;
@@ -177,7 +177,7 @@ public static partial class ManifestReader
                 return [];
             }
 
-            // Only the folder is looked at for who may write to it.
+            // Write permissions are checked only within the folder.
             if (program.Split('/').Contains(".."))
             {
                 _problems.Add($"command: '{program}' must be inside the plugin's folder, an absolute path, or a name in PATH");

@@ -17,7 +17,7 @@ internal static class OperatorLimits
     private const int LongestDeadline = 30 * 24 * 3600; // What a timer can wait.
     private const int LargestAmount = 1 << 24;
 
-    /// <summary>What the cluster is told of every module, beside the module's own options.</summary>
+    /// <summary>The options reported to the cluster for every module, in addition to its own.</summary>
     public static ImmutableArray<OptionDeclaration> Declarations { get; } =
     [
         Option(

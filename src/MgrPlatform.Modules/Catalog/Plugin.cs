@@ -4,7 +4,7 @@ namespace MgrPlatform.Modules.Catalog;
 /// <param name="Name">The module's name; the folder's.</param>
 /// <param name="Folder">Absolute path.</param>
 /// <param name="Manifest">Null for a plugin of ceph-mgr, and for one whose manifest is wrong.</param>
-/// <param name="Problem">Why it may not be loaded, in a sentence; null when it may.</param>
+/// <param name="Problem">The error that prevents loading; null when there is none.</param>
 /// <param name="Stamp">Changes when a file of the folder does.</param>
 public sealed record Plugin(string Name, string Folder, PluginManifest? Manifest, string? Problem, ulong Stamp)
 {
@@ -23,7 +23,7 @@ public sealed record Plugin(string Name, string Folder, PluginManifest? Manifest
 
     public PluginCapabilities Capabilities => Manifest?.Capabilities ?? PluginCapabilities.Unrestricted;
 
-    /// <summary>It has work on a manager that stands by.</summary>
+    /// <summary>It also runs on a standby manager.</summary>
     public bool ServesStandby { get; init; }
 
     public bool IsInHost => Manifest?.IsInHost ?? false;

@@ -78,7 +78,7 @@ public static class PluginCatalog
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            return true; // Whoever reads the folder says what is wrong with it; the folders beside it are found all the same.
+            return true; // The error is reported when the folder is read; sibling folders are still found.
         }
     }
 

@@ -24,7 +24,7 @@ public sealed record PluginManifest(
     /// <summary>The program and its arguments, for <see cref="PluginLanguage.Executable"/>.</summary>
     public ImmutableArray<string> Command { get; init; } = [];
 
-    /// <summary>Runs in one child with all others that say so.</summary>
+    /// <summary>Runs in one child process with all other plugins that set this.</summary>
     public bool IsShared { get; init; }
 
     /// <summary>A run of its own serves on a standby manager.</summary>

@@ -9,7 +9,7 @@ namespace MgrPlatform.Modules.Catalog;
 /// </summary>
 public sealed record PluginSandbox
 {
-    /// <summary>Marks an entry that stands for the value of one of the module's options.</summary>
+    /// <summary>Marks an entry that refers to the value of one of the module's options.</summary>
     public const string OptionPrefix = "option:";
 
     private const string Unconfined = "run without a sandbox";

@@ -5,10 +5,10 @@ using MgrPlatform.Modules.Options;
 
 namespace MgrPlatform.Modules.Declarations;
 
-/// <summary>What a module says of itself when it is loaded: section 3.2 of the runner protocol.</summary>
+/// <summary>What a module declares when it is loaded: section 3.2 of the runner protocol.</summary>
 /// <param name="Reason">Why it cannot run; empty when it can.</param>
 /// <param name="Serves">It has a <c>serve</c> of its own to run.</param>
-/// <param name="Warnings">What its author should know; the module works all the same.</param>
+/// <param name="Warnings">Warnings for the author. The module still works.</param>
 public sealed record ModuleDeclarations(
     ImmutableArray<CommandDeclaration> Commands,
     ImmutableArray<OptionDeclaration> Options,
@@ -21,7 +21,7 @@ public sealed record ModuleDeclarations(
     /// <summary>A module that declares nothing.</summary>
     public static ModuleDeclarations None { get; } = new([], [], [], true, "", false, []);
 
-    /// <summary>It lacks something and was enabled by force: ceph-mgr runs its modules all the same.</summary>
+    /// <summary>It lacks something and was enabled by force: ceph-mgr runs its modules anyway.</summary>
     public bool RunsAnyway { get; init; }
 
     /// <summary>It can return its state when it is shut down for a reload.</summary>

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Dispatch;
 
-/// <summary>Which modules there are and which are to run: gives each plugin an agent, and tells it what the cluster wants.</summary>
+/// <summary>Tracks the available and enabled modules. Gives each plugin an agent and passes it the desired state.</summary>
 internal sealed partial class ModuleRegistry(
     HostEnvironment env, FeatureRegistry features, ModuleDirectory modules, ModuleCommandTable commands, AgentFactory agents,
     HostSignals signals)
@@ -26,16 +26,16 @@ internal sealed partial class ModuleRegistry(
         set => _isStandby = value;
     }
 
-    /// <summary>The package of an enabled module is on its way.</summary>
+    /// <summary>The package of an enabled module is being fetched.</summary>
     public bool IsFetching => Scanner.Coming.Overlaps(env.Backend.EnabledModules);
 
     public bool IsKeptWarm(ModuleAgent agent) => agent.Plugin is { Problem: null, Manifest.IsWarm: true } && IsWanted(agent);
 
-    /// <summary>Behind a load balancer operators switch that off: only the active manager is to answer.</summary>
+    /// <summary>Operators disable this behind a load balancer, where only the active manager should respond.</summary>
     private bool IsServedOnStandby(ModuleAgent agent) => agent.Plugin is { ServesStandby: true } && IsWanted(agent)
         && env.Backend.FindCephOption("mgr_standby_modules")?.ToString() != "false";
 
-    /// <summary>It is enabled, and its agent has not heard yet.</summary>
+    /// <summary>It is enabled, and its agent has not been notified yet.</summary>
     public bool IsAboutToStart(ModuleAgent agent) => !IsStandby && agent.State == ModuleState.Disabled && IsWanted(agent);
 
     /// <summary>Takes a changed package now. Null when its code answers, otherwise why it does not.</summary>
@@ -64,7 +64,7 @@ internal sealed partial class ModuleRegistry(
         }
     }
 
-    /// <summary>Starts what the cluster wants and stops what it does not; each module alone.</summary>
+    /// <summary>Starts the enabled modules and stops the others, each independently.</summary>
     public void Apply()
     {
         lock (_lock)
@@ -110,7 +110,7 @@ internal sealed partial class ModuleRegistry(
         }
     }
 
-    // A host that skips nothing keeps an agent without a folder, which says so.
+    // A host that skips nothing keeps an agent without a folder, which reports the folder as missing.
     private bool IsWanted(ModuleAgent agent) => env.Backend.EnabledModules.Contains(agent.Name)
         && (agent.Plugin is not null || (!env.Options.SkipsMissing && agent.Declarations == ModuleDeclarations.None));
 

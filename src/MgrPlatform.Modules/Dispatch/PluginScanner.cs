@@ -7,10 +7,10 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Dispatch;
 
-/// <summary>Follows the cluster's packages and the plugin paths, in this order, and tells the agents what is new there.</summary>
+/// <summary>Watches the cluster's packages and the plugin paths, in this order, and notifies the agents of changes.</summary>
 internal sealed partial class PluginScanner(HostEnvironment env, FeatureRegistry features, Func<string, ModuleAgent> agentFor)
 {
-    /// <summary>Whoever deletes a folder to copy a new one into its place has so long.</summary>
+    /// <summary>How long a folder may be missing while it is being replaced with a new copy.</summary>
     private static readonly TimeSpan AbsencePatience = TimeSpan.FromSeconds(3);
 
     private readonly Dictionary<string, ulong> _changing = new(StringComparer.Ordinal);
@@ -28,7 +28,7 @@ internal sealed partial class PluginScanner(HostEnvironment env, FeatureRegistry
     /// <summary>What becomes of the module's last change on disk: null when it answers, else why it does not.</summary>
     public Task<string?> LoadOf(string name) => _loads.GetValueOrDefault(name) ?? Task.FromResult<string?>(null);
 
-    /// <summary>Scans when a package has come or gone.</summary>
+    /// <summary>Scans when a package was added or removed.</summary>
     public void FollowPackages()
     {
         var state = features.FollowPackages();
@@ -62,7 +62,7 @@ internal sealed partial class PluginScanner(HostEnvironment env, FeatureRegistry
             return;
         }
 
-        // A folder must not run for a moment in the place of a package that is on its way.
+        // A folder must not run, even briefly, in place of a package that is being fetched.
         foreach (var plugin in found.Values.Where(plugin => !coming.Contains(plugin.Name)))
         {
             _absentSince.Remove(plugin.Name);

@@ -11,7 +11,7 @@ internal sealed class Gate(int capacity, TimeSpan timeout, string busy)
     private readonly SemaphoreSlim _free = new(capacity);
 
     /// <returns>Dispose it to leave.</returns>
-    /// <exception cref="CommandException">The gate stayed full.</exception>
+    /// <exception cref="CommandException">No slot became free in time.</exception>
     public async Task<IDisposable> EnterAsync(CancellationToken cancellationToken) => await _free.WaitAsync(timeout, cancellationToken)
         ? new Lease(() => _free.Release())
         : throw new CommandException(Errno.Busy, busy);

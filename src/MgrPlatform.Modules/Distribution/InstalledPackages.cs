@@ -57,7 +57,7 @@ internal sealed class InstalledPackages(HostEnvironment env, PackageCache cache)
         }
     }
 
-    /// <summary>By the keys that are trusted now, so that it also works for a package that mgrp 0.2 installed.</summary>
+    /// <summary>Uses the keys that are trusted now, so that it also works for a package that mgrp 0.2 installed.</summary>
     private PackageSigner? FindSigner(PackageRecords records, string module, string sha256)
     {
         var keys = records.TrustedKeys.ToList();

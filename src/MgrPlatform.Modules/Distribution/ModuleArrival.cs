@@ -12,7 +12,7 @@ internal sealed class ModuleArrival(HostEnvironment env, ModuleDirectory modules
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
-    /// <returns>Where it is then, or when patience has ended.</returns>
+    /// <returns>The module's status at that point, or when the wait times out.</returns>
     public async Task<ModuleStatus?> WaitAsync(string module, CancellationToken cancellationToken)
     {
         for (var end = env.Clock() + Patience; ; await Task.Delay(Pause, env.Time, cancellationToken))

@@ -9,8 +9,8 @@ using MgrPlatform.Modules.Settings;
 namespace MgrPlatform.Modules.Distribution;
 
 /// <summary>
-/// The packages that a manager has: <c>packages/SHA256/</c> in its state folder, with the package and its plugin folder. Nothing is synced
-/// to disk, for all can be had again: a folder is held against its checksums before a term of the manager first uses it.
+/// A manager's local packages: <c>packages/SHA256/</c> in its state folder holds the package and its plugin folder. Nothing is synced to
+/// disk, because all of it can be fetched again. A folder's checksums are verified before its first use in a term.
 /// </summary>
 internal sealed class PackageCache(ModuleHostOptions options)
 {
@@ -75,7 +75,7 @@ internal sealed class PackageCache(ModuleHostOptions options)
         }
     }
 
-    /// <summary>Removes all other packages, and what a killed manager had half unpacked. Not while one is being added.</summary>
+    /// <summary>Removes all other packages, and what a killed manager had half unpacked. Must not run during an add.</summary>
     public void Keep(IReadOnlySet<string> checksums)
     {
         foreach (var folder in Directory.Exists(options.PackageDirectory) ? Directory.GetDirectories(options.PackageDirectory) : [])

@@ -9,8 +9,8 @@ using MgrPlatform.Modules.Settings;
 namespace MgrPlatform.Modules.Distribution;
 
 /// <summary>
-/// Installs, upgrades, rolls back and removes. A package is verified and loaded once before the cluster hears of it; its pieces are written
-/// next, and one key last. Each step may be repeated: a client whose manager dies sends its command to the next one.
+/// Installs, upgrades, rolls back and removes. A package is verified and loaded once before it is published; its chunks are written next,
+/// and one key last. Each step is idempotent: a client whose manager dies sends its command to the next one.
 /// </summary>
 internal sealed class PackageInstaller(
     HostEnvironment env, ModuleModes modes, PackageStore store, PackageCache cache, PackageMirror mirror, PackageChanges changes,
@@ -279,7 +279,7 @@ internal sealed class PackageInstaller(
         await changes.TryAsync(module, sha256, client.Token);
         client.ThrowIfGone();
 
-        // The same one is stored again too: that mends lost pieces, and a URL that has moved.
+        // An identical package is stored again too, which restores lost chunks and updates a changed URL.
         var package = new StoredPackage(contents.Version, sha256);
         package = new FileInfo(cache.ArchiveOf(sha256)).Length > PackageContents.MostStoredBytes
             ? package with { Url = order.Url!.OriginalString }

@@ -19,7 +19,7 @@ internal static class PackageLocation
             : uri.UserInfo.Length > 0 ? throw new CommandException(Errno.Invalid, "the URL must not contain a user name or password")
             : uri;
 
-    /// <summary>Of a URL only the origin, because its path or query may contain a token.</summary>
+    /// <summary>Shows only a URL's origin, because its path or query may contain a token.</summary>
     public static string Show(Uri uri) => uri.IsFile ? ControlCharacters.Replace(uri.LocalPath) : $"{uri.Scheme}://{uri.Authority}";
 
     public static Uri Beside(Uri index, string file) => index.IsFile

@@ -8,8 +8,8 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.Modules.Distribution;
 
 /// <summary>
-/// Keeps a manager's packages as the cluster has them, active or standing by. Each is fetched by itself, so that one whose server hangs
-/// delays no other; until it is there the version before it goes on.
+/// Keeps the packages of an active or standby manager in sync with the cluster. Each is fetched separately, so a hanging server delays no
+/// other package. The previous version keeps running until the new one arrives.
 /// </summary>
 internal sealed partial class PackageMirror(
     HostEnvironment env, ModuleDirectory modules, PackageStore store, PackageCache cache, HostSignals signals) : IHostFeature
@@ -46,7 +46,7 @@ internal sealed partial class PackageMirror(
         }
     }
 
-    /// <summary>Begins to fetch what is lacking, and takes what has come.</summary>
+    /// <summary>Starts fetching missing packages and collects the completed ones.</summary>
     public MirrorState Follow()
     {
         lock (_lock)

@@ -8,6 +8,6 @@ public sealed record PackageOptions
     /// <summary>Managers whose modules differ for this long are named in health.</summary>
     public TimeSpan VersionPatience { get; init; } = TimeSpan.FromSeconds(15);
 
-    /// <summary>How long a new version is watched after an upgrade, unless the command says otherwise.</summary>
+    /// <summary>How long a new version is watched after an upgrade by default.</summary>
     public int UpgradeWatchSeconds { get; init; } = 5;
 }

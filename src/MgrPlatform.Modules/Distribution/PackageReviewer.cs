@@ -43,7 +43,7 @@ internal sealed class PackageReviewer(
     /// <summary>A manifest without a sandbox adds nothing to the one that the operator imposes.</summary>
     private static ModuleAccess Confined(ModuleAccess access) => access with { Sandbox = access.Sandbox ?? PluginSandbox.Strictest };
 
-    /// <summary>Of the replaced package; else of what this manager has under that name, which may be a plugin folder.</summary>
+    /// <summary>The access of the replaced package, or else of the local module of that name, which may be a plugin folder.</summary>
     private ModuleAccess? FindAccess(string module, StoredPackage? replaced)
     {
         if (replaced is not null && PluginCatalog.Read(cache.FolderOf(replaced.Sha256, module)).Manifest is { } manifest)

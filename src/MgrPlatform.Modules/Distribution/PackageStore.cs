@@ -6,7 +6,7 @@ using MgrPlatform.Modules.Packages;
 
 namespace MgrPlatform.Modules.Distribution;
 
-/// <summary>Packages in the monitors' key-value store. The pieces lie outside <c>mgr/</c>: no manager holds them in memory.</summary>
+/// <summary>Packages in the monitors' key-value store. The chunks are outside <c>mgr/</c>: no manager caches them.</summary>
 internal sealed class PackageStore(IModuleBackend backend, TimeProvider time)
 {
     internal const string PiecePrefix = "mgrp/packages/";
@@ -15,10 +15,10 @@ internal sealed class PackageStore(IModuleBackend backend, TimeProvider time)
     private const int SmallestPiece = 1024;
     private const int AtOnce = 32; // They share a commit.
 
-    /// <summary>The store has no compare-and-swap: a younger upload may be under way at a manager that has replaced this one.</summary>
+    /// <summary>The store has no compare-and-swap: a younger upload may be in progress at a manager that has replaced this one.</summary>
     private static readonly TimeSpan Abandoned = TimeSpan.FromHours(1);
 
-    /// <summary>From the monitors: what a manager that has just taken over was told may be a change behind.</summary>
+    /// <summary>Reads from the monitors, because the local copy may be one change behind right after a failover.</summary>
     public async Task<PackageRecords> ReadAsync(CancellationToken cancellationToken) =>
         new(await backend.ReadStoreAsync(PackageRecords.Prefix, cancellationToken));
 

@@ -20,10 +20,10 @@ internal sealed class VersionWatch(
     private (long Version, Dictionary<string, string[]> Modules) _standbys = (-1, []);
     private TimeSpan _next;
 
-    /// <summary>Of this manager's key.</summary>
+    /// <summary>The pending write of this manager's key.</summary>
     public Task Writing { get; private set; } = Task.CompletedTask;
 
-    /// <summary>Those that have lasted longer than it takes a package to arrive.</summary>
+    /// <summary>The differences that have lasted longer than it takes a package to arrive.</summary>
     public IEnumerable<(string Module, string Text)> Differences =>
         _since.Where(found => env.Clock() - found.Value >= options.VersionPatience).Select(static found => found.Key).Order();
 

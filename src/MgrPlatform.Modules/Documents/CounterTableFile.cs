@@ -6,8 +6,8 @@ using MgrPlatform.Modules.Backend;
 namespace MgrPlatform.Modules.Documents;
 
 /// <summary>
-/// The newest values of all counters in one file in memory (plugin-sdk/protocol, 4.6), as the numbers that they are: as JSON those of a
-/// thousand OSDs are 20 MB. It is replaced in one step, so whoever has opened it reads one version.
+/// The newest values of all counters in one file in memory (plugin-sdk/protocol, 4.6), in binary: as JSON those of a thousand OSDs are 20
+/// MB. It is replaced atomically, so a reader always sees one version.
 /// </summary>
 internal sealed class CounterTableFile(IModuleBackend backend, string folder)
 {

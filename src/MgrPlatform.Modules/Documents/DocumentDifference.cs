@@ -147,7 +147,7 @@ internal static class DocumentDifference
     }
 
     /// <summary>
-    /// A place in the older text, which is JSON without blanks between its parts; any other text ends in "the whole document".
+    /// A position in the older text, which must be compact JSON. Any other text falls back to sending the whole document.
     /// </summary>
     private ref struct Cursor(ReadOnlySpan<byte> text)
     {

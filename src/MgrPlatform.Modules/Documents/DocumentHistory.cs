@@ -3,9 +3,8 @@ using MgrPlatform.Modules.Backend;
 namespace MgrPlatform.Modules.Documents;
 
 /// <summary>
-/// The version of each large document that was handed out last, to tell a reader who holds it only what has changed since. Bounded by the
-/// names: one earlier version each. The changes between two versions are found once, whoever asks and however many do. Safe from any
-/// thread.
+/// Keeps the last served version of each large document, so that a reader that has it receives only the changes. One earlier version is
+/// kept per name. The difference between two versions is computed once for all readers. Thread-safe.
 /// </summary>
 internal sealed class DocumentHistory
 {

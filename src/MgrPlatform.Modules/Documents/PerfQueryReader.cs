@@ -37,7 +37,7 @@ internal static partial class PerfQueryReader
         "subv_avg_write_latency", "subv_quota_bytes", "subv_used_bytes",
     ];
 
-    /// <exception cref="ModuleCallException">Says what is wrong with it.</exception>
+    /// <exception cref="ModuleCallException">The query is invalid. The message gives the reason.</exception>
     public static PerfQuery Read(string service, JsonElement query, int release = 0)
     {
         (string[] keyNames, string[] counterNames) = service switch

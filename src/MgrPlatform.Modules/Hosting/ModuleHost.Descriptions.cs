@@ -27,7 +27,7 @@ public sealed partial class ModuleHost
         }
     }
 
-    /// <summary>One after the other, and told as one change: the monitors are not asked to take a new list for each.</summary>
+    /// <summary>Describes the modules sequentially and reports one change, so that the monitors get only one new list.</summary>
     private async Task DescribeAsync(ModuleAgent[] agents)
     {
         try

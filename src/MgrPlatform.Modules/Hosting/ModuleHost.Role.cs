@@ -11,8 +11,8 @@ public sealed partial class ModuleHost
     public bool IsFailingOver { get; set; }
 
     /// <summary>
-    /// For a manager that stands by: looks for plugins and loads the enabled ones whose manifest says <c>"standby": "warm"</c>. They may
-    /// look at the cluster and change nothing, until <see cref="StartAsync"/> puts them in charge.
+    /// For a standby manager: looks for plugins and loads the enabled ones whose manifest sets <c>"standby": "warm"</c>. They have
+    /// read-only access to the cluster until <see cref="StartAsync"/> activates them.
     /// </summary>
     public Task StandByAsync(CancellationToken cancellationToken)
     {
@@ -24,7 +24,7 @@ public sealed partial class ModuleHost
     }
 
     /// <summary>
-    /// Looks for plugins and starts the enabled ones; returns when they are on their way, see <see cref="WhenSettledAsync"/>.
+    /// Looks for plugins and starts the enabled ones; returns while they are starting; see <see cref="WhenSettledAsync"/>.
     /// </summary>
     public Task StartAsync(CancellationToken cancellationToken)
     {
@@ -50,7 +50,7 @@ public sealed partial class ModuleHost
         return Task.CompletedTask;
     }
 
-    /// <summary>Completes when no module that is kept warm is still loading; tells how many are loaded.</summary>
+    /// <summary>Completes when no module that is kept warm is still loading; returns how many are loaded.</summary>
     public async Task<int> WhenWarmAsync(CancellationToken cancellationToken)
     {
         bool IsLoading(ModuleAgent agent) => agent.State is (ModuleState.Discovered or ModuleState.Starting) && _registry.IsKeptWarm(agent);
@@ -70,7 +70,7 @@ public sealed partial class ModuleHost
             && (_registry.IsAboutToStart(agent) || agent.State is ModuleState.Discovered or ModuleState.Starting);
     }
 
-    /// <summary>Completes when the command's module has come up, or never will.</summary>
+    /// <summary>Completes when the command's module has started, or never will.</summary>
     public async Task WhenArrivedAsync(CommandEntry entry, CancellationToken cancellationToken)
     {
         await _signals.WhenAsync(() => Commands.Find(entry.Prefix) is not { } current || !IsOnItsWay(current), cancellationToken);
@@ -103,7 +103,7 @@ public sealed partial class ModuleHost
 
     private void StartLoop() => _loop = Task.Run(RunAsync, CancellationToken.None);
 
-    /// <summary>Tells the host what the cluster's monitors describe to clients, this manager's predecessor's commands included.</summary>
+    /// <summary>Sets the commands that the monitors advertise to clients, including those of the previous manager.</summary>
     public void SetClusterCommands(CommandTable commands)
     {
         _commands.SetClusterCommands(commands, _modules.Find);

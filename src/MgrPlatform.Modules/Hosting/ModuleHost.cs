@@ -8,8 +8,8 @@ using MgrPlatform.Modules.Settings;
 namespace MgrPlatform.Modules.Hosting;
 
 /// <summary>
-/// Runs the modules of a manager: finds their plugins, keeps the ones that the cluster wants running, routes commands and notifications to
-/// them, and replaces them live. It knows the cluster only as an <see cref="IModuleBackend"/>.
+/// Runs the modules of a manager: finds their plugins, keeps the enabled ones running, routes commands and notifications to them, and
+/// replaces them live. It knows the cluster only as an <see cref="IModuleBackend"/>.
 /// </summary>
 public sealed partial class ModuleHost : IAsyncDisposable
 {
@@ -47,7 +47,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
         features.ModuleChanged += OnModuleChanged;
     }
 
-    /// <summary>Told of every change of a module's state, on the module's own loop: must be quick.</summary>
+    /// <summary>Raised on the module's own loop for every state change. Handlers must return quickly.</summary>
     public event Action<ModuleStatus>? ModuleChanged;
 
     /// <summary>The host's own commands and those of all modules.</summary>
@@ -58,10 +58,10 @@ public sealed partial class ModuleHost : IAsyncDisposable
 
     public ModuleHostOptions Options => _env.Options;
 
-    /// <summary>What looks after the modules. It ends before the host does only when it fails; then the host is to be given up.</summary>
+    /// <summary>The loop that supervises the modules. It ends early only on failure, and the host must then be discarded.</summary>
     public Task Running => _loop;
 
-    /// <summary>Completes when no enabled module is on its way any more: each runs, or has failed, or cannot run here.</summary>
+    /// <summary>Completes when no enabled module is still starting: each runs, or has failed, or cannot run here.</summary>
     public async Task WhenSettledAsync(CancellationToken cancellationToken)
     {
         await _signals.WhenAsync(AreModulesSettled, cancellationToken);
@@ -123,7 +123,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
         ModuleChanged?.Invoke(agent.Status());
     }
 
-    /// <summary>The host's one loop: looks at the disk, at what the cluster wants, at what the modules use, and at their health.</summary>
+    /// <summary>The host's only loop. It checks the disk, the desired state, and the modules' resource usage and health.</summary>
     private async Task RunAsync()
     {
         var options = _env.Options;

@@ -3,7 +3,7 @@ using MgrPlatform.Commands;
 
 namespace MgrPlatform.Modules.Lifecycle;
 
-/// <summary>Who sent the commands that are under way, so that a module can ask whether its caller may do more.</summary>
+/// <summary>The callers of the commands in progress, so that a module can check its caller's other permissions.</summary>
 internal sealed class CallerSessions
 {
     private readonly ConcurrentDictionary<long, CommandRequest> _underWay = new();

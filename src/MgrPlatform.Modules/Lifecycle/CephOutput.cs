@@ -1,8 +1,8 @@
 namespace MgrPlatform.Modules.Lifecycle;
 
 /// <summary>
-/// What ceph-mgr makes of a Python module's stdout before anybody sees it: empty lines are dropped, and every line ends with a newline
-/// (tried on 16.2.15, where it holds inside JSON too). Modules written for it rely on it; others are passed on as they are.
+/// How ceph-mgr normalizes a Python module's stdout: empty lines are dropped, and every line ends with a newline (observed on 16.2.15,
+/// where it holds inside JSON too). Modules written for it rely on it; others are passed on as they are.
 /// </summary>
 internal static class CephOutput
 {

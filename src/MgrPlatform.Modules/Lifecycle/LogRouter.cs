@@ -11,7 +11,7 @@ internal sealed class LogRouter(HostEnvironment env) : IDisposable
 {
     private readonly ModuleLogFiles _files = new(env.Options.LogDirectory, env.Backend.Identity.ManagerId);
 
-    /// <summary>Sends a module's line where its options want it besides the manager's log.</summary>
+    /// <summary>Sends a module's log line to the destinations in its options, in addition to the manager's log.</summary>
     public void Route(ModuleAgent agent, ModuleLogLine line)
     {
         static bool IsTrue(string? text) => OptionText.Read("bool", text ?? "")?.Text == "true";

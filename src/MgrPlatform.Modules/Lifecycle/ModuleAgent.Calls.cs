@@ -9,7 +9,7 @@ namespace MgrPlatform.Modules.Lifecycle;
 /// <content>Calls into the module. They go straight to its current run.</content>
 internal sealed partial class ModuleAgent
 {
-    /// <summary>Of the code that runs, if any does.</summary>
+    /// <summary>Refers to the running code, if there is any.</summary>
     public bool HasManifest => (Current?.Plugin ?? Plugin) is { IsCephPlugin: false };
 
     /// <summary>Takes a place in the current run, which the caller must give back with <see cref="ModuleRun.Leave"/>.</summary>

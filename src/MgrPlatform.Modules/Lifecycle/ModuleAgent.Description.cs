@@ -4,12 +4,12 @@ using MgrPlatform.Modules.Options;
 
 namespace MgrPlatform.Modules.Lifecycle;
 
-/// <content>What the module offers, known before it is enabled: its options can be set first, and its commands say what to do.</content>
+/// <content>A module's declarations before it is enabled, so that its options can be set and its commands give a hint.</content>
 internal sealed partial class ModuleAgent
 {
     private Description? _description;
 
-    /// <summary>Of what is loaded; else of what was loaded last.</summary>
+    /// <summary>The declarations of the loaded code, or else of the code that was loaded last.</summary>
     public ModuleDeclarations Declarations =>
         Loaded?.Declarations ?? Volatile.Read(ref _description)?.Declarations ?? ModuleDeclarations.None;
 
@@ -17,7 +17,7 @@ internal sealed partial class ModuleAgent
     public OptionTable? Options =>
         Loaded?.Options ?? (Declarations.Options is { IsEmpty: false } declared ? new OptionTable(Name, declared) : null);
 
-    /// <summary>It is not enabled, and nobody has looked yet at what is on disk now.</summary>
+    /// <summary>It is not enabled, and the version on disk has not been inspected yet.</summary>
     public bool IsUnknown => State == ModuleState.Disabled && Plugin is { Problem: null } plugin
         && Volatile.Read(ref _description)?.Stamp != plugin.Stamp;
 

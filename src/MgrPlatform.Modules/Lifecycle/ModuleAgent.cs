@@ -11,7 +11,7 @@ namespace MgrPlatform.Modules.Lifecycle;
 
 /// <summary>
 /// Drives one module: every input passes through one queue into its machine, and every effect is carried out before the next input.
-/// Commands do not pass the queue: they go straight to the run in charge.
+/// Commands bypass the queue: they go straight to the active run.
 /// </summary>
 internal sealed partial class ModuleAgent : IAsyncDisposable
 {
@@ -59,7 +59,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     /// <summary>The folder as last found; null when there is none of this name.</summary>
     public Plugin? Plugin => Volatile.Read(ref _plugin);
 
-    /// <summary>Of what is loaded; else of what is on disk.</summary>
+    /// <summary>The version of the loaded code, or else of the code on disk.</summary>
     public string Version => (Loaded?.Plugin ?? Plugin)?.Version ?? "";
 
     public ModuleState State => _standing.State;
@@ -67,10 +67,10 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
     /// <summary>The run that answers commands, or null.</summary>
     public ModuleRun? Current => Volatile.Read(ref _route).Run;
 
-    /// <summary>The run that is in charge, or will be when the manager becomes active.</summary>
+    /// <summary>The active run, or the one that will be activated when the manager becomes active.</summary>
     public ModuleRun? Loaded => Current ?? Volatile.Read(ref _held);
 
-    /// <summary>The manager stands by, and this module with it: it may look, and change nothing.</summary>
+    /// <summary>The manager is a standby, so this module has read-only access.</summary>
     public bool IsStandby => _isStandby;
 
     public bool ServesStandby => _machine.ServesStandby;
@@ -96,7 +96,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
 
     public void Post(ModuleInput input) => _inbox.Add(input);
 
-    /// <summary>Loads what is on disk, beside what runs. Null when it answers now, otherwise why it does not.</summary>
+    /// <summary>Loads the code on disk alongside the running code. Returns null once it is serving, otherwise the error.</summary>
     public Task<string?> ReloadAsync(CancellationToken cancellationToken) => RequestAsync(new ModuleInput.Reload(), cancellationToken);
 
     /// <inheritdoc cref="ModuleInbox.Add"/>
@@ -216,11 +216,11 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             // A standby's run stays read-only while it shuts down: the active manager's run owns the store and the cluster.
             _isStandby = _machine.IsHeld || (_isStandby && _machine.State == ModuleState.Draining);
             effects.ForEach(Execute);
-            PublishState(); // Last: whoever sees "running" finds the commands there.
+            PublishState(); // Last, so that the commands exist once the state is "running".
         }
         catch (Exception error)
         {
-            StepFailed(_env.Logger, error, Name); // A mistake of ours costs this step; the module must still be stoppable.
+            StepFailed(_env.Logger, error, Name); // A bug fails only this step; the module must still be stoppable.
         }
 
         effects.ForEach(CompleteReloads); // After the state is published, so that a caller with the result also sees its state.
@@ -255,7 +255,7 @@ internal sealed partial class ModuleAgent : IAsyncDisposable
             Log.WriteState($"{State}{(_machine.Reason.Length > 0 ? $": {_machine.Reason}" : "")}");
             if (State is ModuleState.Failed or ModuleState.Backoff)
             {
-                // Without what was said of its state then: it outlasts that.
+                // Omit the description of the module's state, because the error outlives that state.
                 Account.SetLastError(
                     _machine.RestartReason is { Length: > 0 } cause && _machine.Reason.StartsWith(cause, StringComparison.Ordinal)
                         ? cause

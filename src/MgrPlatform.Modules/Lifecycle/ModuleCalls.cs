@@ -20,7 +20,7 @@ internal sealed class ModuleCalls(FeatureRegistry features, ModuleAgent agent, P
 
     public int Run => run;
 
-    /// <summary>It changes nothing to its end, which comes after the manager has become active.</summary>
+    /// <summary>This run stays read-only until it ends, which happens after the manager has become active.</summary>
     public bool IsStandbyRun { get; init; }
 
     public async ValueTask<RpcAnswer> CallAsync(string method, JsonElement parameters, CancellationToken cancellationToken)
@@ -112,7 +112,7 @@ internal sealed class ModuleCalls(FeatureRegistry features, ModuleAgent agent, P
             }
         }
 
-        // ceph-mgr's health begins with the exception's own words, and what watches Ceph's modules looks for them there.
+        // ceph-mgr's health text begins with the exception message, and monitoring tools expect it there.
         agent.Fault(
             run,
             agent.Plugin is { IsCephPlugin: true } && message.Split(": ", 2) is [var type, { Length: > 0 } words]

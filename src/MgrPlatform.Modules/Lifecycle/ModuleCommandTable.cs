@@ -57,8 +57,8 @@ internal sealed partial class ModuleCommandTable(TimeProvider time, ILogger logg
     }
 
     /// <summary>
-    /// Learns what the cluster's clients know. A module's command of the same name as one of the monitors would take its place in every
-    /// client, so it is not listed. One that a manager before us answered stays listed while a module is missing: whoever sends it is told.
+    /// Sets the commands that clients know. A module command named like a monitor command would shadow it in every client, so it is not
+    /// listed. A previous manager's command stays listed while a module is missing, so that its sender gets an explanation.
     /// </summary>
     public void SetClusterCommands(CommandTable commands, Func<string, ModuleAgent?> findModule)
     {
@@ -114,7 +114,7 @@ internal sealed partial class ModuleCommandTable(TimeProvider time, ILogger logg
         }
     }
 
-    /// <summary>The module's folder is gone. While it is missed its commands stay listed, and say so.</summary>
+    /// <summary>The module's folder is gone. While the module is missing, its commands stay listed and report that.</summary>
     public void ForgetCommands(ModuleAgent agent)
     {
         lock (_tableLock)
@@ -125,7 +125,7 @@ internal sealed partial class ModuleCommandTable(TimeProvider time, ILogger logg
         }
     }
 
-    /// <summary>Lists commands of modules that are not enabled: who sends one is told what to do.</summary>
+    /// <summary>Lists the commands of disabled modules. A client that sends one learns how to enable the module.</summary>
     public void OfferCommands(IEnumerable<ModuleAgent> agents)
     {
         lock (_tableLock)
@@ -145,7 +145,7 @@ internal sealed partial class ModuleCommandTable(TimeProvider time, ILogger logg
     private bool IsHidden(CommandEntry entry) => entry.Owner != CommandTable.HostOwner
         && (_monitors.Contains(entry.Prefix) || CommandCatalog.Manager.Table.Find(entry.Prefix) is not null);
 
-    /// <summary>What one module has given up goes to a running one that was refused it.</summary>
+    /// <summary>Gives the commands that one module has released to a running module that was refused them.</summary>
     private void HandOver()
     {
         foreach (var (module, commands) in _declared)

@@ -12,7 +12,7 @@ public abstract record ModuleEffect
     /// <summary>Start a run and report <see cref="ModuleInput.RunReady"/>, RunUnable or RunNotStarted.</summary>
     public sealed record StartRun(int Run, bool IsStandby = false, bool IsAttached = false) : ModuleEffect;
 
-    /// <summary>This run is loaded and waits for the host to become active; nobody is sent to it.</summary>
+    /// <summary>This run is loaded and waits for the host to become active; it receives no calls.</summary>
     public sealed record Hold(int Run) : ModuleEffect;
 
     /// <summary>From now on commands and notifications go to this run, in one step.</summary>
@@ -27,16 +27,16 @@ public abstract record ModuleEffect
     /// <summary>Let the run finish what it answers, ask it to shut down, end it; then report <see cref="ModuleInput.RunEnded"/>.</summary>
     public sealed record Retire(int Run, ShutdownReason Reason) : ModuleEffect;
 
-    /// <summary>End the run at once; then report <see cref="ModuleInput.RunEnded"/> if it was in charge or draining.</summary>
+    /// <summary>Kill the run at once; then report <see cref="ModuleInput.RunEnded"/> if it was active or draining.</summary>
     public sealed record Kill(int Run, string Reason) : ModuleEffect;
 
     /// <summary>After the delay report <see cref="ModuleInput.BackoffElapsed"/> with this number.</summary>
     public sealed record ArmBackoff(int Number, TimeSpan Delay) : ModuleEffect;
 
-    /// <summary>This run's code answers now: whoever waited for this run or an earlier one is served.</summary>
+    /// <summary>This run is now serving. Waits for this run or an earlier one complete.</summary>
     public sealed record LoadDone(int Run) : ModuleEffect;
 
-    /// <summary>This run did not come up (<see cref="AnyRun"/>: none will); older code, if there is any, answers on.</summary>
+    /// <summary>This run did not start (<see cref="AnyRun"/>: none will); older code, if there is any, keeps serving.</summary>
     public sealed record LoadFailed(int Run, string Reason) : ModuleEffect
     {
         public const int AnyRun = int.MaxValue;

@@ -32,22 +32,22 @@ public abstract record ModuleInput
     /// <summary>The host is listening for this run, which the command line starts.</summary>
     public sealed record AttachReady(int Run, string CommandLine) : ModuleInput;
 
-    /// <summary>Nobody started this run in time.</summary>
+    /// <summary>This run was not started manually before the timeout.</summary>
     public sealed record AttachExpired(int Run) : ModuleInput;
 
     /// <summary>The run cannot start for a reason that is not the module's and may pass, such as a full disk.</summary>
     public sealed record RunBlocked(int Run, string Reason) : ModuleInput;
 
-    /// <summary>The folder may not be loaded (its manifest is wrong, somebody else can write to it).</summary>
+    /// <summary>The folder may not be loaded (its manifest is invalid, or another user can write to it).</summary>
     public sealed record Refused(string Reason) : ModuleInput;
 
     /// <summary>The run is up, has declared itself, and can run.</summary>
     public sealed record RunReady(int Run) : ModuleInput;
 
-    /// <summary>The run is up but says that it cannot run here, or its runtime is missing.</summary>
+    /// <summary>The run is up but reports that it cannot run here, or its runtime is missing.</summary>
     public sealed record RunUnable(int Run, string Reason) : ModuleInput;
 
-    /// <summary>The run did not come up. Permanent: only a change of the code helps.</summary>
+    /// <summary>The run failed to start. A permanent failure requires a code change.</summary>
     public sealed record RunNotStarted(int Run, string Reason, bool IsPermanent) : ModuleInput;
 
     /// <summary>A run that was up has ended and everything of it is gone. Blameless: another module took it along.</summary>

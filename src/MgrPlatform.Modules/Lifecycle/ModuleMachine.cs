@@ -4,9 +4,9 @@ using MgrPlatform.PluginSdk;
 namespace MgrPlatform.Modules.Lifecycle;
 
 /// <summary>
-/// A module's life as a pure machine: what happens goes in, what to do comes out. It owns no process, timer or clock.
-/// A reload starts the new run beside the old one, and switches only when the new one is ready; the new serve starts when the old run is
-/// gone, so that both never hold one port.
+/// A module's lifecycle as a pure state machine from inputs to effects. It owns no process, timer or clock. A reload starts the new run
+/// beside the old one, and switches only when the new one is ready; the new serve starts when the old run is gone, so that both never hold
+/// one port.
 /// </summary>
 public sealed class ModuleMachine(RestartBudget budget)
 {
@@ -15,7 +15,7 @@ public sealed class ModuleMachine(RestartBudget budget)
     private readonly Queue<TimeSpan> _failures = new();
     private int _lastRun;
     private int? _candidate;   // Coming up.
-    private int? _current;     // In charge.
+    private int? _current;     // The active run.
     private readonly HashSet<int> _leaving = []; // Draining, or being killed: not gone yet.
     private int? _serving;     // The last run whose serve was started.
     private int _lastBackoff;
@@ -36,7 +36,7 @@ public sealed class ModuleMachine(RestartBudget budget)
     /// <summary>Why the newest code on disk does not run while older code does; empty when it does.</summary>
     public string ReloadProblem { get; private set; } = "";
 
-    /// <summary>Times that a failure ended a run, over the module's life.</summary>
+    /// <summary>How many runs have ended in failure over the module's lifetime.</summary>
     public int Restarts { get; private set; }
 
     /// <summary>Why the last of these runs ended.</summary>
@@ -44,7 +44,7 @@ public sealed class ModuleMachine(RestartBudget budget)
 
     public int? CurrentRun => _current;
 
-    /// <summary>Wanted, and held back because the host stands by.</summary>
+    /// <summary>Enabled, but not started because the host is a standby.</summary>
     public bool IsHeld => _isHeld;
 
     /// <summary>Held, and its runs serve as a standby's.</summary>
@@ -157,7 +157,7 @@ public sealed class ModuleMachine(RestartBudget budget)
         }
     }
 
-    /// <summary>The host is active now. What failed meanwhile is tried anew: then it was nobody's loss.</summary>
+    /// <summary>The host is now active. Loads that failed on standby, where that did no harm, are retried.</summary>
     private void Release(ICollection<ModuleEffect> effects)
     {
         _isHeld = false;
@@ -411,7 +411,7 @@ public sealed class ModuleMachine(RestartBudget budget)
     private void Fail(string reason, TimeSpan now, ICollection<ModuleEffect> effects)
     {
         RestartReason = reason;
-        Restarts += ServesStandby ? 0 : 1; // Health is about the code that is in charge.
+        Restarts += ServesStandby ? 0 : 1; // Health is about the active code.
         ReloadProblem = ""; // No older code runs any more.
         while (_failures.Count > 0 && now - _failures.Peek() > budget.Window)
         {

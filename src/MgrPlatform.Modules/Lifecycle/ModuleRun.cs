@@ -20,11 +20,11 @@ namespace MgrPlatform.Modules.Lifecycle;
 /// Safe from any thread.
 /// </summary>
 #pragma warning disable CA1001 // The semaphore is never disposed:
-// whoever waits for his turn when the run ends must still get it, and be told.
+// a caller that is queued when the run ends must still get its turn and receive the error.
 internal sealed class ModuleRun
 #pragma warning restore CA1001
 {
-    // The protocol wants a number: more than any timer of a runner can wait.
+    // The protocol requires a number. This one exceeds the range of any runner's timer.
     private const int NoDeadline = int.MaxValue;
 
     // A call that holds the interpreter, such as a large JSON text, is no endless loop yet while a command has no deadline.
@@ -79,10 +79,10 @@ internal sealed class ModuleRun
     /// <summary>What counts now: an operator may change it while the module runs.</summary>
     public PluginLimits Limits => IsAttached ? _limits() with { CommandDeadline = Timeout.InfiniteTimeSpan } : _limits();
 
-    /// <summary>Started by hand: it may stand in a debugger for as long as its author thinks.</summary>
+    /// <summary>Started manually, so it may be paused in a debugger indefinitely.</summary>
     public bool IsAttached { get; init; }
 
-    /// <summary>Told of an exception that no caller hears of: where it was, and its traceback.</summary>
+    /// <summary>Called with the location and traceback of an exception that no caller receives.</summary>
     public Action<string, string>? Crashed { get; init; }
 
     public IRunner Runner => _runner;
@@ -117,7 +117,7 @@ internal sealed class ModuleRun
 
     public int UnderWay => _underWay.Count;
 
-    /// <summary>Takes a place in this run; false when it is being retired and the caller must look for the new one.</summary>
+    /// <summary>Registers a call in this run; false when it is being retired and the caller must look for the new one.</summary>
     public bool TryEnter()
     {
         lock (_gate)
@@ -143,7 +143,7 @@ internal sealed class ModuleRun
         }
     }
 
-    /// <summary>Lets nobody in any more, and waits until everybody has left.</summary>
+    /// <summary>Rejects new calls and waits for those in progress to finish.</summary>
     /// <returns>False when the time ran out.</returns>
     public async Task<bool> DrainAsync(TimeSpan patience)
     {
@@ -223,8 +223,8 @@ internal sealed class ModuleRun
     }
 
     /// <summary>
-    /// Why this run must end: a command that goes on long after its deadline, or silence. One without a deadline may go on for hours,
-    /// as long as the module answers that it lives. Called every so often by one loop.
+    /// Why this run must be killed: a command is far past its deadline, or the module is unresponsive. A command without a deadline may run
+    /// for hours while the module answers pings. Called periodically by one loop.
     /// </summary>
     public string? FindFault(ModuleHostOptions options)
     {
@@ -300,7 +300,7 @@ internal sealed class ModuleRun
                 Errno.TryAgain, $"module '{_plugin.Name}' has exited and is being restarted; try again in a moment");
         }
 
-        // The permit comes back with the module's answer, however late: until then its place is taken.
+        // The permit is released only when the module replies, however late that is.
         _ = call.Answer.ContinueWith(
             _ =>
             {

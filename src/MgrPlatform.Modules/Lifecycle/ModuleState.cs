@@ -1,6 +1,6 @@
 namespace MgrPlatform.Modules.Lifecycle;
 
-/// <summary>Where a module is in its life; the diagram is in docs/ARCHITECTURE.md.</summary>
+/// <summary>A module's lifecycle state; the diagram is in docs/ARCHITECTURE.md.</summary>
 public enum ModuleState
 {
     /// <summary>Found, and not looked at yet.</summary>
@@ -9,7 +9,7 @@ public enum ModuleState
     /// <summary>Its first runner is coming up.</summary>
     Starting,
 
-    /// <summary>Loaded on a standby, which holds it back: in charge at once when the manager becomes active.</summary>
+    /// <summary>Loaded but not started on a standby. It starts as soon as the manager becomes active.</summary>
     Warm,
 
     /// <summary>Answers commands.</summary>
@@ -27,9 +27,9 @@ public enum ModuleState
     /// <summary>Failed too often, or its code does not load; waits for a change or for <c>module reload</c>.</summary>
     Failed,
 
-    /// <summary>Not wanted by the cluster.</summary>
+    /// <summary>Not enabled in the cluster.</summary>
     Disabled,
 
-    /// <summary>Cannot run here: it says so itself, or its language's runtime is missing.</summary>
+    /// <summary>Cannot run here: it reports that itself, or its language's runtime is missing.</summary>
     Unsupported,
 }

@@ -10,7 +10,7 @@ namespace MgrPlatform.Modules.Lifecycle;
 /// <param name="Kind">Its language, and where it runs.</param>
 /// <param name="Reason">Why it is in this state; empty when all is well.</param>
 /// <param name="ReloadProblem">Why the newest code does not run, when older code does.</param>
-/// <param name="CpuPercent">Of one core.</param>
+/// <param name="CpuPercent">CPU usage as a percentage of one core.</param>
 /// <param name="Restarts">Runs that a failure ended.</param>
 /// <param name="RestartReason">Why the last of these ended; there may have been other errors since.</param>
 /// <param name="Runs">Runs that were started, reloads included.</param>
@@ -50,15 +50,15 @@ public sealed record ModuleStatus(
     ImmutableArray<OptionDeclaration> Options,
     ImmutableArray<string> NotifyTypes)
 {
-    /// <summary>Of the code that is loaded.</summary>
+    /// <summary>The engine of the loaded code.</summary>
     public string Engine { get; init; } = "";
 
-    /// <summary>That lives in mgrp-shared.</summary>
+    /// <summary>Whether the loaded code runs in mgrp-shared.</summary>
     public bool IsShared { get; init; }
 
     /// <inheritdoc cref="ModuleAccount.DataBytes"/>
     public long? DataBytes { get; init; }
 
-    /// <summary>Of the code that is loaded, or else was loaded last.</summary>
+    /// <summary>The declarations of the loaded code, or else of the code that was loaded last.</summary>
     public ModuleDeclarations Declarations { get; init; } = ModuleDeclarations.None;
 }

@@ -7,7 +7,7 @@ namespace MgrPlatform.Modules.Lifecycle;
 
 /// <summary>
 /// Sends notifications to a run, at most one of a type at a time. What happens meanwhile is merged into the latest, or for types where each
-/// event counts, queued with a bound; a slow module costs itself only. Safe from any thread, never waits.
+/// event counts, queued with a bound; a slow module delays only itself. Thread-safe, never waits.
 /// </summary>
 internal sealed class NotificationPump(IRunner runner, IEnumerable<string> types, TimeProvider time, Action<string, string> onFailure)
 {

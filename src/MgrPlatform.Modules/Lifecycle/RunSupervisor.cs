@@ -76,7 +76,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
             }
             catch (ObjectDisposedException)
             {
-                // It has come up, or has failed, this moment.
+                // The run has just started or failed.
             }
         }
 
@@ -95,7 +95,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
     }
 
     /// <summary>Loads the module for a moment. One that does not load declares nothing, and the monitors refuse to enable it.</summary>
-    /// <param name="isUrgent">Somebody waits for it.</param>
+    /// <param name="isUrgent">A caller is waiting for the result.</param>
     /// <returns>Why it would not run; null when it would.</returns>
     public async Task<string?> DescribeAsync(bool isUrgent, CancellationToken cancellationToken)
     {
@@ -200,7 +200,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
         {
             if (!attach)
             {
-                await shared.Launcher.StartGate.WaitAsync(cancel.Token); // Whoever starts a runner by hand takes his time.
+                await shared.Launcher.StartGate.WaitAsync(cancel.Token); // A manual start can take a long time.
             }
 
             try
@@ -283,7 +283,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
         }
         catch (OperationCanceledException) when (cancel.IsCancellationRequested)
         {
-            // Not wanted any more.
+            // No longer needed.
         }
         catch (RunnerStartException error) when (error.IsAttachExpired)
         {
@@ -393,11 +393,11 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
         }
         catch (RpcException)
         {
-            // The run's end is reported by the one who watches it.
+            // The run's end is reported by its watcher.
         }
     }
 
-    /// <summary>Sees a run's end, removes all that is left of it, and only then says that it has ended.</summary>
+    /// <summary>Waits for a run to end, cleans up after it, and only then reports that it has ended.</summary>
     private async Task WatchAsync(ModuleRun run)
     {
         var reason = ModuleText.OneLine(agent.Secrets.Apply(await run.Runner.Ended));

@@ -106,8 +106,8 @@ public sealed class ModuleLog(string module, ILogger logger, TimeProvider time)
         }
     }
 
-    /// <summary>The newest of the lines after the first so many, and how many there have been in all.</summary>
-    /// <param name="seen">More than there have been, as after a take-over, counts as none.</param>
+    /// <summary>The newest lines after those already seen, and the total number of lines written.</summary>
+    /// <param name="seen">A value above the number of lines written, as after a failover, counts as zero.</param>
     public (IReadOnlyList<ModuleLogLine> Lines, long Next) After(long seen, int most)
     {
         lock (_lock)

@@ -38,7 +38,7 @@ internal sealed class ModuleLogFiles(string? folder, string managerId) : IDispos
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)
             {
-                // A full disk or a folder of somebody else must not stop the module; the manager's log has the line too.
+                // A full disk or another user's folder must not stop the module; the manager's log has the line too.
                 _missing[module] = _missing.GetValueOrDefault(module) + 1;
                 if (_writers.Remove(module, out var broken))
                 {
@@ -70,7 +70,7 @@ internal sealed class ModuleLogFiles(string? folder, string managerId) : IDispos
         }
         catch (IOException)
         {
-            // It is closed all the same.
+            // It is closed anyway.
         }
     }
 

@@ -37,7 +37,7 @@ public sealed class OptionTable
     public OptionDeclaration? Find(string name) => _byName.GetValueOrDefault(name);
 
     /// <summary>Reads a value that an operator or a module sets.</summary>
-    /// <param name="error">A sentence with the module, the option, the value and what is allowed; empty when all is well.</param>
+    /// <param name="error">A message with the module, option, value and allowed values; empty on success.</param>
     public OptionValue? Parse(string name, string text, out string error)
     {
         if (!_byName.TryGetValue(name, out var option))
@@ -63,7 +63,7 @@ public sealed class OptionTable
     public OptionValue? Default(string name) =>
         _byName.TryGetValue(name, out var option) && option.Default is { } given ? OptionText.Read(option.Type, Text(given)) : null;
 
-    /// <summary>A sentence for each declaration that contradicts itself, for the author; the module can run with them.</summary>
+    /// <summary>A warning for each declaration that contradicts itself, for the author; the module can run with them.</summary>
     public IEnumerable<string> Contradictions()
     {
         foreach (var option in Declarations)

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace MgrPlatform.Modules.Packages;
 
-/// <summary>What a cluster knows of an installed module: one key, so that a change is whole or has not happened.</summary>
+/// <summary>The cluster's record of an installed module. It is a single key, so changes are atomic.</summary>
 /// <param name="Previous">What a rollback goes back to.</param>
 /// <param name="RolledBack">The last change was a rollback. Clients repeat a command whose manager has died: it must do no more.</param>
 /// <param name="Watch">Set until an upgrade has passed its watch. mgrp 0.2 ignores it, and keeps the new version.</param>

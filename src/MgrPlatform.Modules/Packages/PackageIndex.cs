@@ -4,7 +4,7 @@ using MgrPlatform.Commands;
 
 namespace MgrPlatform.Modules.Packages;
 
-/// <summary>The packages of a folder, in a file that lies beside them.</summary>
+/// <summary>The packages of a folder, listed in a file in that folder.</summary>
 public sealed record PackageIndex(int Format, IReadOnlyList<IndexEntry> Modules)
 {
     public const int CurrentFormat = 1;

@@ -14,7 +14,7 @@ internal sealed partial record PackagePlatform(Architecture Processor, Version D
     private const int HeadLength = 16 * 1024;
     private const int ElfMachine = 18;
 
-    /// <returns>A sentence that names the file; null when all fits.</returns>
+    /// <returns>An error message that names the incompatible file; null when there is none.</returns>
     public string? FindMisfit(string folder, IEnumerable<string> files)
     {
         var buffer = new byte[HeadLength];
@@ -26,7 +26,7 @@ internal sealed partial record PackagePlatform(Architecture Processor, Version D
             var head = buffer.AsSpan(0, stream.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false));
             if (head.Length > ElfMachine + 1 && head.StartsWith("\u007fELF"u8))
             {
-                // In either byte order: the numbers that we know are below 256.
+                // Works in either byte order, because all known values are below 256.
                 programs.Add((file, NameOf(head[ElfMachine] | head[ElfMachine + 1])));
             }
 

@@ -58,7 +58,7 @@ public sealed class PackageReader : IDisposable
         }
     }
 
-    /// <exception cref="CommandException">A file is not as the contents say.</exception>
+    /// <exception cref="CommandException">A file does not match the package's list of contents.</exception>
     public void Verify() => ReadFiles(static _ => Stream.Null, CancellationToken.None);
 
     /// <summary>Verifies all files, like <see cref="Verify"/>, and keeps only the manifest.</summary>

@@ -5,8 +5,8 @@ using MgrPlatform.Modules.Storage;
 namespace MgrPlatform.Modules.Packages;
 
 /// <summary>
-/// The small keys that a cluster has about packages, at one moment. They lie below <c>mgr/</c>, which every manager follows, under a name
-/// that no module can have.
+/// The small keys that a cluster has about packages, at one moment. They are stored under <c>mgr/</c>, which every manager follows, under a
+/// name that no module can have.
 /// </summary>
 internal sealed class PackageRecords(KeySnapshot keys)
 {
@@ -58,7 +58,7 @@ internal sealed class PackageRecords(KeySnapshot keys)
 
     public VersionReport? ReportOf(string manager) => Reports.Find(keys, manager).Value;
 
-    /// <returns>What to tell of its signature, behind its name.</returns>
+    /// <returns>A note about the signature, to print after the package's name.</returns>
     /// <exception cref="CommandException">The cluster does not take it.</exception>
     public string Admit(PackageReader package)
     {

@@ -26,7 +26,7 @@ public static class PackageSignature
         return key;
     }
 
-    /// <summary>Of a public key, as <c>openssl pkey -pubout -outform DER | sha256sum</c> begins.</summary>
+    /// <summary>A public key's fingerprint: the beginning of <c>openssl pkey -pubout -outform DER | sha256sum</c>.</summary>
     public static string Fingerprint(byte[] publicKey) => Convert.ToHexStringLower(SHA256.HashData(publicKey))[..32];
 
     /// <exception cref="CommandException">The file does not hold a usable public key.</exception>

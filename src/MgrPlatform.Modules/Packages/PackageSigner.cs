@@ -1,6 +1,6 @@
 namespace MgrPlatform.Modules.Packages;
 
-/// <summary>Who signed a package. A signature does not contain its key, so only a known key can identify the signer.</summary>
+/// <summary>The signer of a package. A signature does not contain its key, so only a known key can identify the signer.</summary>
 /// <param name="Name">The name of the key that verifies the signature; null when no known key does.</param>
 public sealed record PackageSigner(bool IsSigned, string? Name)
 {

@@ -13,7 +13,7 @@ public static class PackageWriter
     private const UnixFileMode Plain = (UnixFileMode)0b110_100_100;
     private const UnixFileMode Executable = (UnixFileMode)0b111_101_101;
 
-    /// <param name="files">By its path in the package, where each file is now.</param>
+    /// <param name="files">Maps each path in the package to the file's current location.</param>
     /// <returns>The path of the package in <paramref name="folder"/>.</returns>
     /// <exception cref="CommandException">It would break a limit.</exception>
     public static string Write(Plugin plugin, IReadOnlyDictionary<string, string> files, string folder)

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Modules.Packages;
 
-/// <summary>A text file as an editor has left it: UTF-8, or what its byte order mark says.</summary>
+/// <summary>Reads a text file as UTF-8, or in the encoding given by its byte order mark.</summary>
 internal static class SavedText
 {
     public static string Of(ReadOnlyMemory<byte> file)

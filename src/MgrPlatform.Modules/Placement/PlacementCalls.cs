@@ -8,12 +8,12 @@ using static MgrPlatform.Modules.Basics.CallParameters;
 
 namespace MgrPlatform.Modules.Placement;
 
-/// <summary>Arithmetic with the OSD map: done here, for it is the same for modules of every language, and fast.</summary>
+/// <summary>OSD map calculations. They run in the host, where they are fast and shared by modules of every language.</summary>
 internal sealed class PlacementCalls(IModuleBackend backend) : IHostFeature, IDisposable
 {
     private const int MostMoves = 10_000;
 
-    // What a search has found by then is an answer: the next one goes on from there.
+    // A search returns what it has found by this time, and the next one continues from there.
     private static readonly TimeSpan LongestSearch = TimeSpan.FromSeconds(20);
 
     // One calculation at a time, so that modules cannot take all CPUs from the manager.

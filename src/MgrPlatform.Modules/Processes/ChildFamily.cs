@@ -31,8 +31,8 @@ internal static class ChildFamily
     }
 
     /// <summary>
-    /// Kills whatever carries a mark that begins so or belongs to a session, and looks again until nothing does:
-    /// a fork may have been under way.
+    /// Kills the processes whose mark has this prefix or that belong to the session. Repeats until none is left, because a fork may have
+    /// been in progress.
     /// </summary>
     public static async Task EndMarkedAsync(string markPrefix, int? session)
     {
@@ -43,7 +43,7 @@ internal static class ChildFamily
     }
 
     /// <summary>
-    /// Kills whatever carries a mark that begins so, or belongs to the session of this leader, who has ended; tells how many there were.
+    /// Kills the processes whose mark has this prefix or that are in the session of this exited leader, and returns their number.
     /// </summary>
     public static int KillMarked(string markPrefix, int? session = null)
     {
@@ -85,7 +85,7 @@ internal static class ChildFamily
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // It ended, or belongs to somebody else.
+            // The process has exited or belongs to another user.
         }
 
         return false;
@@ -95,7 +95,7 @@ internal static class ChildFamily
     {
         try
         {
-            // The name in parentheses may hold anything; behind it are state, parent, group, session. Who is a zombie has ended already.
+            // The name in parentheses may contain anything. State, parent, group and session follow it. A zombie has already exited.
             var stat = File.ReadAllText($"/proc/{processId}/stat");
             return stat[(stat.LastIndexOf(')') + 2)..].Split(' ', 5) is [not "Z", _, _, var session, _]
                 && session == leader.ToString(CultureInfo.InvariantCulture);

@@ -17,7 +17,7 @@ public sealed record LaunchPlan(
     /// <summary>The engine's name, as <c>module ls</c> shows it.</summary>
     public string Engine { get; init; } = "";
 
-    /// <summary>One of our own programs beside the SDKs: by its executable where that needs no <c>dotnet</c>.</summary>
+    /// <summary>Launches an mgrp program installed next to the SDKs, directly if its executable needs no <c>dotnet</c>.</summary>
     /// <param name="program">Its path below the SDKs' folder, without <c>.dll</c>.</param>
     internal static LaunchPlan OfOwn(ModuleHostOptions options, string program, params string[] arguments)
     {

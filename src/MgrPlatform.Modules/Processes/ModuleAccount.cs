@@ -2,7 +2,7 @@ using MgrPlatform.Modules.Basics;
 
 namespace MgrPlatform.Modules.Processes;
 
-/// <summary>What a module did and used over its life, over all its runs. Safe from any thread.</summary>
+/// <summary>A module's activity and resource usage over all its runs. Thread-safe.</summary>
 public sealed class ModuleAccount
 {
     // A loop that shares an interpreter lock is seen asleep now and then.
@@ -52,12 +52,12 @@ public sealed class ModuleAccount
         }
     }
 
-    /// <summary>Of one core, over the last second or so: 100 is a whole core.</summary>
+    /// <summary>CPU usage over roughly the last second; 100 is one full core.</summary>
     public double CpuPercent => Volatile.Read(ref _cpuPercent);
 
     public long ResidentBytes => _usage?.ResidentBytes ?? 0;
 
-    /// <summary>Proportional set size at the last look; 0 when unknown.</summary>
+    /// <summary>Proportional set size at the last sample; 0 when unknown.</summary>
     public long ProportionalBytes
     {
         get => Volatile.Read(ref _proportional);
@@ -74,8 +74,8 @@ public sealed class ModuleAccount
     public TimeSpan CpuTime => _endedCpu + (_usage?.CpuTime ?? TimeSpan.Zero);
 
     /// <summary>
-    /// Since when the module computes without a pause; null when it does not. Not read off the processor time: on a crowded machine
-    /// an endless loop gets only its share of it.
+    /// Since when the module has been continuously busy; null when it is not. This is not derived from CPU time, because on a loaded
+    /// machine an endless loop gets only a share of the CPU.
     /// </summary>
     public TimeSpan? BusySince => _busySince;
 

@@ -4,7 +4,7 @@ using MgrPlatform.Modules.Basics;
 
 namespace MgrPlatform.Modules.Processes;
 
-/// <summary>Tells whether a process belongs to a module, of this manager or of another one that runs as the same user.</summary>
+/// <summary>Determines whether a process belongs to a module, of this manager or of another one that runs as the same user.</summary>
 public static class ModuleProcesses
 {
     private const int MostAncestors = 1024;

@@ -3,8 +3,8 @@ using System.Buffers.Text;
 namespace MgrPlatform.Modules.Processes;
 
 /// <summary>The fields of /proc/PID/stat that the host uses.</summary>
-/// <param name="ChildrenCpuTime">Of the children that it has waited for.</param>
-/// <param name="Started">In ticks since boot. It tells a process from a later one with the same id.</param>
+/// <param name="ChildrenCpuTime">The total for the children that it has waited for.</param>
+/// <param name="Started">In ticks since boot. It distinguishes a process from a later one with the same id.</param>
 internal readonly record struct ProcessStat(
     char State, int Parent, int Session, TimeSpan CpuTime, TimeSpan ChildrenCpuTime, int Threads, long Started, long ResidentBytes)
 {

@@ -27,7 +27,7 @@ internal sealed class RunFolder : IDisposable
     public string FullName { get; }
 
     /// <summary>Ends the children of hosts that were killed, and removes their folders.</summary>
-    /// <param name="tell">Is told of a folder and of the number of its children.</param>
+    /// <param name="tell">Called with each folder and the number of its child processes.</param>
     public void RemoveAbandoned(Action<string, int> tell)
     {
         foreach (var folder in Directory.GetDirectories(Path.GetDirectoryName(FullName)!, "mgrp-*").Where(IsAbandoned))
@@ -83,7 +83,7 @@ internal sealed class RunFolder : IDisposable
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // Gone, or going with our own folder at the latest: no reason not to start.
+            // It is gone, or will be removed with this host's folder at the latest, so startup can continue.
         }
     }
 }

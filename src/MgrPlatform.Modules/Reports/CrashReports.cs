@@ -9,7 +9,7 @@ using MgrPlatform.Modules.Settings;
 
 namespace MgrPlatform.Modules.Reports;
 
-/// <summary>Exceptions that left a module, on their way to Ceph's module <c>crash</c>. They wait while that does not run.</summary>
+/// <summary>Delivers unhandled module exceptions to Ceph's <c>crash</c> module. They are queued while it is not running.</summary>
 internal sealed class CrashReports(
     HostEnvironment env, ModuleDirectory modules, ModuleCommandTable commands, CommandRouter router, HostSignals signals) : IHostFeature
 {

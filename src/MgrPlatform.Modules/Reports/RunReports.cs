@@ -7,8 +7,8 @@ using MgrPlatform.PluginSdk;
 namespace MgrPlatform.Modules.Reports;
 
 /// <summary>
-/// What modules tell the cluster of themselves: health checks, progress, where they answer, what clients they are. A run takes back with
-/// its end what it has said, for the next one knows nothing of it; what a later run has said meanwhile stays. Safe from any thread.
+/// What modules report to the cluster: health checks, progress, service URIs and client registrations. A run's reports are withdrawn when
+/// it ends, because the next run does not know them. Reports that a later run has made meanwhile are kept. Thread-safe.
 /// </summary>
 internal sealed class RunReports(IModuleBackend backend)
 {

@@ -3,8 +3,8 @@ using MgrPlatform.Modules.Backend;
 namespace MgrPlatform.Modules.Runtimes;
 
 /// <summary>
-/// Hands large documents to children as files in memory: one file a version, however many modules read it. A file stays for a while after
-/// it was last handed out, because a child may have been told its path and not opened it yet.
+/// Hands large documents to children as files in memory: one file per version, however many modules read it. A file stays for a while after
+/// it was last handed out, because a child may have received its path and not opened it yet.
 /// </summary>
 internal sealed class DocumentFiles(string folder, TimeProvider time) : IDisposable
 {
@@ -85,8 +85,8 @@ internal sealed class DocumentFiles(string folder, TimeProvider time) : IDisposa
     }
 
     /// <summary>
-    /// Names come from the backend, but "device &lt;id&gt;" carries what a disk calls itself;
-    /// the number keeps apart what then looks the same.
+    /// Names come from the backend, but "device &lt;id&gt;" contains a disk's self-reported ID. The number distinguishes names that would
+    /// otherwise collide.
     /// </summary>
     private string NewPath(Document document)
     {

@@ -24,10 +24,10 @@ public interface IRunner : IAsyncDisposable
     /// <summary>It has ended for another module's fault.</summary>
     bool IsBlameless => false;
 
-    /// <summary>Null where nobody can tell.</summary>
+    /// <summary>Null when the usage cannot be measured.</summary>
     ProcessUsage? Usage => null;
 
-    /// <summary>Completes with the reason when the run has ended, whoever ended it.</summary>
+    /// <summary>Completes with the reason when the run has ended, for any cause.</summary>
     Task<string> Ended { get; }
 
     /// <summary>Sends a request of the protocol. The answer ends with a ModuleCallException when the module refused or failed,

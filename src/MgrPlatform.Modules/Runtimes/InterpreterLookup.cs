@@ -8,7 +8,7 @@ namespace MgrPlatform.Modules.Runtimes;
 /// <summary>A version manager's script takes up to half a second to find the interpreter: it can do so while a cluster starts.</summary>
 public static class InterpreterLookup
 {
-    /// <summary>Asks what the plugin's start will ask. Hosts of this process find the answer, and tell what is wrong with it.</summary>
+    /// <summary>Runs the plugin's interpreter lookup early. Hosts in this process reuse the result and report any error.</summary>
     public static Task AskAheadAsync(Plugin plugin, string python, string node) => Task.Run(() => plugin switch
     {
         { Manifest: { Sandbox: not null, Interpreter: not null } } => null, // It must run only inside the sandbox.

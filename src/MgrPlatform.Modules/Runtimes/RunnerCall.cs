@@ -2,15 +2,15 @@ using System.Text.Json;
 
 namespace MgrPlatform.Modules.Runtimes;
 
-/// <summary>A request to a module, under way or answered.</summary>
+/// <summary>A request to a module, in progress or answered.</summary>
 /// <param name="Answer">The result. It may still come after <paramref name="Cancel"/>: a module need not be able to stop.</param>
-/// <param name="Cancel">Tells the module that nobody waits any more.</param>
+/// <param name="Cancel">Notifies the module that the caller has stopped waiting.</param>
 public sealed record RunnerCall(Task<JsonElement> Answer, Action Cancel)
 {
     /// <summary>Ends <see cref="Answer"/> with nothing, for a call that was cancelled and gets no answer any more.</summary>
     public Action Forget { get; init; } = static () => { };
 
-    /// <summary>Waits for the answer; when the token ends first, tells the module so and throws.</summary>
+    /// <summary>Waits for the response. If the token is cancelled first, notifies the module and throws.</summary>
     public async Task<JsonElement> WaitAsync(CancellationToken cancellationToken)
     {
         try

@@ -10,15 +10,15 @@ namespace MgrPlatform.Modules.Runtimes;
 /// <param name="Run">Counts the runs of this module; part of the names of its private files.</param>
 /// <param name="Calls">Answers the module's calls to the host.</param>
 /// <param name="Log">Where its output goes.</param>
-/// <param name="Attach">True: start nothing; wait for somebody to start the runner by hand.</param>
-/// <param name="TellAttachLine">Is told the command that starts the runner by hand.</param>
+/// <param name="Attach">When true, waits for the runner to be started manually instead of starting it.</param>
+/// <param name="TellAttachLine">Receives the command that starts the runner manually.</param>
 public sealed record RunnerStart(
     Plugin Plugin, int Run, IRpcHandler Calls, ModuleLog Log, bool Attach = false, Action<string>? TellAttachLine = null)
 {
     /// <summary>Runs that are to stay count from 1.</summary>
     public const int DescribingRun = 0;
 
-    /// <summary>After a failure, and not on anybody's request: what was built for the run before will do.</summary>
+    /// <summary>An automatic restart after a failure, which can reuse the previous run's build.</summary>
     public bool IsRestart { get; init; }
 
     /// <summary>Null for an unconfined run.</summary>

@@ -30,6 +30,6 @@ internal sealed class GrantedFiles(ImmutableArray<(string Path, GrantedFiles.Ide
         return Libc.Statx(CurrentDirectory, path, 0, WantInode, status) == 0 ? new Identity(status[17], status[4]) : default;
     }
 
-    /// <summary>The default stands for a path that does not exist.</summary>
+    /// <summary>The default represents a path that does not exist.</summary>
     public readonly record struct Identity(ulong Device, ulong Inode);
 }

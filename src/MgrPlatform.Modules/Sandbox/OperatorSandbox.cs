@@ -35,7 +35,7 @@ public sealed record OperatorSandbox(string? Text)
     /// <summary>Why the value is not a valid sandbox. The module does not start then.</summary>
     public string? Problem { get; private init; }
 
-    /// <summary>Any other word has no effect, because a module may have an option of this name itself.</summary>
+    /// <summary>Any other value has no effect, because a module may have an option of this name itself.</summary>
     public bool IsIgnored => Text is not null && !IsOff && Grants is null && Problem is null;
 
     public static string KeyOf(string module) => $"mgr/{module}/{OptionName}";

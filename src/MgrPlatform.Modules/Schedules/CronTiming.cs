@@ -17,7 +17,7 @@ internal sealed partial class CronTiming : ScheduleTiming
 
     public override string Rule { get; }
 
-    /// <exception cref="FormatException">The message says what is wrong.</exception>
+    /// <exception cref="FormatException">The message describes the error.</exception>
     public static CronTiming Parse(string cron, string zone)
     {
         var fields = cron.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);

@@ -20,7 +20,7 @@ internal sealed class ScheduleCall(
     private const string Exited = "it was interrupted, because the module exited";
     private const int LongestError = 500;
 
-    /// <summary>A response that was sent just before the process exited may still be on its way.</summary>
+    /// <summary>A response that was sent just before the process exited may still be in transit.</summary>
     private static readonly TimeSpan LastResponseTimeout = TimeSpan.FromSeconds(1);
 
     private TimeSpan Limit => run.IsAttached ? Timeout.InfiniteTimeSpan : schedule.Timeout;

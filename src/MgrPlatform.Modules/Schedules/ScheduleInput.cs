@@ -16,7 +16,7 @@ internal abstract record ScheduleInput
     /// <param name="IsReplaced">The record was a claim, and the monitors report that this manager is no longer active.</param>
     public sealed record Saved(bool IsReplaced = false) : ScheduleInput;
 
-    /// <summary>Loading or saving has failed. A write may have been committed all the same.</summary>
+    /// <summary>Loading or saving has failed. A write may have been committed anyway.</summary>
     public sealed record StoreFailed : ScheduleInput;
 
     /// <summary>An operator wants a run now.</summary>

@@ -145,7 +145,7 @@ internal sealed class ScheduleMachine
 
     private void Change(ScheduleRecord record) => (Record, _phase, _isUnsaved) = (record, Phase.Idle, true);
 
-    /// <returns>When to look again.</returns>
+    /// <returns>When to check again.</returns>
     private DateTimeOffset? Advance(ScheduleSettings settings, DateTimeOffset now, ICollection<ScheduleEffect> effects)
     {
         if (now < _retryAt && _retryAt - now <= RetryDelay)

@@ -1,6 +1,6 @@
 namespace MgrPlatform.Modules.Schedules;
 
-/// <summary>What the module and the operator currently want of a schedule.</summary>
+/// <summary>A schedule's current settings from the module and the operator.</summary>
 /// <param name="Timing">Null when the timer is disabled.</param>
 /// <param name="IsReady">The module has started and can take a run.</param>
 /// <param name="ResumedAt">Occurrences up to this time fell into a pause, and are skipped.</param>

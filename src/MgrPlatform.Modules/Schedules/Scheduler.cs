@@ -181,7 +181,7 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
         {
             action();
         }
-#pragma warning disable CA1031 // A mistake of ours must not end all schedules.
+#pragma warning disable CA1031 // An internal error must not stop all schedules.
         catch (Exception error)
 #pragma warning restore CA1031
         {

@@ -12,7 +12,7 @@ public sealed record ModuleHostOptions
     /// <summary>What must outlive a restart: the modules' private data, shadow copies of built plugins. Created 0700.</summary>
     public required string StateDirectory { get; init; }
 
-    /// <summary>Holds <c>python</c>, <c>javascript</c> and <c>dotnet</c>: the runners that live in the children.</summary>
+    /// <summary>Holds <c>python</c>, <c>javascript</c> and <c>dotnet</c>: the runners for child processes.</summary>
     public required string SdkDirectory { get; init; }
 
     /// <summary>Where modules with <c>log_to_file</c> write; created when needed.</summary>
@@ -44,32 +44,30 @@ public sealed record ModuleHostOptions
     public bool BuildSources { get; init; }
 
     /// <summary>
-    /// A module that the cluster wants and no plugin path has is named once in the log and is no error: for a cluster that wants modules
-    /// of another manager.
+    /// An enabled module that is in no plugin path is logged once and is not an error. This is for clusters that have another manager's
+    /// modules enabled.
     /// </summary>
     public bool SkipsMissing { get; init; }
 
-    /// <summary>
-    /// With <see cref="SkipsMissing"/>: the modules whose absence is named in health all the same; null: none.
-    /// </summary>
+    /// <summary>With <see cref="SkipsMissing"/>: the modules whose absence health still reports; null: none.</summary>
     public Func<string, bool>? IsMissed { get; init; }
 
     /// <summary>The others are Ceph's own. With this advice health names their absence too, in a check of its own.</summary>
     public string? CephModulesAdvice { get; init; }
 
-    /// <summary>Those of them that health leaves out.</summary>
+    /// <summary>The missing modules that health leaves out.</summary>
     public ImmutableArray<string> Dispensable { get; init; } = [];
 
     /// <summary>
-    /// Modules that are not enabled are loaded for a moment, to tell the cluster of their options and commands. Not those in .NET,
-    /// which may have to be built first.
+    /// Modules that are not enabled are loaded briefly, to report their options and commands. Not those in .NET, which may have to be built
+    /// first.
     /// </summary>
     public bool DescribesDisabled { get; init; }
 
     /// <summary>Look for changed plugin folders this often; zero: only on <c>module reload</c>.</summary>
     public TimeSpan ScanInterval { get; init; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Modules that may come up at the same time.</summary>
+    /// <summary>The maximum number of modules that start concurrently.</summary>
     public int ParallelStarts { get; init; } = Math.Max(2, Environment.ProcessorCount);
 
     public RestartBudget Restarts { get; init; } = new();
@@ -92,7 +90,7 @@ public sealed record ModuleHostOptions
     /// <summary>How often memory and processor use are looked at.</summary>
     public TimeSpan AccountInterval { get; init; } = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>A module that computes on a whole core for this long is named in health.</summary>
+    /// <summary>A module that uses a full core for this long is reported in health.</summary>
     public TimeSpan BusyPatience { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>A module that has not finished with one notification for this long is named in health.</summary>

@@ -12,6 +12,6 @@ public sealed record RpcLimits
     /// <summary>Messages that may wait for a runner that does not read.</summary>
     public int OutboxMessages { get; init; } = 4096;
 
-    /// <summary>Requests of the runner that may be under way at once; further ones are answered EAGAIN.</summary>
+    /// <summary>Requests of the runner that may be in progress at once; further ones are answered EAGAIN.</summary>
     public int RequestsUnderWay { get; init; } = 256;
 }

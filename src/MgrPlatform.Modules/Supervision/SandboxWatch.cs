@@ -22,7 +22,7 @@ internal sealed class SandboxWatch(HostEnvironment env, ModuleDirectory modules,
         registry.AddStep("sandboxes", () => Follow(env.Clock()));
     }
 
-    /// <summary>Called before a module hears of changed options, and regularly for runs that were starting at that time.</summary>
+    /// <summary>Called before a module is notified of changed options, and regularly for runs that were starting at that time.</summary>
     private void FollowOptions()
     {
         lock (_lock)

@@ -8,7 +8,7 @@ namespace MgrPlatform.Modules.Tables;
 /// <summary>The output of the host's own commands.</summary>
 internal static class CommandOutput
 {
-    /// <summary>A table, or a list of objects for whoever asks for a format.</summary>
+    /// <summary>A table, or a list of objects when a format is requested.</summary>
     public static CommandResult Rows(CommandRequest request, string[] columns, IEnumerable<string[]> rows) => WantsJson(request)
         ? Json(
             new JsonArray([.. rows.Select(row => new JsonObject(

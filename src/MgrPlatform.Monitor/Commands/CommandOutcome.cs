@@ -13,8 +13,8 @@ public abstract record CommandOutcome
     public static CommandOutcome Answer(CommandResult result) => new Now(result);
 
     /// <summary>
-    /// The service's pending state was changed (now, or by an earlier command that is not committed yet): answer when it is committed.
-    /// After an election without a commit the command starts anew, and its sender notices nothing.
+    /// The service's pending state was changed (now, or by an earlier command that is not committed yet): reply when it is committed. After
+    /// an election without a commit the command is retried transparently.
     /// </summary>
     /// <param name="result">Committed together with the change: a client whose monitor dies is told the same by another.</param>
     public static CommandOutcome AfterCommit(CommandResult result) => new Later(result);

@@ -4,11 +4,11 @@ using MgrPlatform.Monitor.Events;
 namespace MgrPlatform.Monitor.Connections;
 
 /// <summary>
-/// What clients have said and the loop has not taken yet. The clients take turns, one message each, so that whoever floods the monitor
-/// waits for himself; a connection whose lane is full is not read from, nor is any while all of them together hold too much.
+/// Client messages waiting for the loop. Clients are served round-robin, one message each, so a flooding client delays only itself. A
+/// connection is not read while its queue is full, and none is read while the total limit is exceeded.
 /// </summary>
 /// <param name="messages">Of all clients.</param>
-/// <param name="bytes">Of all clients; one message is let in however large.</param>
+/// <param name="bytes">The limit for all clients together. One message is accepted regardless of size.</param>
 /// <param name="perClient">Messages of one client.</param>
 /// <param name="wake">Called when something is there after nothing was; not under the lock.</param>
 internal sealed class ClientInbox(int messages, long bytes, int perClient, Action wake)

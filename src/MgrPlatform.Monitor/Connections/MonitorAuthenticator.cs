@@ -7,8 +7,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Connections;
 
 /// <summary>
-/// Checks whoever connects: other monitors by the key that they share, everybody else by a login. While there is no quorum nobody's login
-/// can be decided, and clients are sent away without an answer.
+/// Authenticates incoming connections: other monitors by their shared key, all other peers by a login. Without a quorum no login can be
+/// decided, and clients are disconnected without a reply.
 /// </summary>
 internal sealed class MonitorAuthenticator(
     Func<KeyServer> keys, PeerKeys peers, IReadOnlyList<ConnectionMode> modes, Func<UTime> now, FillRandom random) : IServerAuthenticator

@@ -165,8 +165,8 @@ internal sealed class MonitorConnections(
     }
 
     /// <summary>
-    /// That nobody listens any more is the quickest sign that a monitor's process has ended. So whoever loses a connection knocks, also if
-    /// the other had opened it.
+    /// A refused connection is the quickest sign that a monitor's process has exited. A monitor that loses a connection therefore
+    /// reconnects, even if the peer had opened it.
     /// </summary>
     public ValueTask OnInterruptedAsync(PeerConnection connection, CloseReason reason)
     {
@@ -209,7 +209,7 @@ internal sealed class MonitorConnections(
     private PeerConnection? FindMonitor(string address) => _monitors.GetValueOrDefault(address) ?? Connect(address);
 
     /// <summary>
-    /// One of ours from now on, which is there already if the monitor has come to us; null for a hint that is no address.
+    /// Returns a connection that this side owns from now on, reusing one that the peer opened; null if the hint is not an address.
     /// </summary>
     private PeerConnection? Connect(string address)
     {

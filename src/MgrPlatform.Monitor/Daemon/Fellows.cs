@@ -8,19 +8,19 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Daemon;
 
 /// <summary>
-/// Tells this program's monitors from Ceph's own. Both use the same words, and mean other things by some: a ceph-mon aborts when one of
-/// ours is in its quorum. So until a peer has shown what it is it is sent nothing but probes and what it asks to copy, and one of Ceph's is
-/// sent nothing at all.
+/// Distinguishes mgrp monitors from Ceph's. Both use the same messages, some with different meanings, and a ceph-mon aborts when an mgrp
+/// monitor is in its quorum. An unidentified peer is therefore sent only probes and the sync data it requests, and a ceph-mon is sent
+/// nothing.
 /// </summary>
 internal sealed class Fellows
 {
     /// <summary>
-    /// What our probes have for required features ("MgrPlatf"). Ceph's monitors leave zero there and do not read it, and so do ours of the
-    /// first release.
+    /// The required-features value in mgrp probes ("MgrPlatf"). Ceph's monitors and those of the first mgrp release send zero and ignore
+    /// the field.
     /// </summary>
     public const Features Mark = (Features)0x4d6772506c617466;
 
-    // Whoever has the monitors' key may come from any address.
+    // A peer with the monitors' key may connect from any address.
     private const int MostAddresses = 1024;
 
     private readonly Dictionary<string, bool> _isOurs = [];
@@ -51,7 +51,7 @@ internal sealed class Fellows
     /// <summary>Null when it could be either: one that begins, and asks.</summary>
     private static bool? Judge(MMonProbe probe) =>
         probe.RequiredFeatures == Mark ? true
-        // From here on ours of the first release: always Pacific, with a map in the form of Tentacle, and versions also in a question.
+        // The rest detects the first mgrp release: always Pacific, a Tentacle-format map, and versions even in a request.
         : probe.Release != Release.Pacific ? false
         : probe.MonMap is { } map ? IsOurs(map)
         : probe.PaxosLast > 0 ? true

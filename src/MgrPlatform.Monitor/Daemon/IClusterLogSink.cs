@@ -10,6 +10,6 @@ public interface IClusterLogSink
 
     void Write(LogEntry entry);
 
-    /// <summary>Writes out what waits; the next line opens its file anew.</summary>
+    /// <summary>Writes the buffered lines. The next line reopens its file.</summary>
     void Flush();
 }

@@ -79,7 +79,7 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
         _started = time.GetTimestamp();
         _addresses = identity.Addresses;
         _logger = loggers.CreateLogger<MonitorDaemon>();
-        // Whoever brings something to an idle loop runs it: a write waits for three monitors in turn, and for no thread of theirs to wake.
+        // The thread that posts to an idle loop runs it, so a write that passes through three monitors waits for no thread wakeups.
         _inputs = Channel.CreateBounded<MonitorInput>(
             new BoundedChannelOptions(options.QueueLength) { SingleReader = true, AllowSynchronousContinuations = true });
         _core = new MonitorCore(identity, options.Monitor, options.Quorum, store, RandomNumberGenerator.Fill) { Pressure = this };
@@ -285,7 +285,7 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
 
         if (next is { } due && due.Ticks < Volatile.Read(ref _wakesAt))
         {
-            // Each commit puts leases off. A timer that comes too early costs less than one that is set anew each time.
+            // Each commit extends the leases. A timer that fires early is cheaper than resetting it every time.
             Volatile.Write(ref _wakesAt, due.Ticks);
             var wait = due - Elapsed();
             _wake.Change(wait > TimeSpan.Zero ? wait : TimeSpan.Zero, Timeout.InfiniteTimeSpan);

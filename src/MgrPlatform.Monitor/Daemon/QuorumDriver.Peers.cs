@@ -79,8 +79,8 @@ internal sealed partial class QuorumDriver
     }
 
     /// <summary>
-    /// A ceph-mon is never answered, for it would abort. Who holds nothing yet was sent to the wrong cluster, and ends before it can do
-    /// harm; one with a cluster of its own must not be ended by somebody who knocks.
+    /// Never replies to a ceph-mon, because it would abort. If this monitor is still empty, it was pointed at the wrong cluster and exits
+    /// before it can do harm. A monitor that has a cluster must not be stopped by an incoming connection.
     /// </summary>
     private void OnCephsOwn(string address, Message message)
     {
@@ -103,7 +103,7 @@ internal sealed partial class QuorumDriver
     }
 
     /// <summary>
-    /// Two histories under one fsid: whoever copied from the other would mix them. All that descends from one first commit has its time.
+    /// Detects two histories under one fsid, which a sync would mix. Stores with the same first commit share its timestamp.
     /// </summary>
     private bool IsOfAnotherOrigin(Message message)
     {

@@ -127,7 +127,7 @@ internal sealed partial class QuorumDriver
             switch (effect)
             {
                 case QuorumEffect.Send send when !MaySend(send):
-                    break; // As if it were lost: whoever is one of ours is asked again.
+                    break; // Treated as lost: an mgrp monitor is asked again.
                 case QuorumEffect.Send send:
                     _monitor.Effects.Add(
                         new MonitorEffect.SendToMonitor(AsInMap(send.Address), WireMapping.ToWire(send.Message, _monitor.Addresses)));

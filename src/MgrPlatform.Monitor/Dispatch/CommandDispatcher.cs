@@ -18,7 +18,7 @@ namespace MgrPlatform.Monitor.Dispatch;
 /// </summary>
 internal sealed class CommandDispatcher(MonitorContext monitor)
 {
-    // Whoever reads the log wants to know what was done; the log is kept by every monitor, and in its memory.
+    // Long enough to show what was done, but limited because every monitor stores the log and keeps it in memory.
     private const int AuditedLength = 4096;
 
     private readonly Dictionary<string, (MonitorCommand Command, PaxosService? Service)> _table = new(StringComparer.Ordinal);
@@ -127,7 +127,7 @@ internal sealed class CommandDispatcher(MonitorContext monitor)
     public void AuditFinished(MonitorOperation operation, MMonCommand message, CommandVerdict.Write write) =>
         Audit(operation, write.Command.Declaration, $"cmd='{Text(message)}': finished");
 
-    /// <summary>The manager does it; who asked for it is known here.</summary>
+    /// <summary>Audits a command that the manager runs, because the original caller is known here.</summary>
     public void AuditHandedOn(MonitorOperation operation, MMonCommand message, CommandVerdict.HandOn verdict)
     {
         if (verdict.Command.Permission.AsSpan().ContainsAny('w', 'x'))

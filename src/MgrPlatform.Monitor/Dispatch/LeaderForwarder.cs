@@ -8,8 +8,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Dispatch;
 
 /// <summary>
-/// Requests of our clients that the leader answers. Each is kept until its answer has come; after an election all of them are sent again,
-/// to whoever leads now, so that a client loses nothing but time. The number under way is limited, because the leader keeps them all.
+/// Forwards client requests to the leader. Each is kept until its reply arrives. After an election all are resent to the new leader, so
+/// clients see only a delay. The number in flight is limited, because the leader keeps them all.
 /// </summary>
 internal sealed class LeaderForwarder(MonitorContext monitor)
 {
@@ -91,7 +91,7 @@ internal sealed class LeaderForwarder(MonitorContext monitor)
         return null;
     }
 
-    /// <summary>What the leader owes to clients that are still there, to be dispatched anew.</summary>
+    /// <summary>Takes the unanswered requests of clients that are still connected, to dispatch them again.</summary>
     public IReadOnlyList<MonitorOperation> TakeAll()
     {
         var all = _underWay.Values.Concat(_line).Select(static kept => kept.Operation).ToList();

@@ -5,9 +5,9 @@ using MgrPlatform.Monitor.Store;
 namespace MgrPlatform.Monitor.Dispatch;
 
 /// <summary>
-/// Brings pending states to the quorum: all services that have changes go into one transaction, and whoever waits for it is told what
-/// became of it. While one is on its way its services take no changes; the requests that come meanwhile go into the next one together.
-/// A <see cref="PaxosService.IsPaced"/> service joins a proposal only when it is due itself.
+/// Proposes pending states to the quorum: all services that have changes go into one transaction, and waiters are notified of the outcome.
+/// While one is in flight, its services take no changes; the requests that come meanwhile go into the next one together. A
+/// <see cref="PaxosService.IsPaced"/> service joins a proposal only when it is due itself.
 /// </summary>
 internal sealed class Proposer(MonitorContext monitor, ReplyCache answers)
 {

@@ -8,11 +8,11 @@ using MgrPlatform.Wire.Encoding;
 namespace MgrPlatform.Monitor.Dispatch;
 
 /// <summary>
-/// What recent requests were answered. A request that changes something comes twice when its monitor, its leader or its connection dies
-/// before the answer; done twice it would undo what others have written since. So its answer is committed with what it changes, in the same
-/// transaction: whoever leads then knows that it is done, and what to say. Kept for <see cref="MonitorOptions.AnswerLife"/>, within the
-/// bounds of <see cref="MonitorOptions.AnswersKept"/> and <see cref="MonitorOptions.AnswerBytesKept"/>; who comes back later than that is
-/// served as if for the first time.
+/// The replies to recent requests. A request that changes something comes twice when its monitor, its leader or its connection dies before
+/// the reply; applied twice it would undo what others have written since. So its reply is committed with what it changes, in the same
+/// transaction: any later leader knows that it is done, and what to reply. Kept for <see cref="MonitorOptions.AnswerLife"/>, within the
+/// bounds of <see cref="MonitorOptions.AnswersKept"/> and <see cref="MonitorOptions.AnswerBytesKept"/>; a later retry is treated as a new
+/// request.
 /// </summary>
 internal sealed class ReplyCache(MonitorContext monitor)
 {

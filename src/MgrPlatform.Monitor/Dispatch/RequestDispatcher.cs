@@ -11,8 +11,8 @@ using MgrPlatform.Wire.Messages.Mon;
 namespace MgrPlatform.Monitor.Dispatch;
 
 /// <summary>
-/// Brings requests to whoever answers them: this monitor, a service, or the leader. One that cannot be served now waits, and is tried again
-/// whenever something has changed.
+/// Routes requests to their handler: this monitor, a service, or the leader. A request that cannot be served yet is queued and retried
+/// after every state change.
 /// </summary>
 internal sealed class RequestDispatcher(
     MonitorContext monitor, LeaderForwarder forward, ManagerForwarder managers, Proposer proposals, CommandDispatcher commands,

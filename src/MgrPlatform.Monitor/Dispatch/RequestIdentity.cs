@@ -8,9 +8,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Dispatch;
 
 /// <summary>
-/// Which request it is, however often and by whatever monitor it reaches us: a client keeps its global id over reconnects and sends what
-/// has no answer again under the same number. The words are part of it,
-/// so that a client that begins to count anew is not taken for its past.
+/// Identifies a request across retries and monitors. A client keeps its global ID across reconnects and resends unanswered requests with
+/// the same number. The command is part of the identity, so that a client that restarts its numbering does not match its old requests.
 /// </summary>
 /// <param name="Fingerprint">Of what is asked for.</param>
 internal readonly record struct RequestIdentity(EntityName Name, ulong GlobalId, ulong TransactionId, ulong Fingerprint)
@@ -18,7 +17,7 @@ internal readonly record struct RequestIdentity(EntityName Name, ulong GlobalId,
 {
     public static int MinimumSize => EntityName.MinimumSize + (3 * sizeof(ulong));
 
-    /// <summary>Null for what may be done twice, and for whoever has no global id or does not number its requests.</summary>
+    /// <summary>Null for idempotent requests, and for clients that have no global ID or do not number their requests.</summary>
     public static RequestIdentity? Of(MonitorOperation operation)
     {
         if (operation.Session.GlobalId == 0 || operation.TransactionId == 0)

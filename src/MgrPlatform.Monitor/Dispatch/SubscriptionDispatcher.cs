@@ -46,7 +46,7 @@ internal sealed class SubscriptionDispatcher(MonitorContext monitor)
         }
     }
 
-    /// <summary>Whoever missed something is told as soon as the state may be shown.</summary>
+    /// <summary>Subscribers that missed an update receive it as soon as the state is readable.</summary>
     public void OweAll()
     {
         foreach (var session in monitor.Sessions)

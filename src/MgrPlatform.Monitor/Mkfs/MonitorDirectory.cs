@@ -6,6 +6,6 @@ public sealed record MonitorDirectory(string Path)
     /// <summary>Everything that the quorum has agreed on.</summary>
     public string Store => System.IO.Path.Combine(Path, "store.db");
 
-    /// <summary>The key that monitors know each other by. Whoever has it is a monitor: 0600.</summary>
+    /// <summary>The key with which monitors authenticate each other. Any holder can act as a monitor, so the mode is 0600.</summary>
     public string Keyring => System.IO.Path.Combine(Path, "keyring");
 }

@@ -41,7 +41,7 @@ public static class MonitorMkfs
     public static MonMap Add(MonMap map, string name, EntityAddressVector addresses, UTime now) =>
         MonMapEdit.Add(map, name, addresses, now);
 
-    /// <summary>Cluster and members of a map that <c>monmaptool</c> or <c>ceph mon getmap</c> wrote; all else is ours.</summary>
+    /// <summary>Reads the cluster and members from a map by <c>monmaptool</c> or <c>ceph mon getmap</c>. mgrp sets the rest.</summary>
     /// <exception cref="MonitorStoreException">It is none, or nobody could reach its monitors.</exception>
     public static MonMap ReadMap(byte[] bytes, KeyType cipher, UTime now)
     {
@@ -49,7 +49,7 @@ public static class MonitorMkfs
         return given.Ranks.Aggregate(NewMap(given.Fsid, cipher, now), (map, name) => Add(map, name, given.Monitors[name].Addresses, now));
     }
 
-    /// <summary>Of the monitors' key: whoever has made it will make the others alike.</summary>
+    /// <summary>The type of the monitors' key. The tool that created it will create other keys of the same type.</summary>
     /// <exception cref="MonitorStoreException">The keyring will not do.</exception>
     public static KeyType CipherOf(string keyring) => AuthKeyring.Parse(MonitorsKey(keyring)).Single().Value.Key.Type;
 

@@ -9,8 +9,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Mkfs;
 
 /// <summary>
-/// The store of a monitor that does not run, for whoever has lost too many of the others: it can be given another monmap, with which it
-/// forms a quorum again. Its leader then commits that map, so that all members and clients learn of it as of any other.
+/// The store of a stopped monitor, for recovery after too many monitors are lost: it can be given another monmap, with which it forms a
+/// quorum again. Its leader then commits that map, so that all members and clients learn of it as of any other.
 /// </summary>
 public sealed class StoppedMonitor : IDisposable
 {

@@ -14,8 +14,8 @@ namespace MgrPlatform.Monitor.Services;
 /// a new leader                         CreatePending, and CreateInitial if nothing was ever committed
 /// a message or command                 TryAnswer anywhere; else at the leader Prepare changes the pending state
 /// at the end of the step               EncodePending writes the next version into one transaction with all other services that wait
-/// committed                            UpdateFromStore, whoever waited is answered, CreatePending
-/// an election instead                  the pending state is thrown away; whoever waited starts anew, at whatever monitor leads now
+/// committed                            UpdateFromStore, waiting requests get replies, CreatePending
+/// an election instead                  the pending state is thrown away; waiting requests are retried at the new leader
 /// </code>
 /// Versions are stored under the service's name: <c>first_committed</c>, <c>last_committed</c>, one key a version, <c>full_N</c> for whole
 /// maps. Called by one loop only; must not keep anything between calls that is not state of these two kinds.
@@ -90,7 +90,7 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
     /// <summary>Reads the committed state up to <see cref="LastCommitted"/>.</summary>
     protected abstract void UpdateFromStore();
 
-    /// <summary>Makes the pending state anew from the committed one.</summary>
+    /// <summary>Recreates the pending state from the committed state.</summary>
     protected abstract void CreatePending();
 
     /// <summary>Fills the pending state of a cluster that has no version of this service yet.</summary>
@@ -186,7 +186,7 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
         var last = Store.GetNumber(Name, LastCommittedKey);
         if (first > last || (first == 0) != (last == 0))
         {
-            // Ceph stores grew without end after a loss of power had left such counters (PR 44511).
+            // Ceph stores grew without bound after a power loss had left such counters (PR 44511).
             throw new MonitorStoreException($"the store is inconsistent: {Name} has first_committed {first} and last_committed {last}");
         }
 
@@ -233,7 +233,7 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
         (_changedAt, _isUrgent) = (null, false);
     }
 
-    /// <summary>Writes the pending state, which is no longer ours to change.</summary>
+    /// <summary>Writes the pending state, which must not be changed afterwards.</summary>
     internal void Encode(MonitorTransaction transaction)
     {
         HasPending = false;

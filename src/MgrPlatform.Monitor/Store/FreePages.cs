@@ -17,10 +17,10 @@ internal sealed class FreePages(SqliteConnection connection)
     private const int PagesAtOnce = 512;
     private const int Incremental = 2;
 
-    /// <summary>Must be said before the first table is made; a store of the first release takes it up when it is written anew.</summary>
+    /// <summary>Must be set before the first table is created. A store of the first release adopts it when it is rewritten.</summary>
     public const string Setting = "PRAGMA auto_vacuum=INCREMENTAL;";
 
-    /// <summary>At the start, when nobody waits: writes a store anew that cannot shrink piece by piece.</summary>
+    /// <summary>Rewrites a store that cannot shrink incrementally. Runs at startup, when no client is waiting.</summary>
     public void WriteAnew()
     {
         if (!AreMany() || Number("auto_vacuum") == Incremental)
@@ -36,7 +36,7 @@ internal sealed class FreePages(SqliteConnection connection)
         }
         catch (SqliteException error) when (error.SqliteErrorCode == DiskFull)
         {
-            // It takes the room of what is in use once more. The store is as it was, and as good.
+            // Rewriting needs free space equal to the data in use. The store is unchanged and still valid.
         }
     }
 

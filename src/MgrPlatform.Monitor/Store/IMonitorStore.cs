@@ -1,8 +1,8 @@
 namespace MgrPlatform.Monitor.Store;
 
 /// <summary>
-/// What a monitor keeps: values by prefix and key. Keys are ordered by their bytes. One thread; whoever breaks a promise of durability
-/// throws <see cref="MonitorStoreException"/>, which nobody catches but the process's last handler.
+/// A monitor's storage: values by prefix and key, in byte order of the keys. Single-threaded. A durability failure throws
+/// <see cref="MonitorStoreException"/>, which only the process's top-level handler catches.
 /// </summary>
 public interface IMonitorStore : IDisposable
 {

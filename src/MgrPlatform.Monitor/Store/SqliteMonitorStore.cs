@@ -5,10 +5,10 @@ using Microsoft.Data.Sqlite;
 namespace MgrPlatform.Monitor.Store;
 
 /// <summary>
-/// A store in a SQLite database. What is applied gathers in memory, where reads of single keys find it. <see cref="Sync"/> makes it durable
-/// as one row of a table of commits, which touches one page where the entries would touch six; a few hundred of them later all that has
-/// gathered goes to its place in one transaction, and the rows are deleted with it. Whoever opens the store carries out those that are
-/// left. So a loss of power undoes all that was not synced, or nothing. The file is its owner's alone (0600), for keys are in it.
+/// A store in a SQLite database. Changes are buffered in memory, where reads of single keys find them. <see cref="Sync"/> makes them
+/// durable as one row of a table of commits, which touches one page where the entries would touch six; a few hundred commits later the
+/// buffer is written out in one transaction, and the rows are deleted with it. Opening the store replays the remaining rows. So a loss of
+/// power undoes all that was not synced, or nothing. The file has mode 0600, because it holds keys.
 /// </summary>
 public sealed class SqliteMonitorStore : IMonitorStore
 {
@@ -18,7 +18,7 @@ public sealed class SqliteMonitorStore : IMonitorStore
     private const int PieceEntries = 256;
     private const long PieceBytes = 1024 * 1024;
 
-    // For the process before us to end, in seconds; whoever has the store longer than that keeps it.
+    // Seconds to wait for the previous process to exit. A process that holds the store for longer keeps it.
     private const int LockPatience = 2;
     private const int Busy = 5; // SQLITE_BUSY
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -127,7 +127,7 @@ public sealed class SqliteMonitorStore : IMonitorStore
 
     public IEnumerable<KeyValuePair<string, byte[]>> Read(string prefix, string from = "")
     {
-        // In pieces: whoever reads may write in between, and a whole store need not fit into memory.
+        // Read in batches: the caller may write in between, and the whole store may not fit in memory.
         var after = from;
         var inclusive = true;
         while (true)

@@ -64,7 +64,7 @@ public enum Features : ulong
     /// <summary>We do not offer them, but remember who does: that says which maps it can read.</summary>
     SincePacific = Tentacle & ~Pacific,
 
-    /// <summary>What we advertise unless told otherwise: all three releases speak it, and write their maps almost alike for it.</summary>
+    /// <summary>The features advertised by default. All three releases support them and encode their maps almost identically.</summary>
     Default = Pacific,
 
     /// <summary>

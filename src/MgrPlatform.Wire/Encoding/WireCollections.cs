@@ -1,9 +1,9 @@
 namespace MgrPlatform.Wire.Encoding;
 
 /// <summary>
-/// Lists, sets, maps and optional values. Sets are read as lists, and maps keep the order that they had on the wire,
-/// so that what is read is written back as the same bytes. Whoever builds a set or map to send must sort it as Ceph does:
-/// numbers by value, strings by their bytes (<see cref="StringComparer.Ordinal"/> does for ASCII).
+/// Lists, sets, maps and optional values. Sets are read as lists, and maps keep the order that they had on the wire, so that what is read
+/// is written back as the same bytes. Code that builds a set or map to send must sort it as Ceph does: numbers by value, strings by their
+/// bytes (<see cref="StringComparer.Ordinal"/> does for ASCII).
 /// </summary>
 public static class WireCollections
 {

@@ -5,8 +5,8 @@ using System.Runtime.InteropServices;
 namespace MgrPlatform.Wire.Frames;
 
 /// <summary>
-/// The memory of received frames. Those of the size that reports have are borrowed: whoever has used one up may give it back, and then
-/// the next frame needs no new memory. One that is not given back is garbage like any other.
+/// Buffers for received frames. Report-sized buffers are pooled: a consumer may return one, so that the next frame needs no allocation. A
+/// buffer that is not returned is garbage-collected.
 /// </summary>
 public static class FrameMemory
 {

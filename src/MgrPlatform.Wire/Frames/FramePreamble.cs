@@ -42,7 +42,7 @@ public struct FramePreamble
         for (var i = 0; i < Frame.SegmentLimit; i++)
         {
             var length = reader.ReadUInt32();
-            reader.ReadUInt16(); // Alignment: a hint for whoever allocates pages.
+            reader.ReadUInt16(); // Alignment: a hint for page allocation.
             if (i < preamble.SegmentCount)
             {
                 total += length;

@@ -1,8 +1,8 @@
 namespace MgrPlatform.Wire.Primitives;
 
 /// <summary>
-/// The first release that shows each thing in which documents, tables and health differ. 16.2, 18.2 and 20.2 are held against real
-/// clusters. What stands at 17.2 and 19.2 is known only to lie between their neighbours, unless Ceph's release notes name it.
+/// The first release with each difference in documents, tables and health. 16.2, 18.2 and 20.2 are compared with real clusters. An entry
+/// for 17.2 or 19.2 is only known to fall between the adjacent releases, unless Ceph's release notes name it.
 /// </summary>
 public static class ReleaseTraits
 {

@@ -190,7 +190,7 @@ internal sealed class CephManager : IAsyncDisposable
         },
         "the modules answer");
 
-    /// <summary>Ceph's own modules run beside ours, as in every cluster; Ceph loads packages, so ours become some.</summary>
+    /// <summary>Ceph's own modules run too, as in every cluster. Ceph loads only packages, so the test modules become packages.</summary>
     private static void InstallModules(string folder)
     {
         foreach (var entry in Directory.GetFileSystemEntries(CephModules))

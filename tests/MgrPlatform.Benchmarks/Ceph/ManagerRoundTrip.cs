@@ -5,7 +5,7 @@ using MgrPlatform.Benchmarks.Measuring;
 namespace MgrPlatform.Benchmarks.Ceph;
 
 /// <summary>
-/// The same Python module in a real ceph-mgr and in ours, called by the same client over one librados session, quiet and while another
+/// The same Python module in a real ceph-mgr and in mgrp, called by the same client over one librados session, quiet and while another
 /// module computes. The two managers take turns in one real cluster, so that monitor, machine and moment are the same for both.
 /// </summary>
 internal sealed class ManagerRoundTrip : IBenchmark

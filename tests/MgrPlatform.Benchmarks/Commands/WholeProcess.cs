@@ -5,7 +5,7 @@ using MgrPlatform.Benchmarks.Measuring;
 namespace MgrPlatform.Benchmarks.Commands;
 
 /// <summary>
-/// What a user waits for: <c>mgrp ceph fs status</c> from start to end, beside the official tool in the same cluster and on its socket.
+/// What a user waits for: <c>mgrp ceph fs status</c> from start to end, compared with Ceph's CLI in the same cluster and on its socket.
 /// </summary>
 internal sealed class WholeProcess : IBenchmark
 {

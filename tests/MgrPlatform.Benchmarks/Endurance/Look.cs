@@ -5,7 +5,7 @@ using MgrPlatform.TestKit.Ceph;
 
 namespace MgrPlatform.Benchmarks.Endurance;
 
-/// <summary>How a manager and its cluster were at one moment, in the words of the official tool and of the kernel.</summary>
+/// <summary>A snapshot of a manager and its cluster, as reported by Ceph's CLI and the kernel.</summary>
 /// <param name="At">Since the run began.</param>
 /// <param name="Term">The global id and when the monitors made it active: another one is another term.</param>
 /// <param name="IsAnswered">A module's command was answered with what it answers.</param>

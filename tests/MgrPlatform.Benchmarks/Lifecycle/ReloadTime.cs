@@ -5,7 +5,7 @@ using MgrPlatform.Benchmarks.Measuring;
 namespace MgrPlatform.Benchmarks.Lifecycle;
 
 /// <summary>
-/// From <c>module reload</c> until the new code answers. The old code answers meanwhile. .NET modules are built beforehand.
+/// From <c>module reload</c> until the new code answers. The old code answers meanwhile. .NET modules are built in advance.
 /// </summary>
 internal sealed class ReloadTime : IBenchmark
 {

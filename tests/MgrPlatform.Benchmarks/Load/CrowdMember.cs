@@ -4,8 +4,8 @@ using MgrPlatform.Wire.Messages;
 
 namespace MgrPlatform.Benchmarks.Load;
 
-/// <summary>One end of a connection to the manager: says its first words once it is let in, and passes on that it was answered.</summary>
-/// <param name="onRefused">It was closed before it was let in: a daemon tries again.</param>
+/// <summary>A connection to the manager that sends its first message once accepted and reports each reply.</summary>
+/// <param name="onRefused">It was closed before it was accepted: a daemon tries again.</param>
 internal sealed class CrowdMember(Message? first, Action onAnswer, Action onRefused) : IPeerHandler
 {
     private readonly TaskCompletionSource<string> _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);

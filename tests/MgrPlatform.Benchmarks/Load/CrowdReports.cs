@@ -5,7 +5,7 @@ using MgrPlatform.Wire.Messages.Mgr;
 
 namespace MgrPlatform.Benchmarks.Load;
 
-/// <summary>What the OSDs of a crowd report, encoded beforehand: 129 counters each, and their share of the groups.</summary>
+/// <summary>What the OSDs of a crowd report, encoded in advance: 129 counters each, and their share of the PGs.</summary>
 internal sealed class CrowdReports
 {
     private const int Counters = 129;

@@ -64,7 +64,7 @@ internal sealed class LoadedManager : IDaemonServerOwner, IAsyncDisposable
         _timer = TimeProvider.System.CreateTimer(_ => _inputs.Writer.TryWrite((0, null)), null, TickInterval, TickInterval);
     }
 
-    /// <summary>Port and nonce: a peer refuses whoever has another one.</summary>
+    /// <summary>Port and nonce. A peer rejects a connection with a different nonce.</summary>
     public (int Port, uint Nonce) Address { get; private set; }
 
     /// <summary>Reports of placement groups that the map has taken in.</summary>

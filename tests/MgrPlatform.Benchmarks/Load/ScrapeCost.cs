@@ -5,7 +5,7 @@ using MgrPlatform.Benchmarks.Measuring;
 
 namespace MgrPlatform.Benchmarks.Load;
 
-/// <summary>A scrape of 1000 OSDs: Ceph's module under ceph-mgr without its cache, then ours, in one cluster.</summary>
+/// <summary>A scrape of 1000 OSDs: Ceph's module under ceph-mgr without its cache, then mgrp's, in one cluster.</summary>
 internal sealed class ScrapeCost : IBenchmark
 {
     private const int Osds = 1000;

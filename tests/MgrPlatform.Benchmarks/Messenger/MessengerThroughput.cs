@@ -100,7 +100,7 @@ internal sealed class MessengerThroughput : IBenchmark
         /// <summary>MB a second.</summary>
         public Samples Speed { get; } = new();
 
-        /// <summary>Seconds of processor time a round, of all threads.</summary>
+        /// <summary>CPU seconds per round, summed over all threads.</summary>
         public double Cost => _seconds.P50;
 
         public async Task AddAsync(Func<Task<double>> round, bool isWarmUp)

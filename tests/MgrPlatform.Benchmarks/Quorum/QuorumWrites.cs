@@ -6,8 +6,8 @@ using MgrPlatform.Benchmarks.Quorum.Servers;
 namespace MgrPlatform.Benchmarks.Quorum;
 
 /// <summary>
-/// Committed writes of 64 bytes on three monitors of ours, three of Ceph's and three etcd, by turns on the same disk and from the same
-/// process: one client at the leader, and sixteen all over the members. Each client waits for its answer before it writes again.
+/// Committed writes of 64 bytes on three mgrp monitors, three of Ceph's and three etcd, by turns on the same disk and from the same
+/// process: one client at the leader, and sixteen spread over the members. Each client waits for its answer before it writes again.
 /// </summary>
 internal sealed class QuorumWrites : IBenchmark
 {

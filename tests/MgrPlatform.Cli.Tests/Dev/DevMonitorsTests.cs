@@ -156,7 +156,7 @@ public sealed class DevMonitorsTests : IAsyncDisposable
         return answer.OutputText;
     }
 
-    /// <summary>Last, for without the official tool the test ends here, and says so.</summary>
+    /// <summary>Runs last, because without Ceph's CLI the test stops here and reports that.</summary>
     private async Task AskOfficiallyAsync()
     {
         if (!File.Exists(OfficialTool))

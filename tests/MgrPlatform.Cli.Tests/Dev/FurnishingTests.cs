@@ -65,7 +65,7 @@ public sealed class FurnishingTests : IDisposable
     /// <summary>The command without what is by chance.</summary>
     private static string Step(string command) => Regex.Replace(command, "\"uuid\":\"[^\"]*\"", "");
 
-    /// <summary>Starts a monitor in the folder and furnishes the cluster.</summary>
+    /// <summary>Starts a monitor in the folder and initializes the cluster.</summary>
     /// <param name="whenAnswered">Told of each command; cuts the start off by throwing.</param>
     /// <returns>What the cluster has then, without what is by chance; null when it was cut off.</returns>
     private async Task<JsonObject?> FurnishAsync(

@@ -112,7 +112,7 @@ internal sealed class MachineHarness
     public MachineHarness Receive(int connection, Message message, ulong transactionId = 0) =>
         Step(new MonitorClientInput.Received(connection, transactionId, message));
 
-    /// <summary>Started, let in by the first monitor, and told all that it waits for.</summary>
+    /// <summary>Starts the client, authenticates it with the first monitor, and delivers everything it waits for.</summary>
     public MachineHarness Connect(int monitors = 1)
     {
         Step(new MonitorClientInput.Started());

@@ -122,7 +122,7 @@ public sealed class AdminSocketClientTests : IDisposable
         return server;
     }
 
-    /// <summary>A daemon that gives the same bytes to whoever asks first.</summary>
+    /// <summary>A daemon that sends a fixed reply to its first client.</summary>
     private sealed class OneAnswer : IDisposable
     {
         private readonly Socket _listener = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);

@@ -28,7 +28,7 @@ internal sealed class RunnerChild : IAsyncDisposable
         _reading = ReadAsync();
     }
 
-    /// <summary>Of whoever has connected: SO_PEERCRED.</summary>
+    /// <summary>The PID of the connected peer, from SO_PEERCRED.</summary>
     public int ProcessId
     {
         get

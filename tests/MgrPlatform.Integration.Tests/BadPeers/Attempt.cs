@@ -20,7 +20,7 @@ internal sealed class Attempt(Task reading) : IPeerHandler
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    /// <summary>Null when it was let in, or why not.</summary>
+    /// <summary>Null when the connection was accepted, otherwise the reason.</summary>
     public Task<CloseReason?> OutcomeAsync() => _ready.Task.WaitAsync(Eventually.Limit, Token);
 
     public Task<CloseReason> ClosedAsync() => _closed.Task.WaitAsync(Eventually.Limit, Token);

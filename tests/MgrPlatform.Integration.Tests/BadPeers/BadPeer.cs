@@ -11,7 +11,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MgrPlatform.Integration.Tests.BadPeers;
 
-/// <summary>Whoever connects to a monitor and does what no client does.</summary>
+/// <summary>A peer that connects to a monitor and violates the protocol.</summary>
 internal sealed class BadPeer : IAsyncDisposable
 {
     public static readonly EntityName Admin = new(EntityType.Client, "admin");
@@ -51,7 +51,7 @@ internal sealed class BadPeer : IAsyncDisposable
         return attempt;
     }
 
-    /// <summary>One that must be let in.</summary>
+    /// <summary>Opens a connection that must be accepted.</summary>
     public async Task<Attempt> EnterAsync(string monitor)
     {
         var attempt = Connect(monitor, HonestLogin());

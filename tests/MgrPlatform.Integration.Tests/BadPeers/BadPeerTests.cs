@@ -150,7 +150,7 @@ public sealed class BadPeerTests(Siege siege, ITestOutputHelper output) : IClass
         }
         catch (SocketException error) when (error.SocketErrorCode is SocketError.ConnectionReset or SocketError.Shutdown)
         {
-            // Closed with something of ours unread.
+            // The peer closed the connection with unread data.
         }
     }
 

@@ -3,7 +3,7 @@ using MgrPlatform.Integration.Tests.Kit;
 
 namespace MgrPlatform.Integration.Tests.Plugins;
 
-/// <summary>An author's first five minutes in each language: scaffold, enable, edit, break, mend.</summary>
+/// <summary>An author's first five minutes in each language: scaffold, enable, edit, break, fix.</summary>
 public sealed class FirstPluginTests
 {
     private const string Hello = "Hello, world! 3 of 3 OSDs are up.\n";

@@ -12,7 +12,7 @@ namespace MgrPlatform.Integration.Tests.Quorum;
 /// <summary>Monitors of a cluster, each a process of <c>mgrp mon run</c>. Disposing ends them all and deletes the folder.</summary>
 internal sealed class MonitorProcesses : IAsyncDisposable
 {
-    // Above those of dev clusters, below those that the kernel gives to whoever connects: nobody takes a port while its monitor is down.
+    // Above the dev clusters' ports and below the ephemeral range, so that no port is taken while its monitor is down.
     private const int FirstPort = 26000;
     private const int PortCount = 600;
     private const int LinesKept = 600;

@@ -31,7 +31,7 @@ public sealed class ServiceNoticeTests
         await manager.HearAsync("READY=1", "WATCHDOG=1\nSTATUS=active, 1 module");
         await manager.StopAsync();
 
-        // This one has been let in, and fails when its term begins: a file is where its state should be.
+        // This one has authenticated, and fails when its term begins: a file is where its state should be.
         using var failing = new Service(folder, "mgr run --id x -c ceph.conf -k kx --state ceph.conf");
         await failing.HearAsync("READY=1");
         Assert.Equal(1, await failing.ExitAsync());

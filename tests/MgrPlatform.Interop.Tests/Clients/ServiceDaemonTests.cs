@@ -12,7 +12,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MgrPlatform.Interop.Tests.Clients;
 
-/// <summary>A daemon of ours reports to a real manager.</summary>
+/// <summary>An mgrp daemon reports to a real manager.</summary>
 [Collection(PacificCollection.Name)]
 public sealed class ServiceDaemonTests(PacificFixture fixture)
 {

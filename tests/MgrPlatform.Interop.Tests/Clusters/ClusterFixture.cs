@@ -37,7 +37,7 @@ public abstract class ClusterFixture(ClusterPlan plan) : IAsyncLifetime
         }
     }
 
-    /// <summary>Skips the test, or fails it in the gate, where that release cannot be started.</summary>
+    /// <summary>Skips the test, or fails it in CI, where that release cannot be started.</summary>
     public static void Need(CephRelease release)
     {
         if (CephInstallation.Of(release).FindObstacle() is not { } obstacle)

@@ -9,7 +9,7 @@ namespace MgrPlatform.Interop.Tests.Clusters;
 /// <summary>Classes that take minutes begin first: the run ends when all of them have ended, and none of them alone.</summary>
 public sealed class LongestFirst : ITestCollectionOrderer
 {
-    // By the gate's table of the slowest classes.
+    // By CI's table of the slowest classes.
     private static readonly string[] Longest =
     [
         nameof(Manager.Trouble.TroubleTests), nameof(Commands.OneMonitorCommandTests), nameof(Manager.TakeoverTests),

@@ -9,7 +9,7 @@ namespace MgrPlatform.Interop.Tests.Commands;
 /// </summary>
 internal static partial class Alike
 {
-    // They tell of the disks and the container under a monitor, of what only ours have, and of who happens to be connected to one of them.
+    // These describe a monitor's disks and container, mgrp-only features, and the clients that happen to be connected.
     private static readonly string[] OfTheHost =
     [
         "container_name", "container_image", "device_ids", "device_paths", "devices", "feature_map",
@@ -32,7 +32,7 @@ internal static partial class Alike
         text = Time().Replace(text, "TIME");
         text = Age().Replace(text, "$1 AGE");
 
-        // Only ours know the newer keys; they say so where Ceph's say what they know.
+        // Only mgrp monitors support the newer key type, and they list it among their features.
         text = text.Replace(",cephx_auth_aes256k", "", StringComparison.Ordinal).Replace(",mgrp-format-2", "", StringComparison.Ordinal);
         text = Number().Replace(text, "N");
         text = Size().Replace(text, "SIZE");

@@ -7,8 +7,8 @@ using MgrPlatform.TestKit.Ceph;
 namespace MgrPlatform.Interop.Tests.Commands;
 
 /// <summary>
-/// Every command of <c>tests/assets/commands/table.txt</c> with the official tool of each release, on our monitors and on as many of
-/// Ceph's: the same exit codes, texts, and keys of JSON.
+/// Every command of <c>tests/assets/commands/table.txt</c> with Ceph's CLI of each release, on our monitors and on as many of Ceph's: the
+/// same exit codes, texts, and keys of JSON.
 /// </summary>
 public abstract class CommandTests(int monitors, ClusterPair clusters)
 {
@@ -168,7 +168,7 @@ public abstract class CommandTests(int monitors, ClusterPair clusters)
         var isBoth = TryParse(theirs.Text, out var left) & TryParse(ours.Text, out var right);
         var (theirError, ourError) = (theirs.Error.TrimEnd('\n'), ours.Error.TrimEnd('\n'));
         var inError = ourError.Length > 0 && theirError == ourError + ourError
-            ? null // Seen of a real monitor, once: "pool 'tq' removedpool 'tq' removed". Ours must say it once all the same.
+            ? null // Seen of a real monitor, once: "pool 'tq' removedpool 'tq' removed". mgrp must still print it once.
             : Alike.FindInText(Alike.Text(theirs.Error, theirFolder), Alike.Text(ours.Error, ourFolder));
         var found = isBoth
             ? Alike.FindInJson(left, right) ?? (theirs.Text[^1] == ours.Text[^1] ? null : "one ends its line, the other does not")

@@ -9,8 +9,8 @@ using MgrPlatform.TestKit.Hosting;
 namespace MgrPlatform.Interop.Tests.Manager;
 
 /// <summary>
-/// Modules in every language that are put before a manager while it serves: the official tool lists their commands, and every way that Ceph
-/// has to the manager reaches them.
+/// Modules in every language are added to a running manager. Ceph's CLI lists their commands, and they are reachable by every route that
+/// Ceph has to the manager.
 /// </summary>
 public sealed class HotLoadedModulesTests
 {

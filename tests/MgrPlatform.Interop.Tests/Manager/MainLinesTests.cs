@@ -39,7 +39,7 @@ public sealed class MainLinesTests
         CephRelease release, int monitors, string mode)
     {
         ClusterFixture.Need(release);
-        // Without those that ours cannot have: one mounts the file system there, and ceph-mgr's death takes its clients out of the tables.
+        // Without those that mgrp cannot run: one mounts the file system there, and ceph-mgr's death takes its clients out of the tables.
         using var theirs = new TheirModules(release, without: NotOurs);
         await using var cluster = await RealCluster.StartAsync(
             new ClusterPlan(release)
@@ -165,7 +165,7 @@ public sealed class MainLinesTests
     private static Dictionary<string, string> Healed(Dictionary<string, string> seen) =>
         Without(seen, static checks => checks.Remove("MGR_MODULE_ERROR") | checks.Remove("MGR_MODULE_DEPENDENCY"));
 
-    /// <summary>Ours names the modules that this test has kept from it, and no others.</summary>
+    /// <summary>mgrp names exactly the modules that this test has withheld from it.</summary>
     private static Dictionary<string, string> WithoutLeftOut(Dictionary<string, string> seen) => Without(seen, static checks =>
         (string?)checks["MGR_CEPH_MODULES_MISSING"]?["summary"]!["message"]
             == "mgr.y is running without Ceph's modules rbd_support, volumes"

@@ -5,7 +5,7 @@ using MgrPlatform.TestKit.Ceph;
 
 namespace MgrPlatform.Interop.Tests.Manager;
 
-/// <summary>One module calls every method of <c>MgrModule</c> and <c>MgrStandbyModule</c>, under ceph-mgr and under ours.</summary>
+/// <summary>One module calls every method of <c>MgrModule</c> and <c>MgrStandbyModule</c>, under ceph-mgr and under mgrp.</summary>
 public sealed class MethodTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -7,8 +7,8 @@ using MgrPlatform.TestKit.Ceph;
 namespace MgrPlatform.Interop.Tests.Manager;
 
 /// <summary>
-/// Our manager in ceph-mgr's place: made active by the real monitors, believed by the real daemons, reached by the real tool. The
-/// gate has <see cref="MainLinesTests"/> for it.
+/// The mgrp manager replaces ceph-mgr: real monitors activate it, real daemons accept it, and Ceph's CLI reaches it. CI covers this with
+/// <see cref="MainLinesTests"/>.
 /// </summary>
 [Trait("matrix", "full")]
 public sealed class TakeoverTests

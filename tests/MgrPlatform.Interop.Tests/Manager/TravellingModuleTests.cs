@@ -11,7 +11,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MgrPlatform.Interop.Tests.Manager;
 
-/// <summary>A package, three managers, Ceph's monitor and the official tool; a client asks the module a hundred times a second.</summary>
+/// <summary>A package, three managers, Ceph's monitor and Ceph's CLI; a client asks the module a hundred times a second.</summary>
 public sealed class TravellingModuleTests : IAsyncDisposable
 {
     private const int Ballast = 6 << 20;

@@ -9,7 +9,7 @@ using MgrPlatform.TestKit.Ceph;
 
 namespace MgrPlatform.Interop.Tests.Manager;
 
-/// <summary>What the official tool tells an operator when managers lack a plugin or an address, or a plugin wants too much.</summary>
+/// <summary>What Ceph's CLI shows when managers lack a plugin or an address, or a plugin requests too much.</summary>
 public sealed class UnequalManagersTests
 {
     private const string Module = """
@@ -79,7 +79,7 @@ public sealed class UnequalManagersTests
             StringComparison.Ordinal);
     }
 
-    /// <summary>Whoever copies a new version over the installed one writes into its files.</summary>
+    /// <summary>Copying a new version over the installed one overwrites its files in place.</summary>
     [Fact]
     public async Task A_monitor_does_not_stand_on_the_installed_file_of_sqlite()
     {

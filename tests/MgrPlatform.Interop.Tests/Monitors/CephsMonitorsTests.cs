@@ -8,7 +8,7 @@ using MgrPlatform.TestKit.Processes;
 
 namespace MgrPlatform.Interop.Tests.Monitors;
 
-/// <summary>A monitor of ours that is sent to a ceph-mon, with its cluster's id and keys.</summary>
+/// <summary>An mgrp monitor that is pointed at a ceph-mon, with that cluster's ID and keys.</summary>
 public sealed class CephsMonitorsTests
 {
     private const int FirstPort = 29700;

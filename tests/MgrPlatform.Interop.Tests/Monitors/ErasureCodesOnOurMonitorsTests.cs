@@ -5,7 +5,7 @@ using MgrPlatform.TestKit.Ceph;
 namespace MgrPlatform.Interop.Tests.Monitors;
 
 /// <summary>
-/// OSDs of 16.2.15 abort on a pool whose size or stripes are other than their plugin reckons: each plugin must like ours.
+/// OSDs of 16.2.15 abort on a pool whose size or stripes differ from what their plugin computes, so each plugin must accept mgrp's values.
 /// </summary>
 public sealed class ErasureCodesOnOurMonitorsTests
 {

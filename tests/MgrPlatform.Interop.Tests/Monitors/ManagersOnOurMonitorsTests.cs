@@ -7,7 +7,7 @@ using MgrPlatform.TestKit.Ceph;
 
 namespace MgrPlatform.Interop.Tests.Monitors;
 
-/// <summary>Our managers on our monitors, called by the official tool and by librados.</summary>
+/// <summary>mgrp managers on mgrp monitors, called by Ceph's CLI and by librados.</summary>
 public sealed class ManagersOnOurMonitorsTests
 {
     private const string Caller = """

@@ -5,7 +5,7 @@ using MgrPlatform.TestKit.Ceph;
 
 namespace MgrPlatform.Interop.Tests.Monitors;
 
-/// <summary>The official tool of 16.2.15 with our monitors: the same words, texts and exit codes as with Ceph's.</summary>
+/// <summary>Ceph's 16.2.15 CLI with mgrp monitors: the same commands, output and exit codes as with Ceph's monitors.</summary>
 public sealed partial class OfficialToolTests
 {
     [Theory]

@@ -6,7 +6,7 @@ namespace MgrPlatform.Interop.Tests.Monitors;
 /// <summary>OSDs of later releases, which live in a chroot of their own under the same paths.</summary>
 internal sealed partial class OurMonitors
 {
-    /// <summary>Makes an OSD of another release and starts it. Whoever asks deletes this cluster's folder in that root.</summary>
+    /// <summary>Creates an OSD of another release and starts it. The caller deletes this cluster's folder in that root.</summary>
     public async Task<Process> MakeOsdAsync(int id, CephRelease release)
     {
         var root = CephInstallation.Of(release).Root;

@@ -3,7 +3,7 @@ using MgrPlatform.TestKit.Processes;
 
 namespace MgrPlatform.Interop.Tests.Monitors;
 
-/// <summary>Managers of ours that differ from each other, or do not come up.</summary>
+/// <summary>mgrp managers that differ from each other or fail to start.</summary>
 internal sealed partial class OurMonitors
 {
     /// <summary>The files that a monitor has in its memory, as the kernel names them.</summary>

@@ -14,7 +14,7 @@ namespace MgrPlatform.Interop.Tests.Monitors;
 /// </summary>
 internal sealed partial class OurMonitors : IAsyncDisposable
 {
-    // Below those that the kernel gives to whoever connects: one of them would be in use when its monitor starts.
+    // Below the ephemeral port range, where a port could be in use when its monitor starts.
     private const int FirstPort = 29000;
     private const int PortCount = 600;
 
@@ -155,11 +155,11 @@ internal sealed partial class OurMonitors : IAsyncDisposable
         return few;
     }
 
-    /// <summary>The official tool of this machine.</summary>
+    /// <summary>Runs the Ceph CLI installed on this machine.</summary>
     public Task<CephRun> CephAsync(IEnumerable<string> words, ReadOnlyMemory<byte> input = default) =>
         OfficialTool.RunAsync(CephInstallation.Of(CephRelease.Pacific), Conf, ["--connect-timeout", "60", .. words], input, Token);
 
-    /// <summary>The official tool, which must succeed.</summary>
+    /// <summary>Runs Ceph's CLI, which must succeed.</summary>
     public async Task<string> AskAsync(params string[] words)
     {
         var run = await CephAsync(words);

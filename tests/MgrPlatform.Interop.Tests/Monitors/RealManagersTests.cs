@@ -94,7 +94,7 @@ public sealed class RealManagersTests
             && map.GetProperty("standbys").GetArrayLength() == standbys,
         $"{name} is active and available, {standbys} stand by");
 
-    /// <summary>Who is active and who stands by, by the ids that a manager has until it ends or is failed.</summary>
+    /// <summary>The active and standby managers, by the IDs that they keep until they exit or are failed.</summary>
     private static async Task<(long Active, long Standby)> ManagersAsync(OurMonitors cluster)
     {
         var map = await cluster.AskJsonAsync("mgr", "dump");

@@ -8,8 +8,8 @@ using MgrPlatform.TestKit.Ceph;
 namespace MgrPlatform.Interop.Tests.Monitors;
 
 /// <summary>
-/// Images, files and objects on three of our monitors with daemons of 16.2.15, while all happens that happens to a cluster in a year. The
-/// gate has one round of it, the full matrix <see cref="HalfHourOfWorkTests"/>.
+/// Images, files and objects on three mgrp monitors with daemons of 16.2.15, during a year's worth of cluster events. CI has one round of
+/// it, the full matrix <see cref="HalfHourOfWorkTests"/>.
 /// </summary>
 public sealed class RealWorkTests(ITestOutputHelper output)
 {

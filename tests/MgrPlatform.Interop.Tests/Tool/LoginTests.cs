@@ -3,7 +3,7 @@ using MgrPlatform.TestKit.Ceph;
 
 namespace MgrPlatform.Interop.Tests.Tool;
 
-/// <summary>Who is not let in hears why, in one line, with the official tool's exit code.</summary>
+/// <summary>A rejected client prints the reason in one line and exits with the same code as Ceph's CLI.</summary>
 public abstract class LoginTests(ClusterFixture fixture)
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -5,9 +5,7 @@ using MgrPlatform.TestKit.Ceph;
 
 namespace MgrPlatform.Interop.Tests.Tool;
 
-/// <summary>
-/// <c>mgrp ceph</c> beside the official tool of the cluster's own release: the same words, answer, remarks and exit code.
-/// </summary>
+/// <summary>Compares <c>mgrp ceph</c> with Ceph's CLI of the cluster's release: arguments, output, status and exit code.</summary>
 /// <param name="options">Lines for our ceph.conf, in front of the cluster's.</param>
 public abstract class ToolTests(ClusterFixture fixture, string options)
 {
@@ -59,7 +57,7 @@ public abstract class ToolTests(ClusterFixture fixture, string options)
         Assert.Equal(theirs.ExitCode, ours.ExitCode);
         if (words.EndsWith("help", StringComparison.Ordinal))
         {
-            return; // Ours is laid out in its own way.
+            return; // mgrp uses its own layout.
         }
 
         Assert.Equal(Remarks(theirs), Remarks(ours));
@@ -196,7 +194,7 @@ public abstract class ToolTests(ClusterFixture fixture, string options)
         Assert.Equal((theirs.ExitCode, theirs.Text), (ours.ExitCode, ours.Text));
         var expected = theirs.Error.TrimEnd();
         Assert.StartsWith(expected, ours.Error, StringComparison.Ordinal);
-        Assert.Matches(@"^(; did you mean '[a-z -]+'\?)?\n$", ours.Error[expected.Length..]); // More than the official tool says.
+        Assert.Matches(@"^(; did you mean '[a-z -]+'\?)?\n$", ours.Error[expected.Length..]); // Ceph's CLI has no such hint.
     }
 
     [Theory]

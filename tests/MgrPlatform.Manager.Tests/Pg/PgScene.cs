@@ -10,7 +10,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Tests.Pg;
 
-/// <summary>A moment of a real cluster (tests/assets/pg-scenes), played into a PG map of ours.</summary>
+/// <summary>A snapshot of a real cluster (tests/assets/pg-scenes), replayed into mgrp's PG map.</summary>
 internal sealed class PgScene
 {
     private const uint Whole = 0x10000;
@@ -115,7 +115,7 @@ internal sealed class PgScene
 
     private static ObjectStatSum SumOf(JsonElement json)
     {
-        // In the order of Ceph's dump; the dump of ours tells which count has which name.
+        // In the order of Ceph's dump. mgrp's dump supplies the name of each count.
         var values = new List<(ObjectStat, long)>();
         foreach (var stat in Enum.GetValues<ObjectStat>())
         {

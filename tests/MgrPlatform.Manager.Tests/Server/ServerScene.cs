@@ -115,7 +115,7 @@ internal sealed class ServerScene : IDaemonServerOwner, IAsyncDisposable
         EntityType type, uint nonce, ITransport transport, ILogger<MessengerEndpoint> logger) => new(
         new LocalEntity(type, EntityAddressVector.Empty, nonce), MessengerOptions.Default, transport, TimeProvider.System, logger);
 
-    /// <summary>Believes whoever comes, and gives clients the caps that their name ends in: <c>client.reader:allow r</c>.</summary>
+    /// <summary>Accepts every peer, and gives clients the caps that their name ends in: <c>client.reader:allow r</c>.</summary>
     private sealed class Believer : IServerAuthenticator
     {
         private readonly NoneServerAuthenticator _inner = new(static _ => 4242);

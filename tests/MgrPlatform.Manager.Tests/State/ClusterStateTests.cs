@@ -101,7 +101,7 @@ public sealed class ClusterStateTests
 
     private JsonNode Document(string name) => JsonNode.Parse(_state.FindDocument(name)!.Json.Span)!;
 
-    /// <summary>The monitors' own tree has no <c>pool_weights</c> for a root, as ours; numbers may be written as 1 or 1.0.</summary>
+    /// <summary>The monitors' own tree has no <c>pool_weights</c> for a root, as mgrp's; numbers may be written as 1 or 1.0.</summary>
     private static void AssertSameTree(JsonNode expected, JsonNode actual)
     {
         var (left, right) = (expected["nodes"]!.AsArray(), actual["nodes"]!.AsArray());

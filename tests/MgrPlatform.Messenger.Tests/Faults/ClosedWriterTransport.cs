@@ -6,9 +6,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace MgrPlatform.Messenger.Tests.Faults;
 
-/// <summary>
-/// Whoever stops an accepted connection finds its writer disposed, as when its own loop has closed it in the same moment.
-/// </summary>
+/// <summary>Stopping an accepted connection finds its writer disposed, as if its own loop had closed it concurrently.</summary>
 internal sealed class ClosedWriterTransport(ITransport inner) : ITransport
 {
     public async ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default) =>
@@ -29,7 +27,7 @@ internal sealed class ClosedWriterTransport(ITransport inner) : ITransport
         public ValueTask DisposeAsync() => inner.DisposeAsync();
     }
 
-    /// <summary>The end of the connection itself is the inner one's own affair: only whoever uses the writer finds it disposed.</summary>
+    /// <summary>The inner connection handles its own shutdown. Only users of the writer see it as disposed.</summary>
     private sealed class Connection(ConnectionContext inner) : ConnectionContext
     {
         public override string ConnectionId { get; set; } = inner.ConnectionId;

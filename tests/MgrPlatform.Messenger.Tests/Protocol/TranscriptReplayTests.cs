@@ -130,7 +130,7 @@ public sealed class TranscriptReplayTests
         client.Receive(ref input, output, effects);
 
         Assert.IsType<ConnectionEffect.Ready>(Assert.Single(effects));
-        // The program left the nonce out of its HELLO, which real daemons do not. Where there is one, its ident differs from ours.
+        // The program left the nonce out of its HELLO, which real daemons do not. Where there is one, its ident differs from mgrp's.
         var expected = Sent(transcript, ident.Target == target ? FrameTag.ClientIdent : FrameTag.AuthSignature);
         Assert.Equal(Convert.ToHexString(expected), Convert.ToHexString(output.WrittenSpan[..expected.Length]));
     }

@@ -7,7 +7,7 @@ namespace MgrPlatform.Modules.Tests.Host;
 /// <summary>The same small module in each language, in a real host with real children.</summary>
 public sealed class GreeterTests
 {
-    // Each start and each change of a .NET greeter is a build. The gate has those of FirstPluginTests for the changes.
+    // Each start and each change of a .NET greeter is a build. CI has those of FirstPluginTests for the changes.
     public static IEnumerable<TheoryDataRow<string, string>> Changed =>
     [
         new("greeter_py", "greet py"),

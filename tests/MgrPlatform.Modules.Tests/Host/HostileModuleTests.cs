@@ -285,7 +285,7 @@ public sealed class HostileModuleTests
         try
         {
             return !File.ReadAllText($"/proc/{processId}/stat")
-                .Contains(") Z ", StringComparison.Ordinal); // Whoever has ended stays until he is buried.
+                .Contains(") Z ", StringComparison.Ordinal); // An exited process is a zombie until it is reaped.
         }
         catch (IOException)
         {

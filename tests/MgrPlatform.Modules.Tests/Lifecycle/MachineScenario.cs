@@ -6,7 +6,7 @@ using MgrPlatform.Modules.Settings;
 namespace MgrPlatform.Modules.Tests.Lifecycle;
 
 /// <summary>
-/// Plays a text file of commands to a machine and writes the file anew with what the machine did: lines that begin with &gt; are commands,
+/// Plays a text file of commands to a machine and rewrites the file with what the machine did: lines that begin with &gt; are commands,
 /// with # comments, all others the trace.
 /// </summary>
 internal sealed class MachineScenario

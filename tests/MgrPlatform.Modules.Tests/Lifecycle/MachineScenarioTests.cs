@@ -3,8 +3,8 @@ using MgrPlatform.TestKit;
 namespace MgrPlatform.Modules.Tests.Lifecycle;
 
 /// <summary>
-/// The lives in tests/assets/scenarios/module-life: commands with the whole expected trace. Run with MGRP_REWRITE_SCENARIOS=1 to write the
-/// traces anew, and review them as a diff.
+/// The lifecycles in tests/assets/scenarios/module-life: commands with the whole expected trace. Run with MGRP_REWRITE_SCENARIOS=1 to
+/// regenerate the traces, and review them as a diff.
 /// </summary>
 public sealed class MachineScenarioTests
 {

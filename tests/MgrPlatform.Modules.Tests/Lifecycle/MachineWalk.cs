@@ -164,7 +164,7 @@ internal sealed class MachineWalk
                 (_wanted, _isStandby) = (!_stopped, false);
                 break;
             case ModuleInput.Warmed:
-                _isStandby |= !_wanted && !_stopped; // One that is in charge stays so.
+                _isStandby |= !_wanted && !_stopped; // An active module stays active.
                 _wanted = !_stopped;
                 break;
             case ModuleInput.Disabled:

@@ -8,7 +8,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Tests.Daemon;
 
-/// <summary>Ceph's own monitors abort at what ours say in a quorum: they never hear it.</summary>
+/// <summary>Ceph's monitors abort on the quorum messages of mgrp monitors, so they are never sent any.</summary>
 public sealed class FellowsTests
 {
     private const string Stranger = "v2:127.0.0.1:3301/0";
@@ -100,7 +100,7 @@ public sealed class FellowsTests
         Assert.Equal(epoch, cluster.Leader.Context.ElectionEpoch);
     }
 
-    /// <summary>Ours of the first release have no mark.</summary>
+    /// <summary>Monitors of the first mgrp release have no mark.</summary>
     [Theory]
     [InlineData("a")]
     [InlineData("b")]

@@ -6,7 +6,7 @@ using MgrPlatform.Wire.Messages.Mon;
 
 namespace MgrPlatform.Monitor.Tests.Daemon;
 
-/// <summary>A write whose answer was lost is done once, whoever asks for it again and wherever.</summary>
+/// <summary>A write whose reply was lost is applied once, no matter how or at which monitor it is retried.</summary>
 public sealed class RedoneWritesTests
 {
     private const ulong GlobalId = 77;

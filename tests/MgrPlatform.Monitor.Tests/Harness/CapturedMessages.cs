@@ -3,9 +3,7 @@ using MgrPlatform.Wire.Messages;
 
 namespace MgrPlatform.Monitor.Tests.Harness;
 
-/// <summary>
-/// The messages of tests/assets/vectors, as if they were of the test's own cluster: what names the captured cluster names ours instead.
-/// </summary>
+/// <summary>The messages of tests/assets/vectors, with references to the captured cluster replaced by the test's cluster.</summary>
 internal static class CapturedMessages
 {
     // Before the fsid in a command: the service's header.

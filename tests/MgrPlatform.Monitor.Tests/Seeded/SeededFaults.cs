@@ -1,6 +1,6 @@
 namespace MgrPlatform.Monitor.Tests.Seeded;
 
-/// <summary>Breaks something every few seconds, and mends it a little later.</summary>
+/// <summary>Injects a fault every few seconds and repairs it shortly afterwards.</summary>
 internal sealed class SeededFaults(SeededCluster cluster, IReadOnlyList<SeededClient> clients)
 {
     private readonly List<Action> _mends = [];

@@ -9,7 +9,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Tests.Services;
 
-/// <summary>From the maps that a real monitor had, ours says what it said.</summary>
+/// <summary>Given the maps of a real monitor, the mgrp monitor produces the same output.</summary>
 public sealed class MomentTests
 {
     public static TheoryData<string> Names => Moment.Names;

@@ -3,7 +3,7 @@ using MgrPlatform.Consensus.Messages;
 
 namespace MgrPlatform.Simulation.Bugs;
 
-/// <summary>A peon counts its lease from when the grant came, however long that took, and whoever else promised nothing.</summary>
+/// <summary>A peon counts its lease from receipt of the grant, regardless of its delay and of other members' promises.</summary>
 public sealed class LeaseFromReceipt : PlantedBug
 {
     public override void Input(QuorumMachine machine, QuorumInput input, TimeSpan now, Action<QuorumInput> give) =>

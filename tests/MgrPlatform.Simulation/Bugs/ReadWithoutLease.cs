@@ -3,7 +3,7 @@ using MgrPlatform.Simulation.Members;
 
 namespace MgrPlatform.Simulation.Bugs;
 
-/// <summary>Whoever believes to be in a quorum answers reads.</summary>
+/// <summary>Any member that believes it is in a quorum serves reads.</summary>
 public sealed class ReadWithoutLease : PlantedBug
 {
     public override bool IsReadable(QuorumMachine machine, TimeSpan now, MemberHost host) =>

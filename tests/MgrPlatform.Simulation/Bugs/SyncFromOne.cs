@@ -4,8 +4,8 @@ using MgrPlatform.Consensus.Messages;
 namespace MgrPlatform.Simulation.Bugs;
 
 /// <summary>
-/// A member that voted for the first quorum and missed its first commits says that it has version 1, never gets it, and copies for ever.
-/// (Ours did.)
+/// A member that voted for the first quorum and missed its first commits reports that it has version 1, never gets it, and copies for ever.
+/// (mgrp had this bug.)
 /// </summary>
 public sealed class SyncFromOne : PlantedBug
 {

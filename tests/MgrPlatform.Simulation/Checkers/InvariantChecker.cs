@@ -6,7 +6,7 @@ using MgrPlatform.Simulation.Members;
 
 namespace MgrPlatform.Simulation.Checkers;
 
-/// <summary>Watches every member after every event. The letters are those of the list in the facts: see the room's README.</summary>
+/// <summary>Checks every member after every event. The letters identify the invariants; see the project's README.</summary>
 public sealed class InvariantChecker(Func<TimeSpan> now)
 {
     private readonly List<byte[]> _values = [[]]; // By version.

@@ -2,7 +2,7 @@ using MgrPlatform.Consensus;
 
 namespace MgrPlatform.Simulation.Checkers;
 
-/// <summary>What must be true some time after everything was mended.</summary>
+/// <summary>What must be true some time after all faults are repaired.</summary>
 public static class Liveness
 {
     /// <summary>All members of the monmap are in one quorum, and it can be written to.</summary>

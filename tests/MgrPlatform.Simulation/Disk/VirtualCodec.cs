@@ -80,7 +80,7 @@ public sealed class VirtualCodec : IQuorumCodec
         }
         catch (Exception error) when (error is IOException or ArgumentException or FormatException)
         {
-            return false; // Bytes that are none of ours.
+            return false; // This codec did not write these bytes.
         }
 
         Remember(bytes, transaction);

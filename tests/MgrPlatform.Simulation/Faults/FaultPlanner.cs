@@ -4,9 +4,7 @@ using MgrPlatform.Simulation.Scheduling;
 
 namespace MgrPlatform.Simulation.Faults;
 
-/// <summary>
-/// Breaks things at random, and mends each after a while. What it breaks the quorum must survive: promises are kept whatever happens.
-/// </summary>
+/// <summary>Injects random faults and repairs each after a while. The quorum must survive them with its guarantees intact.</summary>
 public sealed partial class FaultPlanner(Cluster cluster, SimulationOptions options, Randomness random)
 {
     private const int Attempts = 30;
@@ -36,7 +34,7 @@ public sealed partial class FaultPlanner(Cluster cluster, SimulationOptions opti
         ScheduleNext();
     }
 
-    /// <summary>Mends everything: from here on the quorum must be quick.</summary>
+    /// <summary>Repairs all faults. From here on the quorum must respond quickly.</summary>
     public void HealAll()
     {
         _isOver = true;

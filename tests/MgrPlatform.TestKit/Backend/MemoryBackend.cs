@@ -62,7 +62,7 @@ public sealed class MemoryBackend : IModuleBackend
 
     public KeySnapshot Store { get; private set; } = KeySnapshot.Empty;
 
-    /// <summary>All checks, whoever raised them.</summary>
+    /// <summary>The health checks from all sources.</summary>
     public IReadOnlyDictionary<string, HealthCheck> Checks =>
         _checks.Values.SelectMany(checks => checks).ToDictionary(check => check.Key, check => check.Value, StringComparer.Ordinal);
 

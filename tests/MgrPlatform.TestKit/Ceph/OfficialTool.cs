@@ -7,8 +7,8 @@ using MgrPlatform.TestKit.Processes;
 namespace MgrPlatform.TestKit.Ceph;
 
 /// <summary>
-/// The official tool <c>ceph</c> of an installation. Started alone, it takes 0.3 s of processor time, most of it for its imports, and the
-/// tests call it thousands of times: so each call is forked from a process that has them loaded, one for each installation.
+/// The <c>ceph</c> CLI of an installation. Started alone, it takes 0.3 s of CPU time, most of it for its imports, and the tests call it
+/// thousands of times: so each call is forked from a process that has them loaded, one for each installation.
 /// </summary>
 public sealed class OfficialTool
 {

@@ -12,7 +12,7 @@ namespace MgrPlatform.TestKit.Ceph;
 /// </summary>
 public sealed class RealCluster : IAsyncDisposable
 {
-    // A range that nothing else here uses, below the one from which the kernel gives ports to whoever connects.
+    // A range that nothing else here uses, below the ephemeral port range.
     private const int FirstPort = 30000;
     private const int PortCount = 1000;
     private const int Attempts = 3;
@@ -76,7 +76,7 @@ public sealed class RealCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>The official tool of this cluster's release, as client.admin.</summary>
+    /// <summary>Runs Ceph's CLI of this cluster's release as client.admin.</summary>
     public Task<CephRun> CephAsync(IEnumerable<string> words, ReadOnlyMemory<byte> input, CancellationToken cancellationToken) =>
         OfficialTool.RunAsync(_installation, PathInside("ceph.conf"), words, input, cancellationToken);
 
@@ -84,7 +84,7 @@ public sealed class RealCluster : IAsyncDisposable
     public Task<CephRun> CephAsync(string words, CancellationToken cancellationToken) =>
         CephAsync(words.Split(' '), default, cancellationToken);
 
-    /// <summary>The official tool, which must succeed.</summary>
+    /// <summary>Runs Ceph's CLI, which must succeed.</summary>
     /// <returns>What it printed.</returns>
     public async Task<string> AskAsync(string words, CancellationToken cancellationToken)
     {
@@ -92,11 +92,11 @@ public sealed class RealCluster : IAsyncDisposable
         return run.ExitCode == 0 ? run.Text : throw new InvalidOperationException($"ceph {words}: {run.Everything}");
     }
 
-    /// <summary>The official tool, until it succeeds: a module may still be loading.</summary>
+    /// <summary>Retries Ceph's CLI until it succeeds, because a module may still be loading.</summary>
     public Task<CephRun> UntilDoneAsync(string words, CancellationToken cancellationToken) => Eventually.SeeAsync(
         () => CephAsync(words, cancellationToken), static run => run.ExitCode == 0, $"'{words}' succeeds", cancellationToken);
 
-    /// <summary>The official tool, until it prints what a regular expression matches.</summary>
+    /// <summary>Retries Ceph's CLI until its output matches a regular expression.</summary>
     public Task<string> UntilSaysAsync(string words, string pattern, CancellationToken cancellationToken) => Eventually.SeeAsync(
         async () => await CephAsync(words, cancellationToken) is var run && run.ExitCode == 0 ? run.Text : run.Everything,
         text => Regex.IsMatch(text, pattern, RegexOptions.Singleline),

@@ -35,7 +35,7 @@ public static class FreePorts
         return free.Length == count ? free : throw new InvalidOperationException($"no {count} free ports from {from} on");
     }
 
-    /// <summary>That many of those that the kernel gives to whoever asks for none.</summary>
+    /// <summary>Returns that many ephemeral ports, chosen by the kernel.</summary>
     public static int[] OfKernel(int count)
     {
         var listeners = Enumerable.Range(0, count).Select(static _ => new TcpListener(IPAddress.Loopback, 0)).ToList();

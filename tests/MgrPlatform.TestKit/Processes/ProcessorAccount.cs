@@ -3,8 +3,8 @@ using System.Diagnostics;
 namespace MgrPlatform.TestKit.Processes;
 
 /// <summary>
-/// Charges the processor time of a process, and of all that it starts, to the test class that started it: the gate's table of the slowest
-/// classes shows it. Each account is a control group in the folder that <c>MGRP_TEST_ACCOUNTS</c> names; without one nothing is charged.
+/// Charges the CPU time of a process, and of all that it starts, to the test class that started it: CI's table of the slowest classes shows
+/// it. Each account is a control group in the folder that <c>MGRP_TEST_ACCOUNTS</c> names; without one nothing is charged.
 /// </summary>
 public static class ProcessorAccount
 {

@@ -7,7 +7,7 @@ using MgrPlatform.Wire.Tests.Fuzzing;
 
 namespace MgrPlatform.Wire.Tests.Cephx;
 
-/// <summary>Connections to a service (ours or a real daemon), replayed step by step with the keys that were in use.</summary>
+/// <summary>Connections to a service (an mgrp or Ceph daemon), replayed step by step with the keys that were in use.</summary>
 public sealed class ServiceTranscriptTests
 {
     public static TheoryData<string> ToUs => [.. Transcript.Servers];

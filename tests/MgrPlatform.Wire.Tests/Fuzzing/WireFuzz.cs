@@ -5,10 +5,10 @@ using MgrPlatform.Wire.Encoding;
 namespace MgrPlatform.Wire.Tests.Fuzzing;
 
 /// <summary>
-/// Holds a decoder to its promise: whatever the bytes, it ends in a value or a <see cref="WireFormatException"/>, allocates at most
-/// ten times its input and 16 KiB, and takes at most 50 ms. <c>WireFuzz.Check(name, bytes, static (ref r) => r.Read&lt;MonMap&gt;())</c>
-/// tries truncations and seeded mutations. The gate tries a sample of each; with <c>MGRP_FUZZ=full</c> or <c>MGRP_TESTS=full</c> it is
-/// every truncation, and so many mutations that all vectors together have a million.
+/// Checks a decoder's contract: whatever the bytes, it ends in a value or a <see cref="WireFormatException"/>, allocates at most ten times
+/// its input and 16 KiB, and takes at most 50 ms. <c>WireFuzz.Check(name, bytes, static (ref r) => r.Read&lt;MonMap&gt;())</c> tries
+/// truncations and seeded mutations. CI tries a sample of each; with <c>MGRP_FUZZ=full</c> or <c>MGRP_TESTS=full</c> it is every
+/// truncation, and so many mutations that all vectors together have a million.
 /// </summary>
 internal static class WireFuzz
 {

@@ -54,8 +54,8 @@ public sealed class OsdMapTests
     }
 
     /// <summary>
-    /// The life of a 16.2.15 cluster: OSDs die, move, are purged and made anew; pools, snapshots, tiers, profiles, upmaps,
-    /// blocklists come and go.
+    /// The life of a 16.2.15 cluster: OSDs die, move, are purged and recreated; pools, snapshots, tiers, profiles, upmaps, blocklists come
+    /// and go.
     /// </summary>
     [Fact]
     public void Every_epoch_of_a_clusters_life_follows_from_the_one_before_it()

@@ -183,7 +183,7 @@ internal static class WireValueComparer
 
         return json.TryGetProperty("sha256", out var sum)
             ? Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData(bytes)) == sum.GetString()
-            : bytes.Length > 0; // A structure that the other decoder read; whoever needs it compares it by itself.
+            : bytes.Length > 0; // A structure that the other decoder read; tests that need it compare it separately.
     }
 
     private static void CompareAddress(string path, EntityAddress address, JsonElement json, List<string> differences)
@@ -213,7 +213,7 @@ internal static class WireValueComparer
 
     private static void CompareList(string path, object?[] list, JsonElement json, List<string> differences)
     {
-        // A map without an order of keys of its own is a list of ours, an object of theirs, or the other way round.
+        // A map with unordered keys may be a list in mgrp and an object in Ceph, or the reverse.
         var elements = json.ValueKind switch
         {
             JsonValueKind.Array => json.EnumerateArray().ToArray(),
@@ -288,7 +288,7 @@ internal static class WireValueComparer
         Compare($"{path}.pings", pings, json, differences);
     }
 
-    // A field that the sender did not send is absent from the JSON; ours then has its default, at the end or as a null.
+    // A field that the sender did not send is absent from the JSON; mgrp then has its default, at the end or as a null.
     private static PropertyInfo[] WithoutAbsent(object value, PropertyInfo[] fields, int count)
     {
         PropertyInfo[] present = [.. fields.Where(field => field.GetValue(value) is not null)];

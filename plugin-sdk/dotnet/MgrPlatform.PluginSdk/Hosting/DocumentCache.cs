@@ -9,7 +9,7 @@ namespace MgrPlatform.PluginSdk.Hosting;
 /// <summary>The last version read of each document, so that an unchanged one costs a short question and no parsing.</summary>
 internal sealed class DocumentCache(IHostChannel channel)
 {
-    private const int MaxDocuments = 64; // More names than Ceph has documents; "device <id>" would otherwise grow without end.
+    private const int MaxDocuments = 64; // More names than Ceph has documents; "device <id>" would otherwise be unbounded.
 
     private readonly ConcurrentDictionary<string, ModuleDocument> _held = new(StringComparer.Ordinal);
     private readonly ConditionalWeakTable<ModuleDocument, object> _converted = [];

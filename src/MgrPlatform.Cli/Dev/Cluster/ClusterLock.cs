@@ -1,6 +1,6 @@
 namespace MgrPlatform.Cli.Dev.Cluster;
 
-/// <summary>Whoever holds it runs the cluster of a folder: one process at a time.</summary>
+/// <summary>Ensures that only one process at a time runs the cluster in a folder.</summary>
 internal static class ClusterLock
 {
     /// <summary>EWOULDBLOCK, which .NET hands on as it is when somebody else has locked a file.</summary>

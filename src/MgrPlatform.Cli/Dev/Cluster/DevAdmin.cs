@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MgrPlatform.Cli.Dev.Cluster;
 
-/// <summary>The administrator who furnishes a dev cluster: a client with all rights.</summary>
+/// <summary>The client with full permissions that initializes a dev cluster.</summary>
 internal sealed class DevAdmin : IAsyncDisposable
 {
     private readonly DevDirectory _directory;
@@ -39,7 +39,7 @@ internal sealed class DevAdmin : IAsyncDisposable
         return new DevAdmin(directory, client, patience, whenAnswered);
     }
 
-    /// <summary>Takes one step of furnishing the cluster, however long the monitors need for it.</summary>
+    /// <summary>Runs one step of cluster initialization, however long the monitors take.</summary>
     /// <exception cref="CommandLineException">The monitors refuse something, or do not answer in time.</exception>
     public Task StepAsync(Func<CancellationToken, Task> step, CancellationToken cancellationToken) => _patience.AwaitAsync(
         step,
@@ -69,7 +69,7 @@ internal sealed class DevAdmin : IAsyncDisposable
         return CommandDescriptions.FromJson(described.RootElement).Table;
     }
 
-    /// <summary>For whoever asks again and again, and says itself what for: null when there is no answer now.</summary>
+    /// <summary>For callers that poll and report their own errors. Returns null when there is no reply yet.</summary>
     public async Task<JsonDocument?> TryReadAsync(string prefix, CancellationToken cancellationToken)
     {
         var answer = await _client.Monitors.CommandAsync(

@@ -50,7 +50,7 @@ internal sealed class DevManagers(
             await admin.MakeKeyAsync(name, """["mon","allow profile mgr","osd","allow *","mds","allow *"]""", cancellationToken);
         }
 
-        // One after the other: the monitors choose the first that they hear of, and people expect that to be the first of ours.
+        // Start in order: the monitors activate the first manager they see, and users expect that to be the first one listed.
         foreach (var name in Names)
         {
             var before = GidsOf(name, admin.MgrMap);

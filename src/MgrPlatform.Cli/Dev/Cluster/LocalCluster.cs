@@ -57,7 +57,7 @@ internal sealed class LocalCluster(DevOptions options, Action<LogLevel, string> 
     /// <summary>From <see cref="Prepare"/> on; null for an ordinary dev cluster.</summary>
     public Replica? Replica { get; private set; }
 
-    /// <summary>What to tell of something that has ended a start; null for a fault of ours.</summary>
+    /// <summary>The user-facing error for a failed start; null for an internal error.</summary>
     public static CommandLineException? Explain(Exception error, string directory) => error switch
     {
         AddressInUseException => new CommandLineException(
@@ -143,7 +143,7 @@ internal sealed class LocalCluster(DevOptions options, Action<LogLevel, string> 
         return areReported;
     }
 
-    /// <summary>All steps, for whoever has nothing to say between them.</summary>
+    /// <summary>Runs all steps, for callers that print nothing between them.</summary>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         Prepare();

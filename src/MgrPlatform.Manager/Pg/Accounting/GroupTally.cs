@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Manager.Pg.Accounting;
 
-/// <summary>Counts of placement groups: by state, by the OSDs that hold them, by the OSDs that hold them up.</summary>
+/// <summary>PG counts by state, by the OSDs that hold them, and by the OSDs that block them.</summary>
 internal sealed class GroupTally
 {
     private readonly Dictionary<PgState, int> _byState = [];
@@ -34,7 +34,7 @@ internal sealed class GroupTally
     }
 
     /// <summary>
-    /// Takes over a change of a group; <paramref name="before"/> is null for a new one, <paramref name="after"/> for one that goes.
+    /// Applies a change to a PG; <paramref name="before"/> is null for a new one, <paramref name="after"/> for a removed one.
     /// </summary>
     public void Change(PgStat? before, PgStat? after)
     {
@@ -48,7 +48,7 @@ internal sealed class GroupTally
             CountState(after.State, 1);
         }
 
-        // Most reports leave a group where it is.
+        // Most reports leave a PG where it is.
         if (before is not null && after is not null && SamePlaces(before, after))
         {
             return;

@@ -5,7 +5,7 @@ using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Manager.Pg.Accounting;
 
-/// <summary>Adds up what OSDs tell of themselves.</summary>
+/// <summary>Sums the statistics that OSDs report.</summary>
 internal static class OsdSums
 {
     private const int KiB = 10;
@@ -55,7 +55,7 @@ internal static class OsdSums
         });
     }
 
-    /// <summary>By device class; OSDs without one count in none.</summary>
+    /// <summary>The sums by device class. OSDs without a class are left out.</summary>
     public static IReadOnlyDictionary<string, OsdStat> ByClass(OsdMap map, IReadOnlyDictionary<int, OsdStat> stats) =>
         map.Client.Crush is not { } crush
             ? ReadOnlyDictionary<string, OsdStat>.Empty

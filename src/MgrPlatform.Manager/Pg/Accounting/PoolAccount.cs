@@ -25,7 +25,7 @@ internal sealed class PoolAccount(long id, PgMapOptions options, GroupTally tall
 
     public ReadOnlySpan<long> Counts => _counts;
 
-    /// <summary>By number in the pool.</summary>
+    /// <summary>Indexed by PG number.</summary>
     public ReadOnlySpan<PgStat> Groups => _groups;
 
     public ReadOnlySpan<PgCheckFields> CheckFields => _checkFields;
@@ -76,7 +76,7 @@ internal sealed class PoolAccount(long id, PgMapOptions options, GroupTally tall
         tally.Change(before, stat);
     }
 
-    /// <summary>Grows with groups of which nothing is known, or shrinks from the end, as a split or a merge does.</summary>
+    /// <summary>Appends unknown PGs or removes PGs from the end, as a split or a merge does.</summary>
     public void Resize(int count, UTime mapModified)
     {
         if (count == _groups.Length)

@@ -31,7 +31,7 @@ internal static class RuleSpace
         return available;
     }
 
-    /// <summary>By OSD the share of what the rule writes; null when there is no such rule.</summary>
+    /// <summary>Each OSD's share of the data that the rule places; null when there is no such rule.</summary>
     public static IReadOnlyDictionary<int, float>? WeightsOf(CrushMap crush, int number)
     {
         if (number < 0 || number >= crush.Rules.Count || crush.Rules[number] is not { } rule)

@@ -2,10 +2,10 @@ using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Manager.Pg.Accounting;
 
-/// <summary>Which snapshots are gone from all groups of a pool.</summary>
+/// <summary>Which snapshots are gone from all PGs of a pool.</summary>
 internal static class SnapsPurged
 {
-    /// <summary>Pools with a group that is unknown are left out.</summary>
+    /// <summary>Pools with a PG that is unknown are left out.</summary>
     public static IReadOnlyDictionary<long, SnapInterval[]> Of(IEnumerable<PoolSnapshot> pools)
     {
         var purged = new SortedList<long, SnapInterval[]>();
@@ -57,7 +57,7 @@ internal static class SnapsPurged
         return common;
     }
 
-    // An OSD may say anything: a run ends at the last id at the latest.
+    // OSD input is untrusted, so an interval is clamped to the last ID.
     private static ulong EndOf(SnapInterval interval) =>
         interval.Length > ulong.MaxValue - interval.Start ? ulong.MaxValue : interval.Start + interval.Length;
 }

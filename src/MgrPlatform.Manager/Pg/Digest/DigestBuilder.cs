@@ -3,10 +3,10 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Pg.Digest;
 
-/// <summary>What the monitors are told of the PG map.</summary>
+/// <summary>Builds the PG map digest for the monitors.</summary>
 public static class DigestBuilder
 {
-    /// <param name="release">Of the monitors: those of 20 read one map more.</param>
+    /// <param name="release">The monitors' release. Release 20 reads one additional map.</param>
     /// <param name="stuckThreshold"><c>mon_pg_stuck_threshold</c>, for that map.</param>
     public static PgMapDigest Build(PgMapSnapshot map, Release release, UTime now, TimeSpan stuckThreshold) => Space(map) with
     {
@@ -52,7 +52,7 @@ public static class DigestBuilder
         return sequences;
     }
 
-    /// <summary>By pool, also an empty one, the groups that have been inactive or stale for too long, or miss objects.</summary>
+    /// <summary>By pool, also an empty one, the PGs that have been inactive or stale for too long, or miss objects.</summary>
     private static SortedList<ulong, PgId[]> Unavailable(PgMapSnapshot map, UTime now, TimeSpan stuckThreshold)
     {
         var cutoff = UTime.FromNanoseconds(now.ToNanoseconds() - (stuckThreshold.Ticks * TimeSpan.NanosecondsPerTick));

@@ -57,7 +57,7 @@ public static class PgDocuments
         var byOsd = new SortedDictionary<int, Dictionary<PgState, int>>();
         foreach (var (_, stat) in map.Groups)
         {
-            // An OSD that is missing twice in an erasure-coded group counts once more, as in Ceph.
+            // An OSD that is missing twice in an erasure-coded PG counts once more, as in Ceph.
             foreach (var osd in stat.Acting)
             {
                 if (!byOsd.TryGetValue(osd, out var counts))
@@ -156,7 +156,7 @@ public static class PgDocuments
         json.WriteEndObject();
     }
 
-    /// <summary>Not one of Ceph's: a twentieth of <c>osd_stats</c>, for modules that look at every OSD every few seconds.</summary>
+    /// <summary>mgrp only: a twentieth of <c>osd_stats</c>, for modules that poll every OSD every few seconds.</summary>
     private static void WriteUsage(Utf8JsonWriter json, PgMapSnapshot map)
     {
         json.WriteStartArray();
@@ -175,7 +175,7 @@ public static class PgDocuments
         json.WriteEndArray();
     }
 
-    /// <summary>Not one of Ceph's, whose <c>pg_ready</c> becomes true after a timeout even if no OSD has reported.</summary>
+    /// <summary>mgrp only. Ceph's <c>pg_ready</c> becomes true after a timeout even if no OSD has reported.</summary>
     private static void WriteStatsStatus(Utf8JsonWriter json, PgMapSnapshot map)
     {
         var missing = map.MissingOsds.ToList();

@@ -6,7 +6,7 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Manager.Pg.Documents;
 
 /// <summary>
-/// The parts of <c>ceph pg dump</c> as JSON members. Groups, OSDs and pools come sorted; Ceph's come in the order of its hash tables.
+/// The parts of <c>ceph pg dump</c> as JSON members. PGs, OSDs and pools come sorted; Ceph's come in the order of its hash tables.
 /// </summary>
 public static class PgDump
 {

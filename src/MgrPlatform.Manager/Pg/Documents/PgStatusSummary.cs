@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Manager.Pg.Documents;
 
-/// <summary>The short form of the PG map: counts, space and what goes on, as <c>ceph -s</c> has it under <c>pgmap</c>.</summary>
+/// <summary>The short form of the PG map: counts, space and activity, as <c>ceph -s</c> shows it under <c>pgmap</c>.</summary>
 public static class PgStatusSummary
 {
     /// <param name="withPools">Whether the states by pool come first, as modules see it.</param>

@@ -5,7 +5,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Pg.Documents;
 
-/// <summary>What goes on in a pool, as <c>ceph osd pool stats</c> and the document of that name show it.</summary>
+/// <summary>A pool's activity, as <c>ceph osd pool stats</c> and the document of that name show it.</summary>
 public static class PoolRates
 {
     public static void Write(Utf8JsonWriter json, PgMapSnapshot map, long id)

@@ -6,9 +6,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Pg.Health;
 
-/// <summary>
-/// What OSDs report of themselves: too many groups or too few, slow heartbeats, repaired reads, the alerts of their stores.
-/// </summary>
+/// <summary>Checks based on OSD reports: too many or too few PGs, slow heartbeats, repaired reads and store alerts.</summary>
 internal sealed class OsdChecks(PgMapSnapshot map, UTime now, PgHealthOptions options)
 {
     private const int PingDetail = 10;

@@ -4,10 +4,10 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Pg.Health;
 
-/// <summary>The health checks that ceph-mgr 16.2 raises from the PG map, in its words.</summary>
+/// <summary>The health checks that ceph-mgr 16.2 raises from the PG map, with the same messages.</summary>
 public static class PgHealth
 {
-    /// <summary>By code, sorted. Where Ceph cuts a list short, ours keeps the first groups by id.</summary>
+    /// <summary>The checks, sorted by code. Where Ceph truncates a list, this keeps the first PGs by ID.</summary>
     public static SortedDictionary<string, HealthCheck> Check(PgMapSnapshot map, UTime now, PgHealthOptions options)
     {
         var checks = new SortedDictionary<string, HealthCheck>(StringComparer.Ordinal);

@@ -145,7 +145,7 @@ internal sealed class PoolChecks(PgMapSnapshot map, UTime now, PgHealthOptions o
             checks["POOL_NEAR_FULL"] = new HealthCheck(HealthSeverity.Warning, $"{nearPools} pools nearfull", near, nearPools);
         }
 
-        // A pool over its quota is the monitors' to tell of.
+        // The monitors report pools that exceed their quota.
         void Sort(long held, ulong quota, string text)
         {
             if (quota == 0 || (ulong)held >= quota)

@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Pg.Health;
 
-/// <summary>Groups that have not been scrubbed for longer than they should.</summary>
+/// <summary>PGs that have not been scrubbed for longer than they should.</summary>
 internal sealed class ScrubChecks(PgMapSnapshot map, UTime now, PgHealthOptions options)
 {
     // Numbers of pool options.

@@ -5,9 +5,7 @@ using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Manager.Pg.Health;
 
-/// <summary>
-/// What the groups' states mean to the cluster: data out of reach, with too few copies, damaged, or stuck for want of room.
-/// </summary>
+/// <summary>Checks based on PG states: data that is unavailable, degraded, damaged, or stuck for lack of space.</summary>
 internal sealed class StateChecks(PgMapSnapshot map, UTime now, PgHealthOptions options)
 {
     private static readonly Dictionary<string, (HealthSeverity Severity, string Text)> Consequences = new()
@@ -49,7 +47,7 @@ internal sealed class StateChecks(PgMapSnapshot map, UTime now, PgHealthOptions 
 
     public void AddTo(SortedDictionary<string, HealthCheck> checks)
     {
-        // The counts tell at once that a healthy cluster needs no walk over its groups.
+        // The counts alone show that a cluster is healthy, without iterating over its PGs.
         if (map.PgsByState.Keys.All(IsHealthy))
         {
             return;
@@ -103,7 +101,7 @@ internal sealed class StateChecks(PgMapSnapshot map, UTime now, PgHealthOptions 
             causes.States[state] = causes.States.GetValueOrDefault(state) + 1;
             if (causes.Messages.Count <= options.MaxDetail)
             {
-                // A group that is wrong in two ways is told of once, by the later one.
+                // A PG with two problems is reported once, with the later one.
                 causes.Messages[id] = Message(id, stat, state, since) + Advice(id, stat);
             }
         }

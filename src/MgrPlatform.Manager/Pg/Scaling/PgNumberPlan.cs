@@ -9,8 +9,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Manager.Pg.Scaling;
 
 /// <summary>
-/// Brings pools to the number of groups that an operator, or the autoscaler, set for them. The monitors only note the target; it is the
-/// manager that walks there, a few groups at a time, and only while the cluster can bear it. Ask it after each step of the map.
+/// Moves pools toward the PG count set by an operator or the autoscaler. The monitors only record the target. The manager approaches it a
+/// few PGs at a time, and only while the cluster can take the load. Call it after each step of the map.
 /// </summary>
 public sealed class PgNumberPlan
 {
@@ -94,7 +94,7 @@ public sealed class PgNumberPlan
         Set(name, "pg_num_actual", pool.PgCount + add);
     }
 
-    /// <summary>Whether the last group can go into its parent: both clean, in the same place, with no exception from CRUSH.</summary>
+    /// <summary>Whether the last PG can merge into its parent: both are clean, on the same OSDs, and without upmaps.</summary>
     private bool CanMerge(long id, PgPool pool)
     {
         var source = new PgId(id, pool.PgCount - 1);
@@ -116,7 +116,7 @@ public sealed class PgNumberPlan
             && from.Acting.SequenceEqual(to.Acting);
     }
 
-    // Groups split by the highest bit of their number.
+    // PGs split by the highest bit of their number.
     private static uint ParentOf(uint seed) => seed == 0 ? 0 : seed & ~(1u << BitOperations.Log2(seed));
 
     private long NextPlacement(long id, PgPool pool, uint target)
@@ -127,13 +127,13 @@ public sealed class PgNumberPlan
             return target; // Nearly empty: nothing to move.
         }
 
-        // Not more than half of what may be misplaced at once, for this is an estimate: it takes all groups for equally large.
+        // Use at most half of the misplaced limit at once, because this estimate assumes that all PGs are the same size.
         var room = Math.Min(_options.MaxMisplacedRatio - _misplaced, _options.MaxMisplacedRatio / 2);
         var most = Math.Max((long)(pool.PgCount * room), 1);
         var next = Math.Clamp(target, Math.Max(0, pool.PgpCount - most), pool.PgpCount + most);
         if (pool.PgpCountTarget == pool.PgCountTarget && pool.PgpCountTarget < pool.PgCount)
         {
-            // Do not run far ahead of the merges: it would pile groups onto few OSDs.
+            // Do not run far ahead of the merges: it would pile PGs onto few OSDs.
             var ahead = Math.Max(MergesAhead, (long)(pool.PgCount * _options.MaxMisplacedRatio));
             next = Math.Max(next, pool.PgCount - ahead);
         }

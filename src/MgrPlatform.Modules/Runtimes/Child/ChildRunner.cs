@@ -25,7 +25,7 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
 
     private readonly TaskCompletionSource<string> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<JsonElement> _hello = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private IRunProcess? _process; // Null when it was started by hand: not ours to kill, it leaves when the connection ends.
+    private IRunProcess? _process; // Null for a manually started runner, which is not killed and exits when the connection closes.
     private ProcessFamily? _attached;
     private RpcConnection? _connection;
     private Task _watch = Task.CompletedTask;
@@ -99,7 +99,7 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
         {
             PluginLanguage.DotNet => call, // Answers what was cancelled, too.
             _ when method == "schedule" => call, // Every runner responds when the handler has ended, and the next run waits for that.
-            // A command in Python cannot be stopped. Only its answer, however late, tells that the module is free again.
+            // A command in Python cannot be stopped. Only its reply, however late, shows that the module is free again.
             PluginLanguage.Python when method is "command" or "route" => call with { Cancel = static () => { } },
             _ => call with { Cancel = () => _ = CancelAsync(call) },
         };
@@ -137,7 +137,7 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // Somebody looked into it; the host removes what is left at its next start.
+            // Another process accessed it. The host removes the remains at its next start.
         }
     }
 
@@ -175,7 +175,7 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
     void IRpcHandler.OnDiscarded(string reason) => launch.Start.Calls.OnDiscarded(reason);
 
     /// <summary>
-    /// These runners leave out the answer to a cancelled call. They read in order: who answers a ping has read what was sent before it.
+    /// These runners do not reply to a cancelled call. They read in order, so a ping reply confirms all earlier messages.
     /// </summary>
     private async Task CancelAsync(RunnerCall call)
     {

@@ -3,13 +3,13 @@ using MgrPlatform.Modules.Processes;
 
 namespace MgrPlatform.Modules.Runtimes.Child;
 
-/// <summary>Where a runner lives: a process of its own, or its part of another one. Disposing waits until nothing of it is left.</summary>
+/// <summary>A runner's own process, or its part of a shared one. Disposing waits until it is completely gone.</summary>
 internal interface IRunProcess : IAsyncDisposable
 {
     /// <summary>Null inside the host.</summary>
     int? Id { get; }
 
-    /// <summary>Completes with a sentence.</summary>
+    /// <summary>Completes with a description of the exit.</summary>
     Task<string> Exited { get; }
 
     /// <summary>All that it has printed is in the log.</summary>

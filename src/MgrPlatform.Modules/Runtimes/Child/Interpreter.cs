@@ -7,8 +7,8 @@ using MgrPlatform.Modules.Processes;
 namespace MgrPlatform.Modules.Runtimes.Child;
 
 /// <summary>
-/// An interpreter as it says itself: its real path and its version. The name in PATH may be a script that looks for it at every start
-/// (pyenv, asdf, nvm): asked once, children are then started directly, with one process and exact signals.
+/// An interpreter's self-reported real path and version. The name in PATH may be a shim that locates it at every start (pyenv, asdf, nvm).
+/// It is queried once, and children are then started directly, so there is one process and signals reach it.
 /// </summary>
 internal sealed record Interpreter(string Path, Version Version)
 {

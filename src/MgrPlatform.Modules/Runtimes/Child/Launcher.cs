@@ -11,8 +11,8 @@ using MgrPlatform.Modules.Processes;
 namespace MgrPlatform.Modules.Runtimes.Child;
 
 /// <summary>
-/// A child that starts runners: Python's forking parent, or mgrp-shared. Orders and news are JSON lines on its stdin and stdout, each with
-/// the <c>id</c> of a run. It ends when its stdin does.
+/// A child that starts runners: Python's forking parent, or mgrp-shared. Requests and events are JSON lines on its stdin and stdout, each
+/// with the <c>id</c> of a run. It exits when its stdin closes.
 /// </summary>
 internal sealed class Launcher : IAsyncDisposable
 {
@@ -41,14 +41,14 @@ internal sealed class Launcher : IAsyncDisposable
 
     public int Id { get; }
 
-    /// <summary>Completes with a sentence, when it is gone with all that it started in its session.</summary>
+    /// <summary>Completes with a description of the exit, once the process and all others in its session are gone.</summary>
     public Task<string> Ended { get; }
 
     public bool HasExited => _exited.IsCompleted;
 
     public static long NextId() => Interlocked.Increment(ref _lastId);
 
-    /// <param name="hear">Is told the run's news up to its <c>exit</c> or <c>refused</c>, in order.</param>
+    /// <param name="hear">Receives the run's events up to its <c>exit</c> or <c>refused</c>, in order.</param>
     public void Order(long id, JsonObject order, Action<JsonElement>? hear = null)
     {
         if (hear is not null)

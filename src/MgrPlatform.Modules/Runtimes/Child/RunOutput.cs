@@ -13,7 +13,7 @@ internal sealed class RunOutput(Action<string> write)
     private readonly ArrayBufferWriter<byte> _line = new();
     private ImmutableList<string> _last = [];
 
-    /// <summary>Its end, to put behind the reason of a failure; empty when there was nothing.</summary>
+    /// <summary>The last lines of output, to append to a failure reason; empty when there was no output.</summary>
     public string LastWords => _last is { IsEmpty: false } last ? $": {string.Join(" | ", last)}" : "";
 
     public async Task PumpAsync(Stream stream)
@@ -28,7 +28,7 @@ internal sealed class RunOutput(Action<string> write)
         }
         catch (Exception error) when (error is IOException or ObjectDisposedException or OperationCanceledException)
         {
-            // Closed, for a grandchild kept it open.
+            // Closed forcibly, because a grandchild kept it open.
         }
 
         Take(_line.WrittenCount > 0 ? "\n"u8 : []);

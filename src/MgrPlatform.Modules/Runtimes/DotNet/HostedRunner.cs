@@ -112,7 +112,7 @@ internal sealed class HostedRunner : IRunner, IHostChannel
         }
         catch (TimeoutException)
         {
-            // It goes on without us; the unload check names it.
+            // It keeps running, and the unload check reports it.
         }
     }
 

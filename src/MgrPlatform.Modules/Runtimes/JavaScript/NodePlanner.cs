@@ -20,7 +20,7 @@ internal sealed class NodePlanner(ModuleHostOptions options) : ILaunchPlanner
 
     public Task<LaunchPlan> PlanAsync(RunnerStart start, CancellationToken cancellationToken)
     {
-        // The heap ends a little below the limit: node then says itself that it is out of memory, with a stack.
+        // The heap limit is slightly below the memory limit, so that node itself reports running out of memory, with a stack.
         var heap = Math.Max(16, start.Plugin.Limits.MemoryMib * 9 / 10);
         return Task.FromResult(new LaunchPlan(
             Interpreter.Untrusted(start) ?? Interpreter.Find(Program(start), Question)?.Path ?? Program(start),

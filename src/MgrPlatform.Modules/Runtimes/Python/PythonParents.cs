@@ -48,7 +48,7 @@ internal sealed class PythonParents(HostEnvironment env, string runDirectory) : 
             }
         });
 
-        // Not to be cancelled: the parent opens the pipes by numbers that must stay theirs until it has.
+        // Must not be cancelled: the pipes' descriptor numbers must stay valid until the parent has opened them.
         if (await Task.WhenAny(forked.Task, parent.Ended, Task.Delay(Patience)) != forked.Task)
         {
             await parent.DisposeAsync();

@@ -3,8 +3,8 @@ using System.Buffers.Text;
 namespace MgrPlatform.Modules.Runtimes.Rpc;
 
 /// <summary>
-/// Halves of characters in JSON (<c>\ud83c</c> without its second half). JavaScript writes them when a text was cut inside an emoji. They
-/// are valid JSON, but no text in .NET: whoever reads one from a JsonElement gets an exception, wherever that may be.
+/// Handles unpaired surrogates in JSON, such as a lone <c>\ud83c</c>. JavaScript writes them when a string is cut inside an emoji. They are
+/// valid JSON, but reading one from a JsonElement throws.
 /// </summary>
 internal static class HalfCharacters
 {
@@ -37,7 +37,7 @@ internal static class HalfCharacters
         }
     }
 
-    /// <summary>What an escape <c>\uXXXX</c> at the beginning stands for; null when there is none.</summary>
+    /// <summary>Decodes a leading <c>\uXXXX</c> escape; null when there is none.</summary>
     private static char? Escaped(ReadOnlySpan<byte> json) =>
         json.Length >= EscapeLength && json.StartsWith(@"\u"u8)
         && Utf8Parser.TryParse(json[2..EscapeLength], out ushort code, out var digits, 'X') && digits == EscapeLength - 2

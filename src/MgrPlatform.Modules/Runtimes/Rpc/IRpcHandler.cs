@@ -6,7 +6,7 @@ namespace MgrPlatform.Modules.Runtimes.Rpc;
 public interface IRpcHandler
 {
     /// <summary>Answers a request.</summary>
-    /// <exception cref="PluginSdk.ModuleCallException">The call is refused or failed; its errno and sentence are the answer.</exception>
+    /// <exception cref="PluginSdk.ModuleCallException">The call is refused or failed; its errno and message form the response.</exception>
     ValueTask<RpcAnswer> CallAsync(string method, JsonElement parameters, CancellationToken cancellationToken);
 
     /// <summary>Takes a notification. Must not block.</summary>

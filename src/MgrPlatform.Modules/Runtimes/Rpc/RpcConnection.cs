@@ -12,8 +12,8 @@ using MgrPlatform.PluginSdk.Runner;
 namespace MgrPlatform.Modules.Runtimes.Rpc;
 
 /// <summary>
-/// JSON-RPC 2.0, one message a line, both directions over one stream (plugin-sdk/protocol, section 1). Every queue and length has a bound;
-/// whoever breaks one costs this connection only.
+/// JSON-RPC 2.0, one message per line, both directions over one stream (plugin-sdk/protocol, section 1). Every queue and length has a
+/// bound; exceeding one affects this connection only.
 /// </summary>
 public sealed class RpcConnection : IAsyncDisposable
 {
@@ -51,7 +51,7 @@ public sealed class RpcConnection : IAsyncDisposable
     /// <summary>Completes with the reason when the connection has ended; empty when the other side simply closed it.</summary>
     public Task<string> Ended => _reason.Task;
 
-    /// <summary>Requests of ours that wait for an answer.</summary>
+    /// <summary>The number of outgoing requests that await a response.</summary>
     public int CallsUnderWay => _calls.Count;
 
     public void Start()
@@ -390,7 +390,7 @@ public sealed class RpcConnection : IAsyncDisposable
         catch (Exception error) when (error is InvalidOperationException or KeyNotFoundException or FormatException
             or JsonException or ArgumentException)
         {
-            // The parameters were not of the documented shape: JsonElement says so by these exceptions.
+            // The parameters were not of the documented shape: JsonElement reports that with these exceptions.
             Fail(InvalidParams, $"bad params for {method}: {error.Message}", -22, null);
         }
 #pragma warning disable CA1031 // Whatever fails in the host (a full disk, a lost backend): the module gets an answer,

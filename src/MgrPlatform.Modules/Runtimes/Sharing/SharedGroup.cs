@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Runtimes.Sharing;
 
-/// <summary>The modules that share a process: starts it when one needs it, and keeps out whoever has broken it twice.</summary>
+/// <summary>The modules that share a process. Starts it on demand and excludes a module that has broken it twice.</summary>
 internal sealed partial class SharedGroup(HostEnvironment env, string runDirectory)
 {
     public const string Name = "mgrp-shared";
@@ -26,7 +26,7 @@ internal sealed partial class SharedGroup(HostEnvironment env, string runDirecto
     public IEnumerable<string> Culprits =>
         _breaks.Where(known => env.Clock() - known.Value.At < Recent).Select(static known => known.Value.Text).Order();
 
-    /// <returns>Null when it needs a process of its own; its log says why.</returns>
+    /// <returns>Null when it needs a process of its own; its log gives the reason.</returns>
     public async Task<IRunProcess?> TryJoinAsync(RunLaunch launch, CancellationToken cancellationToken)
     {
         var plugin = launch.Start.Plugin;
@@ -36,7 +36,7 @@ internal sealed partial class SharedGroup(HostEnvironment env, string runDirecto
             await Task.WhenAny(tenant.Admitted.WaitAsync(cancellationToken));
             if (!tenant.Admitted.IsCompleted || (refusal = await tenant.Admitted) is null)
             {
-                return tenant; // Whoever has lost patience disposes it.
+                return tenant; // A caller that has timed out disposes it.
             }
 
             await tenant.DisposeAsync();

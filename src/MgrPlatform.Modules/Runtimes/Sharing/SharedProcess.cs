@@ -6,7 +6,7 @@ using MgrPlatform.Modules.Settings;
 
 namespace MgrPlatform.Modules.Runtimes.Sharing;
 
-/// <summary>One life of mgrp-shared. It ends with its last tenant; when it ends before that, somebody has broken it.</summary>
+/// <summary>One mgrp-shared process. It exits with its last tenant; an earlier exit means that a module broke it.</summary>
 internal sealed class SharedProcess
 {
     private const int OwnMib = 256; // The three runtimes themselves.
@@ -23,7 +23,7 @@ internal sealed class SharedProcess
     private (SharedTenant[] Culprits, string Reason)? _verdict;
     private TimeSpan _looked;
 
-    /// <param name="broken">Is told the modules, of which one is to blame, and the reason.</param>
+    /// <param name="broken">Called with the suspected modules and the reason.</param>
     public SharedProcess(Launcher launcher, HostEnvironment env, Action<string[], string> broken)
     {
         (Launcher, _env, _accounts) = (launcher, env, new ThreadAccounts(launcher.Id));
@@ -49,7 +49,7 @@ internal sealed class SharedProcess
         }
     }
 
-    /// <summary>Its own processor time, and an equal share of the memory.</summary>
+    /// <summary>Its own CPU time, and an equal share of the memory.</summary>
     public ProcessUsage? UsageOf(SharedTenant tenant)
     {
         lock (_lock)
@@ -72,7 +72,7 @@ internal sealed class SharedProcess
                 quiet = tenant.Exited.IsCompleted && BusyLooks(tenant) == 0 ? quiet + 1 : 0;
                 if (quiet == 0 && _env.Clock() > end)
                 {
-                    // One that cannot even say that it has ended may be waiting for Python's lock.
+                    // A module that cannot even report that it has ended may be waiting for Python's lock.
                     var culprit = tenant.Exited.IsCompleted ? tenant : _tenants.Prepend(tenant).MaxBy(BusyLooks)!;
                     End([culprit], "the module did not stop, so the process was killed");
                 }
@@ -145,7 +145,7 @@ internal sealed class SharedProcess
         }
     }
 
-    /// <summary>A dead process does not say whose thread it was. To suspect too many costs only a process for each.</summary>
+    /// <summary>A dead process does not reveal which module's thread failed. A wrong suspicion costs only one extra process.</summary>
     private SharedTenant[] Suspects()
     {
         Func<SharedTenant, bool>[] signs =

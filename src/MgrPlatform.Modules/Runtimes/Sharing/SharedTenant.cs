@@ -21,7 +21,7 @@ internal sealed class SharedTenant(SharedProcess process, RunLaunch launch) : IR
 
     public int? Id => process.Launcher.Id;
 
-    /// <summary>Null, or why it cannot live there.</summary>
+    /// <summary>Null, or why the module cannot run in the shared process.</summary>
     public Task<string?> Admitted => _admitted.Task;
 
     public Task<string> Exited => _exited.Task;

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace MgrPlatform.Modules.Runtimes.Sharing;
 
-/// <summary>What the threads of mgrp-shared use, by the tenant whose number is in their name. Not for two threads at once.</summary>
+/// <summary>What the threads of mgrp-shared use, by the tenant whose number is in their name. Not thread-safe.</summary>
 internal sealed class ThreadAccounts(int processId)
 {
     private const string Prefix = "(mgrp_";
@@ -20,7 +20,7 @@ internal sealed class ThreadAccounts(int processId)
         HashSet<Account> runnable = [];
         foreach (var (thread, stat) in Read())
         {
-            // Behind the name: the state, as the 8th the page faults, as the 12th and 13th the times, as the 22nd the process's pages.
+            // Fields after the name: 1 is the state, 8 the page faults, 12 and 13 the CPU times, and 22 the process's pages.
             var (name, end) = (stat.IndexOf(Prefix, StringComparison.Ordinal), stat.LastIndexOf(')'));
             var fields = stat[(end + 2)..].Split(' ', 23);
             long Field(int number) => long.Parse(fields[number], CultureInfo.InvariantCulture);
@@ -71,7 +71,7 @@ internal sealed class ThreadAccounts(int processId)
         /// <summary>Pages that its threads were the first to touch, lately.</summary>
         public double NewPages { get; set; }
 
-        /// <summary>For so many looks in a row one of its threads wanted the processor.</summary>
+        /// <summary>The number of consecutive samples in which one of its threads was runnable.</summary>
         public int BusyLooks { get; set; }
     }
 }

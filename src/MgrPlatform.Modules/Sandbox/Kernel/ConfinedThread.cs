@@ -180,7 +180,7 @@ internal static unsafe class ConfinedThread
         public int GetTidCall, WriteCall, StepCount, Event;
         public int ThreadId, StepsDone, Errno, ProcessId, IsDone;
 
-        /// <summary>Of the last step: the filter's listener, if one was requested.</summary>
+        /// <summary>The result of the last step: the filter's listener, if one was requested.</summary>
         public int LastResult;
     }
 }

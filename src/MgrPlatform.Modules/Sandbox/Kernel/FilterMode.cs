@@ -1,6 +1,6 @@
 namespace MgrPlatform.Modules.Sandbox.Kernel;
 
-/// <summary>Who installs a seccomp filter, which decides how it can recognize the module's own process and connection.</summary>
+/// <summary>Which process installs a seccomp filter, which decides how it can recognize the module's own process and connection.</summary>
 internal enum FilterMode
 {
     /// <summary>The manager, before the process exists. <see cref="CallSupervisor"/> decides what the filter cannot know.</summary>

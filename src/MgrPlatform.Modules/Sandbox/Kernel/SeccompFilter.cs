@@ -7,7 +7,7 @@ namespace MgrPlatform.Modules.Sandbox.Kernel;
 /// <summary>A sandbox's seccomp filter. It denies what Landlock does not control, or not with this kernel's ABI.</summary>
 internal sealed record SeccompFilter(KernelSupport Kernel, FilterMode Mode)
 {
-    /// <summary>Stand for the process and its group in a <see cref="FilterMode.SelfInstalled"/> filter.</summary>
+    /// <summary>Placeholders for the process and its group in a <see cref="FilterMode.SelfInstalled"/> filter.</summary>
     public const uint OwnProcess = 0x5A5A5A51, OwnGroup = 0x5A5A5A52;
 
     private const uint Unix = 1, Inet = 2, Inet6 = 10, Netlink = 16;

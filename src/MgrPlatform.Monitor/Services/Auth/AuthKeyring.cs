@@ -14,7 +14,7 @@ public static class AuthKeyring
     public static IReadOnlyList<KeyValuePair<EntityName, EntityAuth>> Parse(ReadOnlySpan<byte> file) => Parse(ConfScanner.Decode(file));
 
     /// <summary>An entity that is there twice is one.</summary>
-    /// <exception cref="FormatException">With a sentence that names the line, and never what stands in it: that may be a key.</exception>
+    /// <exception cref="FormatException">The message names the line but omits its content, which may be a key.</exception>
     public static IReadOnlyList<KeyValuePair<EntityName, EntityAuth>> Parse(string text)
     {
         var keyring = Keyring.Parse(text);

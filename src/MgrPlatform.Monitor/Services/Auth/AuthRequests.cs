@@ -13,7 +13,7 @@ internal static class AuthRequests
     private const uint Cephx = 2;
     private const int AccessDenied = -13;
 
-    /// <summary>Null when the request breaks the format or proves nothing: the connection is closed, and the client logs in anew.</summary>
+    /// <summary>Null for a malformed request or an invalid proof. The connection is closed, and the client reauthenticates.</summary>
     public static MAuthReply? Answer(KeyServer keys, MonitorSession session, MAuth request, UTime now, FillRandom random)
     {
         try

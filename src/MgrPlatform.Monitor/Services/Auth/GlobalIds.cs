@@ -1,9 +1,9 @@
 namespace MgrPlatform.Monitor.Services.Auth;
 
 /// <summary>
-/// Gives out numbers to clients that log in. The quorum agrees on a limit; below it each member takes the numbers whose remainder is its
-/// rank, beginning above the limit that held when it first was in a quorum of this monmap: no number is given out twice, whoever dies when.
-/// Handshakes call this from their own threads.
+/// Assigns global IDs to authenticating clients. The quorum agrees on a limit; below it each member takes the numbers whose remainder is
+/// its rank, beginning above the limit that held when it first was in a quorum of this monmap: no number is assigned twice, even after
+/// crashes. Handshakes call this from their own threads.
 /// </summary>
 public sealed class GlobalIds
 {

@@ -48,7 +48,7 @@ public sealed record KeyServer(
 
         var pending = entity.PendingKey is { } next && AllowedTypes.Contains(next.Type) ? next : null;
 
-        // Whoever may do nothing at the monitors may not even log in, as in Ceph.
+        // As in Ceph, an entity without monitor caps cannot authenticate.
         return caps.GetValueOrDefault(EntityType.Monitor) is { Length: > 0 } ? new EntityCredentials(entity.Key, caps, pending) : null;
     }
 

@@ -31,7 +31,7 @@ internal sealed class PendingKeys(AuthService auth, MonitorContext monitor)
         }
     }
 
-    /// <summary>Again and again until it is committed, whoever leads.</summary>
+    /// <summary>Retries until the change is committed, even across leader changes.</summary>
     public void Tick()
     {
         foreach (var (name, stamp) in _used)

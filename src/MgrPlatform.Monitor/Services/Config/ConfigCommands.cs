@@ -54,7 +54,7 @@ internal static class ConfigCommands
         return CommandOutcome.AfterCommit(CommandResult.Done);
     }
 
-    /// <summary>Who is named in the history: daemons, not operators.</summary>
+    /// <summary>The author recorded in the history. Daemons are named, operators are not.</summary>
     internal static string Author(CommandCall call) =>
         call.Session.Name.Type == Wire.Primitives.EntityType.Client ? "" : call.Session.Name.ToString();
 

@@ -22,7 +22,7 @@ internal static class ConfigText
         }
     }
 
-    /// <exception cref="FormatException">With a sentence that names the place.</exception>
+    /// <exception cref="FormatException">The message gives the location of the error.</exception>
     public static SortedDictionary<string, SortedDictionary<string, string>> Parse(string text)
     {
         var sections = new SortedDictionary<string, SortedDictionary<string, string>>(StringComparer.Ordinal);

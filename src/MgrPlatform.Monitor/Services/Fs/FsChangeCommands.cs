@@ -260,7 +260,7 @@ internal sealed class FsChangeCommands(FsMapService service)
         var changed = change(filesystem.MdsMap);
         if (!changed.Flags.HasFlag(MdsMapFlags.AllowStandbyReplay))
         {
-            // Whoever follows a rank begins anew, as one that stands by.
+            // Daemons that follow a rank restart as standbys.
             foreach (var follower in filesystem.MdsMap.Daemons.Values.Where(static info => info.State == MdsState.StandbyReplay).ToList())
             {
                 service.Fail(follower.Gid);

@@ -14,7 +14,7 @@ public sealed partial class FsMapService
 
     public override void Tick()
     {
-        // Whoever was frozen itself must not judge others by what it did not hear.
+        // A monitor that was itself stalled must not fail daemons for the beacons it missed.
         var wasAway = Monitor.Elapsed - _lastTick > Options.BeaconGrace / 2;
         _lastTick = Monitor.Elapsed;
         if (!IsWriteable || LastCommitted == 0)

@@ -169,7 +169,7 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
         Propose();
     }
 
-    // Whoever found it, the rank's holder is the one that may still write.
+    // Regardless of which daemon found the damage, the rank's holder is the one that may still write.
     private void Damage(int fs, int rank)
     {
         var holder = Pending.Find(fs)!.MdsMap.Up.TryGetValue(rank, out var gid) ? Pending.FindMds(gid) : null;
@@ -232,7 +232,7 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
             return false;
         }
 
-        // It was taken out of the map: an empty map tells it to start anew.
+        // The MDS was removed from the map. An empty map makes it restart.
         Monitor.Reply(operation, new MMDSMap(Monitor.Fsid, Map.Epoch, new MdsMap { Epoch = Map.Epoch, Compat = Map.Compat }, ""));
         return true;
     }
@@ -241,8 +241,8 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
     private static int Joins(FsMap map, MMDSBeacon beacon) =>
         map.Filesystems.FirstOrDefault(filesystem => filesystem.MdsMap.FsName == beacon.FsName)?.Id ?? -1;
 
-    // Whoever stands by is told what to be, and may just say that it ends or that what it reads is damaged. What it asks for else it has
-    // sent before it saw the map.
+    // The monitor assigns a standby's state. The standby may only report that it is exiting or that what it reads is damaged. Any other
+    // request was sent before it saw the map.
     private static bool IsLawful(MdsInfo info, MdsState wanted) => info.State is MdsState.Standby or MdsState.StandbyReplay
         ? wanted is MdsState.Absent or MdsState.Damaged || wanted == info.State
         : wanted is not (MdsState.Standby or MdsState.StandbyReplay);
@@ -255,7 +255,7 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
                 pair.First.Type == pair.Second.Type && pair.First.Message == pair.Second.Message);
     }
 
-    // Whoever may have written is locked out of the data by the same proposal that gives its rank away, or two would write.
+    // An MDS that may have written is blocklisted in the proposal that reassigns its rank, to prevent two writers.
     private bool LocksOut(MMDSBeacon beacon) => beacon.State is MdsState.Absent or MdsState.Damaged
         || (beacon.State == MdsState.Boot
             && PendingFsMap.All(Pending.Map).Any(info => info.Name == beacon.Name && info.Gid != beacon.GlobalId));

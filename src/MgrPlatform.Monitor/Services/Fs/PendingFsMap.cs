@@ -217,7 +217,7 @@ internal sealed class PendingFsMap(FsMap current, Func<UTime> clock)
         });
     }
 
-    /// <summary>A server has given its rank back in order. Whoever followed it begins anew.</summary>
+    /// <summary>An MDS has released its rank cleanly. Its follower restarts.</summary>
     public void Stop(ulong gid)
     {
         if (!Map.MdsRoles.TryGetValue(gid, out var fs) || Find(fs) is not { } filesystem)
@@ -235,7 +235,7 @@ internal sealed class PendingFsMap(FsMap current, Func<UTime> clock)
         });
     }
 
-    /// <summary>A rank's metadata are broken: nobody gets it until an operator says so, and who has it or follows it begins anew.</summary>
+    /// <summary>Marks a rank as damaged. It stays unassigned until an operator clears that; its holder and follower restart.</summary>
     public void Damage(int fs, int rank, uint osdEpoch)
     {
         if (Find(fs) is not { } filesystem)

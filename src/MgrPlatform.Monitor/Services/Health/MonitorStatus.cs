@@ -88,7 +88,7 @@ public static class MonitorStatus
         json.WriteEndObject();
     }
 
-    /// <summary>Who is connected here, by kind and by what it understands.</summary>
+    /// <summary>Writes the connected peers, by entity type and features.</summary>
     public static void WriteFeatureMap(Utf8JsonWriter json, string? name, MonitorContext monitor)
     {
         if (name is null)

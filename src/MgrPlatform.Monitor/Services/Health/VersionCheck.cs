@@ -6,7 +6,7 @@ using MgrPlatform.Wire.Maps.Health;
 
 namespace MgrPlatform.Monitor.Services.Health;
 
-/// <summary>An upgrade that was left half done. Daemons are held against those of their kind: ours have numbers of their own.</summary>
+/// <summary>Detects an unfinished upgrade. Daemons are compared within their kind, because mgrp has its own versions.</summary>
 internal sealed partial class VersionCheck(MonitorContext monitor)
 {
     // It reads every daemon's metadata.

@@ -89,8 +89,8 @@ internal static class MgrBeacons
 
     private static MgrMap ApplyActive(MgrMap map, MMgrBeacon beacon, ref BeaconVerdict verdict)
     {
-        // Ceph's monitors take a command table only from the beacon in which "available" changes. Ours take any, as their metadata says
-        // (MonitorMetadata.TakesCommandTables), so that a manager need not stop being available for a module that was just loaded.
+        // Ceph's monitors accept a command table only in the beacon that changes "available". mgrp monitors accept it in any (see
+        // MonitorMetadata.TakesCommandTables), so that a manager need not become unavailable for a newly loaded module.
         var flips = map.Available != beacon.Available;
         verdict = verdict with
         {

@@ -62,7 +62,7 @@ public sealed class MgrStatService(MonitorContext monitor) : PaxosService(monito
         var report = (MMonMgrReport)operation.Message;
         try
         {
-            // Ceph's monitor aborts on a digest that breaks the format. Ours leaves the report out.
+            // Ceph's monitor aborts on a malformed digest. The mgrp monitor skips the report.
             _pendingDigest = report.DecodeDigest() ?? _pendingDigest;
         }
         catch (WireFormatException error)

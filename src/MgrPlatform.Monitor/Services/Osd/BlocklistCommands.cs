@@ -9,8 +9,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>
-/// Commands that lock clients out of the cluster. Whoever gives one relies on it: the volumes of a node that is locked out are mounted
-/// elsewhere. What would lock nobody out is refused.
+/// Commands that blocklist clients. Callers rely on them to mount a blocklisted node's volumes elsewhere, so an entry that would match no
+/// client is rejected.
 /// </summary>
 internal sealed class BlocklistCommands(OsdMapService service)
 {
@@ -134,7 +134,7 @@ internal sealed class BlocklistCommands(OsdMapService service)
         if (!isTaken && current.TryGetValue(address, out var inMap)
             && service.BlocklistExtensions.ExpiryOf(address, inMap) is var known && known >= until)
         {
-            // Whoever asked for longer still relies on it; who wants to let the client in again says "rm".
+            // The caller that requested the longer expiry still relies on it. Use "rm" to unblock the client.
             return CommandOutcome.Answer(CommandResult.Said($"{address} is already blocklisted until {known}"));
         }
 

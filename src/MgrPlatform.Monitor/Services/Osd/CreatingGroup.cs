@@ -73,7 +73,7 @@ internal sealed record CreatingGroup(PgCreation Order, PgPlacement Placement, Pg
         writer.EndStruct(scope);
     }
 
-    // Groups that split or merge begin anew as well. Which ones do need not be found out: one interval too many does no harm.
+    // PGs that split or merge also start a new interval. There is no need to find out which: an extra interval is harmless.
     private bool IsNewInterval(PgPool before, PgPool after, OsdMapFlags changedFlags, PgPlacement placement) =>
         Placement.ActingPrimary != placement.ActingPrimary || Placement.UpPrimary != placement.UpPrimary
         || !Placement.Acting.SequenceEqual(placement.Acting) || !Placement.Up.SequenceEqual(placement.Up)

@@ -54,7 +54,7 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
     /// <returns>Whether the pending map has changed.</returns>
     public bool Tick()
     {
-        // Whoever was frozen itself must not judge others by what it did not hear.
+        // A monitor that was itself stalled must not fail daemons for the beacons it missed.
         var silence = Monitor.Elapsed - (_lastTick ?? Monitor.Elapsed);
         _lastTick = Monitor.Elapsed;
         if (!service.IsWriteable || service.LastCommitted == 0)

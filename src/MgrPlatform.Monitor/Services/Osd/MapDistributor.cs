@@ -11,9 +11,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>
-/// Hands out epochs of the OSD map, to whoever asks and unasked.
-/// OSDs do not subscribe to every epoch: a few are told of each, and these tell the others with their heartbeats. Each monitor tells some
-/// of its own clients, in turn.
+/// Sends OSD map epochs, on request and unsolicited. OSDs do not subscribe to every epoch: a few receive each one and spread it with their
+/// heartbeats. Each monitor notifies some of its own clients, in rotation.
 /// </summary>
 internal sealed class MapDistributor(OsdMapService service)
 {
@@ -138,7 +137,7 @@ internal sealed class MapDistributor(OsdMapService service)
         }
     }
 
-    // As many as we have and one message may hold; whoever lacks more asks again.
+    // Sends as many maps as are available and fit in one message. A client that needs more asks again.
     public void ReplyWanted(MonitorOperation operation, MMonGetOSDMap wanted)
     {
         var session = operation.Session;

@@ -7,8 +7,8 @@ using MgrPlatform.Wire.Maps.Osd;
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>
-/// Commands that make an OSD: a number for the uuid of its disk, its keys, and its class. The tools that prepare disks repeat themselves:
-/// the same uuid gets the same number, whoever asks how often.
+/// Commands that create an OSD: an ID for its disk's UUID, its keys, and its class. Provisioning tools retry, so the same UUID always gets
+/// the same ID.
 /// </summary>
 internal sealed class OsdCreationCommands(OsdMapService service)
 {

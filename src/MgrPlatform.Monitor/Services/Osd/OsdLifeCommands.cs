@@ -308,7 +308,7 @@ internal sealed class OsdLifeCommands(OsdMapService service)
         Pending.NewWeight.Remove(osd);
         if (Pending.Current.Exists(osd))
         {
-            Pending.NewState[osd] = (uint)OsdState.Exists; // Whoever stops to exist is cleared of all else.
+            Pending.NewState[osd] = (uint)OsdState.Exists; // Removing an OSD clears all its other state.
         }
         else
         {

@@ -67,7 +67,7 @@ internal sealed class OsdRequests(OsdMapService service, MapDistributor maps, Fa
         var osd = boot.Superblock.WhoAmI;
         if (Pending.Forbids(osd, OsdMapFlags.NoUp, OsdState.NoUp))
         {
-            return maps.ReplyUnchanged(operation, boot.Superblock.CurrentEpoch); // Who has seen the ban boots again when it is lifted.
+            return maps.ReplyUnchanged(operation, boot.Superblock.CurrentEpoch); // The OSD boots again when it sees the ban lifted.
         }
 
         if (Map.IsUp(osd))

@@ -32,7 +32,7 @@ internal sealed partial class PendingOsdMap
             }
         }
 
-        // No bits at all mean "down" to whoever reads them: what was flipped twice is no change.
+        // Readers interpret zero bits as "down", but a bit that was flipped twice must be no change.
         foreach (var osd in NewState.Where(static pair => pair.Value == 0).Select(static pair => pair.Key).ToList())
         {
             NewState.Remove(osd);

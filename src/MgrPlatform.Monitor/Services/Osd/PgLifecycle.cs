@@ -75,14 +75,14 @@ internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
             return;
         }
 
-        // An OSD asks for what is newer than what it was told last. But a monitor of an older release may have told it, which left out what
-        // OSDs of 18.2 need: whoever subscribes hears of all its groups again. Of those that it has made an OSD takes no notice.
+        // An OSD asks only for what is newer than its last update. That update may have come from an older monitor that omitted what 18.2
+        // OSDs need, so a new subscriber is sent all its PGs again. An OSD ignores those it has already created.
         var isNew = subscription.Sent is null;
         var groups = new SortedDictionary<ShardedPgId, PgCreation>(ByGroup);
         var histories = new SortedDictionary<ShardedPgId, (PgHistory History, PastIntervals PastIntervals)>(ByGroup);
         foreach (var (group, state) in _byPrimary[osd])
         {
-            // A group whose primary has changed is ordered anew, from that one. Older releases made pools on whose groups OSDs abort.
+            // When a PG's primary changes, the new primary is asked to create it. Older releases made pools whose PGs crash OSDs.
             if ((isNew || state.History.SamePrimarySince >= subscription.Next) && !ErasureCodeHealth.EndsOsds(Map, group.Pool))
             {
                 var shard = new ShardedPgId(group, ShardOf(group, state.Placement));
@@ -165,7 +165,7 @@ internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
             return UpdateOutcome.NotNow; // The next epoch changes the number already.
         }
 
-        // Groups that lie apart must not become one. No release lets the number go below that of the places, but for one of ours.
+        // PGs on different OSDs must not merge. Only one mgrp release allowed pg_num to fall below pgp_num.
         if (group.Ready && pool.PgpCount < pool.PgCount)
         {
             Pending.NewPools[id] = pool with

@@ -4,10 +4,10 @@ using MgrPlatform.Commands;
 namespace MgrPlatform.Monitor.Services.Osd;
 
 /// <summary>
-/// How many copies of placement groups the OSDs can bear: Ceph's <c>mon_max_pg_per_osd</c>. OSDs hold back groups beyond three times that
-/// number, and the pool would wait for them for ever. Whoever makes a pool, or gives one more groups or copies, asks first:
-/// <code>PgLimits.Check(map, creations, pgCount, size);</code>
-/// where <c>creations</c> are the service's <see cref="OsdMapService.PendingCreations"/>, which know what the operator has configured.
+/// How many PG replicas the OSDs can hold: Ceph's <c>mon_max_pg_per_osd</c>. OSDs hold back PGs beyond three times that number, and the
+/// pool would wait for them for ever. Before creating a pool or adding PGs or replicas, call:
+/// <code>PgLimits.Check(map, creations, pgCount, size);</code> where <c>creations</c> are the service's
+/// <see cref="OsdMapService.PendingCreations"/>, which know what the operator has configured.
 /// </summary>
 internal static class PgLimits
 {

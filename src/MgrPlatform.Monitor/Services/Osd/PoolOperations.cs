@@ -59,7 +59,7 @@ internal sealed class PoolOperations(OsdMapService service)
         }
     }
 
-    // Whoever writes to a pool may make snapshots of what it writes, as clients of RBD do, whose caps here only let them read.
+    // A client that may write to a pool may also create snapshots in it, as RBD clients do with read-only monitor caps.
     private bool May(MonitorSession session, MPoolOp change)
     {
         if (change.Operation is not (CreateSelfManagedSnap or DeleteSelfManagedSnap))

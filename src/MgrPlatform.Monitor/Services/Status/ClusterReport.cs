@@ -18,7 +18,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Status;
 
-/// <summary><c>ceph report</c>: all maps and sums in one document, for whoever is asked for help. It holds no keys.</summary>
+/// <summary><c>ceph report</c>: all maps and sums in one document, for support requests. It holds no keys.</summary>
 internal static class ClusterReport
 {
     /// <summary>The members that are small or read live state are written now; the returned work writes the large ones.</summary>

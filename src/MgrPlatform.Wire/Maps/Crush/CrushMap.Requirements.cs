@@ -39,7 +39,7 @@ public sealed partial record CrushMap
         return Tunables.ChooseLeafDescendOnce != 0 || Tunables.NeedsBobtail ? (Release)2 : (Release)1; // Bobtail, argonaut.
     }
 
-    /// <summary>The map as the monitors keep it: whenever they read one, they count the devices anew, by buckets and names.</summary>
+    /// <summary>The map as the monitors keep it: whenever they read one, they recount the devices from buckets and names.</summary>
     public CrushMap CountDevices()
     {
         var highest = Buckets.SelectMany(static bucket => bucket?.Items ?? []).Concat(ItemNames.Keys).DefaultIfEmpty(-1).Max();

@@ -21,7 +21,7 @@ public enum MonFeatures : ulong
     CephxAes256k = 1UL << 31,
     NvmeofBeaconDiff = 1UL << 32,
 
-    /// <summary>Ours, far from Ceph's: the stores are in format 2.</summary>
+    /// <summary>An mgrp feature bit, far from Ceph's bits: the stores use format 2.</summary>
     MgrpFormat2 = 1UL << 56,
 
     /// <summary>All that a 16.2.15 monitor has.</summary>

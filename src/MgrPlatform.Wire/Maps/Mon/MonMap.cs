@@ -50,7 +50,7 @@ public sealed record MonMap : IWireType<MonMap>
 
     public IReadOnlyList<string> StretchMarkedDown { get; init; } = [];
 
-    /// <summary>When it changes, the keys of the services were wiped: fetch them anew.</summary>
+    /// <summary>When it changes, the keys of the services were wiped: fetch them again.</summary>
     public uint AuthEpoch { get; init; }
 
     /// <summary>The key type of the services' rotating keys: 1 aes, 2 aes256k.</summary>

@@ -52,7 +52,7 @@ internal sealed class OsdLists
 
     public Guid[] Uuids { get; }
 
-    /// <summary>The order matters: an OSD that is created anew in one epoch is cleared first and filled then.</summary>
+    /// <summary>The order matters: an OSD that is recreated in one epoch is cleared first and then filled.</summary>
     public void Apply(OsdMapIncremental incremental)
     {
         foreach (var (osd, weight) in incremental.Client.NewWeight)

@@ -7,7 +7,7 @@ namespace MgrPlatform.Wire.Maps.Osd;
 /// All OSDs and pools of a cluster. It has one part that clients read and one that only daemons read, and a checksum
 /// over its bytes by which all daemons know that they have the same map.
 /// </summary>
-/// <param name="Crc">As read; <see cref="Encode"/> computes it anew.</param>
+/// <param name="Crc">As read; <see cref="Encode"/> recomputes it.</param>
 public sealed partial record OsdMap(OsdMapClientPart Client, OsdMapDaemonPart Daemons, uint Crc) : IWireType<OsdMap>
 {
     private const byte Version = 8;

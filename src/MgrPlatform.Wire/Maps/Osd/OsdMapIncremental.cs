@@ -4,7 +4,7 @@ using MgrPlatform.Wire.Frames;
 namespace MgrPlatform.Wire.Maps.Osd;
 
 /// <summary>What changed from one epoch's OSD map to the next; <see cref="OsdMapUpdate.Apply"/> makes the next map of it.</summary>
-/// <param name="Crc">Of the incremental's own bytes, as read; <see cref="Encode"/> computes it anew.</param>
+/// <param name="Crc">Of the incremental's own bytes, as read; <see cref="Encode"/> recomputes it.</param>
 /// <param name="FullCrc">That of the map which results.</param>
 public sealed record OsdMapIncremental(OsdIncrementalClientPart Client, OsdIncrementalDaemonPart Daemons, uint Crc, uint FullCrc)
     : IWireType<OsdMapIncremental>

@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Maps.Mgr;
 
 namespace MgrPlatform.Wire.Messages.Mgr;
 
-/// <summary>The mgrmap, to whoever subscribed to <c>mgrmap</c>.</summary>
+/// <summary>The mgrmap, sent to subscribers of <c>mgrmap</c>.</summary>
 public sealed record MMgrMap(MgrMap Map) : Message, IMessage<MMgrMap>
 {
     public static MessageKind KindOf => new(MessageType.MgrMap, 1);

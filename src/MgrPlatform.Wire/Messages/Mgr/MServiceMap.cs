@@ -3,7 +3,7 @@ using MgrPlatform.Wire.Maps.Service;
 
 namespace MgrPlatform.Wire.Messages.Mgr;
 
-/// <summary>The service map, to whoever subscribed to <c>servicemap</c>.</summary>
+/// <summary>The service map, sent to subscribers of <c>servicemap</c>.</summary>
 public sealed record MServiceMap(ServiceMap Map) : Message, IMessage<MServiceMap>
 {
     public static MessageKind KindOf => new(MessageType.ServiceMap, 1);

@@ -6,7 +6,7 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Messages.Osd;
 
-/// <summary>OSD maps by epoch, whole or as changes. They stay bytes here: whoever has newer ones need not decode them.</summary>
+/// <summary>Full or incremental OSD maps by epoch. They stay encoded, so a receiver with newer maps need not decode them.</summary>
 /// <param name="Incrementals">By epoch an <see cref="OsdMapIncremental"/>.</param>
 /// <param name="Maps">By epoch an <see cref="OsdMap"/>.</param>
 /// <param name="Oldest">The oldest epoch that the monitors keep.</param>
@@ -29,7 +29,7 @@ public sealed record MOSDMap(
 
     public override MessageKind Kind => KindOf;
 
-    /// <summary>Says what the maps' bytes were written for: a peer that cannot read them gets them written anew.</summary>
+    /// <summary>Records the features that the maps were encoded for. They are re-encoded for a peer that cannot read them.</summary>
     public MOSDMap WrittenFor(Features features) => this with { _writtenFor = features };
 
     public static MOSDMap Decode(ref WireReader front, ushort version)

@@ -5,8 +5,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Wire.Messages.Quorum;
 
 /// <summary>
-/// A whole message inside another one, in the layout of the legacy protocol: a header, a footer, and the three segments.
-/// The checksums in it are not ours to check: the frame round it has its own.
+/// A whole message inside another one, in the layout of the legacy protocol: a header, a footer, and the three segments. The checksums in
+/// it are not verified, because the enclosing frame has its own.
 /// </summary>
 public sealed record EnclosedMessage : IWireType<EnclosedMessage>
 {

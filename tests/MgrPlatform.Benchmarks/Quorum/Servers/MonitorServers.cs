@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace MgrPlatform.Benchmarks.Quorum.Servers;
 
-/// <summary>Three monitors, ours or Ceph's: what leads and who is there they tell in the same words.</summary>
+/// <summary>Three mgrp or Ceph monitors. Both report their leader and members in the same format.</summary>
 internal abstract class MonitorServers : QuorumServers
 {
     protected MonitorServers(string title)

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MgrPlatform.Benchmarks.Quorum.Servers;
 
-/// <summary>Our client at a monitor, ours or Ceph's: <c>config-key set</c>.</summary>
+/// <summary>Runs <c>config-key set</c> with mgrp's client against an mgrp or Ceph monitor.</summary>
 internal sealed class MonitorWriter(ClusterClient client) : IWriter
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);

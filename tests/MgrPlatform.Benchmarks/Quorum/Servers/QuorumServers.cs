@@ -52,7 +52,7 @@ internal abstract class QuorumServers : IAsyncDisposable
 
     public Task ExitAsync(int server) => _servers[server].WaitForExitAsync();
 
-    /// <summary>Processor time of all of them, in seconds.</summary>
+    /// <summary>The total CPU time of all servers, in seconds.</summary>
     public double ProcessorTime() => _servers.Values.Sum(static server =>
     {
         var fields = File.ReadAllText($"/proc/{server.Id}/stat").Split(')')[^1].Split(' ', StringSplitOptions.RemoveEmptyEntries);

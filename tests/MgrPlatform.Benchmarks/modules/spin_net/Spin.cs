@@ -37,7 +37,7 @@ public sealed class Spin : MgrModule
         return ThreadTime() - start;
     }
 
-    /// <summary>Seconds of processor time of this thread, from the kernel's own account.</summary>
+    /// <summary>This thread's CPU time in seconds, as reported by the kernel.</summary>
     private static double ThreadTime() =>
         long.Parse(File.ReadAllText("/proc/thread-self/schedstat").Split(' ')[0], CultureInfo.InvariantCulture) / 1e9;
 }

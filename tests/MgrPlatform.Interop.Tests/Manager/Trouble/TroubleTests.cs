@@ -19,8 +19,8 @@ public sealed class TroubleTests
     // A short period, so that a test need not wait for reports.
     private const string Impatient = "mgr_stats_period = 1\nmon_mgr_beacon_grace = 8";
 
-    // Patience with a manager that a test has cut off. ceph-mon subtracts it from the machine's uptime, without a sign: with more than
-    // that it takes every manager for silent.
+    // The grace period for a manager that a test has disconnected. ceph-mon subtracts it from the machine's uptime as an unsigned value, so
+    // a period longer than the uptime makes every manager look unresponsive.
     private static string Patient => $"mgr_stats_period = 1\nmon_mgr_beacon_grace = {Math.Min(600, Environment.TickCount64 / 1000)}";
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -49,7 +49,7 @@ public sealed class PoolMakingTests
     {
         var cluster = new OsdCluster(3);
 
-        // As the official tool sends "osd pool create p 8 8 replicated replicated_rule 5000".
+        // As Ceph's CLI sends "osd pool create p 8 8 replicated replicated_rule 5000".
         Assert.Equal(code, Make(cluster, "p", ("pgp_num", 8), ("erasure_code_profile", "replicated_rule"), ("rule", word)));
 
         if (code == 0)

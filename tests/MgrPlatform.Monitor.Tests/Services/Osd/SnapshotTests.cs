@@ -124,7 +124,7 @@ public sealed class SnapshotTests
         Assert.Equal([epochs[1]], Answer(epochs[0] + 1, Map.Epoch + 1).PurgedSnaps.Keys);
         Assert.Empty(Answer(epochs[1] + 1, epochs[1] + 1).PurgedSnaps);
 
-        // One whose map is newer than ours is not sent back behind what it knows.
+        // A client whose map is newer than the monitor's is not sent back to an older epoch.
         Assert.Equal(Map.Epoch + 8, Answer(Map.Epoch + 9, Map.Epoch + 10).Last);
 
         MMonGetPurgedSnapsReply Answer(uint first, uint last) => Assert.IsType<MMonGetPurgedSnapsReply>(

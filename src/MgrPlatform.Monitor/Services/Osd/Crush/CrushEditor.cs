@@ -395,7 +395,7 @@ internal sealed class CrushEditor
     public uint? WeightOf(int item) =>
         Holders(item).Select(bucket => (uint?)bucket.Weights[bucket.Items.IndexOf(item)]).FirstOrDefault();
 
-    // Shadows are made anew after every change and never changed themselves.
+    // Shadow buckets are rebuilt after every change and never edited directly.
     private IEnumerable<EditedBucket> Holders(int item) =>
         _buckets.OfType<EditedBucket>().Where(bucket => bucket.Items.Contains(item) && !Classes.IsShadow(bucket.Id));
 

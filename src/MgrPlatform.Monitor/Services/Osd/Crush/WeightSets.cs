@@ -5,7 +5,7 @@ namespace MgrPlatform.Monitor.Services.Osd.Crush;
 
 /// <summary>
 /// Other weights than the tree's, for one pool or for all: Ceph's choose args. Only devices' weights are chosen; a bucket's is the sum of
-/// what lies in it, so the sets are made anew from those whenever the tree changes.
+/// its items, so the sets are rebuilt from those whenever the tree changes.
 /// </summary>
 internal static class WeightSets
 {

@@ -5,8 +5,8 @@ using MgrPlatform.Wire.Maps.Osd;
 namespace MgrPlatform.Monitor.Services.Osd.ErasureCode;
 
 /// <summary>
-/// A profile's parameters while a plugin reads them. What a plugin takes for granted is filled in and stored with the rest, as Ceph's
-/// plugins do: an OSD of another release must not decide it anew.
+/// A profile's parameters while a plugin reads them. The plugin's defaults are filled in and stored with the rest, as Ceph's plugins do: an
+/// OSD of another release must not choose different ones.
 /// </summary>
 internal sealed class ErasureCodeParameters
 {

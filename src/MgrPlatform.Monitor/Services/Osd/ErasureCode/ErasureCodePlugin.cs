@@ -3,8 +3,8 @@ using MgrPlatform.Commands;
 namespace MgrPlatform.Monitor.Services.Osd.ErasureCode;
 
 /// <summary>
-/// The rules of one of Ceph's erasure-code plugins. OSDs abort, and again after each start, when they are given a group whose profile their
-/// plugin refuses, or whose pool has another size than the plugin reckons: so both are reckoned here, before anything is stored. Pure.
+/// The rules of one of Ceph's erasure-code plugins. OSDs abort, and again on every restart, when they get a PG whose profile their plugin
+/// rejects or whose pool size differs from what it computes. Both are therefore checked here before anything is stored. Pure.
 /// </summary>
 internal abstract class ErasureCodePlugin
 {
