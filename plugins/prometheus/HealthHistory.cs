@@ -29,8 +29,8 @@ internal sealed record HealthHistory(ImmutableSortedDictionary<string, HealthHis
         }
     }
 
-    /// <param name="most">Beyond so many, those that ended longest ago are forgotten.</param>
-    public HealthHistory With(JsonElement health, DateTimeOffset time, int most)
+    /// <param name="max">Beyond so many, those that ended longest ago are forgotten.</param>
+    public HealthHistory With(JsonElement health, DateTimeOffset time, int max)
     {
         var now = time.ToUnixTimeMilliseconds() / 1000.0;
         var checks = Checks.ToDictionary(static check => check.Key, static check => check.Value with { Active = false });
@@ -43,7 +43,7 @@ internal sealed record HealthHistory(ImmutableSortedDictionary<string, HealthHis
             checks[raised.Name] = known.Active ? known : known with { LastSeen = now, Count = known.Count + 1, Active = true };
         }
 
-        return new(checks.OrderByDescending(static check => (check.Value.Active, check.Value.LastSeen)).Take(most)
+        return new(checks.OrderByDescending(static check => (check.Value.Active, check.Value.LastSeen)).Take(max)
             .ToImmutableSortedDictionary(StringComparer.Ordinal));
     }
 

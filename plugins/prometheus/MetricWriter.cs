@@ -9,7 +9,7 @@ namespace MgrPlatform.Plugins.Prometheus;
 /// <summary>Writes Prometheus' text format, or OpenMetrics, into a response's own buffers.</summary>
 internal sealed partial class MetricWriter(PipeWriter output, bool isOpenMetrics)
 {
-    private const int LongestNumber = 32;
+    private const int MaxNumberLength = 32;
     private const int FlushBytes = 128 * 1024;
 
     private byte[] _name = [];
@@ -59,7 +59,7 @@ internal sealed partial class MetricWriter(PipeWriter output, bool isOpenMetrics
         where T : struct, IUtf8SpanFormattable
     {
         var at = _name.Length + labels.Length;
-        var line = output.GetSpan(at + LongestNumber);
+        var line = output.GetSpan(at + MaxNumberLength);
         _name.CopyTo(line);
         labels.CopyTo(line[_name.Length..]);
         line[at++] = (byte)' ';

@@ -32,7 +32,7 @@ public sealed class RestModule : MgrModule
     private const string Admin = "*";
 
     private static readonly TimeSpan BindLimit = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan BindPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan BindRetryDelay = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan IdleLimit = TimeSpan.FromSeconds(2);
 
@@ -312,7 +312,7 @@ public sealed class RestModule : MgrModule
                 }
             }
 
-            if (await Task.WhenAny(changed, Task.Delay(BindPause, Host.Time, cancellationToken)) == changed)
+            if (await Task.WhenAny(changed, Task.Delay(BindRetryDelay, Host.Time, cancellationToken)) == changed)
             {
                 return null;
             }

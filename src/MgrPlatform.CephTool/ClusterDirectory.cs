@@ -47,6 +47,6 @@ public sealed record ClusterDirectory(string FullPath)
             }
         }
 
-        return ClusterSignpost.Follow(workingDirectory) is { } tried ? new ClusterDirectory(tried) : null;
+        return DevClusterPointer.Follow(workingDirectory) is { } tried ? new ClusterDirectory(tried) : null;
     }
 }

@@ -5,7 +5,7 @@ namespace MgrPlatform.CephTool;
 /// <summary>The programs that lie beside a published <c>mgrp</c>, which hands them every verb but the quick ones.</summary>
 public static partial class SiblingProgram
 {
-    public const string Whole = "mgrp-host";
+    public const string Host = "mgrp-host";
     public const string Check = "mgrp-check";
     public const string Monitor = "mgrp-mon";
 
@@ -14,12 +14,12 @@ public static partial class SiblingProgram
     {
         ["module", "check", ..] => Check,
         ["mon", "run", ..] or [ProgramName.Monitor, ..] => Monitor,
-        _ => Whole,
+        _ => Host,
     };
 
     /// <summary>Puts it in the place of this process: same id, same terminal, same open files, and its exit code is the answer.</summary>
     /// <returns>Only when it cannot be started.</returns>
-    public static int Become(string name, string[] args)
+    public static int Exec(string name, string[] args)
     {
         var path = Path.Combine(AppContext.BaseDirectory, name);
         var line = new string?[args.Length + 2];

@@ -4,4 +4,4 @@ using MgrPlatform.Cli.Plugins;
 
 return CheckVerb.ParseUnhosted(args) is { } parsed
     ? await ToolProcess.RunAsync(token => Verbs.InvokeAsync(parsed, token))
-    : SiblingProgram.Become(SiblingProgram.Whole, args);
+    : SiblingProgram.Exec(SiblingProgram.Host, args);

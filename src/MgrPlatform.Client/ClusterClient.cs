@@ -55,8 +55,8 @@ public sealed class ClusterClient : IAsyncDisposable
         CephConfiguration configuration, TimeSpan? limit, ILoggerFactory loggers, CancellationToken cancellationToken)
     {
         var options = await MonitorClientOptions.FromAsync(configuration, isClient: true, cancellationToken);
-        var patience = limit ?? configuration.Snapshot.Get(ClientKeys.MountTimeout);
-        return await ConnectAsync(options, patience, null, TimeProvider.System, loggers, cancellationToken);
+        var timeout = limit ?? configuration.Snapshot.Get(ClientKeys.MountTimeout);
+        return await ConnectAsync(options, timeout, null, TimeProvider.System, loggers, cancellationToken);
     }
 
     /// <summary>Connects with options that are known.</summary>

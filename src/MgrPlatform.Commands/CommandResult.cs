@@ -18,7 +18,7 @@ public sealed record CommandResult(int Code, ReadOnlyMemory<byte> Output, string
     public static CommandResult Success(string output, string status = "") => new(0, Encoding.UTF8.GetBytes(output), status);
 
     /// <summary>A success that has only a line for the operator.</summary>
-    public static CommandResult Said(string status) => new(0, default, status);
+    public static CommandResult FromStatus(string status) => new(0, default, status);
 
     /// <param name="errno">One of <see cref="Errno"/>, positive or negative.</param>
     /// <param name="status">A sentence that says what to do.</param>

@@ -8,7 +8,7 @@ namespace MgrPlatform.Commands;
 /// <summary>Finds the version of the Ceph that is installed on this host or in this container, from the constants in its CLI.</summary>
 public static partial class InstalledCeph
 {
-    private const int LongestTool = 1024 * 1024;
+    private const int MaxToolSize = 1024 * 1024;
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     /// <summary>The version of the installation that Ceph's manager modules in these directories belong to.</summary>
@@ -37,7 +37,7 @@ public static partial class InstalledCeph
         {
             var tool = new FileInfo(Path.Combine(directory, "ceph"));
             var target = tool.Exists ? tool.ResolveLinkTarget(true) as FileInfo ?? tool : tool;
-            var values = Constant().Matches(target is { Exists: true, Length: < LongestTool } ? File.ReadAllText(target.FullName) : "")
+            var values = Constant().Matches(target is { Exists: true, Length: < MaxToolSize } ? File.ReadAllText(target.FullName) : "")
                 .DistinctBy(static line => line.Groups[1].Value)
                 .ToDictionary(static line => line.Groups[1].Value, static line => line.Groups[2].Value);
             if (values.Count < 4)

@@ -23,7 +23,7 @@ public static class JsonBytes
     /// <exception cref="CommandException">The document is too large for one message.</exception>
     public static ReadOnlyMemory<byte> Write(Action<Utf8JsonWriter> write, bool isPretty = false, bool endsLine = false)
     {
-        using var buffer = new OutputBuffer(OutputBuffer.LongestOutput);
+        using var buffer = new OutputBuffer(OutputBuffer.MaxOutputLength);
         using (var writer = Writer(buffer, isPretty))
         {
             write(writer);

@@ -9,7 +9,7 @@ namespace MgrPlatform.Commands;
 /// </summary>
 internal static class NearestCommand
 {
-    private const int LongestTyped = 200;
+    private const int MaxTypedLength = 200;
 
     // Admin sockets declare no permissions, and some modules the wrong ones.
     private static readonly FrozenSet<string> Harmful = FrozenSet.Create(
@@ -27,7 +27,7 @@ internal static class NearestCommand
         }
 
         CommandEntry? nearest = null;
-        var fewest = int.MaxValue;
+        var minCount = int.MaxValue;
         foreach (var entry in entries)
         {
             if (!entry.IsShown || entry.Declaration.Permission.Contains('w', StringComparison.Ordinal) || IsHarmful(entry.Signature))
@@ -38,10 +38,10 @@ internal static class NearestCommand
             var distance = Distance(entry.Signature, words);
             // As many mistakes as a third of the letters, but always one and never more than four.
             var allowed = Math.Clamp(entry.Prefix.Length / 3, 1, 4);
-            if (distance <= allowed && distance < fewest)
+            if (distance <= allowed && distance < minCount)
             {
                 nearest = entry;
-                fewest = distance;
+                minCount = distance;
             }
         }
 
@@ -54,17 +54,17 @@ internal static class NearestCommand
     /// <summary>Compares as many words as the command has, for the rest are arguments; also one more or fewer, for a blank.</summary>
     private static int Distance(CommandSignature signature, IReadOnlyList<string> words)
     {
-        var fewest = int.MaxValue;
+        var minCount = int.MaxValue;
         for (var count = signature.Words.Length - 1; count <= signature.Words.Length + 1; count++)
         {
             if (count >= 1 && count <= words.Count)
             {
                 var typed = string.Join(' ', words.Take(count));
-                typed = typed.Length > LongestTyped ? typed[..LongestTyped] : typed;
-                fewest = Math.Min(fewest, EditDistance.Between(typed, signature.Prefix));
+                typed = typed.Length > MaxTypedLength ? typed[..MaxTypedLength] : typed;
+                minCount = Math.Min(minCount, EditDistance.Between(typed, signature.Prefix));
             }
         }
 
-        return fewest;
+        return minCount;
     }
 }

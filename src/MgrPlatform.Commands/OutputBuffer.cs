@@ -11,10 +11,10 @@ namespace MgrPlatform.Commands;
 internal sealed class OutputBuffer(int limit) : IBufferWriter<byte>, IDisposable
 {
     /// <summary>Leaves room in a frame for the status text of a reply.</summary>
-    public static readonly int LongestOutput = FrameLimits.Replies.Frame - (1024 * 1024);
+    public static readonly int MaxOutputLength = FrameLimits.Replies.Frame - (1024 * 1024);
 
     private const int FirstSize = 4096;
-    private const int LargestPooled = 8 * 1024 * 1024;
+    private const int MaxPooledSize = 8 * 1024 * 1024;
 
     // From this size on, glibc always maps a block separately and so returns it to the system when it is freed.
     private const int BlockSize = 32 * 1024 * 1024;
@@ -35,7 +35,7 @@ internal sealed class OutputBuffer(int limit) : IBufferWriter<byte>, IDisposable
                 Errno.TooLong, $"the output is larger than the limit of {limit >> 20} MiB; request less, or use a more compact format");
         }
 
-        if (_used + wanted > Math.Max(_bytes.Length, LargestPooled))
+        if (_used + wanted > Math.Max(_bytes.Length, MaxPooledSize))
         {
             Spill();
         }

@@ -8,15 +8,15 @@ namespace MgrPlatform.Commands;
 /// <summary>Renders JSON with an untrusted Scriban template, which cannot access files or host objects and always terminates.</summary>
 public static class ScribanTemplate
 {
-    private const int LongestTemplate = 64 * 1024;
-    private const int LongestText = 4 << 20;
+    private const int MaxTemplateLength = 64 * 1024;
+    private const int MaxTextLength = 4 << 20;
     private const int StackBytes = 64 << 20; // Only reserved. Enough for the deepest expression that fits the longest template.
 
     /// <param name="values">Its members are the variables; as a whole it is <c>data</c>.</param>
-    /// <param name="patience">How much CPU time it may use.</param>
-    /// <param name="mostBytes">What it may allocate, garbage included.</param>
+    /// <param name="timeout">How much CPU time it may use.</param>
+    /// <param name="maxBytes">What it may allocate, garbage included.</param>
     /// <exception cref="CommandException">It does not work; the message has line and column.</exception>
-    public static Task<string> RenderAsync(string template, JsonElement values, TimeSpan patience, long mostBytes)
+    public static Task<string> RenderAsync(string template, JsonElement values, TimeSpan timeout, long maxBytes)
     {
         var done = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         new Thread(Run, StackBytes) { IsBackground = true }.Start();
@@ -26,43 +26,43 @@ public static class ScribanTemplate
         {
             try
             {
-                done.SetResult(Render(template, values, patience, mostBytes));
+                done.SetResult(Render(template, values, timeout, maxBytes));
             }
             catch (Exception error)
             {
-                var reason = error is ScriptAbortException ? $"it takes more than {patience.TotalSeconds} s" : error.Message.Split('\n')[0];
+                var reason = error is ScriptAbortException ? $"it takes more than {timeout.TotalSeconds} s" : error.Message.Split('\n')[0];
                 done.SetException(new CommandException(Errno.Invalid, $"template error: {reason}"));
             }
         }
     }
 
-    private static string Render(string text, JsonElement values, TimeSpan patience, long mostBytes)
+    private static string Render(string text, JsonElement values, TimeSpan timeout, long maxBytes)
     {
-        var template = text.Length <= LongestTemplate
+        var template = text.Length <= MaxTemplateLength
             ? Template.Parse(text, "line")
-            : throw new FormatException($"it is longer than {LongestTemplate} characters");
+            : throw new FormatException($"it is longer than {MaxTemplateLength} characters");
         if (template.HasErrors)
         {
             throw new FormatException(template.Messages[0].ToString());
         }
 
         var data = Value(values);
-        var context = new BoundedContext(mostBytes)
+        var context = new BoundedContext(maxBytes)
         {
             LoopLimit = 1_000_000, // Scriban's own 1000 is fewer than a cluster has OSDs.
-            LimitToString = LongestText,
-            OutputLimit = LongestText,
+            LimitToString = MaxTextLength,
+            OutputLimit = MaxTextLength,
             OnStringLimit = ScriptLimitBehavior.Throw,
             OnOutputLimit = ScriptLimitBehavior.Throw,
             ObjectRecursionLimit = 64,
-            RegexTimeOut = patience,
+            RegexTimeOut = timeout,
         };
         ((ScriptObject)context.BuiltinObject["object"]!).Remove("eval"); // They would get round the limit of length.
         ((ScriptObject)context.BuiltinObject["object"]!).Remove("eval_template");
         context.PushGlobal(new ScriptObject { ["data"] = data });
         context.PushGlobal(data as ScriptObject ?? []);
         context.PushGlobal(new ScriptObject());
-        using var limit = new ThreadCpuLimit(patience);
+        using var limit = new ThreadCpuLimit(timeout);
         context.CancellationToken = limit.Token;
         return template.Render(context);
     }
@@ -92,7 +92,7 @@ public static class ScribanTemplate
         };
     }
 
-    private sealed class BoundedContext(long mostBytes) : TemplateContext
+    private sealed class BoundedContext(long maxBytes) : TemplateContext
     {
         private readonly long _before = GC.GetAllocatedBytesForCurrentThread();
 
@@ -104,9 +104,9 @@ public static class ScribanTemplate
 
         private void Check()
         {
-            if (GC.GetAllocatedBytesForCurrentThread() - _before > mostBytes)
+            if (GC.GetAllocatedBytesForCurrentThread() - _before > maxBytes)
             {
-                throw new InvalidOperationException($"it takes more than {mostBytes >> 20} MiB");
+                throw new InvalidOperationException($"it takes more than {maxBytes >> 20} MiB");
             }
         }
     }

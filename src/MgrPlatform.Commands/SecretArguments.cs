@@ -9,7 +9,7 @@ public static partial class SecretArguments
     /// <summary>What a log shows in place of a value.</summary>
     public const string Mask = "***";
 
-    private const int MostValues = 16;
+    private const int MaxValues = 16;
 
     /// <summary>The value looks like names or numbers, and neither the command's name nor the argument's suggests a secret.</summary>
     public static bool IsHarmless(string prefix, string name, JsonNode? value)
@@ -17,7 +17,7 @@ public static partial class SecretArguments
         var values = value is JsonArray list ? [.. list] : new[] { value };
         var words = $"{prefix} {name}";
         return !SecretClassifier.MayBeSecret(words) && !TakesArbitraryText().IsMatch(words)
-            && values.Length <= MostValues && values.All(static one => one is JsonValue && IsPlain(one.ToString()));
+            && values.Length <= MaxValues && values.All(static one => one is JsonValue && IsPlain(one.ToString()));
     }
 
     /// <summary>The command has a value for an argument that its declaration marks as secret.</summary>

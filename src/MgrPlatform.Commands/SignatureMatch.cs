@@ -16,10 +16,10 @@ internal enum MatchOutcome
 internal sealed record SignatureMatch(MatchOutcome Outcome, JsonObject? Command, string Error)
 {
     /// <summary>The message of Ceph's CLI for <see cref="Error"/>, if known.</summary>
-    internal string? OfficialError { get; init; }
+    internal string? CephCliError { get; init; }
 
     /// <summary>What Ceph's CLI prints before the error: why a leftover token did not match an argument.</summary>
-    internal string OfficialRemark { get; init; } = "";
+    internal string CephCliRemark { get; init; } = "";
 
     internal static SignatureMatch Fail(MatchOutcome outcome, string error) => new(outcome, null, error);
 }

@@ -20,7 +20,7 @@ internal sealed partial class SignatureMatcher(IReadOnlyList<string> words, Comm
     private readonly JsonObject _command = [];
     private readonly bool _takesDashes = words.Count > 0 && words[0] == "injectargs";
     private string _notTaken = "";
-    private string _officialRemark = "";
+    private string _cephCliRemark = "";
     private int _matched;
 
     internal SignatureMatch Run()
@@ -52,8 +52,8 @@ internal sealed partial class SignatureMatcher(IReadOnlyList<string> words, Comm
             var unused = string.Join(", ", _words.Select(static word => $"'{word}'"));
             return SignatureMatch.Fail(MatchOutcome.Wrong, reason) with
             {
-                OfficialError = $"unused arguments: [{unused}]",
-                OfficialRemark = _officialRemark,
+                CephCliError = $"unused arguments: [{unused}]",
+                CephCliRemark = _cephCliRemark,
             };
         }
 
@@ -106,7 +106,7 @@ internal sealed partial class SignatureMatcher(IReadOnlyList<string> words, Comm
             {
                 return !argument.IsRequired || IsGiven(argument) ? null
                     : SignatureMatch.Fail(MatchOutcome.Missing, MissingText(argument))
-                        with { OfficialError = OfficialRefusal.Missing(argument) };
+                        with { CephCliError = CephCliRefusal.Missing(argument) };
             }
 
             if (TakeNamed(word, out var failure))
@@ -136,17 +136,17 @@ internal sealed partial class SignatureMatcher(IReadOnlyList<string> words, Comm
                 {
                     return SignatureMatch.Fail(MatchOutcome.Wrong, $"{error} (argument '{argument.Name}')") with
                     {
-                        OfficialError = OfficialRefusal.Wrong(argument, word),
+                        CephCliError = CephCliRefusal.Wrong(argument, word),
                     };
                 }
 
                 _notTaken = $"{error} (argument '{argument.Name}')";
-                _officialRemark = $"{word} not valid:  {OfficialRefusal.Wrong(argument, word) ?? error}\n";
+                _cephCliRemark = $"{word} not valid:  {CephCliRefusal.Wrong(argument, word) ?? error}\n";
                 _words.AddFirst(word);
                 return null;
             }
 
-            _notTaken = _officialRemark = "";
+            _notTaken = _cephCliRemark = "";
             Store(argument, values);
         }
 
@@ -244,7 +244,7 @@ internal sealed partial class SignatureMatcher(IReadOnlyList<string> words, Comm
             ? $"; did you mean --{nearest.Replace('_', '-')}?"
             : typed.Length > 0 && _byName.ContainsKey(typed) ? "; it needs a value" : "";
         return SignatureMatch.Fail(MatchOutcome.Wrong, $"unknown option '{word}'{hint}")
-            with { OfficialError = $"Unexpected argument '{word}'" };
+            with { CephCliError = $"Unexpected argument '{word}'" };
     }
 
     private string FirstMissing() => signature.Arguments.FirstOrDefault(a => a.IsRequired && !_command.ContainsKey(a.Name)) is { } missing

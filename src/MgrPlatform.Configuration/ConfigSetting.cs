@@ -7,7 +7,7 @@ namespace MgrPlatform.Configuration;
 /// <param name="Source">For messages: <c>/etc/ceph/ceph.conf, line 3</c>.</param>
 public sealed record ConfigSetting(string Name, string Text, ConfigLevel Level, string Source)
 {
-    private const int LongestQuote = 60;
+    private const int MaxQuoteLength = 60;
 
     /// <summary>As Ceph prints it, with variables not yet expanded. The text itself for an unknown option.</summary>
     public string Value { get; private init; } = Text;
@@ -17,7 +17,7 @@ public sealed record ConfigSetting(string Name, string Text, ConfigLevel Level, 
 
     /// <summary>Reports an invalid setting with its source.</summary>
     public string Message =>
-        $"{Source}: ignoring {Name} = '{(Text.Length > LongestQuote ? Text[..LongestQuote] + "..." : Text)}': {Error}";
+        $"{Source}: ignoring {Name} = '{(Text.Length > MaxQuoteLength ? Text[..MaxQuoteLength] + "..." : Text)}': {Error}";
 
     /// <summary><see cref="Value"/>, except that a float is not rounded to six decimals.</summary>
     internal string Exact { get; private init; } = Text;

@@ -57,7 +57,7 @@ public static class ConfigValue
     /// </summary>
     public static bool TryParseDuration(string text, out TimeSpan duration)
     {
-        const double LongestSeconds = 3e9;
+        const double MaxSeconds = 3e9;
         duration = TimeSpan.Zero;
         var number = text.AsSpan().Trim();
         var unitLength = 0;
@@ -78,7 +78,7 @@ public static class ConfigValue
             return false;
         }
 
-        duration = TimeSpan.FromSeconds(Math.Min(count * unitTime.TotalSeconds, LongestSeconds));
+        duration = TimeSpan.FromSeconds(Math.Min(count * unitTime.TotalSeconds, MaxSeconds));
         return true;
     }
 

@@ -10,7 +10,7 @@ namespace MgrPlatform.Configuration;
 internal sealed class KeyList(OptionUse use)
 {
     // About 95 years. It can still be added to a date.
-    private const double LongestSeconds = 3e9;
+    private const double MaxSeconds = 3e9;
 
     public List<OptionKey> Keys { get; } = [];
 
@@ -24,7 +24,7 @@ internal sealed class KeyList(OptionUse use)
     public OptionKey<T> Whole<T>(string name, double min = 0, double max = double.MaxValue)
         where T : IBinaryInteger<T> => Add(name, text => T.CreateSaturating(Math.Clamp(Number(text), min, max)));
 
-    public OptionKey<TimeSpan> Seconds(string name, double min = 0, double max = LongestSeconds, string? ownDefault = null) =>
+    public OptionKey<TimeSpan> Seconds(string name, double min = 0, double max = MaxSeconds, string? ownDefault = null) =>
         Add(name, text => TimeSpan.FromSeconds(Math.Clamp(Number(text), min, max)), ownDefault, isDuration: true);
 
     public OptionKey<T> Add<T>(string name, Func<string, T> read, string? ownDefault = null, bool isDuration = false)

@@ -60,7 +60,7 @@ internal sealed class MachineContext(QuorumIdentity identity, QuorumOptions opti
 
     public void SendTo(string address, QuorumMessage message)
     {
-        Peers.Told(address, Now);
+        Peers.MarkSent(address, Now);
         Emit(new QuorumEffect.Send(address, message));
     }
 
@@ -103,7 +103,7 @@ internal sealed class MachineContext(QuorumIdentity identity, QuorumOptions opti
 
     /// <summary>A timer after which others are given up on.</summary>
     public void AwaitOthers(QuorumTimer timer, TimeSpan wait, int steps = RoundTimeouts.MaxSteps) =>
-        BeginRound(timer, wait * Math.Max(Peers.Patience, Rounds.Backoff(timer)), steps);
+        BeginRound(timer, wait * Math.Max(Peers.TimeoutFactor, Rounds.Backoff(timer)), steps);
 
     /// <summary>Sets a timer that slow hardware extends by the time of this many syncs or round trips.</summary>
     public void BeginRound(QuorumTimer timer, TimeSpan wait, int steps)

@@ -157,7 +157,7 @@ public sealed class QuorumMachine
                 _context.Stored(stored.Number);
                 break;
             case QuorumInput.Slowed slowed:
-                _context.Peers.Patience = slowed.Factor;
+                _context.Peers.TimeoutFactor = slowed.Factor;
                 break;
             case QuorumInput.StoreFailed failed:
                 Exit(ExitReason.StoreFailed, failed.Reason);
@@ -187,7 +187,7 @@ public sealed class QuorumMachine
                 break; // News that is no news.
         }
 
-        FollowWishes();
+        ApplyRequests();
     }
 
     /// <summary>Declares what the elector decided.</summary>
@@ -300,7 +300,7 @@ public sealed class QuorumMachine
     private void OnReceived(string from, QuorumMessage message)
     {
         var rank = _context.Map.RankOf(from);
-        var isBack = rank != QuorumMap.NoRank && rank != _context.Rank && _context.Peers.Heard(from, _context.Now);
+        var isBack = rank != QuorumMap.NoRank && rank != _context.Rank && _context.Peers.MarkSeen(from, _context.Now);
         switch (message)
         {
             case ProbeMessage probe:
@@ -399,7 +399,7 @@ public sealed class QuorumMachine
         }
     }
 
-    private void FollowWishes()
+    private void ApplyRequests()
     {
         if (Role == QuorumRole.Stopped)
         {

@@ -6,22 +6,22 @@ public sealed class BurstLimit(TimeProvider time)
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
 
     private readonly Lock _gate = new();
-    private long _lastTold;
-    private int _untold;
+    private long _lastNotified;
+    private int _suppressed;
 
     /// <summary>True when this is to be told of; <paramref name="count"/> is how many it stands for.</summary>
-    public bool IsToTell(out int count)
+    public bool ShouldReport(out int count)
     {
         lock (_gate)
         {
-            count = ++_untold;
-            if (_lastTold != 0 && time.GetElapsedTime(_lastTold) < Interval)
+            count = ++_suppressed;
+            if (_lastNotified != 0 && time.GetElapsedTime(_lastNotified) < Interval)
             {
                 return false;
             }
 
-            _lastTold = Math.Max(1, time.GetTimestamp());
-            _untold = 0;
+            _lastNotified = Math.Max(1, time.GetTimestamp());
+            _suppressed = 0;
             return true;
         }
     }

@@ -33,7 +33,7 @@ public sealed partial class MessengerEndpoint : IAsyncDisposable
     {
         _us = us;
         _transport = transport;
-        var desk = new SessionDesk(us, options, RandomNumberGenerator.Fill);
+        var desk = new SessionRegistry(us, options, RandomNumberGenerator.Fill);
         var tasks = new RunningTasks(error => Log.TaskFailed(logger, error));
         _context = new LinkContext(
             options, time, logger, new GlobalSequence((ulong)time.GetUtcNow().ToUnixTimeMilliseconds()), desk, tasks);
@@ -48,7 +48,7 @@ public sealed partial class MessengerEndpoint : IAsyncDisposable
     public int HalfOpen => _halfOpen.Count;
 
     /// <summary>All connections that have not been told of their end.</summary>
-    public IReadOnlyList<PeerConnection> Connections => _context.Desk.Snapshot();
+    public IReadOnlyList<PeerConnection> Connections => _context.Registry.Snapshot();
 
     /// <summary>A nonce for a daemon that starts; never zero.</summary>
     public static uint NewNonce() => (uint)RandomNumberGenerator.GetInt32(1, int.MaxValue);
@@ -97,7 +97,7 @@ public sealed partial class MessengerEndpoint : IAsyncDisposable
             var real = bound.Select(
                 listener => new EntityAddress(EntityAddressType.Msgr2, _us.Nonce, (IPEndPoint)listener.EndPoint));
             _us = _us with { Addresses = advertised ?? new EntityAddressVector([.. _us.Addresses.Addresses, .. real]) };
-            if (!_context.Desk.TryMove(_us))
+            if (!_context.Registry.TryMove(_us))
             {
                 throw new InvalidOperationException("there are lossless sessions already, whose peers know us by other addresses");
             }
@@ -130,11 +130,11 @@ public sealed partial class MessengerEndpoint : IAsyncDisposable
         if (options.Policy.IsLossy)
         {
             connection = Create(new Session(isLossy: true, _context.Options.Outbox));
-            _context.Desk.Register(connection);
+            _context.Registry.Register(connection);
         }
         else
         {
-            connection = _context.Desk.Connect(target, options.PeerName, Create);
+            connection = _context.Registry.Connect(target, options.PeerName, Create);
         }
 
         connection.ConnectBy(new Connector(_context, _transport, connection, options, () => Us));

@@ -22,7 +22,7 @@ public sealed partial class PeerConnection
     private Session _session;
     private Connector? _connector;
     private Link? _link;
-    private Task? _telling;
+    private Task? _notifying;
     private long _heldBytes;
     private CloseReason? _closing;
     private PeerEntity? _peer;
@@ -54,7 +54,7 @@ public sealed partial class PeerConnection
     public bool IsLossy => _session.IsLossy;
 
     /// <summary>When the peer was last heard, a timestamp of the endpoint's <see cref="TimeProvider"/>; null when not connected.</summary>
-    public long? LastHeard => Volatile.Read(ref _link)?.LastHeard;
+    public long? LastSeen => Volatile.Read(ref _link)?.LastSeen;
 
     /// <summary>Messages that wait to be sent or, in a lossless session, to be acknowledged.</summary>
     public int Held
@@ -195,7 +195,7 @@ public sealed partial class PeerConnection
         link.Adopt(this);
         Hurry();
         before?.Stop(new CloseReason(CloseKind.Replaced, "replaced by a newer connection from the same peer"));
-        return before?.Ended ?? _telling;
+        return before?.Ended ?? _notifying;
     }
 
     /// <summary>
@@ -246,7 +246,7 @@ public sealed partial class PeerConnection
     {
         if (_session.IsLossy)
         {
-            _context.Desk.Forget(this);
+            _context.Registry.Forget(this);
         }
 
         lock (Gate)
@@ -278,7 +278,7 @@ public sealed partial class PeerConnection
         }
         else if (isCurrent)
         {
-            await TellAsync(() => Handler.OnInterruptedAsync(this, link.Reason!));
+            await NotifyAsync(() => Handler.OnInterruptedAsync(this, link.Reason!));
         }
 
         lock (Gate)
@@ -293,12 +293,12 @@ public sealed partial class PeerConnection
         link.MarkEnded();
         if (isOver && _connector is null)
         {
-            await TellClosedAsync();
+            await NotifyClosedAsync();
         }
     }
 
     /// <summary>An attempt came to nothing. The peer may come to us at the same moment: one call after the other.</summary>
-    internal async Task TellFailedAsync(CloseReason failure)
+    internal async Task NotifyFailedAsync(CloseReason failure)
     {
         var told = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         lock (Gate)
@@ -308,10 +308,10 @@ public sealed partial class PeerConnection
                 return;
             }
 
-            _telling = told.Task;
+            _notifying = told.Task;
         }
 
-        await TellAsync(() => Handler.OnInterruptedAsync(this, failure));
+        await NotifyAsync(() => Handler.OnInterruptedAsync(this, failure));
         told.SetResult();
     }
 
@@ -319,7 +319,7 @@ public sealed partial class PeerConnection
 
     internal void End(CloseReason reason, bool isGraceful)
     {
-        _context.Desk.Forget(this);
+        _context.Registry.Forget(this);
         Finish(reason, isGraceful);
     }
 
@@ -336,14 +336,14 @@ public sealed partial class PeerConnection
     }
 
     /// <summary>The last call of all, once.</summary>
-    internal async Task TellClosedAsync()
+    internal async Task NotifyClosedAsync()
     {
         if (Interlocked.Exchange(ref _isEnded, 1) == 0)
         {
-            _context.Desk.Remove(this);
+            _context.Registry.Remove(this);
             if (_wasReady || IsOurs)
             {
-                await TellAsync(() => Handler.OnClosedAsync(this, _closing!));
+                await NotifyAsync(() => Handler.OnClosedAsync(this, _closing!));
             }
         }
     }
@@ -359,7 +359,7 @@ public sealed partial class PeerConnection
         priority);
 
     /// <summary>Owners are not to fail here, and if they do, the connection's end must go on.</summary>
-    private async ValueTask TellAsync(Func<ValueTask> call)
+    private async ValueTask NotifyAsync(Func<ValueTask> call)
     {
         try
         {
@@ -426,7 +426,7 @@ public sealed partial class PeerConnection
             }
             else if (link is null)
             {
-                _context.Tasks.Run(TellClosedAsync);
+                _context.Tasks.Run(NotifyClosedAsync);
             }
         }
     }

@@ -3,4 +3,4 @@ using MgrPlatform.Cli.AsCeph;
 
 return MonitorProcess.Parse(ProgramName.AsVerb(args)) is { } monitor
     ? await monitor.RunAsync()
-    : SiblingProgram.Become(SiblingProgram.Whole, args);
+    : SiblingProgram.Exec(SiblingProgram.Host, args);

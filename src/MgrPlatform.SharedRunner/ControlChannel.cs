@@ -23,7 +23,7 @@ internal sealed partial class ControlChannel : IDisposable
     /// <returns>Null when the host has gone.</returns>
     public JsonElement? Read() => _orders.ReadLine() is { } line ? JsonElement.Parse(line) : null;
 
-    public void Tell(long id, Action<Utf8JsonWriter> write)
+    public void Notify(long id, Action<Utf8JsonWriter> write)
     {
         var line = new ArrayBufferWriter<byte>();
         using (var json = new Utf8JsonWriter(line))

@@ -12,7 +12,7 @@ namespace MgrPlatform.SharedRunner;
 internal sealed partial class Tenant(long id, ControlChannel control, Action forget)
 {
     private const int SetThreadName = 15; // PR_SET_NAME
-    private const int LongestPiece = 8 * 1024;
+    private const int MaxPieceLength = 8 * 1024;
 
     private static readonly AsyncLocal<Tenant?> Flowing = new(static change => change.CurrentValue?.NameThread());
 
@@ -44,10 +44,10 @@ internal sealed partial class Tenant(long id, ControlChannel control, Action for
 
     public void Print(int stream, string text)
     {
-        for (var at = 0; at < text.Length; at += LongestPiece)
+        for (var at = 0; at < text.Length; at += MaxPieceLength)
         {
-            var piece = Encoding.UTF8.GetBytes(text, at, Math.Min(LongestPiece, text.Length - at));
-            control.Tell(id, json =>
+            var piece = Encoding.UTF8.GetBytes(text, at, Math.Min(MaxPieceLength, text.Length - at));
+            control.Notify(id, json =>
             {
                 json.WriteNumber("stream", stream);
                 json.WriteString("text", piece);
@@ -58,7 +58,7 @@ internal sealed partial class Tenant(long id, ControlChannel control, Action for
     public void Exited(int code)
     {
         forget();
-        control.Tell(id, json => json.WriteNumber("exit", code));
+        control.Notify(id, json => json.WriteNumber("exit", code));
     }
 
     private void Run(JsonElement order)
@@ -67,11 +67,11 @@ internal sealed partial class Tenant(long id, ControlChannel control, Action for
         if (Text("language") == "python" && EmbeddedPython.Start(Text("python"), Text("sdk")) is { } obstacle)
         {
             forget();
-            control.Tell(id, json => json.WriteString("refused", obstacle));
+            control.Notify(id, json => json.WriteString("refused", obstacle));
             return;
         }
 
-        control.Tell(id, static json => json.WriteNumber("pid", Environment.ProcessId));
+        control.Notify(id, static json => json.WriteNumber("pid", Environment.ProcessId));
         Flowing.Value = this;
         var variables = order.GetProperty("environment");
         var environment = variables.EnumerateObject().ToDictionary(static one => one.Name, static one => one.Value.GetString()!);

@@ -12,11 +12,11 @@ public sealed record EpochMatch(OsdMap OsdMap, PgMapImage PgMap, int LaggingPgs)
     public static EpochMatch Of(OsdMap map, PgMapImage statistics)
     {
         var pools = map.Client.Pools;
-        var pgs = statistics.Groups.Where(pg => pools.TryGetValue(pg.Key.Pool, out var pool) && pg.Key.Seed < pool.PgCount);
+        var pgs = statistics.Pgs.Where(pg => pools.TryGetValue(pg.Key.Pool, out var pool) && pg.Key.Seed < pool.PgCount);
         var usage = statistics.PoolStatfs.Where(used => pools.ContainsKey(used.Key.Pool) && map.Exists(used.Key.Osd));
         var matched = statistics with
         {
-            Groups = new OrderedDictionary<PgId, PgStat>(pgs.OrderBy(static pg => (pg.Key.Pool, pg.Key.Seed))),
+            Pgs = new OrderedDictionary<PgId, PgStat>(pgs.OrderBy(static pg => (pg.Key.Pool, pg.Key.Seed))),
             Osds = new SortedList<int, OsdStat>(statistics.Osds.Where(osd => map.Exists(osd.Key)).ToDictionary()),
             PoolStatfs = new OrderedDictionary<(long Pool, int Osd), StoreStatfs>(usage),
         };
@@ -33,7 +33,7 @@ public sealed record EpochMatch(OsdMap OsdMap, PgMapImage PgMap, int LaggingPgs)
             for (var seed = 0u; seed < pool.PgCount; seed++)
             {
                 var id = new PgId(poolId, seed);
-                lagging += IsLagging(mapper.Map(id), statistics.Groups.GetValueOrDefault(id)) ? 1 : 0;
+                lagging += IsLagging(mapper.Map(id), statistics.Pgs.GetValueOrDefault(id)) ? 1 : 0;
             }
         }
 

@@ -43,7 +43,7 @@ public static class SnapshotCheck
 
     private static string? FindProblem(PgMapImage statistics, OsdMap map)
     {
-        foreach (var id in statistics.Groups.Keys)
+        foreach (var id in statistics.Pgs.Keys)
         {
             if (!map.Client.Pools.TryGetValue(id.Pool, out var pool) || id.Seed >= pool.PgCount)
             {

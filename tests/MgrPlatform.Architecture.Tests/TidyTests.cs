@@ -5,9 +5,9 @@ namespace MgrPlatform.Architecture.Tests;
 /// <summary>House rules that a machine can keep.</summary>
 public sealed partial class TidyTests
 {
-    private const int LongestFile = 500;
-    private const int LongestLine = 140;
-    private static readonly string[] Drawers = ["Utils", "Helpers", "Common", "Misc", "Shared", "Core"];
+    private const int MaxFileLines = 500;
+    private const int MaxLineLength = 140;
+    private static readonly string[] CatchAllNames = ["Utils", "Helpers", "Common", "Misc", "Shared", "Core"];
 
     private static IEnumerable<string> Sources =>
         ((string[])["src", "plugin-sdk", "plugins", "tests"]).SelectMany(folder => Repository.Files(folder, "*.cs"));
@@ -19,7 +19,7 @@ public sealed partial class TidyTests
             .Concat(Repository.Files("plugins", "*.js"))
             .Concat(Repository.Files("plugins", "*.py"))
             .Select(path => (path, lines: Repository.Read(path).Count(character => character == '\n')))
-            .Where(file => file.lines > LongestFile)
+            .Where(file => file.lines > MaxFileLines)
             .Select(file => $"{file.path}: {file.lines} lines"));
 
     /// <summary>The parts of a type are <c>Type.cs</c> and <c>Type.Part.cs</c>; <c>Type.Log.cs</c> holds a type of its own.</summary>
@@ -28,7 +28,7 @@ public sealed partial class TidyTests
         Assert.Empty(Sources.Where(path => !path.EndsWith(".Log.cs", StringComparison.Ordinal))
             .GroupBy(path => Path.Combine(Path.GetDirectoryName(path)!, Path.GetFileName(path).Split('.')[0]))
             .Select(type => (type.Key, lines: type.Sum(path => Repository.Read(path).Split('\n').SkipWhile(line => line != "{").Count())))
-            .Where(type => type.lines > LongestFile)
+            .Where(type => type.lines > MaxFileLines)
             .Select(type => $"{type.Key}: {type.lines} lines"));
 
     [Fact]
@@ -36,7 +36,7 @@ public sealed partial class TidyTests
 
     [Fact]
     public void No_folder_is_a_drawer_for_everything() =>
-        Assert.Empty(Sources.SelectMany(path => path.Split('/')[..^1]).Where(Drawers.Contains).Distinct());
+        Assert.Empty(Sources.SelectMany(path => path.Split('/')[..^1]).Where(CatchAllNames.Contains).Distinct());
 
     [Theory]
     [InlineData("plugin-sdk/javascript/package.json")]
@@ -104,7 +104,7 @@ public sealed partial class TidyTests
         {
             number++;
             var marks = line.Split("\"\"\"").Length - 1;
-            if (line.Length > LongestLine && !isText && marks == 0)
+            if (line.Length > MaxLineLength && !isText && marks == 0)
             {
                 yield return $"{path}:{number}: {line.Length} columns";
             }

@@ -11,7 +11,7 @@ public sealed class OutputBufferTests
         var piece = new byte[100_003];
         new Random(1).NextBytes(piece);
         var before = GC.GetAllocatedBytesForCurrentThread();
-        using var buffer = new OutputBuffer(OutputBuffer.LongestOutput);
+        using var buffer = new OutputBuffer(OutputBuffer.MaxOutputLength);
 
         for (var i = 0; i < Pieces; i++)
         {

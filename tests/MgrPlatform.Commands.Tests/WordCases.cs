@@ -15,8 +15,8 @@ internal sealed class WordCases(int seed)
     {
         var whole = Whole(entry.Signature);
         yield return [.. whole];
-        yield return Spoilt(whole);
-        yield return Spoilt([.. Whole(entry.Signature)]);
+        yield return Corrupted(whole);
+        yield return Corrupted([.. Whole(entry.Signature)]);
     }
 
     private List<string> Whole(CommandSignature signature)
@@ -56,7 +56,7 @@ internal sealed class WordCases(int seed)
         return words;
     }
 
-    private string[] Spoilt(List<string> words)
+    private string[] Corrupted(List<string> words)
     {
         var at = _random.Next(words.Count);
         var word = words[at];
@@ -103,7 +103,7 @@ internal sealed class WordCases(int seed)
     };
 
     private double Number(ArgumentDeclaration argument, double[] numbers) =>
-        argument.Range is { Maximum: { } most } ? Math.Min(numbers[_random.Next(4)], most) : numbers[_random.Next(4)];
+        argument.Range is { Maximum: { } max } ? Math.Min(numbers[_random.Next(4)], max) : numbers[_random.Next(4)];
 
     private string Pick(params string[] words) => words[_random.Next(words.Length)];
 }

@@ -17,12 +17,12 @@ public sealed class LogVerbosityTests
     [InlineData("2/5", LogLevel.Information)]
     [InlineData("5", LogLevel.Debug)]
     [InlineData("20/20", LogLevel.Trace)]
-    public void The_higher_debug_mgr_the_more_is_told(string value, LogLevel least)
+    public void The_higher_debug_mgr_the_more_is_told(string value, LogLevel min)
     {
         _verbosity.Follow(_options.With(ConfigLevel.Override, "debug_mgr", value));
 
-        Assert.Equal(least, Least(Daemon));
-        Assert.Equal(least, Least(Connection));
+        Assert.Equal(min, MinLevel(Daemon));
+        Assert.Equal(min, MinLevel(Connection));
     }
 
     [Fact]
@@ -30,7 +30,7 @@ public sealed class LogVerbosityTests
     {
         _verbosity.Follow(_options.With(ConfigLevel.Override, "debug_ms", "1"));
 
-        Assert.Equal((LogLevel.Information, LogLevel.Debug), (Least(Daemon), Least(Connection)));
+        Assert.Equal((LogLevel.Information, LogLevel.Debug), (MinLevel(Daemon), MinLevel(Connection)));
     }
 
     [Fact]
@@ -39,8 +39,8 @@ public sealed class LogVerbosityTests
         _verbosity.Follow(_options.With(ConfigLevel.Override, "debug_mgr", "20"));
         _verbosity.Follow(_options);
 
-        Assert.Equal(LogLevel.Information, Least(Daemon));
+        Assert.Equal(LogLevel.Information, MinLevel(Daemon));
     }
 
-    private LogLevel Least(string category) => Enum.GetValues<LogLevel>().First(level => _verbosity.Includes(category, level));
+    private LogLevel MinLevel(string category) => Enum.GetValues<LogLevel>().First(level => _verbosity.Includes(category, level));
 }

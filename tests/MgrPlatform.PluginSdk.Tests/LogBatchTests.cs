@@ -61,7 +61,7 @@ public sealed class LogBatchTests
     [Fact]
     public async Task A_burst_of_long_lines_is_sent_in_messages_that_the_host_reads()
     {
-        const int LargestMessage = 16 * 1024 * 1024;
+        const int MaxMessageSize = 16 * 1024 * 1024;
         List<JsonObject> sent = [];
         var host = new Host { Sending = sent.Add };
         var line = new string('x', 32 * 1024);
@@ -74,7 +74,7 @@ public sealed class LogBatchTests
             }
         }
 
-        Assert.All(sent, static batch => Assert.InRange(batch.ToJsonString().Length, 0, LargestMessage));
+        Assert.All(sent, static batch => Assert.InRange(batch.ToJsonString().Length, 0, MaxMessageSize));
         Assert.Equal(1000, sent.Sum(static batch => batch["lines"]!.AsArray().Count));
         Assert.Equal(3, sent.Sum(static batch => (long)batch["dropped"]!));
     }

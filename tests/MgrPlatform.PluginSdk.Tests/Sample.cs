@@ -25,7 +25,7 @@ public sealed class Sample : MgrModule
     public int Interval { get; private set; } = 5;
 
     [ModuleOption]
-    public TimeSpan Patience { get; private set; } = TimeSpan.FromSeconds(2.5);
+    public TimeSpan WaitTimeout { get; private set; } = TimeSpan.FromSeconds(2.5);
 
     public int ConfigChanges { get; private set; }
 

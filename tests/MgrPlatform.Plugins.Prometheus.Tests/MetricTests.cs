@@ -110,7 +110,7 @@ public sealed class MetricTests
     public void The_history_follows_the_severity_of_a_check_and_counts_each_time_it_is_raised()
     {
         static HealthHistory Step(HealthHistory history, string checks) => HealthHistory.Parse(
-            history.With(JsonElement.Parse($$"""{"checks": { {{checks}} } }"""), DateTimeOffset.UnixEpoch, most: 10).ToJson());
+            history.With(JsonElement.Parse($$"""{"checks": { {{checks}} } }"""), DateTimeOffset.UnixEpoch, max: 10).ToJson());
 
         var warned = Step(HealthHistory.Parse("damaged"), """ "A": {"severity": "HEALTH_WARN"} """);
         var failed = Step(warned, """ "A": {"severity": "HEALTH_ERR"} """);

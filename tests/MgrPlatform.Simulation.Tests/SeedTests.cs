@@ -25,7 +25,7 @@ public sealed class SeedTests(ITestOutputHelper output)
             {
                 broken.Add($"seed {seed}: {violation}");
             }
-            else if (report.Faults < options.LeastFaults)
+            else if (report.Faults < options.MinFaults)
             {
                 broken.Add($"seed {seed}: only {report.Faults} faults");
             }

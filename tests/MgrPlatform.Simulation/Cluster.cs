@@ -37,7 +37,7 @@ public sealed class Cluster
         ThinkTime = TimeSpan.FromMilliseconds(_random.Pick([500, 2000, 5000]));
         if (_random.Chance(0.3))
         {
-            Network.MostDelay = TimeSpan.FromMilliseconds(_random.Pick([20, 60]));
+            Network.MaxDelay = TimeSpan.FromMilliseconds(_random.Pick([20, 60]));
         }
 
         var size = _random.Pick([3, 3, 3, 3, 3, 3, 5, 5, 1, 2, 4]);

@@ -57,7 +57,7 @@ public static class Program
         var before = processor.TotalProcessorTime;
         double time = 0;
         long events = 0, operations = 0, commits = 0, faults = 0;
-        var fewest = int.MaxValue;
+        var minCount = int.MaxValue;
         HashSet<Failpoint> failpoints = [];
         SortedDictionary<string, int> kinds = new(StringComparer.Ordinal);
         List<ulong> broken = [], quiet = [];
@@ -69,12 +69,12 @@ public static class Program
             operations += report.Operations;
             commits += report.Commits;
             faults += report.Faults;
-            fewest = Math.Min(fewest, report.Faults);
+            minCount = Math.Min(minCount, report.Faults);
             failpoints.UnionWith(report.Failpoints);
-            if (report.Faults < options.LeastFaults && report.Violation is null)
+            if (report.Faults < options.MinFaults && report.Violation is null)
             {
                 quiet.Add(report.Seed);
-                Console.WriteLine($"seed {report.Seed}: {report.Faults} faults, and {options.LeastFaults} are asked for");
+                Console.WriteLine($"seed {report.Seed}: {report.Faults} faults, and {options.MinFaults} are asked for");
             }
 
             foreach (var (kind, count) in report.FaultKinds)
@@ -102,11 +102,11 @@ public static class Program
         var used = (processor.TotalProcessorTime - before).TotalSeconds;
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{seeds} seeds from {first}: {broken.Count} broken, {quiet.Count} with fewer than {options.LeastFaults} faults; "
+            $"{seeds} seeds from {first}: {broken.Count} broken, {quiet.Count} with fewer than {options.MinFaults} faults; "
             + $"{time / 3600:F1} virtual hours in {watch.Elapsed.TotalSeconds:F0} s "
             + $"({used:F0} s of processor, {time / used:F0} virtual s a core-second); "
             + $"{events} events, {operations} operations, {commits} commits; "
-            + $"{(double)faults / seeds:F1} faults a seed, at least {fewest}; "
+            + $"{(double)faults / seeds:F1} faults a seed, at least {minCount}; "
             + $"{failpoints.Count} of {Enum.GetValues<Failpoint>().Length - 1} failpoints"));
         Console.WriteLine(string.Join(", ", kinds.Select(static kind => $"{kind.Key} {kind.Value}")));
         return broken.Count + quiet.Count == 0 ? 0 : 1;

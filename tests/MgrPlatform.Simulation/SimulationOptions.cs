@@ -24,7 +24,7 @@ public sealed record SimulationOptions
     public bool IsSlow { get; init; }
 
     /// <summary>What a seed must have borne to count: 20 faults in five minutes, and as many for each minute otherwise.</summary>
-    public int LeastFaults => (int)(Duration.TotalMinutes * 4);
+    public int MinFaults => (int)(Duration.TotalMinutes * 4);
 
     /// <summary>Told what happens, line by line; for reading one seed.</summary>
     public Action<string>? Trace { get; init; }

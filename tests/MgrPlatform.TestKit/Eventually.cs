@@ -8,8 +8,8 @@ public static class Eventually
     /// <summary>Limits are for a crowded machine: they only matter when something hangs.</summary>
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(90);
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan MaxPollInterval = TimeSpan.FromSeconds(2);
 
     /// <summary>Looks again and again until what is seen is right; the failure shows what was seen last.</summary>
     public static async Task<T> SeeAsync<T>(Func<Task<T>> look, Func<T, bool> isRight, string what, CancellationToken cancellationToken)
@@ -31,7 +31,7 @@ public static class Eventually
 
             // A check may start a program. Pause four times as long as it took, to leave CPU time for the awaited work.
             var rest = 4 * (watch.Elapsed - begun);
-            await Task.Delay(rest < Pause ? Pause : rest > LongestPause ? LongestPause : rest, cancellationToken);
+            await Task.Delay(rest < PollInterval ? PollInterval : rest > MaxPollInterval ? MaxPollInterval : rest, cancellationToken);
         }
     }
 

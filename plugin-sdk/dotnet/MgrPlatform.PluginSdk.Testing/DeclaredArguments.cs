@@ -83,8 +83,8 @@ internal sealed class DeclaredArguments
 
     private static string? FindRange(string? range, double value) => range?.Split('|', StringSplitOptions.RemoveEmptyEntries) switch
     {
-        [var least] when value < Number(least) => $"{least} or more",
-        [var least, var most] when value < Number(least) || value > Number(most) => $"from {least} to {most}",
+        [var min] when value < Number(min) => $"{min} or more",
+        [var min, var max] when value < Number(min) || value > Number(max) => $"from {min} to {max}",
         _ => null,
     };
 

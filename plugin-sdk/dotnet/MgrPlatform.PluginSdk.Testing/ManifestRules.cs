@@ -8,7 +8,7 @@ namespace MgrPlatform.PluginSdk.Testing;
 /// <summary>Denies the calls that the manager would deny with this plugin.json.</summary>
 internal sealed class ManifestRules
 {
-    private const int LargestStoredBytes = 64 * 1024; // The default of mon_config_key_max_entry_size.
+    private const int MaxStoredBytes = 64 * 1024; // The default of mon_config_key_max_entry_size.
     private const int FileTooLarge = 27;
 
     private readonly JsonElement _capabilities;
@@ -110,10 +110,10 @@ internal sealed class ManifestRules
 
     private static void RequireStorable(JsonObject write)
     {
-        if (Encoding.UTF8.GetByteCount((string?)write["value"] ?? "") > LargestStoredBytes)
+        if (Encoding.UTF8.GetByteCount((string?)write["value"] ?? "") > MaxStoredBytes)
         {
             throw new ModuleCallException(
-                -FileTooLarge, $"the value of '{write["key"]}' is larger than the {LargestStoredBytes} bytes that the monitors accept");
+                -FileTooLarge, $"the value of '{write["key"]}' is larger than the {MaxStoredBytes} bytes that the monitors accept");
         }
     }
 

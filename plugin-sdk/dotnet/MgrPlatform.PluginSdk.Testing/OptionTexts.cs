@@ -49,8 +49,8 @@ internal static partial class OptionTexts
         var allowed = declaration["enum_allowed"]!.AsArray().Select(static word => (string)word!).ToList();
         var isNumber = value is long or ulong or double;
         return allowed.Count > 0 && !allowed.Contains(plain) ? $"is not one of {string.Join(", ", allowed)}"
-            : isNumber && declaration["min"] is { } least && Number(plain) < Number(least.ToJsonString()) ? $"is below the minimum {least}"
-            : isNumber && declaration["max"] is { } most && Number(plain) > Number(most.ToJsonString()) ? $"is above the maximum {most}"
+            : isNumber && declaration["min"] is { } min && Number(plain) < Number(min.ToJsonString()) ? $"is below the minimum {min}"
+            : isNumber && declaration["max"] is { } max && Number(plain) > Number(max.ToJsonString()) ? $"is above the maximum {max}"
             : null;
     }
 

@@ -7,7 +7,7 @@ namespace MgrPlatform.PluginSdk.Testing;
 /// <summary>When one of the module's schedules is due.</summary>
 internal sealed class TestSchedule
 {
-    private const double LongestSeconds = 3650 * 86400.0;
+    private const double MaxSeconds = 3650 * 86400.0;
 
     private readonly CronTimes? _cron;
     private readonly Func<double> _seconds = static () => 0;
@@ -25,7 +25,7 @@ internal sealed class TestSchedule
 
         if ((string?)declaration["every"] is { } every)
         {
-            var seconds = OptionTexts.Seconds(every) is >= 1 and <= LongestSeconds and var valid
+            var seconds = OptionTexts.Seconds(every) is >= 1 and <= MaxSeconds and var valid
                 ? valid
                 : throw Invalid($"'{every}' is not an interval from 1s to 3650d");
             _seconds = () => seconds;
@@ -78,7 +78,7 @@ internal sealed class TestSchedule
     }
 
     private DateTimeOffset? After(DateTimeOffset time) => _cron is not null ? _cron.Next(time)
-        : _seconds() is > 0 and var seconds ? time.AddSeconds(Math.Clamp(seconds, 1, LongestSeconds))
+        : _seconds() is > 0 and var seconds ? time.AddSeconds(Math.Clamp(seconds, 1, MaxSeconds))
         : null;
 
     private ModuleCallException Invalid(string problem) => new(-ErrorCode.Invalid, $"schedule '{Name}': {problem}");

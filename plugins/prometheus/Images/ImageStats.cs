@@ -15,7 +15,7 @@ internal sealed class ImageStats(ModuleHost host, ILogger log)
     private static readonly string[] Counters = ["write_ops", "read_ops", "write_bytes", "read_bytes", "write_latency", "read_latency"];
 
     // Images in the trash have traffic too, and no listing will name them.
-    private static readonly TimeSpan ShortestRefresh = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MinRefreshInterval = TimeSpan.FromSeconds(30);
 
     private readonly bool _listsAll = ClusterSnapshot.MajorOf(host.Identity) >= 20;
     private volatile Dictionary<(string Pool, string Namespace, string Id), Image> _images = [];
@@ -47,7 +47,7 @@ internal sealed class ImageStats(ModuleHost host, ILogger log)
             await AskAsync([.. pools.Where(pool => selection.Includes(pool.Name)).Select(static pool => pool.Id)], cancellationToken);
         }
 
-        if (purpose != _listedFor || age > refresh || (age > ShortestRefresh && rows.Any(row => !_images.ContainsKey(KeyOf(row)))))
+        if (purpose != _listedFor || age > refresh || (age > MinRefreshInterval && rows.Any(row => !_images.ContainsKey(KeyOf(row)))))
         {
             var login = await host.GetRadosLoginAsync(cancellationToken);
             await Task.Run(() => List(login, pools, selection.Includes), cancellationToken).WaitAsync(cancellationToken);

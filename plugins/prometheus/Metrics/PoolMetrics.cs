@@ -31,7 +31,7 @@ internal static class PoolMetrics
     public static void Write(MetricWriter writer, ClusterSnapshot cluster)
     {
         WriteSpace(writer, cluster["df"], cluster.Major);
-        WriteGroups(writer, cluster["pg_summary"]);
+        WritePgs(writer, cluster["pg_summary"]);
         writer.Family(
             "ceph_pool_metadata", "untyped", "Pool metadata", cluster["osd_map"].Items("pools"), pool => (Describe(pool, cluster), 1));
         foreach (var figure in Recovery)
@@ -65,7 +65,7 @@ internal static class PoolMetrics
         }
     }
 
-    private static void WriteGroups(MetricWriter writer, JsonElement summary)
+    private static void WritePgs(MetricWriter writer, JsonElement summary)
     {
         var pools = summary.At("by_pool").Members().Select(static pool => (
             Id: Labels(("pool_id", pool.Name)),

@@ -15,7 +15,7 @@ internal sealed class HistoryRecorder(ModuleHost host)
     private readonly ClusterView _cluster = new(host);
     private volatile Dictionary<string, (TimeSeries Series, double Cpu, double Calls)> _modules = [];
 
-    public TimeSeries Groups { get; } = new();
+    public TimeSeries Pgs { get; } = new();
 
     public TimeSeries Throughput { get; } = new();
 
@@ -38,7 +38,7 @@ internal sealed class HistoryRecorder(ModuleHost host)
                 var status = await _cluster.GetAsync("pg_status", cancellationToken);
                 Throughput.Add(now, [.. Rates.Select(rate => (rate, status.Number(rate)))]);
                 var states = status.GetProperty("pgs_by_state").EnumerateArray();
-                Groups.Add(
+                Pgs.Add(
                     now, [.. states.Select(static one => ($"{one.GetProperty("state_name")}", one.GetProperty("count").GetDouble()))]);
 
                 // Every five minutes, and so not while pools look empty after a failover.

@@ -20,7 +20,7 @@ internal sealed class ApiKeyStore(ModuleStore store, TimeProvider time)
     private const int MaxKeys = 1000;
     private const int MaxIterations = 1_000_000;
 
-    private static readonly KeyHash NobodysHash = KeyHash.Of("nobody");
+    private static readonly KeyHash DummyHash = KeyHash.Of("nobody");
 
     private readonly byte[] _sessionKey = RandomNumberGenerator.GetBytes(32);
 
@@ -103,7 +103,7 @@ internal sealed class ApiKeyStore(ModuleStore store, TimeProvider time)
     {
         var record = store.Get(PlaceOf(name));
         var hash = record is null ? null : Read(record)?.Hash;
-        var matches = (hash ?? NobodysHash).Matches(key);
+        var matches = (hash ?? DummyHash).Matches(key);
         if (record is null || hash is null || !matches)
         {
             return null;

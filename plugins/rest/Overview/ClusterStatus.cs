@@ -14,7 +14,7 @@ internal sealed class ClusterStatus
 {
     private const string MonitorsUnreachable = "MGR_MONITORS_UNREACHABLE";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan OldestAnswer = TimeSpan.FromSeconds(30);
 
     private readonly Lock _lock = new();
@@ -38,7 +38,7 @@ internal sealed class ClusterStatus
         JsonElement[] answers;
         try
         {
-            answers = await Ask(cluster, time).WaitAsync(Patience, time, cancellationToken);
+            answers = await Ask(cluster, time).WaitAsync(CommandTimeout, time, cancellationToken);
         }
         catch (TimeoutException)
         {

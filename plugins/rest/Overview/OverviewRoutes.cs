@@ -31,7 +31,7 @@ internal static class OverviewRoutes
         }),
         new("GET", Root + "/pool_growth", "Each pool's usage over 14 days and when it is expected to be full", async context =>
             await Responses.WriteAsync(context, await history.Pools.DescribeAsync(cluster, context.RequestAborted))),
-        HistoryRoute.Of(Root + "/pg_history", "Placement groups by state over time", _ => history.Groups),
+        HistoryRoute.Of(Root + "/pg_history", "Placement groups by state over time", _ => history.Pgs),
         HistoryRoute.Of(Root + "/io_history", "Client and recovery throughput over time", _ => history.Throughput),
         new("GET", Root + "/log", $"The last {LogEntries} entries of the cluster log or the audit log", async context =>
             await Responses.WriteAsync(context, await cluster.AskAsync(CephTarget.Mon, LogCommand(context), context.RequestAborted)))

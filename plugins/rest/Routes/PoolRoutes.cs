@@ -122,7 +122,7 @@ internal static class PoolRoutes
         var groups = body.Integer("pg_num") ?? throw ProblemException.BadRequest("pg_num is missing");
         var map = await cluster.GetAsync("osd_map", context.RequestAborted);
         CheckName(map, name, null);
-        CheckGroups(groups, body.Integer("pgp_num") ?? groups);
+        CheckPgCount(groups, body.Integer("pgp_num") ?? groups);
         var create = new JsonObject
         {
             ["prefix"] = "osd pool create", ["pool"] = name, ["pg_num"] = groups, ["pgp_num"] = body.Integer("pgp_num") ?? groups
@@ -145,7 +145,7 @@ internal static class PoolRoutes
         var now = ToJson(pool);
         var name = Name(pool);
         var groups = body.Integer("pg_num") ?? Number(pool, "pg_num");
-        CheckGroups(groups, body.Integer("pgp_num") ?? Math.Min(groups, Number(pool, "pg_placement_num")));
+        CheckPgCount(groups, body.Integer("pgp_num") ?? Math.Min(groups, Number(pool, "pg_placement_num")));
         if (groups < Number(pool, "pg_num"))
         {
             throw ProblemException.BadRequest($"this route cannot decrease pg_num: pool {name} has {Number(pool, "pg_num")}");
@@ -207,7 +207,7 @@ internal static class PoolRoutes
         }
     }
 
-    private static void CheckGroups(long groups, long placement)
+    private static void CheckPgCount(long groups, long placement)
     {
         if (groups is < 1 or > MaxPlacementGroups)
         {

@@ -8,7 +8,7 @@ namespace MgrPlatform.Plugins.Rest.Server;
 /// </summary>
 internal sealed class PortChoice
 {
-    private const int Most = 100;
+    private const int MaxAttempts = 100;
 
     private readonly ServerSettings _settings;
     private bool _isKept;
@@ -25,16 +25,16 @@ internal sealed class PortChoice
     public int Current { get; private set; }
 
     /// <summary>The present one is taken: goes to the next. False when it is to be tried again.</summary>
-    /// <param name="isPatienceOver">The port's previous owner, such as the previous manager, has had time to release it.</param>
-    public bool TryNext(bool isPatienceOver)
+    /// <param name="hasTimedOut">The port's previous owner, such as the previous manager, has had time to release it.</param>
+    public bool TryNext(bool hasTimedOut)
     {
         if (_isKept)
         {
-            (_isKept, Current) = isPatienceOver ? (false, _settings.Port) : (true, Current);
-            return isPatienceOver;
+            (_isKept, Current) = hasTimedOut ? (false, _settings.Port) : (true, Current);
+            return hasTimedOut;
         }
 
-        if (!_settings.FindsPort || Current + 1 >= _settings.Port + Most)
+        if (!_settings.FindsPort || Current + 1 >= _settings.Port + MaxAttempts)
         {
             return false;
         }

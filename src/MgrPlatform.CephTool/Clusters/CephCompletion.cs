@@ -11,7 +11,7 @@ public static class CephCompletion
     /// <summary>What the shells' scripts call: <c>mgrp __complete -- ceph fs st</c>; the last word is the one under the cursor.</summary>
     public const string Hidden = "__complete";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CompletionTimeout = TimeSpan.FromSeconds(1);
 
     private static readonly string[] Files =
     [
@@ -60,9 +60,9 @@ public static class CephCompletion
                 return flags.Where(flag => flag.StartsWith(current, StringComparison.Ordinal));
             }
 
-            using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            patience.CancelAfter(Patience);
-            return Candidates(await DescribeAsync(arguments, patience.Token), arguments.Words);
+            using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            timeout.CancelAfter(CompletionTimeout);
+            return Candidates(await DescribeAsync(arguments, timeout.Token), arguments.Words);
         }
         catch (Exception error) when (error is CommandLineException or OperationCanceledException)
         {
@@ -77,7 +77,7 @@ public static class CephCompletion
             return await ClusterConnection.Open(arguments).DescribeAsync(cancellationToken);
         }
 
-        await using var cluster = await ConnectedCluster.ConnectAsync(connection, Patience, TextWriter.Null, cancellationToken);
+        await using var cluster = await ConnectedCluster.ConnectAsync(connection, CompletionTimeout, TextWriter.Null, cancellationToken);
         return await CommandDialogue.DescribeAsync(cluster, new CommandTarget("mon", ""), cancellationToken);
     }
 

@@ -10,7 +10,7 @@ namespace MgrPlatform.CephTool.Clusters;
 internal sealed class ClusterVerb(ICluster cluster, CephArguments arguments, Stream stdout, TextWriter stderr)
 {
     /// <summary>Help should not wait for long for what is only an addition to it.</summary>
-    public static readonly TimeSpan HelpPatience = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan HelpTimeout = TimeSpan.FromSeconds(5);
 
     /// <param name="arguments">With words, or a watch, or both a cluster and the wish for help.</param>
     /// <param name="piped">The commands to run if the arguments have none.</param>
@@ -23,7 +23,7 @@ internal sealed class ClusterVerb(ICluster cluster, CephArguments arguments, Str
 
         // Not disposed of: the process ends now, and a goodbye to every daemon would take longer than the command.
         var cluster = await ConnectedCluster.ConnectAsync(
-            arguments.Connection, arguments.Help ? HelpPatience : null, Console.Error, cancellationToken);
+            arguments.Connection, arguments.Help ? HelpTimeout : null, Console.Error, cancellationToken);
         await using var stdout = TerminalStream.OpenStandardOutput();
         var verb = new ClusterVerb(cluster, arguments, stdout, Console.Error);
         return await (piped is null ? verb.RunAsync(cancellationToken) : verb.RunAsync(piped, cancellationToken));
@@ -44,7 +44,7 @@ internal sealed class ClusterVerb(ICluster cluster, CephArguments arguments, Str
     public async Task<int> RunAsync(CancellationToken cancellationToken) => arguments switch
     {
         { Help: true } => await HelpAsync(cancellationToken),
-        { Words: ["tell", var name, "help"] } => await HelpAsync(TargetWords.ReadName(name), [], cancellationToken),
+        { Words: ["tell", var name, "help"] } => await HelpAsync(TargetedCommand.ReadName(name), [], cancellationToken),
         { Words: ["ping", var name, ..] } => await PingAsync(name, cancellationToken),
         { Watch: { } watch } => await WatchAsync(watch, cancellationToken),
         _ => await CommandAsync(cancellationToken),
@@ -55,8 +55,8 @@ internal sealed class ClusterVerb(ICluster cluster, CephArguments arguments, Str
         var format = AnswerFormat.Parse(arguments.Format, arguments.Templates);
         var input = await CommandInput.ReadAsync(arguments.InputFile, cancellationToken);
         await using var file = OutputFile.Open(arguments);
-        var printer = new OfficialPrinter(format, file, stdout, stderr, !Console.IsOutputRedirected) { IsPiped = arguments.IsPiped };
-        var words = TargetWords.Find(arguments.Words);
+        var printer = new CephCliPrinter(format, file, stdout, stderr, !Console.IsOutputRedirected) { IsPiped = arguments.IsPiped };
+        var words = TargetedCommand.Find(arguments.Words);
         if (words.Words.IsEmpty)
         {
             throw new CommandLineException(
@@ -83,7 +83,7 @@ internal sealed class ClusterVerb(ICluster cluster, CephArguments arguments, Str
     }
 
     private async Task<int> HelpAsync(CancellationToken cancellationToken) => arguments.Words is ["tell", var name, .. var rest]
-        ? await HelpAsync(TargetWords.ReadName(name), [.. rest], cancellationToken)
+        ? await HelpAsync(TargetedCommand.ReadName(name), [.. rest], cancellationToken)
         : await HelpAsync(new CommandTarget("mon", ""), arguments.Words, cancellationToken);
 
     private async Task<int> HelpAsync(CommandTarget target, IReadOnlyList<string> filter, CancellationToken cancellationToken)
@@ -95,7 +95,7 @@ internal sealed class ClusterVerb(ICluster cluster, CephArguments arguments, Str
 
     private async Task<int> PingAsync(string name, CancellationToken cancellationToken)
     {
-        if (TargetWords.ReadName(name) is not { Type: "mon", Id.Length: > 0 } target)
+        if (TargetedCommand.ReadName(name) is not { Type: "mon", Id.Length: > 0 } target)
         {
             throw new CommandLineException("\"ping\" expects a monitor to ping; try \"ping mon.<id>\"", ExitCode.Failure);
         }

@@ -29,7 +29,7 @@ internal sealed class CommandDialogue(ICluster cluster, string? format, ReadOnly
     /// <summary>Prints what comes before the last answer of a command that is repeated.</summary>
     public required Func<CommandResult, CancellationToken, Task<int>> PrintAsync { get; init; }
 
-    public async Task<CommandResult> RunAsync(TargetWords words, CommandTarget target, CancellationToken cancellationToken)
+    public async Task<CommandResult> RunAsync(TargetedCommand words, CommandTarget target, CancellationToken cancellationToken)
     {
         if (target == new CommandTarget("mon", "") && words.Words is [var word] && Plain.Contains(word) && !Trailing.HasProblem)
         {
@@ -97,7 +97,7 @@ internal sealed class CommandDialogue(ICluster cluster, string? format, ReadOnly
         binding = ArgumentBinder.Bind(table, words);
         if (!binding.IsBound)
         {
-            stderr.Write(ControlCharacters.ReplaceKeepingLines(OfficialRefusal.Describe(table, words, cluster.IsReefOrNewer)));
+            stderr.Write(ControlCharacters.ReplaceKeepingLines(CephCliRefusal.Describe(table, words, cluster.IsReefOrNewer)));
             var nearest = binding.Entry is null ? table.Nearest(words) : null;
             refusal = CommandResult.Failure(
                 Errno.Invalid, nearest is null ? "invalid command" : $"invalid command; did you mean '{nearest.Prefix}'?");
@@ -110,7 +110,7 @@ internal sealed class CommandDialogue(ICluster cluster, string? format, ReadOnly
     {
         // What a module answers is asked of the manager, if the monitors told of it.
         var isManagers = (entry.Flags & CommandFlags.Manager) != 0 && target == new CommandTarget("mon", "");
-        target = isManagers ? TargetWords.Manager : target;
+        target = isManagers ? TargetedCommand.Manager : target;
         return entry.Declaration.Poll ? PollAsync(target, command, cancellationToken)
             : entry.Prefix == "module logs" && command["follow"]?.GetValue<bool>() == true ? FollowAsync(target, command, cancellationToken)
             : SendAsync(target, command, cancellationToken);

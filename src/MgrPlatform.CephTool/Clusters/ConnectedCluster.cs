@@ -16,12 +16,12 @@ namespace MgrPlatform.CephTool.Clusters;
 internal sealed class ConnectedCluster(ClusterClient client, ConfigSnapshot options) : ICluster
 {
     /// <summary>A timer cannot wait much longer.</summary>
-    private static readonly TimeSpan LongestTimeout = TimeSpan.FromDays(24);
+    private static readonly TimeSpan MaxTimeout = TimeSpan.FromDays(24);
 
     /// <summary>A command has no timeout unless an option sets one; <see cref="SendAsync"/> applies that.</summary>
-    private static readonly TimeSpan Patience = Timeout.InfiniteTimeSpan;
+    private static readonly TimeSpan CommandTimeout = Timeout.InfiniteTimeSpan;
 
-    private static readonly TimeSpan PingPatience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan PingTimeout = TimeSpan.FromSeconds(30);
 
     /// <param name="warnings">Receives a line for each invalid value in the configuration.</param>
     /// <exception cref="CommandLineException">The cluster refuses us, nobody answers, or the configuration lacks something.</exception>
@@ -55,7 +55,7 @@ internal sealed class ConnectedCluster(ClusterClient client, ConfigSnapshot opti
     {
         var option = target.Type is "osd" or "pg" or "mds" ? ClientKeys.OsdOpTimeout : ClientKeys.MonitorOpTimeout;
         var timeout = TimeoutOf(option);
-        if (timeout <= TimeSpan.Zero || timeout > LongestTimeout)
+        if (timeout <= TimeSpan.Zero || timeout > MaxTimeout)
         {
             return await RouteAsync(target, command, input, cancellationToken);
         }
@@ -85,13 +85,14 @@ internal sealed class ConnectedCluster(ClusterClient client, ConfigSnapshot opti
         {
             return target switch
             {
-                ("mon", "") => await client.Monitors.CommandAsync(text, input, Patience, cancellationToken),
-                ("mon", var id) => await client.Daemons.TellMonitorAsync(id, text, input, Patience, cancellationToken),
-                ("mon-mgr", _) => await client.Manager.CommandAsync(text, input, Patience, cancellationToken),
-                ("mgr", var id) => await client.Manager.TellAsync(id.Length > 0 ? id : null, text, input, Patience, cancellationToken),
+                ("mon", "") => await client.Monitors.CommandAsync(text, input, CommandTimeout, cancellationToken),
+                ("mon", var id) => await client.Daemons.TellMonitorAsync(id, text, input, CommandTimeout, cancellationToken),
+                ("mon-mgr", _) => await client.Manager.CommandAsync(text, input, CommandTimeout, cancellationToken),
+                ("mgr", var id) =>
+                    await client.Manager.TellAsync(id.Length > 0 ? id : null, text, input, CommandTimeout, cancellationToken),
                 ("osd", var id) => await client.Daemons.TellOsdAsync(
-                    int.Parse(id, CultureInfo.InvariantCulture), text, input, Patience, cancellationToken),
-                ("mds", var id) => await client.Daemons.TellMdsAsync(id, text, input, Patience, cancellationToken),
+                    int.Parse(id, CultureInfo.InvariantCulture), text, input, CommandTimeout, cancellationToken),
+                ("mds", var id) => await client.Daemons.TellMdsAsync(id, text, input, CommandTimeout, cancellationToken),
                 ("pg", var id) => await TellPrimaryAsync(id, command, input, cancellationToken),
                 _ => throw new CommandLineException(
                     $"ceph: cannot send commands to {target.Type}.{target.Id}; the target must be a mon, osd, mds or mgr"),
@@ -107,7 +108,7 @@ internal sealed class ConnectedCluster(ClusterClient client, ConfigSnapshot opti
     {
         try
         {
-            return CommandResult.Success(await client.Daemons.PingMonitorAsync(monitor, PingPatience, cancellationToken));
+            return CommandResult.Success(await client.Daemons.PingMonitorAsync(monitor, PingTimeout, cancellationToken));
         }
         catch (ClientException error)
         {
@@ -148,6 +149,6 @@ internal sealed class ConnectedCluster(ClusterClient client, ConfigSnapshot opti
         var primary = new PgMapper(map).Map(pg).ActingPrimary;
         return primary < 0
             ? CommandResult.Failure(Errno.TryAgain, $"PG {id} has no primary OSD")
-            : await client.Daemons.TellOsdAsync(primary, addressed.ToJsonString(), input, Patience, cancellationToken);
+            : await client.Daemons.TellOsdAsync(primary, addressed.ToJsonString(), input, CommandTimeout, cancellationToken);
     }
 }

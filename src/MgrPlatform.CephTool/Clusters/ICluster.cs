@@ -9,7 +9,7 @@ internal interface ICluster : IAsyncDisposable
     /// <summary>Whether all monitors run 18.2 or later, where Ceph's CLI formats usage text differently.</summary>
     bool IsReefOrNewer { get; }
 
-    /// <param name="target">Of the kinds in <see cref="TargetWords"/>.</param>
+    /// <param name="target">Of the kinds in <see cref="TargetedCommand"/>.</param>
     /// <param name="input">What <c>-i</c> gives.</param>
     /// <returns>The daemon's answer, or a failure that says why there is none.</returns>
     Task<CommandResult> SendAsync(

@@ -3,7 +3,7 @@ namespace MgrPlatform.CephTool.Words;
 /// <summary>Reads what <c>-i</c> names.</summary>
 internal static class CommandInput
 {
-    private const int MostBytes = 127 << 20; // With its command it fits a frame.
+    private const int MaxBytes = 127 << 20; // With its command it fits a frame.
 
     /// <param name="file">Null for none, <c>-</c> for stdin.</param>
     /// <exception cref="CommandLineException">It cannot be read.</exception>
@@ -21,9 +21,9 @@ internal static class CommandInput
             var buffer = new byte[64 * 1024];
             while (await source.ReadAsync(buffer, cancellationToken) is > 0 and var count)
             {
-                if (Math.Max(source.CanSeek ? source.Length : 0, input.Length + count) > MostBytes)
+                if (Math.Max(source.CanSeek ? source.Length : 0, input.Length + count) > MaxBytes)
                 {
-                    throw new CommandLineException($"ceph: the input is larger than the limit of {MostBytes >> 20} MiB", ExitCode.Failure);
+                    throw new CommandLineException($"ceph: the input is larger than the limit of {MaxBytes >> 20} MiB", ExitCode.Failure);
                 }
 
                 input.Write(buffer, 0, count);

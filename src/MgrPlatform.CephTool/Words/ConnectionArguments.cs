@@ -9,7 +9,7 @@ namespace MgrPlatform.CephTool.Words;
 /// <summary>The options of Ceph's CLI that select the cluster and the client identity. None is set by default.</summary>
 public sealed record ConnectionArguments
 {
-    private const int LongestTimeout = 24 * 60 * 60;
+    private const int MaxTimeout = 24 * 60 * 60;
 
     private static readonly ImmutableSortedDictionary<string, string> NoOptions =
         ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
@@ -87,7 +87,7 @@ public sealed record ConnectionArguments
     }
 
     private static TimeSpan? ParseTimeout(string value) =>
-        int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) && seconds <= LongestTimeout
+        int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) && seconds <= MaxTimeout
             ? seconds == 0 ? null : TimeSpan.FromSeconds(seconds)
             : throw new CommandLineException($"ceph: --connect-timeout takes whole seconds, not '{value}'");
 }

@@ -5,7 +5,7 @@ namespace MgrPlatform.CephTool.Words;
 /// <summary>Commands on stdin, one per line: <c>echo 'osd stat' | ceph</c>. Each runs as soon as its line has been read.</summary>
 internal sealed class PipedCommands
 {
-    private const int LongestLine = 1 << 20;
+    private const int MaxLineLength = 1 << 20;
 
     private readonly TextReader _input;
     private readonly string _first;
@@ -62,7 +62,7 @@ internal sealed class PipedCommands
         int letter;
         while ((letter = input.Read()) is not (-1 or '\n'))
         {
-            if (line.Append((char)letter).Length > LongestLine)
+            if (line.Append((char)letter).Length > MaxLineLength)
             {
                 throw new CommandLineException("ceph: a piped command is longer than 1 MiB; pass data with -i", ExitCode.Failure);
             }

@@ -10,7 +10,7 @@ namespace MgrPlatform.Cli.AsCeph;
 /// </summary>
 internal static class Background
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(5);
 
     public static async Task<int> StartAsync(string[] verb, CancellationToken cancellationToken)
     {
@@ -33,7 +33,7 @@ internal static class Background
         })!;
         var ended = daemon.StandardError.BaseStream.CopyToAsync(Console.OpenStandardError(), CancellationToken.None);
         var ready = socket.ReceiveAsync(new byte[1024], CancellationToken.None).AsTask();
-        var first = await Task.WhenAny(ready, ended, Task.Delay(Patience, cancellationToken));
+        var first = await Task.WhenAny(ready, ended, Task.Delay(StartTimeout, cancellationToken));
         if (first == ended)
         {
             await daemon.WaitForExitAsync(cancellationToken);

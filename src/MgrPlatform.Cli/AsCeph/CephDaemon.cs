@@ -47,7 +47,7 @@ internal abstract class CephDaemon(EntityType type, ObeyedOptions obeyed)
     protected abstract Task<int> PrintVersionAsync(DaemonArguments arguments, CancellationToken cancellationToken);
 
     /// <returns>What to do in the place of serving; null for nothing.</returns>
-    protected virtual Func<CancellationToken, Task<int>>? FindErrand(DaemonArguments arguments, CephConfiguration configuration) => null;
+    protected virtual Func<CancellationToken, Task<int>>? FindOneShot(DaemonArguments arguments, CephConfiguration configuration) => null;
 
     protected abstract Task<int> ServeAsync(CephConfiguration configuration, CephLog log, CancellationToken cancellationToken);
 
@@ -89,17 +89,17 @@ internal abstract class CephDaemon(EntityType type, ObeyedOptions obeyed)
             throw new CommandLineException($"{Program} requires a daemon ID: -i ID", ExitCode.Failure);
         }
 
-        var errand = FindErrand(arguments, configuration);
-        if (errand is null && !arguments.IsForeground && ConfigValue.ParseBoolean(configuration.Find("daemonize")) != false)
+        var oneShot = FindOneShot(arguments, configuration);
+        if (oneShot is null && !arguments.IsForeground && ConfigValue.ParseBoolean(configuration.Find("daemonize")) != false)
         {
             return await Background.StartAsync([Program, .. words, "--foreground"], cancellationToken);
         }
 
         await File.WriteAllTextAsync("/proc/self/comm", Program, cancellationToken); // Ceph's logrotate file signals by this name.
-        DaemonUser.Become(configuration.Get("setuser", ""), configuration.Get("setgroup", ""));
-        if (errand is not null)
+        DaemonUser.SwitchTo(configuration.Get("setuser", ""), configuration.Get("setgroup", ""));
+        if (oneShot is not null)
         {
-            return await errand(cancellationToken);
+            return await oneShot(cancellationToken);
         }
 
         using var pidFile = PidFile.Take(configuration.Get("pid_file", ""));

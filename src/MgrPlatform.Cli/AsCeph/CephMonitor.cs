@@ -27,7 +27,7 @@ internal sealed class CephMonitor() : CephDaemon(EntityType.Monitor, MonitorKeys
     protected override Task<int> PrintVersionAsync(DaemonArguments arguments, CancellationToken cancellationToken) =>
         Task.FromResult(CephVersion.Print(FindInstalled()?.Text));
 
-    protected override Func<CancellationToken, Task<int>>? FindErrand(DaemonArguments arguments, CephConfiguration configuration) =>
+    protected override Func<CancellationToken, Task<int>>? FindOneShot(DaemonArguments arguments, CephConfiguration configuration) =>
         arguments.Has("mkfs") ? token => CephMkfs.RunAsync(configuration, new MonitorDirectory(Data(configuration)), FindInstalled(), token)
         : arguments.Has("extract-monmap") || arguments.Has("inject-monmap")
             ? _ => Task.FromResult(

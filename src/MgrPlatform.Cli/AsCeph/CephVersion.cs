@@ -12,7 +12,7 @@ internal static class CephVersion
 {
     private const string Own = "ceph version 16.2.15 (618f440892089921c3e944a991122ddc44e60516) pacific (stable)";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(5);
 
     /// <param name="version">Null for the release whose formats our monitors have.</param>
     public static int Print(string? version)
@@ -41,8 +41,8 @@ internal static class CephVersion
                 ?? CephConfiguration.Load(CephConfigurationSource.FromEnvironment(new EntityName(type, "admin")));
             var options = await MonitorClientOptions.FromAsync(configuration, cancellationToken);
             await using var cluster = await ClusterClient.ConnectAsync(
-                options, Patience, null, TimeProvider.System, NullLoggerFactory.Instance, cancellationToken);
-            var answer = await cluster.Monitors.CommandAsync("""{"prefix":"version"}""", default, Patience, cancellationToken);
+                options, ProbeTimeout, null, TimeProvider.System, NullLoggerFactory.Instance, cancellationToken);
+            var answer = await cluster.Monitors.CommandAsync("""{"prefix":"version"}""", default, ProbeTimeout, cancellationToken);
             return answer.IsSuccess ? answer.OutputText.Trim() : null;
         }
         catch (ClientException)

@@ -9,7 +9,7 @@ internal static unsafe partial class DaemonUser
 
     /// <summary>Each by name or number, empty for no change. As in Ceph, who is not root stays who he is.</summary>
     /// <exception cref="CommandLineException">There is no such account, or the kernel refuses.</exception>
-    public static void Become(string user, string group)
+    public static void SwitchTo(string user, string group)
     {
         if (user.Length + group.Length == 0 || !Environment.IsPrivilegedProcess)
         {

@@ -13,7 +13,7 @@ internal static class DaemonHost
         await Task.WhenAny(serving.WaitAsync(cancellationToken));
         if (cancellationToken.IsCancellationRequested)
         {
-            ServiceNotices.Say("STOPPING=1");
+            ServiceNotices.Notify("STOPPING=1");
         }
 
         await stopping.CancelAsync();

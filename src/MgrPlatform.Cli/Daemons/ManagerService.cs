@@ -13,10 +13,10 @@ internal static class ManagerService
     // Starting children and reading folders blocks threads; beacons must not wait for the pool to notice.
     private const int Threads = 16;
 
-    private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>A wrong key fails the start. Monitors that are down, as after a power cut, must not: it waits for them.</summary>
-    private static readonly TimeSpan LoginPatience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan LoginTimeout = TimeSpan.FromSeconds(20);
 
     public static ManagerOptions OptionsOf(CephConfiguration configuration, IEnumerable<string> pluginPaths) => new()
     {
@@ -64,13 +64,13 @@ internal static class ManagerService
                 options with { ChooseAddress = find => ListenPlace.Choose(address, find, monitors[0].EndPoint!), Verbosity = verbosity },
                 loggers,
                 cancellationToken);
-            if (await Task.WhenAny(starting, Task.Delay(LoginPatience, CancellationToken.None)) != starting)
+            if (await Task.WhenAny(starting, Task.Delay(LoginTimeout, CancellationToken.None)) != starting)
             {
-                notices.SayReady(static _ => Task.FromResult("waiting for the monitors"));
+                notices.ReportReady(static _ => Task.FromResult("waiting for the monitors"));
             }
 
             host = await starting;
-            notices.SayReady(token => StatusAsync(host.Daemon, token));
+            notices.ReportReady(token => StatusAsync(host.Daemon, token));
             await host.Daemon.Running.WaitAsync(cancellationToken);
             return ExitCode.Failure; // It never ends by itself but with an error.
         }
@@ -91,12 +91,12 @@ internal static class ManagerService
     {
         try
         {
-            await host.DisposeAsync().AsTask().WaitAsync(StopPatience);
+            await host.DisposeAsync().AsTask().WaitAsync(StopTimeout);
         }
         catch (TimeoutException)
         {
             await Console.Error.WriteLineAsync(
-                $"mgrp: the modules did not stop within {StopPatience.TotalSeconds:0} s; their processes exit with the manager");
+                $"mgrp: the modules did not stop within {StopTimeout.TotalSeconds:0} s; their processes exit with the manager");
         }
     }
 }

@@ -12,7 +12,7 @@ internal sealed class ServiceNotices : BackgroundService
 
     private volatile Func<CancellationToken, Task<string>>? _askStatus;
 
-    public static void Say(string state)
+    public static void Notify(string state)
     {
         if (Environment.GetEnvironmentVariable(SocketVariable) is ['/' or '@', ..] path)
         {
@@ -21,9 +21,9 @@ internal sealed class ServiceNotices : BackgroundService
     }
 
     /// <param name="askStatus">Is answered by the daemon's own loops: when one is stuck, the watchdog hears nothing.</param>
-    public void SayReady(Func<CancellationToken, Task<string>> askStatus)
+    public void ReportReady(Func<CancellationToken, Task<string>> askStatus)
     {
-        Say("READY=1");
+        Notify("READY=1");
         _askStatus = askStatus;
     }
 
@@ -34,7 +34,7 @@ internal sealed class ServiceNotices : BackgroundService
         {
             if (_askStatus is { } ask)
             {
-                Say($"WATCHDOG=1\nSTATUS={await ask(stoppingToken)}");
+                Notify($"WATCHDOG=1\nSTATUS={await ask(stoppingToken)}");
             }
         }
     }

@@ -8,14 +8,14 @@ internal static class ByteAmount
 {
     private const string Units = "KMGTP";
     private const string Instant = "instant";
-    private const double Largest = 1L << 60;
+    private const double MaxBytes = 1L << 60;
 
     /// <returns>Null if the text is not a size.</returns>
     public static double? ParseSize(string text)
     {
         var number = Without(Without(text.ToUpperInvariant(), "B"), "I");
         var power = number.Length > 0 ? Units.IndexOf(number[^1], StringComparison.Ordinal) + 1 : 0;
-        return ParseNumber(power > 0 ? number[..^1] : number) * Math.Pow(1024, power) is <= Largest and var bytes ? bytes : null;
+        return ParseNumber(power > 0 ? number[..^1] : number) * Math.Pow(1024, power) is <= MaxBytes and var bytes ? bytes : null;
     }
 
     /// <returns>Null unless the text is a decimal number without a sign.</returns>

@@ -33,7 +33,7 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
     {
         foreach (var line in cluster.Replica?.Introduction ?? [])
         {
-            terminal.Say(line);
+            terminal.Print(line);
         }
     }
 
@@ -55,7 +55,7 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
             }
             catch (Exception error) when (error is CommandLineException or Client.ClientException or IOException or MonitorStoreException)
             {
-                terminal.Say(LogLevel.Error, error.Message);
+                terminal.Print(LogLevel.Error, error.Message);
             }
             catch (OperationCanceledException)
             {
@@ -74,40 +74,40 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
                 await cluster.WhenCommandsAreKnownAsync(cancellationToken);
                 goto default;
             case ["stop", var name]:
-                terminal.Say(LogLevel.Information, await GroupOf(name).StopAsync(name, cancellationToken));
+                terminal.Print(LogLevel.Information, await GroupOf(name).StopAsync(name, cancellationToken));
                 break;
             case ["start", var name]:
-                terminal.Say(LogLevel.Information, await GroupOf(name).StartAsync(name, cancellationToken));
+                terminal.Print(LogLevel.Information, await GroupOf(name).StartAsync(name, cancellationToken));
                 break;
             case ["stop" or "start", var type, var name]:
-                terminal.Say(LogLevel.Information, await _whatIf.SwitchBucketAsync(type, name, words[0] == "start", cancellationToken));
+                terminal.Print(LogLevel.Information, await _whatIf.SwitchBucketAsync(type, name, words[0] == "start", cancellationToken));
                 break;
             case ["fill", var pool, var amount]:
-                terminal.Say(LogLevel.Information, await _whatIf.FillAsync(pool, amount, cancellationToken));
+                terminal.Print(LogLevel.Information, await _whatIf.FillAsync(pool, amount, cancellationToken));
                 break;
             case ["fill", ..]:
                 throw new CommandLineException("fill takes a pool and an amount: fill rbd 10%");
             case ["backfill"] or ["backfill", _]:
-                terminal.Say(LogLevel.Information, await _whatIf.SetBackfillAsync(words.ElementAtOrDefault(1)));
+                terminal.Print(LogLevel.Information, await _whatIf.SetBackfillAsync(words.ElementAtOrDefault(1)));
                 break;
             case ["latency", var name, var figure]:
-                terminal.Say(LogLevel.Information, cluster.Storage.SetLatency(name, Milliseconds(figure)));
+                terminal.Print(LogLevel.Information, cluster.Storage.SetLatency(name, Milliseconds(figure)));
                 break;
             case ["counter", var name, var path, var figure]:
-                terminal.Say(LogLevel.Information, cluster.Storage.SetCounter(name, path, figure));
+                terminal.Print(LogLevel.Information, cluster.Storage.SetCounter(name, path, figure));
                 break;
             case ["document", var name]:
-                terminal.Say(DevDocuments.Show(cluster, name));
+                terminal.Print(DevDocuments.Show(cluster, name));
                 break;
             case ["document", var name, var file]:
-                terminal.Say(LogLevel.Information, DevDocuments.Pin(cluster, name, file));
+                terminal.Print(LogLevel.Information, DevDocuments.Pin(cluster, name, file));
                 break;
             case ["hold" or "play"]:
                 var isHeld = cluster.Storage.Playback.IsHeld = words[0] == "hold";
-                terminal.Say(LogLevel.Information, $"counters and traffic {(isHeld ? "paused" : "resumed")}");
+                terminal.Print(LogLevel.Information, $"counters and traffic {(isHeld ? "paused" : "resumed")}");
                 break;
             case ["help"]:
-                terminal.Say(HelpFor(cluster));
+                terminal.Print(HelpFor(cluster));
                 break;
             default:
                 await CephVerb.RunAsync(["--dir", cluster.Directory.FullPath, .. words], TemplateAnswer.Render, cancellationToken);

@@ -9,7 +9,7 @@ namespace MgrPlatform.Cli.Dev;
 /// <summary>The prompt's word <c>document</c>: shows an author what modules read, and lets her put in her own.</summary>
 internal static class DevDocuments
 {
-    private const int LongestFile = 64 * 1024 * 1024;
+    private const int MaxFileSize = 64 * 1024 * 1024;
 
     public static string Show(LocalCluster cluster, string name) => ManagerOf(cluster).FindDocument(name) is { } document
         ? Encoding.UTF8.GetString(JsonBytes.Write(JsonElement.Parse(document.Json.Span).WriteTo, isPretty: true).Span)
@@ -19,7 +19,7 @@ internal static class DevDocuments
     {
         try
         {
-            if (new FileInfo(file).Length is 0 or > LongestFile)
+            if (new FileInfo(file).Length is 0 or > MaxFileSize)
             {
                 throw new CommandLineException($"{file} is empty or larger than 64 MiB");
             }

@@ -23,7 +23,7 @@ internal sealed record DevOptions(
     LogLevel LogLevel)
 {
     /// <summary>A larger cluster is generated.</summary>
-    public const int MostRecordedOsds = 100;
+    public const int MaxRecordedOsds = 100;
 
     /// <summary>The snapshot file to start a replica of.</summary>
     public string? Snapshot { get; init; }

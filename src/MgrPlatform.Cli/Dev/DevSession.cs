@@ -15,7 +15,7 @@ namespace MgrPlatform.Cli.Dev;
 internal sealed class DevSession(DevOptions options, DevTerminal terminal)
 {
     /// <summary>The module waits 10 s for the port that it had.</summary>
-    private static readonly TimeSpan RestPatience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan RestTimeout = TimeSpan.FromSeconds(15);
 
     private readonly Stopwatch _watch = Stopwatch.StartNew();
 
@@ -27,28 +27,28 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
         using var profile = JitProfile.Start();
         try
         {
-            await using var cluster = new LocalCluster(options, terminal.Say);
+            await using var cluster = new LocalCluster(options, terminal.Print);
             var isKept = cluster.Prepare();
-            using var stopping = cancellationToken.Register(() => terminal.Say("Stopping. Press Ctrl-C again to exit without waiting."));
-            terminal.Say(
+            using var stopping = cancellationToken.Register(() => terminal.Print("Stopping. Press Ctrl-C again to exit without waiting."));
+            terminal.Print(
                 $"{(isKept ? "Resuming the cluster in" : "Creating a cluster in")} {files.Shown(Environment.CurrentDirectory)}");
             DevConsole.Introduce(cluster, terminal);
             await cluster.StartMonitorsAsync(cancellationToken);
-            terminal.Say($"{cluster.Monitors.Summary}: in quorum after {Seconds}{(isKept ? ", with the existing stores" : "")}");
+            terminal.Print($"{cluster.Monitors.Summary}: in quorum after {Seconds}{(isKept ? ", with the existing stores" : "")}");
             await cluster.StartStorageAsync(cancellationToken);
             await StartManagersAsync(cluster, cancellationToken);
-            await SayStorageAsync(cluster, cancellationToken);
-            await SayRestAsync(cluster, cancellationToken);
+            await ReportStorageAsync(cluster, cancellationToken);
+            await ReportRestAsync(cluster, cancellationToken);
             await cluster.WhenOptionsAreKnownAsync(cancellationToken);
             await cluster.WhenCommandsAreKnownAsync(cancellationToken);
             profile?.Keep();
             isUp = true;
-            SayReady(files, cluster);
+            ReportReady(files, cluster);
             await new DevConsole(cluster, terminal).RunAsync(cancellationToken);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            terminal.Say(isUp ? "Stopped. Run the same command to resume this cluster." : "Stopped during startup.");
+            terminal.Print(isUp ? "Stopped. Run the same command to resume this cluster." : "Stopped during startup.");
         }
         catch (Exception error) when (LocalCluster.Explain(error, options.Directory) is { } explained)
         {
@@ -60,18 +60,18 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
 
     private string Seconds => _watch.Elapsed.TotalSeconds.ToString("0.0 's'", CultureInfo.InvariantCulture);
 
-    private async Task SayStorageAsync(LocalCluster cluster, CancellationToken cancellationToken)
+    private async Task ReportStorageAsync(LocalCluster cluster, CancellationToken cancellationToken)
     {
         if (cluster.Storage is ReplicaStorage replica)
         {
             var reported = await cluster.WhenCleanAsync(cancellationToken) ? "all" : "not all";
             var speed = ByteAmount.DescribeSpeed(await replica.Fleet.GetBackfillSpeedAsync());
-            terminal.Say($"{replica.Summary}: {reported} PGs reported after {Seconds}; {speed}");
+            terminal.Print($"{replica.Summary}: {reported} PGs reported after {Seconds}; {speed}");
         }
         else if (cluster.Storage is { Names.Count: > 0 } storage)
         {
             var isClean = await cluster.WhenCleanAsync(cancellationToken);
-            terminal.Say(isClean
+            terminal.Print(isClean
                 ? $"{storage.Summary}: up after {Seconds}, all PGs active+clean"
                 : $"{storage.Summary}: not all up and clean after {Seconds}; see 'mgrp ceph health detail'");
         }
@@ -90,63 +90,63 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
                 news.Show(active, status); // A module has its state before it raises the event. No line is shown twice.
             }
         });
-        terminal.Say($"{active}: active after {Seconds}{(managers.Names.Contains(active) ? "" : ", in another process")}");
+        terminal.Print($"{active}: active after {Seconds}{(managers.Names.Contains(active) ? "" : ", in another process")}");
         foreach (var standby in managers.Names.Where(name => name != active))
         {
-            terminal.Say($"{standby}: standby");
+            terminal.Print($"{standby}: standby");
         }
     }
 
     /// <summary>Its port is not always the same: another cluster may run beside this one.</summary>
-    private async Task SayRestAsync(LocalCluster cluster, CancellationToken cancellationToken)
+    private async Task ReportRestAsync(LocalCluster cluster, CancellationToken cancellationToken)
     {
         if (!cluster.Managers.Modules.Any(static module => module is { Name: "rest", State: ModuleState.Running }))
         {
             return;
         }
 
-        if (await cluster.Admin.FindServiceAsync("rest", RestPatience, cancellationToken) is not { } address)
+        if (await cluster.Admin.FindServiceAsync("rest", RestTimeout, cancellationToken) is not { } address)
         {
-            terminal.Say("module rest: not listening yet; see 'mgrp ceph health detail'");
+            terminal.Print("module rest: not listening yet; see 'mgrp ceph health detail'");
             return;
         }
 
         // The module shows a key once, so it is kept beside client.admin's.
         var made = await cluster.Admin.AskManagerAsync(
-            """{"prefix":"auth_key_create","key_name":"console"}""", RestPatience, cancellationToken);
+            """{"prefix":"auth_key_create","key_name":"console"}""", RestTimeout, cancellationToken);
         var key = cluster.Directory.KeepConsoleKey(made.IsSuccess ? $"console:{made.OutputText.Trim()}" : null);
-        terminal.Say($"module rest: listening on {address}");
-        terminal.Say($"console: {address}console/ (the certificate is self-signed, so the browser shows a warning)");
-        terminal.Say($"  log in with {key ?? "NAME:KEY, after 'mgrp ceph auth_key_create NAME'"}");
+        terminal.Print($"module rest: listening on {address}");
+        terminal.Print($"console: {address}console/ (the certificate is self-signed, so the browser shows a warning)");
+        terminal.Print($"  log in with {key ?? "NAME:KEY, after 'mgrp ceph auth_key_create NAME'"}");
     }
 
-    private void SayReady(ClusterDirectory files, LocalCluster cluster)
+    private void ReportReady(ClusterDirectory files, LocalCluster cluster)
     {
         var (directory, modules, storage) = (cluster.Directory, cluster.Managers.Modules, cluster.Storage);
         var shown = files.Shown(Environment.CurrentDirectory);
         var where = shown == ClusterDirectory.DefaultName ? "" : $"--dir {shown} ";
-        terminal.Say("");
-        terminal.Say($"The configuration, the admin key, the stores and the logs are in {shown}. In another terminal:");
-        terminal.Say($"  mgrp ceph {where}-s");
+        terminal.Print("");
+        terminal.Print($"The configuration, the admin key, the stores and the logs are in {shown}. In another terminal:");
+        terminal.Print($"  mgrp ceph {where}-s");
         if (storage.Names.Count > 0)
         {
-            terminal.Say($"  mgrp ceph {where}fs status");
-            terminal.Say($"  mgrp ceph {where}osd tree");
+            terminal.Print($"  mgrp ceph {where}fs status");
+            terminal.Print($"  mgrp ceph {where}osd tree");
         }
 
-        terminal.Say($"  mgrp ceph {where}module ls");
-        terminal.Say($"  mgrp ceph {where}mgr fail             (fail over to a standby)");
-        terminal.Say($"  ceph -c {Path.Combine(shown, Path.GetFileName(directory.Conf))} -s        (Ceph's CLI, if installed)");
+        terminal.Print($"  mgrp ceph {where}module ls");
+        terminal.Print($"  mgrp ceph {where}mgr fail             (fail over to a standby)");
+        terminal.Print($"  ceph -c {Path.Combine(shown, Path.GetFileName(directory.Conf))} -s        (Ceph's CLI, if installed)");
         foreach (var module in modules.Where(module => module.State == ModuleState.Disabled
             && options.PluginPaths.Any(path => module.Folder.StartsWith(path, StringComparison.Ordinal))))
         {
-            terminal.Say($"  mgrp ceph {where}mgr module enable {module.Name}        (found, but not enabled yet)");
+            terminal.Print($"  mgrp ceph {where}mgr module enable {module.Name}        (found, but not enabled yet)");
         }
 
-        terminal.Say(DevConsole.HelpFor(cluster));
+        terminal.Print(DevConsole.HelpFor(cluster));
         var failed = modules.Count(static module => module.State is ModuleState.Failed or ModuleState.Backoff);
-        terminal.Say("");
-        terminal.Say(failed == 0
+        terminal.Print("");
+        terminal.Print(failed == 0
             ? "READY"
             : $"READY, but {failed} of the modules failed: see above, and 'mgrp ceph {where}module logs NAME'");
     }

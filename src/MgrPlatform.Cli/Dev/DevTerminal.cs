@@ -32,16 +32,16 @@ internal sealed class DevTerminal
 
     public IStartProgress CreateProgress() => IsInteractive ? new LiveStartProgress(_console, this) : new PlainStartProgress(this);
 
-    public void Say(string line) => Write(line, Style.Plain);
+    public void Print(string line) => Write(line, Style.Plain);
 
-    public void Say(ModuleLine module) => Write($"{Now()} {module}", module.Mood switch
+    public void Print(ModuleLine module) => Write($"{Now()} {module}", module.Severity switch
     {
-        ModuleMood.Good => new Style(Color.Green),
-        ModuleMood.Bad => new Style(Color.Red),
+        ModuleSeverity.Good => new Style(Color.Green),
+        ModuleSeverity.Bad => new Style(Color.Red),
         _ => Style.Plain,
     });
 
-    public void Say(LogLevel level, string line) =>
+    public void Print(LogLevel level, string line) =>
         Write(
             $"{Now()} {line}",
             level >= LogLevel.Error ? new Style(Color.Red) : level == LogLevel.Warning ? new Style(Color.Yellow) : Style.Plain);

@@ -8,7 +8,7 @@ namespace MgrPlatform.Cli.Dev;
 /// <summary><c>mgrp dev</c>: a cluster here, in the foreground, until Ctrl-C.</summary>
 internal static class DevVerb
 {
-    private const int MostMonitors = 7;
+    private const int MaxMonitors = 7;
 
     public static Command Create()
     {
@@ -61,16 +61,16 @@ internal static class DevVerb
 
     private static Task<int> RunAsync(DevOptions options, CancellationToken cancellationToken)
     {
-        Require("--mons", options.Monitors, 1, MostMonitors);
-        Require("--mgrs", options.Managers, 1, LocalCluster.MostManagers);
+        Require("--mons", options.Monitors, 1, MaxMonitors);
+        Require("--mgrs", options.Managers, 1, LocalCluster.MaxManagers);
         return new DevSession(options, new DevTerminal(TimeProvider.System)).RunAsync(cancellationToken);
     }
 
-    private static void Require(string option, int? value, int least, int most)
+    private static void Require(string option, int? value, int min, int max)
     {
-        if (value < least || value > most)
+        if (value < min || value > max)
         {
-            throw new CommandLineException($"{option} must be {least} to {most}, not {value}");
+            throw new CommandLineException($"{option} must be {min} to {max}, not {value}");
         }
     }
 

@@ -23,7 +23,7 @@ internal sealed class LiveStartProgress(IAnsiConsole console, DevTerminal termin
             }
         }
 
-        terminal.Say(module);
+        terminal.Print(module);
     }
 
     public void Close()
@@ -62,11 +62,11 @@ internal sealed class LiveStartProgress(IAnsiConsole console, DevTerminal termin
         var table = new Table().NoBorder().HideHeaders().AddColumns("", "", "", "");
         foreach (var module in _modules.Values)
         {
-            var (sign, colour) = module.Mood switch
+            var (sign, colour) = module.Severity switch
             {
-                ModuleMood.Good => ("ok", "green"),
-                ModuleMood.Quiet => ("--", "grey"),
-                ModuleMood.Bad => ("!!", "red"),
+                ModuleSeverity.Good => ("ok", "green"),
+                ModuleSeverity.Quiet => ("--", "grey"),
+                ModuleSeverity.Bad => ("!!", "red"),
                 _ => ("..", "yellow"),
             };
             var reason = Markup.Escape(ControlCharacters.ReplaceKeepingLines(module.Reason));

@@ -7,7 +7,7 @@ namespace MgrPlatform.Cli.Dev;
 /// <summary>The options of <c>mgrp dev</c> and <c>mgrp module dev</c> that choose the OSDs and their data.</summary>
 internal sealed class StorageOptions
 {
-    private const int MostOsds = 3000;
+    private const int MaxOsds = 3000;
 
     private readonly Option<string> _from = new("--from")
     {
@@ -16,7 +16,7 @@ internal sealed class StorageOptions
 
     private readonly Option<int?> _osds = new("--osds")
     {
-        Description = $"Number of simulated OSDs, 0 to {MostOsds}; above {DevOptions.MostRecordedOsds}, a cluster with racks, device "
+        Description = $"Number of simulated OSDs, 0 to {MaxOsds}; above {DevOptions.MaxRecordedOsds}, a cluster with racks, device "
             + "classes and data is generated [default: the existing number, or 3]",
         HelpName = "n",
     };
@@ -43,9 +43,9 @@ internal sealed class StorageOptions
     public DevOptions Apply(ParseResult parsed, DevOptions options)
     {
         var (from, osds, pgs) = (parsed.GetValue(_from), parsed.GetValue(_osds), parsed.GetValue(_pgs));
-        if (osds is < 0 or > MostOsds)
+        if (osds is < 0 or > MaxOsds)
         {
-            throw new CommandLineException($"--osds must be 0 to {MostOsds}, not {osds}");
+            throw new CommandLineException($"--osds must be 0 to {MaxOsds}, not {osds}");
         }
 
         if (from is not null && (osds ?? pgs) is not null)
@@ -53,15 +53,15 @@ internal sealed class StorageOptions
             throw new CommandLineException("a snapshot has its own OSDs and PGs; omit --osds and --pgs, or omit --from");
         }
 
-        if (pgs is { } count && (count is < ClusterGenerator.FewestPgs or > ClusterGenerator.MostPgs || !BitOperations.IsPow2(count)))
+        if (pgs is { } count && (count is < ClusterGenerator.MinPgs or > ClusterGenerator.MaxPgs || !BitOperations.IsPow2(count)))
         {
             throw new CommandLineException(
-                $"--pgs must be a power of two from {ClusterGenerator.FewestPgs} to {ClusterGenerator.MostPgs}, not {count}");
+                $"--pgs must be a power of two from {ClusterGenerator.MinPgs} to {ClusterGenerator.MaxPgs}, not {count}");
         }
 
-        if (pgs is not null && (osds ?? 0) < ClusterGenerator.FewestOsds)
+        if (pgs is not null && (osds ?? 0) < ClusterGenerator.MinOsds)
         {
-            throw new CommandLineException($"--pgs needs --osds {ClusterGenerator.FewestOsds} or more");
+            throw new CommandLineException($"--pgs needs --osds {ClusterGenerator.MinOsds} or more");
         }
 
         return options with

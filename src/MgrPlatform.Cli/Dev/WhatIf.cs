@@ -7,7 +7,7 @@ namespace MgrPlatform.Cli.Dev;
 /// <summary>The prompt's commands that stop hosts and move data. Each returns the line to print.</summary>
 internal sealed class WhatIf(LocalCluster cluster)
 {
-    private const int MostListed = 8;
+    private const int MaxListed = 8;
 
     /// <summary>Stops or starts the OSDs below a CRUSH bucket, and the metadata servers on its hosts.</summary>
     /// <param name="type">Such as <c>host</c> or <c>rack</c>.</param>
@@ -91,9 +91,9 @@ internal sealed class WhatIf(LocalCluster cluster)
 
     private static string Text(JsonElement node, string name) => node.GetProperty(name).GetString()!;
 
-    private static string Shorten(IReadOnlyList<string> names) => names.Count <= MostListed
+    private static string Shorten(IReadOnlyList<string> names) => names.Count <= MaxListed
         ? string.Join(", ", names)
-        : $"{string.Join(", ", names.Take(MostListed))} and {names.Count - MostListed} more";
+        : $"{string.Join(", ", names.Take(MaxListed))} and {names.Count - MaxListed} more";
 
     private ReplicaStorage Replica(string command) => cluster.Storage as ReplicaStorage
         ?? throw new CommandLineException($"'{command}' {ReplicaFiles.NeedsReplica}");

@@ -15,7 +15,7 @@ namespace MgrPlatform.Cli.Monitors;
 internal sealed partial class ClusterLogFiles(Func<string, string> expand, CephLog? own) : IClusterLogSink, IAsyncDisposable
 {
     // Clients choose their channel.
-    private const int MostFiles = 16;
+    private const int MaxFiles = 16;
 
     private static readonly TimeSpan FlushLimit = TimeSpan.FromMilliseconds(200);
 
@@ -39,7 +39,7 @@ internal sealed partial class ClusterLogFiles(Func<string, string> expand, CephL
     public void Write(LogEntry entry)
     {
         var channel = PlainWord().IsMatch(entry.Channel) ? entry.Channel : "cluster";
-        if (LogService.TryLevel(For(channel, _places.Levels), out var least) && entry.Level < least)
+        if (LogService.TryLevel(For(channel, _places.Levels), out var min) && entry.Level < min)
         {
             return;
         }
@@ -54,7 +54,7 @@ internal sealed partial class ClusterLogFiles(Func<string, string> expand, CephL
             && !CephLog.TrySend(Journal, JournalFields(entry, channel), ControlCharacters.ReplaceForLog(entry.Message));
         if (isLost || _places.Stderr)
         {
-            Say($"{channel} {line}");
+            Report($"{channel} {line}");
         }
     }
 
@@ -98,7 +98,7 @@ internal sealed partial class ClusterLogFiles(Func<string, string> expand, CephL
         : values.Split(' ', ',', ';').Select(static pair => pair.Split('=', 2)).Where(pair => pair[0] == channel || pair[0] == "default")
             .MaxBy(pair => pair[0] == channel)?[^1] ?? "";
 
-    private static void Say(string line)
+    private static void Report(string line)
     {
         try
         {
@@ -115,7 +115,7 @@ internal sealed partial class ClusterLogFiles(Func<string, string> expand, CephL
 
     private LogFile? Open(string path)
     {
-        if (_files.TryGetValue(path, out var file) || path.Length == 0 || _files.Count >= MostFiles)
+        if (_files.TryGetValue(path, out var file) || path.Length == 0 || _files.Count >= MaxFiles)
         {
             return file;
         }
@@ -132,7 +132,7 @@ internal sealed partial class ClusterLogFiles(Func<string, string> expand, CephL
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            Say($"mgrp: cannot open mon_cluster_log_file: {error.Message} Fix this, then run 'log reopen'.");
+            Report($"mgrp: cannot open mon_cluster_log_file: {error.Message} Fix this, then run 'log reopen'.");
         }
 
         return _files[path] = file;

@@ -122,7 +122,7 @@ internal static class MonRunVerb
         {
             await using var daemon = await MonitorDaemon.StartAsync(options, transport, WakingTime.Instance, loggers, cancellationToken);
             await using var socket = adminSocket.Length > 0 ? MonitorSocket.Start(adminSocket, daemon, loggers) : null;
-            notices.SayReady(token => StatusAsync(daemon, token));
+            notices.ReportReady(token => StatusAsync(daemon, token));
             await output.WriteLineAsync($"READY mon.{options.Name} at {daemon.Addresses}");
             await output.FlushAsync(cancellationToken);
             var exit = await daemon.Completion.WaitAsync(cancellationToken);

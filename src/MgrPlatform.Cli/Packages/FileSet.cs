@@ -5,8 +5,8 @@ namespace MgrPlatform.Cli.Packages;
 /// <summary>The files that go into a package.</summary>
 internal sealed class FileSet
 {
-    private const int Deepest = 32;
-    private const int MostLinks = 40;
+    private const int MaxDepth = 32;
+    private const int MaxLinks = 40;
 
     /// <summary>By its path in the package, where each file is now.</summary>
     public Dictionary<string, string> Sources { get; } = new(StringComparer.Ordinal);
@@ -26,7 +26,7 @@ internal sealed class FileSet
                 continue;
             }
 
-            if (++links > MostLinks)
+            if (++links > MaxLinks)
             {
                 throw new CommandLineException($"{path} is a loop of symbolic links; fix or remove the link", ExitCode.Failure);
             }
@@ -77,10 +77,10 @@ internal sealed class FileSet
     /// <exception cref="CommandLineException">The package has no room for this path.</exception>
     public void CheckLimits(string path)
     {
-        if (Sources.Count >= PackageContents.MostFiles || path.AsSpan().Count('/') >= Deepest)
+        if (Sources.Count >= PackageContents.MaxFiles || path.AsSpan().Count('/') >= MaxDepth)
         {
             throw new CommandLineException(
-                $"cannot add {path}: a package is limited to {PackageContents.MostFiles} files and {Deepest} folder levels; "
+                $"cannot add {path}: a package is limited to {PackageContents.MaxFiles} files and {MaxDepth} folder levels; "
                     + $"list what the module does not need in {IgnoreFile.Name}",
                 ExitCode.Failure);
         }

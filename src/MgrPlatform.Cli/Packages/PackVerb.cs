@@ -68,7 +68,7 @@ internal sealed class PackVerb
             .OrderByDescending(static part => part.Bytes)
             .Take(5)
             .Select(static part => $"{(part.Bytes + 1023) / 1024,9} KiB  {part.Path}");
-        return $"The monitors store up to {PackageContents.MostStoredBytes >> 20} MiB. List what the module does not need in "
+        return $"The monitors store up to {PackageContents.MaxStoredBytes >> 20} MiB. List what the module does not need in "
             + $"{IgnoreFile.Name}. The largest parts, uncompressed:\n{string.Join('\n', lines)}";
     }
 
@@ -98,6 +98,6 @@ internal sealed class PackVerb
         File.Move(package, destination + ".new", overwrite: true); // This may be a copy, and the directory may be served meanwhile.
         File.Move(destination + ".new", destination, overwrite: true);
         var summary = PackageVerbs.Describe(destination, $"{found.Count} files");
-        return new FileInfo(destination).Length > PackageContents.MostStoredBytes ? $"{summary}\n\n{DescribeLargest(found)}" : summary;
+        return new FileInfo(destination).Length > PackageContents.MaxStoredBytes ? $"{summary}\n\n{DescribeLargest(found)}" : summary;
     }
 }

@@ -43,7 +43,7 @@ internal static class PackageVerbs
     public static string Describe(string package, string what)
     {
         var (size, checksum) = (new FileInfo(package).Length, Checksum.OfFile(package));
-        var source = size > PackageContents.MostStoredBytes
+        var source = size > PackageContents.MaxStoredBytes
             ? $"--url URL --sha256 {checksum}    (too large to be stored by the monitors)"
             : $"-i {package}";
         return $"{package}: {what}, {(size + 1023) / 1024} KiB, sha256 {checksum}\n\n  ceph module install {source}";

@@ -10,7 +10,7 @@ internal static partial class SecretScanner
 {
     private const int ChunkLength = 1 << 20;
     private const int Overlap = 8 << 10;
-    private const int LargestKeyFile = 64 << 10;
+    private const int MaxKeyFileSize = 64 << 10;
     private const string CephKey = "a Ceph key";
     private const string PrivateKey = "a private key";
 
@@ -52,7 +52,7 @@ internal static partial class SecretScanner
     public static string? FindInLibrary(string path) =>
         IsSmall(path) && Chunks(path).Any(static text => KeyringStart().IsMatch(text) && HasCephKey(text)) ? CephKey : null;
 
-    private static bool IsSmall(string path) => new FileInfo(path).Length is > 0 and <= LargestKeyFile;
+    private static bool IsSmall(string path) => new FileInfo(path).Length is > 0 and <= MaxKeyFileSize;
 
     /// <summary>The file as overlapping pieces of text. A byte order mark is obeyed.</summary>
     private static IEnumerable<string> Chunks(string path)

@@ -21,8 +21,8 @@ internal static class CheckVerb
     private const double MuchCpuPercent = 25;
 
     /// <summary>A serve that fails mostly does so at once; on a busy machine that is as long as its start took.</summary>
-    private static readonly TimeSpan FirstMoments = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan LongestMoments = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MinObservationTime = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxObservationTime = TimeSpan.FromSeconds(5);
 
     public static Command Create() => Create(out _);
 
@@ -111,8 +111,8 @@ internal static class CheckVerb
         var status = await SinglePlugin.EnableAsync(cluster, plugin, cancellationToken);
         if (status.State == ModuleState.Running)
         {
-            var moments = watch.Elapsed < FirstMoments ? FirstMoments : watch.Elapsed;
-            await Task.Delay(moments < LongestMoments ? moments : LongestMoments, cancellationToken);
+            var moments = watch.Elapsed < MinObservationTime ? MinObservationTime : watch.Elapsed;
+            await Task.Delay(moments < MaxObservationTime ? moments : MaxObservationTime, cancellationToken);
             await WhenIdleAsync(cluster, plugin, cancellationToken);
             status = cluster.Managers.Modules.Single(module => module.Name == plugin.Name);
         }
@@ -137,7 +137,7 @@ internal static class CheckVerb
     private static async Task WhenIdleAsync(LocalCluster cluster, Plugin plugin, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(LongestMoments);
+        limit.CancelAfter(MaxObservationTime);
         try
         {
             await cluster.Managers.Active!.WhenIdleAsync(plugin.Name, limit.Token);

@@ -39,12 +39,12 @@ internal static class ModuleDevVerb
     private static async Task<int> RunAsync(Plugin plugin, DevOptions options, CancellationToken cancellationToken)
     {
         var terminal = new DevTerminal(TimeProvider.System);
-        using var stopping = cancellationToken.Register(() => terminal.Say("Stopping. Press Ctrl-C again to exit without waiting."));
+        using var stopping = cancellationToken.Register(() => terminal.Print("Stopping. Press Ctrl-C again to exit without waiting."));
         try
         {
-            await using var builds = new BuildOnSave(plugin.Folder, terminal.Say);
+            await using var builds = new BuildOnSave(plugin.Folder, terminal.Print);
             await builds.StartAsync(cancellationToken);
-            await SinglePlugin.WithClusterAsync(plugin, options, terminal.Say, ServeAsync, cancellationToken);
+            await SinglePlugin.WithClusterAsync(plugin, options, terminal.Print, ServeAsync, cancellationToken);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
@@ -63,8 +63,8 @@ internal static class ModuleDevVerb
                 cluster.Managers.Names[0], await SinglePlugin.EnableAsync(cluster, plugin, cancellationToken)));
             await cluster.WhenOptionsAreKnownAsync(cancellationToken);
             await cluster.WhenCommandsAreKnownAsync(cancellationToken);
-            using var signpost = ClusterSignpost.Raise(Environment.CurrentDirectory, cluster.Directory.FullPath);
-            SayReady(cluster, plugin, terminal);
+            using var pointer = DevClusterPointer.Raise(Environment.CurrentDirectory, cluster.Directory.FullPath);
+            ReportReady(cluster, plugin, terminal);
             await new DevConsole(cluster, terminal) { Module = plugin.Name }.RunAsync(cancellationToken);
         }
     }
@@ -76,25 +76,25 @@ internal static class ModuleDevVerb
         var isModules = category == module && line.StartsWith($"{module}: ", StringComparison.Ordinal) && !IsFrom(ModuleLog.HostSource);
         if ((isModules || level >= LogLevel.Warning) && !IsFrom(ModuleLog.ReloadSource))
         {
-            terminal.Say(level, LineLogger.WithCategory(category, line));
+            terminal.Print(level, LineLogger.WithCategory(category, line));
         }
     }
 
-    private static void SayReady(LocalCluster cluster, Plugin plugin, DevTerminal terminal)
+    private static void ReportReady(LocalCluster cluster, Plugin plugin, DevTerminal terminal)
     {
         var commands = cluster.Managers.Active?.Commands.Entries.Where(entry => entry.Owner == plugin.Name).ToList() ?? [];
-        terminal.Say("");
-        terminal.Say(commands.Count == 0
+        terminal.Print("");
+        terminal.Print(commands.Count == 0
             ? $"Save a change in {plugin.Folder} to reload the module. "
                 + $"Run its commands from another terminal: mgrp ceph --dir {cluster.Directory.FullPath} ..."
             : $"Save a change in {plugin.Folder} to reload the module. Type a command here, or run it from another terminal:");
         foreach (var command in commands)
         {
-            terminal.Say($"  {command.Signature.Usage,-30}  mgrp ceph --dir {cluster.Directory.FullPath} {command.Prefix}");
+            terminal.Print($"  {command.Signature.Usage,-30}  mgrp ceph --dir {cluster.Directory.FullPath} {command.Prefix}");
         }
 
-        terminal.Say(DevConsole.HelpFor(cluster));
-        terminal.Say("");
-        terminal.Say("READY");
+        terminal.Print(DevConsole.HelpFor(cluster));
+        terminal.Print("");
+        terminal.Print("READY");
     }
 }

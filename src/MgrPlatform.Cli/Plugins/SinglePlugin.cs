@@ -12,7 +12,7 @@ namespace MgrPlatform.Cli.Plugins;
 internal static class SinglePlugin
 {
     /// <summary>Source may have to be built first, and packages to be fetched for that.</summary>
-    private static readonly TimeSpan BuildPatience = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan BuildTimeout = TimeSpan.FromMinutes(10);
 
     /// <exception cref="CommandLineException">The path is no folder.</exception>
     public static Plugin Read(string path) => Directory.Exists(path)
@@ -22,14 +22,15 @@ internal static class SinglePlugin
     /// <summary>Starts a cluster in a folder that is gone afterwards, and works with it.</summary>
     /// <exception cref="CommandLineException">It does not start; the message says why.</exception>
     public static async Task WithClusterAsync(
-        Plugin plugin, DevOptions options, Action<LogLevel, string> say, Func<LocalCluster, Task> work, CancellationToken cancellationToken)
+        Plugin plugin, DevOptions options, Action<LogLevel, string> report, Func<LocalCluster, Task> work,
+        CancellationToken cancellationToken)
     {
         using var profile = JitProfile.Start();
         _ = InterpreterLookup.AskAheadAsync(plugin, options.Python, options.Node);
         var folder = Directory.CreateTempSubdirectory("mgrp-plugin-");
         try
         {
-            await using var cluster = new LocalCluster(options with { Directory = folder.FullName }, say);
+            await using var cluster = new LocalCluster(options with { Directory = folder.FullName }, report);
             await cluster.StartAsync(cancellationToken);
             var working = work(cluster);
             profile?.Keep(); // While the module starts.
@@ -59,7 +60,7 @@ internal static class SinglePlugin
             }
         }
 
-        var patience = plugin.Limits.StartTimeout + BuildPatience;
+        var timeout = plugin.Limits.StartTimeout + BuildTimeout;
         cluster.Managers.ModuleChanged += OnChanged;
         try
         {
@@ -70,12 +71,12 @@ internal static class SinglePlugin
                 OnChanged("", status); // It may be always on, and have settled before we listened.
             }
 
-            return await settled.Task.WaitAsync(patience, cancellationToken);
+            return await settled.Task.WaitAsync(timeout, cancellationToken);
         }
         catch (TimeoutException)
         {
             throw new CommandLineException(
-                $"module {plugin.Name} has neither started nor failed within {patience.TotalMinutes:0} minutes; "
+                $"module {plugin.Name} has neither started nor failed within {timeout.TotalMinutes:0} minutes; "
                     + "try again when the machine is less busy",
                 ExitCode.Failure);
         }

@@ -11,7 +11,7 @@ namespace MgrPlatform.Cli.Snapshots;
 internal sealed record SnapshotContent(ClusterSnapshot Snapshot, IReadOnlyDictionary<string, ReadOnlyMemory<byte>> Documents)
 {
     /// <summary><c>pg_dump</c> and <c>pg_stats</c> take up to 3 KiB per PG. With more PGs, they exceed a document's limit.</summary>
-    private const int MostDumpedPgs = 80_000;
+    private const int MaxDumpedPgs = 80_000;
 
     private static readonly string[] DocumentNames =
     [
@@ -30,7 +30,7 @@ internal sealed record SnapshotContent(ClusterSnapshot Snapshot, IReadOnlyDictio
         }
 
         var source = DocumentsOf(cluster);
-        var hasManyPgs = cluster.Snapshot.PgMap.Groups.Count > MostDumpedPgs;
+        var hasManyPgs = cluster.Snapshot.PgMap.Pgs.Count > MaxDumpedPgs;
         var documents = new OrderedDictionary<string, ReadOnlyMemory<byte>>();
         foreach (var name in DocumentNames.Where(name => name != "health" || captured.Health is not null))
         {

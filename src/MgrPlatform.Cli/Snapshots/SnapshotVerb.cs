@@ -7,7 +7,7 @@ namespace MgrPlatform.Cli.Snapshots;
 /// <summary><c>mgrp snapshot</c>. All messages go to standard error, because the snapshot itself may go to standard output.</summary>
 internal static class SnapshotVerb
 {
-    private const int LongestTimeout = 3600;
+    private const int MaxTimeout = 3600;
 
     public static Command Create()
     {
@@ -44,9 +44,9 @@ internal static class SnapshotVerb
         command.SetAction(async (parsed, cancellationToken) =>
         {
             var seconds = parsed.GetValue(timeout);
-            if (seconds is < 1 or > LongestTimeout)
+            if (seconds is < 1 or > MaxTimeout)
             {
-                throw new CommandLineException($"--timeout must be between 1 and {LongestTimeout} seconds, not {seconds}");
+                throw new CommandLineException($"--timeout must be between 1 and {MaxTimeout} seconds, not {seconds}");
             }
 
             var request = new Request(

@@ -55,12 +55,12 @@ public sealed partial class ManagerClient : IAsyncDisposable
         _started = time.GetTimestamp();
         _machine = new ManagerClientMachine(reporter is not null, CommandLimit);
         _handler = new Handler(PostAsync);
-        _timer = time.CreateTimer(_ => Tell(new ManagerClientInput.TimePassed()), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer = time.CreateTimer(_ => Post(new ManagerClientInput.TimePassed()), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _listening = monitors.Listen(OnMonitorEvent);
         _running = RunAsync();
         if (monitors.Maps.MgrMap is { } map)
         {
-            Tell(new ManagerClientInput.MapChanged(map));
+            Post(new ManagerClientInput.MapChanged(map));
         }
     }
 
@@ -96,7 +96,7 @@ public sealed partial class ManagerClient : IAsyncDisposable
     }
 
     /// <summary>There is news that should not wait for the next period.</summary>
-    public void ReportSoon() => Tell(new ManagerClientInput.ReportWanted());
+    public void ReportSoon() => Post(new ManagerClientInput.ReportWanted());
 
     /// <summary>A daemon says goodbye to its manager. Commands without an answer fail with ENOTCONN.</summary>
     public async ValueTask DisposeAsync()
@@ -133,7 +133,7 @@ public sealed partial class ManagerClient : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            Tell(new ManagerClientInput.Abandoned(id));
+            Post(new ManagerClientInput.Abandoned(id));
             throw;
         }
         finally
@@ -152,11 +152,11 @@ public sealed partial class ManagerClient : IAsyncDisposable
         }
         else if (what is MonitorEvent.MapProblemChanged)
         {
-            Tell(new ManagerClientInput.TimePassed()); // The loop looks for problems with every input.
+            Post(new ManagerClientInput.TimePassed()); // The loop looks for problems with every input.
         }
     }
 
-    private void Tell(ManagerClientInput input) => _inputs.Writer.TryWrite(input);
+    private void Post(ManagerClientInput input) => _inputs.Writer.TryWrite(input);
 
     private async ValueTask PostAsync(ManagerClientInput input) => await TryPostAsync(input);
 
@@ -258,7 +258,7 @@ public sealed partial class ManagerClient : IAsyncDisposable
             case ManagerClientEffect.Report report:
                 Report(report);
                 break;
-            case ManagerClientEffect.SayGoodbye goodbye:
+            case ManagerClientEffect.SendClose goodbye:
                 Send(goodbye.Connection, new MMgrClose(_introduction?.DaemonName ?? "", _introduction?.ServiceName ?? ""), 0);
                 break;
             case ManagerClientEffect.DoubtTickets:

@@ -25,7 +25,7 @@ public abstract record ManagerClientEffect
     public sealed record Report(int Connection, MMgrConfigure Wanted) : ManagerClientEffect;
 
     /// <summary>A daemon stops reporting.</summary>
-    public sealed record SayGoodbye(int Connection) : ManagerClientEffect;
+    public sealed record SendClose(int Connection) : ManagerClientEffect;
 
     /// <summary>The manager does not take our ticket.</summary>
     public sealed record DoubtTickets : ManagerClientEffect;

@@ -22,7 +22,7 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
 
     private const int NoSuchDevice = 6; // ENXIO: what librados returns for a manager that is not active.
 
-    private static readonly TimeSpan ShortestPeriod = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MinPeriod = TimeSpan.FromSeconds(1);
 
     private readonly OrderedDictionary<ulong, ManagerClientInput.CommandGiven> _commands = [];
     private MgrMap? _map;
@@ -151,7 +151,7 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
     private static TimeSpan Period(MMgrConfigure wanted)
     {
         var period = TimeSpan.FromSeconds(wanted.StatsPeriodSeconds);
-        return period > ShortestPeriod ? period : ShortestPeriod;
+        return period > MinPeriod ? period : MinPeriod;
     }
 
     private void OnMap(MgrMap map, ICollection<ManagerClientEffect> effects)
@@ -280,7 +280,7 @@ public sealed class ManagerClientMachine(bool reports, int commandLimit)
         _isOver = true;
         if (_session is { IsOpen: true } && reports)
         {
-            effects.Add(new ManagerClientEffect.SayGoodbye(_session.Connection));
+            effects.Add(new ManagerClientEffect.SendClose(_session.Connection));
         }
 
         if (_session is not null)

@@ -21,7 +21,7 @@ public sealed class ClusterLogQueue(EntityName name, int capacity)
     private static readonly Writer OwnAudit = new("", IsAudit: true);
 
     // What is sent and not acknowledged in that time is sent again: the monitor may have dropped it during an election.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Dictionary<Writer, Backlog> _backlogs = [];
     private long _characters;
@@ -38,7 +38,7 @@ public sealed class ClusterLogQueue(EntityName name, int capacity)
     public TimeSpan? NextSend => Count == 0 ? null
         : _lastSent == TimeSpan.MinValue ? TimeSpan.Zero
         : _lastSequence > _sentUpTo ? _lastSent + Interval
-        : _lastSent + Patience;
+        : _lastSent + ReplyTimeout;
 
     private IEnumerable<LogEntry> Entries => _backlogs.Values.SelectMany(static backlog => backlog.Entries);
 

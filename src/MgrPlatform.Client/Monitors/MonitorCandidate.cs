@@ -10,7 +10,7 @@ internal sealed class MonitorCandidate(string name, EntityAddress address, ushor
 
     // A quorum that lost its leader takes logins again after a second: by doubling we would come at 0.7 and 1.5 s.
     private const double Growth = 1.5;
-    private const double MostGrown = 32; // 3.2 s
+    private const double MaxGrowthFactor = 32; // 3.2 s
 
     /// <summary>Empty before there is a monmap.</summary>
     public string Name => name;
@@ -35,7 +35,7 @@ internal sealed class MonitorCandidate(string name, EntityAddress address, ushor
 
     public void Fail(TimeSpan now)
     {
-        RetryAt = now + (FirstDelay * Math.Min(Math.Pow(Growth, Failures), MostGrown));
+        RetryAt = now + (FirstDelay * Math.Min(Math.Pow(Growth, Failures), MaxGrowthFactor));
         Failures++;
     }
 

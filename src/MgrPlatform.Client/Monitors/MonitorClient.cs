@@ -46,8 +46,8 @@ public sealed partial class MonitorClient : IAsyncDisposable
         _machine = new MonitorClientMachine(options, endpoint.Us.Addresses, RandomNumberGenerator.Fill);
         _links = new MonitorLinks(options, endpoint, PostAsync);
         Credentials = new ClusterCredentials(
-            options, time, () => Tell(new MonitorClientInput.TicketsDoubted()), () => Tell(new MonitorClientInput.RotatingKeysDoubted()));
-        _timer = time.CreateTimer(_ => Tell(new MonitorClientInput.TimePassed()), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            options, time, () => Post(new MonitorClientInput.TicketsDoubted()), () => Post(new MonitorClientInput.RotatingKeysDoubted()));
+        _timer = time.CreateTimer(_ => Post(new MonitorClientInput.TimePassed()), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _running = RunAsync();
     }
 
@@ -207,7 +207,7 @@ public sealed partial class MonitorClient : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            Tell(new MonitorClientInput.Abandoned(id)); // If the queue is full its deadline will do.
+            Post(new MonitorClientInput.Abandoned(id)); // If the queue is full its deadline will do.
             throw;
         }
         finally
@@ -216,7 +216,7 @@ public sealed partial class MonitorClient : IAsyncDisposable
         }
     }
 
-    private void Tell(MonitorClientInput input) => _inputs.Writer.TryWrite(input);
+    private void Post(MonitorClientInput input) => _inputs.Writer.TryWrite(input);
 
     private async ValueTask PostAsync(MonitorClientInput input) => await TryPostAsync(input);
 
@@ -342,7 +342,7 @@ public sealed partial class MonitorClient : IAsyncDisposable
                 break; // The same as before, with every round of the hunt.
             case MonitorClientEffect.Happened happened:
                 Record(happened.Event);
-                _listeners.Tell(happened.Event);
+                _listeners.Post(happened.Event);
                 break;
         }
     }

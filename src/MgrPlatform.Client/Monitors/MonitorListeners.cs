@@ -22,7 +22,7 @@ internal sealed class MonitorListeners
         return listener;
     }
 
-    public void Tell(MonitorEvent what)
+    public void Post(MonitorEvent what)
     {
         Volatile.Write(ref _maps, Maps.With(what));
         ImmutableArray<Listener> listeners;

@@ -22,14 +22,14 @@ public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType se
     private static readonly TimeSpan Never = TimeSpan.MaxValue;
 
     // A request that is not answered by then was lost in an election.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
 
     // The monitors rotate keys when they tick, every five seconds.
     private static readonly TimeSpan RotationDelay = TimeSpan.FromSeconds(6);
-    private static readonly TimeSpan ShortestLife = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan MinLifetime = TimeSpan.FromSeconds(8);
 
-    private static readonly TimeSpan LongestLoginDelay = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan MaxLoginDelay = TimeSpan.FromMinutes(10);
 
     private TimeSpan _loginDelay;
     private TimeSpan _renewAt = Never;
@@ -62,7 +62,7 @@ public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType se
         {
             _loginAt = now.Uptime + Renewal(tickets.Auth);
             var halfOfTheRest = Renewal(tickets.Auth) / RenewAfter * (1 - RenewAfter) / 2;
-            _loginDelay = halfOfTheRest < LongestLoginDelay ? halfOfTheRest : LongestLoginDelay;
+            _loginDelay = halfOfTheRest < MaxLoginDelay ? halfOfTheRest : MaxLoginDelay;
             ScheduleRenewal(now);
         }
 
@@ -93,7 +93,7 @@ public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType se
         List<MAuth> due = [];
         if (_renewAt <= now.Uptime && Tickets is { } tickets)
         {
-            _renewAt = now.Uptime + Patience;
+            _renewAt = now.Uptime + ReplyTimeout;
             var proof = new AuthorizerProof(Challenge.Create(random).Value, null);
             var authorizer = Authorizer.Create(tickets.GlobalId, tickets.Auth, proof, random);
             due.Add(Ask(WireWriter.Encode(new ServiceTicketsRequest(authorizer, wanted))));
@@ -101,7 +101,7 @@ public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType se
 
         if (_rotateAt <= now.Uptime && NeedsRotatingKeys)
         {
-            _rotateAt = now.Uptime + Patience;
+            _rotateAt = now.Uptime + ReplyTimeout;
             _lastRotationAsked = now.Uptime;
             var writer = new WireWriter();
             writer.WriteUInt16((ushort)RequestType.RotatingKeys);
@@ -114,7 +114,7 @@ public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType se
     /// <summary>A service did not know our ticket's key, or all keys were replaced.</summary>
     public void DoubtTickets(Moment now)
     {
-        if (Tickets is not null && _renewAt > now.Uptime + Patience)
+        if (Tickets is not null && _renewAt > now.Uptime + ReplyTimeout)
         {
             _renewAt = now.Uptime;
         }
@@ -162,7 +162,7 @@ public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType se
     private static TimeSpan Renewal(ServiceTicket ticket)
     {
         var life = ticket.Grant.Validity.ToTimeSpan();
-        return (life > ShortestLife ? life : ShortestLife) * RenewAfter;
+        return (life > MinLifetime ? life : MinLifetime) * RenewAfter;
     }
 
     private void LogInAtOnce(Moment now) => (_loginAt, _loginDelay, _renewAt) = (now.Uptime, TimeSpan.Zero, Never);

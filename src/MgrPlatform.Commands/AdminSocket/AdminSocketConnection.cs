@@ -8,7 +8,7 @@ namespace MgrPlatform.Commands.AdminSocket;
 internal sealed partial class AdminSocketConnection(
     Socket socket,
     AdminSocketOptions options,
-    AdminSocketWords words,
+    AdminSocketBuiltins words,
     AdminSocketGuard guard,
     Func<CommandRequest, CancellationToken, Task<CommandResult>> handler,
     TimeProvider time,
@@ -135,7 +135,7 @@ internal sealed partial class AdminSocketConnection(
     {
         var caller = CommandCaller.Local with { Origin = peer.ToString() };
         var command = new CommandRequest(request.Command, request.Input, caller) { HasClientGone = HasClientGone };
-        command = AdminSocketWords.ResolveAlias(command);
+        command = AdminSocketBuiltins.ResolveAlias(command);
         if (words.TryAnswer(command) is { } answer)
         {
             return answer;

@@ -10,10 +10,10 @@ namespace MgrPlatform.Commands.AdminSocket;
 public sealed partial class AdminSocketServer : IAsyncDisposable
 {
     private const int Backlog = 128;
-    private static readonly TimeSpan PauseAfterError = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan DelayAfterError = TimeSpan.FromMilliseconds(100);
     private readonly AdminSocketOptions _options;
     private readonly Func<CommandRequest, CancellationToken, Task<CommandResult>> _handler;
-    private readonly AdminSocketWords _words;
+    private readonly AdminSocketBuiltins _builtins;
     private readonly AdminSocketGuard _guard;
     private readonly TimeProvider _time;
     private readonly ILogger<AdminSocketServer> _logger;
@@ -35,7 +35,7 @@ public sealed partial class AdminSocketServer : IAsyncDisposable
     {
         _options = options;
         _handler = handler;
-        _words = new AdminSocketWords(options.CephVersion, table);
+        _builtins = new AdminSocketBuiltins(options.CephVersion, table);
         _logger = logger;
         _connections = new RunningTasks(error => Log.ConnectionFailed(logger, options.Path, error));
         _time = time ?? TimeProvider.System;
@@ -104,7 +104,7 @@ public sealed partial class AdminSocketServer : IAsyncDisposable
             try
             {
                 var socket = await listener.AcceptAsync(_closing.Token);
-                var connection = new AdminSocketConnection(socket, _options, _words, _guard, _handler, _time, _logger);
+                var connection = new AdminSocketConnection(socket, _options, _builtins, _guard, _handler, _time, _logger);
                 var isFull = _connections.Count >= _options.MaximumConnections;
                 if (isFull)
                 {
@@ -125,7 +125,7 @@ public sealed partial class AdminSocketServer : IAsyncDisposable
             {
                 // Out of file descriptors, most likely: others will be closed.
                 Log.AcceptFailed(_logger, _options.Path, error);
-                await Task.Delay(PauseAfterError, _time, CancellationToken.None);
+                await Task.Delay(DelayAfterError, _time, CancellationToken.None);
             }
         }
     }

@@ -13,7 +13,7 @@ public sealed class Keyring
     public const string MissingHeading = "there must be a heading such as [client.admin] above the first key";
 
     private const string CapsPrefix = "caps_";
-    private const int LongestKey = 80; // aes256k has 60.
+    private const int MaxKeyLength = 80; // aes256k has 60.
 
     private readonly OrderedDictionary<EntityName, KeyringEntry> _entries;
     private readonly CephxKey? _nameless; // The file's only content: a key used for any entity.
@@ -120,7 +120,7 @@ public sealed class Keyring
     public static CephxKey? ParseKey(string base64)
     {
         var letters = base64.Trim().Trim('"').TrimEnd('=');
-        return letters.Length <= LongestKey && CephxKey.TryParse(letters.PadRight((letters.Length + 3) / 4 * 4, '='), out var key)
+        return letters.Length <= MaxKeyLength && CephxKey.TryParse(letters.PadRight((letters.Length + 3) / 4 * 4, '='), out var key)
             ? key
             : null;
     }

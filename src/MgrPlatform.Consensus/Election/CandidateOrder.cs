@@ -6,7 +6,7 @@ namespace MgrPlatform.Consensus.Election;
 /// </summary>
 internal sealed class CandidateOrder(MachineContext context)
 {
-    private readonly Dictionary<int, (uint Epoch, int Silent)> _told = [];
+    private readonly Dictionary<int, (uint Epoch, int Silent)> _reported = [];
     private uint _epoch;
 
     public IReadOnlyList<int> Silent { get; private set; } = [];
@@ -16,23 +16,23 @@ internal sealed class CandidateOrder(MachineContext context)
     public void Begin(uint epoch)
     {
         _epoch = epoch;
-        Silent = context.Map.PrefersConnected ? [.. Others.Where(rank => !IsHeard(rank))] : [];
+        Silent = context.Map.PrefersConnected ? [.. Others.Where(rank => !IsReachable(rank))] : [];
         Note(context.Rank, epoch, Silent.Count);
     }
 
-    public void Note(int rank, uint epoch, int silent) => _told[rank] = (epoch, silent);
+    public void Note(int rank, uint epoch, int silent) => _reported[rank] = (epoch, silent);
 
     public int Best(IEnumerable<int> ranks) => ranks.MinBy(Place);
 
     public bool IsBefore(int rank, int other) => Place(rank).CompareTo(Place(other)) < 0;
 
-    public bool MayBeBeaten(int candidate) => Others.Any(rank => IsHeard(rank) && IsBefore(rank, candidate));
+    public bool MayBeBeaten(int candidate) => Others.Any(rank => IsReachable(rank) && IsBefore(rank, candidate));
 
-    private bool IsHeard(int rank) => context.Peers.IsReachable(context.Map.Members[rank].Address, context.Now);
+    private bool IsReachable(int rank) => context.Peers.IsReachable(context.Map.Members[rank].Address, context.Now);
 
     /// <summary>A member that has not proposed yet may be able to reach all others.</summary>
     private (bool IsDisallowed, int Silent, int Rank) Place(int rank) => (
         context.Map.Members.ElementAtOrDefault(rank) is not { } member || context.Map.DisallowedLeaders.Contains(member.Name),
-        _told.TryGetValue(rank, out var told) && told.Epoch == _epoch ? told.Silent : 0,
+        _reported.TryGetValue(rank, out var told) && told.Epoch == _epoch ? told.Silent : 0,
         rank);
 }

@@ -21,7 +21,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
     private IReadOnlyList<int> _quorum = [];
     private IReadOnlyList<int> _peons = [];
     private PendingValue? _previous;
-    private PaxosMessage? _unsaid; // The commit that the peons have not been told of.
+    private PaxosMessage? _unannounced; // The commit that the peons have not been told of.
     private bool _grantsFollow;
     private TimeSpan _begun;
     private TimeSpan _committed;
@@ -50,7 +50,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
     {
         Phase = PaxosPhase.Inactive;
         _previous = null;
-        _unsaid = null;
+        _unannounced = null;
         _uncommitted.Clear();
         _answered.Clear();
         _leaseAcks.Clear();
@@ -304,7 +304,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
             return;
         }
 
-        _unsaid = null;
+        _unannounced = null;
         var begin = log.Message(_epoch, PaxosOperation.Begin) with { Values = new Dictionary<ulong, byte[]> { [version] = bytes } };
         foreach (var peon in _peons)
         {
@@ -369,10 +369,10 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
         var mayRead = _begun - _committed >= context.Options.GrantDelay || context.Now - _granted >= context.Options.GrantInterval;
         _committed = context.Now;
         _behind.UnionWith(_peons.Where(peon => !_answered.Contains(peon)));
-        _unsaid = commit;
+        _unannounced = commit;
         if (mayRead)
         {
-            SayCommit(grants: true);
+            AnnounceCommit(grants: true);
         }
 
         context.Emit(committed);
@@ -426,14 +426,14 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
     /// <summary>
     /// The next begin would say it too, and mostly does. Who waits for a pause to read, or for the next map, hears it then.
     /// </summary>
-    private void SayCommit(bool grants)
+    private void AnnounceCommit(bool grants)
     {
-        if (_unsaid is not { } commit)
+        if (_unannounced is not { } commit)
         {
             return;
         }
 
-        _unsaid = null;
+        _unannounced = null;
         foreach (var peon in _peons)
         {
             var message = _heldPn.GetValueOrDefault(peon) == commit.Pn ? commit with { Values = new Dictionary<ulong, byte[]>() } : commit;
@@ -445,7 +445,7 @@ internal sealed class PaxosLeader(MachineContext context, PaxosLog log, LeaseKee
 
     private void SendLeases()
     {
-        SayCommit(grants: false);
+        AnnounceCommit(grants: false);
         var grant = log.Message(_epoch, PaxosOperation.Lease);
         foreach (var peon in _peons)
         {

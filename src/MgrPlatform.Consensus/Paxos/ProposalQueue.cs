@@ -6,7 +6,7 @@ namespace MgrPlatform.Consensus.Paxos;
 internal sealed class ProposalQueue(MachineContext context)
 {
     private readonly List<QuorumInput.Proposed> _waiting = [];
-    private readonly List<long> _underWay = [];
+    private readonly List<long> _inFlight = [];
 
     public bool HasWaiting => _waiting.Count > 0;
 
@@ -27,7 +27,7 @@ internal sealed class ProposalQueue(MachineContext context)
         foreach (var proposal in _waiting)
         {
             value.Append(proposal.Transaction);
-            _underWay.Add(proposal.Ticket);
+            _inFlight.Add(proposal.Ticket);
         }
 
         _waiting.Clear();
@@ -35,17 +35,17 @@ internal sealed class ProposalQueue(MachineContext context)
 
     public void Committed(ulong version)
     {
-        foreach (var ticket in _underWay)
+        foreach (var ticket in _inFlight)
         {
             Finish(ticket, ProposalOutcome.Committed, version);
         }
 
-        _underWay.Clear();
+        _inFlight.Clear();
     }
 
     public void GiveUp()
     {
-        foreach (var ticket in _underWay)
+        foreach (var ticket in _inFlight)
         {
             Finish(ticket, ProposalOutcome.Unknown, 0);
         }
@@ -55,7 +55,7 @@ internal sealed class ProposalQueue(MachineContext context)
             Finish(proposal.Ticket, ProposalOutcome.Again, 0);
         }
 
-        _underWay.Clear();
+        _inFlight.Clear();
         _waiting.Clear();
     }
 

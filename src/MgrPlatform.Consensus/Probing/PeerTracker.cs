@@ -11,11 +11,11 @@ internal sealed class PeerTracker(QuorumOptions options)
     private readonly Dictionary<string, LatencyEstimate> _roundTrips = [];
     private readonly Dictionary<string, TimeSpan> _reported = [];
     private readonly Dictionary<string, TimeSpan> _sampled = [];
-    private readonly Dictionary<string, TimeSpan> _heard = [];
-    private readonly Dictionary<string, TimeSpan> _told = [];
+    private readonly Dictionary<string, TimeSpan> _lastSeen = [];
+    private readonly Dictionary<string, TimeSpan> _lastSent = [];
 
     /// <summary>Stretches every wait for another member.</summary>
-    public double Patience { get; set; } = 1;
+    public double TimeoutFactor { get; set; } = 1;
 
     public LatencyEstimate Disk { get; } = new(SyncPings.MaxTimeout);
 
@@ -46,51 +46,51 @@ internal sealed class PeerTracker(QuorumOptions options)
 
     public void UpdateLatencies()
     {
-        OwnLatency = _heard.Keys.Select(RoundTrip).Append(Disk.Value).Max();
-        QuorumLatency = _heard.Keys.Select(address => _reported.GetValueOrDefault(address)).Append(OwnLatency).Max();
+        OwnLatency = _lastSeen.Keys.Select(RoundTrip).Append(Disk.Value).Max();
+        QuorumLatency = _lastSeen.Keys.Select(address => _reported.GetValueOrDefault(address)).Append(OwnLatency).Max();
     }
 
     /// <summary>True when it was not reachable before.</summary>
-    public bool Heard(string address, TimeSpan now)
+    public bool MarkSeen(string address, TimeSpan now)
     {
         var isNew = !IsReachable(address, now);
-        _heard[address] = now;
+        _lastSeen[address] = now;
         return isNew;
     }
 
-    public void Told(string address, TimeSpan now) => _told[address] = now;
+    public void MarkSent(string address, TimeSpan now) => _lastSent[address] = now;
 
-    public void Lost(string address) => _heard.Remove(address);
+    public void Lost(string address) => _lastSeen.Remove(address);
 
     public bool IsReachable(string address, TimeSpan now) =>
-        _heard.TryGetValue(address, out var heard) && now - heard <= (options.PingGrace * Patience) + RoundTrip(address);
+        _lastSeen.TryGetValue(address, out var seen) && now - seen <= (options.PingGrace * TimeoutFactor) + RoundTrip(address);
 
     /// <summary>Whether it was told nothing for most of an interval.</summary>
     public bool NeedsPing(string address, TimeSpan now) =>
-        !_told.TryGetValue(address, out var told) || now - told >= options.PingInterval * 0.8;
+        !_lastSent.TryGetValue(address, out var told) || now - told >= options.PingInterval * 0.8;
 
     /// <summary>This member slept: what the others said meanwhile waits unread, so nobody is to blame for the silence.</summary>
     public void Excuse(TimeSpan now)
     {
-        foreach (var address in _heard.Keys.ToList())
+        foreach (var address in _lastSeen.Keys.ToList())
         {
-            _heard[address] = now;
+            _lastSeen[address] = now;
         }
     }
 
     /// <summary>This member could not read messages for so long, so that time does not count as the peers' silence.</summary>
     public void Discount(TimeSpan blocked, TimeSpan now)
     {
-        foreach (var (address, heard) in _heard.ToList())
+        foreach (var (address, seen) in _lastSeen.ToList())
         {
-            _heard[address] = Durations.Min(heard + blocked, now);
+            _lastSeen[address] = Durations.Min(seen + blocked, now);
         }
     }
 
     public void KeepOnly(IReadOnlySet<string> addresses)
     {
-        KeepOnly(_heard, addresses);
-        KeepOnly(_told, addresses);
+        KeepOnly(_lastSeen, addresses);
+        KeepOnly(_lastSent, addresses);
         KeepOnly(_roundTrips, addresses);
         KeepOnly(_reported, addresses);
         KeepOnly(_sampled, addresses);

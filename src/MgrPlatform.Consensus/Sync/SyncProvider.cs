@@ -44,7 +44,7 @@ internal sealed class SyncProvider(MachineContext context, PaxosLog log)
 
         var cookie = ((ulong)epoch << 24) + (++_counter & 0xffffff);
         var position = isFull ? Math.Max(log.First, 1) - 1 : message.LastCommitted;
-        _sessions[cookie] = new SyncSession(from, isFull, position) { Expires = context.Now + Patience };
+        _sessions[cookie] = new SyncSession(from, isFull, position) { Expires = context.Now + SessionTimeout };
         SweepLater();
         context.SendTo(from, new SyncMessage { Operation = SyncOperation.Cookie, Cookie = cookie, LastCommitted = log.Last });
     }
@@ -62,7 +62,7 @@ internal sealed class SyncProvider(MachineContext context, PaxosLog log)
             return;
         }
 
-        session.Expires = context.Now + Patience;
+        session.Expires = context.Now + SessionTimeout;
         var chunk = new StoreTransactionBuilder();
         var left = context.Options.SyncMaxPayloadSize;
         var keys = context.Options.SyncMaxPayloadKeys;
@@ -131,7 +131,7 @@ internal sealed class SyncProvider(MachineContext context, PaxosLog log)
             && (index < prefixes.Count || message.LastPrefix.Length == 0);
     }
 
-    private TimeSpan Patience => context.Options.SyncTimeout * 2;
+    private TimeSpan SessionTimeout => context.Options.SyncTimeout * 2;
 
     private void AddVersions(SyncSession session, StoreTransactionBuilder chunk, ref int left, ref int keys)
     {
@@ -177,7 +177,7 @@ internal sealed class SyncProvider(MachineContext context, PaxosLog log)
     {
         if (!context.IsSet(QuorumTimer.ProviderSweep))
         {
-            context.SetTimer(QuorumTimer.ProviderSweep, Patience);
+            context.SetTimer(QuorumTimer.ProviderSweep, SessionTimeout);
         }
     }
 

@@ -34,7 +34,7 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
     /// <summary>If the others form no quorum in time they need us, and we come back as we are.</summary>
     public void Force()
     {
-        _forcedUntil = context.Now + (context.Options.SyncTimeout * context.Peers.Patience);
+        _forcedUntil = context.Now + (context.Options.SyncTimeout * context.Peers.TimeoutFactor);
         context.Want(Transition.Bootstrap, "a full sync was requested");
     }
 

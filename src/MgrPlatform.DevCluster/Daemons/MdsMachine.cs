@@ -11,7 +11,7 @@ internal sealed class MdsMachine(ulong gid)
 {
     /// <summary>Ceph's mds_beacon_interval.</summary>
     public static readonly TimeSpan BeaconInterval = TimeSpan.FromSeconds(4);
-    public static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(3);
 
     private MdsMap? _map;
     private MdsState _wanted = MdsState.Boot;
@@ -54,7 +54,7 @@ internal sealed class MdsMachine(ulong gid)
                 _wanted = MdsState.Absent;
                 Send(now, effects);
                 _goodbye = _sequence;
-                _due = now + StopPatience;
+                _due = now + StopTimeout;
                 break;
             default:
                 break;

@@ -18,7 +18,7 @@ internal abstract record OsdEffect
     public sealed record Beacon(uint Epoch) : OsdEffect;
 
     /// <summary>A group that was to be made is there.</summary>
-    public sealed record Created(uint Epoch, PgId Group) : OsdEffect;
+    public sealed record Created(uint Epoch, PgId Pg) : OsdEffect;
 
     /// <summary>Something that an operator would want to read.</summary>
     public sealed record Noted(string Text) : OsdEffect;

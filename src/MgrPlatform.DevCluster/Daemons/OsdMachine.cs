@@ -15,7 +15,7 @@ internal sealed class OsdMachine(int osd, Func<OsdMap, IEnumerable<PgId>> groups
 
     /// <summary>An OSD that was marked down takes a moment before it is back: long enough to be seen.</summary>
     public static readonly TimeSpan BackAfter = TimeSpan.FromSeconds(4);
-    public static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
 
     private Phase _phase = Phase.Booting;
     private EntityAddressVector _addresses = EntityAddressVector.Empty;
@@ -56,7 +56,7 @@ internal sealed class OsdMachine(int osd, Func<OsdMap, IEnumerable<PgId>> groups
                 break;
             case OsdInput.StopRequested when _phase == Phase.Up:
                 _phase = Phase.Stopping;
-                _due = now + StopPatience;
+                _due = now + StopTimeout;
                 effects.Add(new OsdEffect.MarkMeDown(Map!.Epoch));
                 break;
             case OsdInput.StopRequested when _phase == Phase.Booting:

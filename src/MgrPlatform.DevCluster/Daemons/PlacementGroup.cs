@@ -20,7 +20,7 @@ internal sealed class PlacementGroup(ObjectStatSum recorded, ClientRate rate, ui
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(15);
 
     /// <summary>Nobody worked in a longer pause: its primary was away.</summary>
-    private static readonly TimeSpan LongestStep = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxStep = TimeSpan.FromSeconds(10);
 
     private readonly Dictionary<int, double> _missing = [];
     private readonly Dictionary<int, DateTimeOffset> _away = [];
@@ -64,7 +64,7 @@ internal sealed class PlacementGroup(ObjectStatSum recorded, ClientRate rate, ui
         var isActive = members.Count >= pool.MinSize;
         var missing = members.Sum(osd => _missing[osd]);
         var degraded = (long)Math.Ceiling((Objects * Math.Max(0, pool.Size - members.Count)) + missing);
-        Become(StateOf(isActive, members.Count < pool.Size, degraded > 0, missing > 0), epoch, UTime.From(now));
+        TransitionTo(StateOf(isActive, members.Count < pool.Size, degraded > 0, missing > 0), epoch, UTime.From(now));
         if (_state.HasFlag(PgState.Clean))
         {
             _away.Clear(); // What they have is of no use any more.
@@ -107,7 +107,7 @@ internal sealed class PlacementGroup(ObjectStatSum recorded, ClientRate rate, ui
     /// <summary>Clients go on, and what is missing is copied, one OSD after the other.</summary>
     private void Work(DateTimeOffset now, bool isHeld)
     {
-        var step = now - _last < LongestStep ? now - _last : LongestStep;
+        var step = now - _last < MaxStep ? now - _last : MaxStep;
         var seconds = isHeld ? 0 : Math.Max(0, step.TotalSeconds);
         _reads += rate.Reads * seconds;
         _readKb += rate.ReadKb * seconds;
@@ -123,7 +123,7 @@ internal sealed class PlacementGroup(ObjectStatSum recorded, ClientRate rate, ui
         }
     }
 
-    private void Become(PgState state, uint epoch, UTime now)
+    private void TransitionTo(PgState state, uint epoch, UTime now)
     {
         if (state != _state)
         {

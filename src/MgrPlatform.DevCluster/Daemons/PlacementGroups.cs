@@ -13,7 +13,7 @@ public sealed class PlacementGroups(RecordedStorage recorded, TimeProvider time)
     private const ulong Overhead = 4UL << 20;
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<PgId, PlacementGroup> _groups = [];
+    private readonly Dictionary<PgId, PlacementGroup> _pgs = [];
     private Dictionary<PgId, PgPlacement> _places = [];
     private OsdMap? _map;
 
@@ -107,25 +107,25 @@ public sealed class PlacementGroups(RecordedStorage recorded, TimeProvider time)
         _places = map.Client.Pools
             .SelectMany(static pool => Enumerable.Range(0, (int)pool.Value.PgCount).Select(seed => new PgId(pool.Key, (uint)seed)))
             .ToDictionary(static id => id, mapper.Map);
-        foreach (var gone in _groups.Keys.Where(id => !_places.ContainsKey(id)).ToList())
+        foreach (var gone in _pgs.Keys.Where(id => !_places.ContainsKey(id)).ToList())
         {
-            _groups.Remove(gone);
+            _pgs.Remove(gone);
         }
     }
 
     private PlacementGroup Find(PgId id, PgPool pool, DateTimeOffset now)
     {
-        if (!_groups.TryGetValue(id, out var group))
+        if (!_pgs.TryGetValue(id, out var group))
         {
             var name = _map!.Client.PoolNames.GetValueOrDefault(id.Pool, "");
             var rate = recorded.RateOf(name);
             var share = 1.0 / Math.Max(1, pool.PgCount);
             group = new PlacementGroup(
-                recorded.Group(name, id.Seed),
+                recorded.Pg(name, id.Seed),
                 new ClientRate(rate.Reads * share, rate.ReadKb * share, rate.Writes * share, rate.WriteKb * share),
                 _map.Epoch,
                 now);
-            _groups[id] = group;
+            _pgs[id] = group;
         }
 
         return group;

@@ -81,10 +81,10 @@ public sealed partial class RecordedMds : IRecordedDaemon, IManagerReporter
         var inputs = NewQueue();
         _inputs = inputs;
         return DaemonLink.OpenAsync(
-            _options, ["mdsmap"], Words(), this, (link, told) => Hear(inputs.Writer, link, told), _loggers, cancellationToken);
+            _options, ["mdsmap"], TellCommands(), this, (link, told) => OnEvent(inputs.Writer, link, told), _loggers, cancellationToken);
     }
 
-    private static void Hear(ChannelWriter<MdsInput> inputs, DaemonLink link, MonitorEvent told)
+    private static void OnEvent(ChannelWriter<MdsInput> inputs, DaemonLink link, MonitorEvent told)
     {
         MdsInput? input = told switch
         {
@@ -185,7 +185,7 @@ public sealed partial class RecordedMds : IRecordedDaemon, IManagerReporter
         Metadata = _options.Metadata,
     };
 
-    private DaemonWords Words() => new(new Dictionary<string, (string, Func<JsonNode>)>
+    private SimulatedTellCommands TellCommands() => new(new Dictionary<string, (string, Func<JsonNode>)>
     {
         ["version"] = ("report version of the daemon", () =>
             new JsonObject { ["version"] = _options.Metadata.GetValueOrDefault("ceph_version", "") }),

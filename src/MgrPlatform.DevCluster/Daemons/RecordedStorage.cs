@@ -22,7 +22,7 @@ public sealed class RecordedStorage
         ["num_omap_keys"] = ObjectStat.OmapKeys,
     };
 
-    private readonly Dictionary<(string Pool, uint Seed), ObjectStatSum> _groups = [];
+    private readonly Dictionary<(string Pool, uint Seed), ObjectStatSum> _pgs = [];
     private readonly Dictionary<string, ClientRate> _rates = new(StringComparer.Ordinal);
 
     public RecordedStorage()
@@ -45,7 +45,7 @@ public sealed class RecordedStorage
         foreach (var group in RecordedFiles.Json(moment, "pg_dump")["pg_map"]!["pg_stats"]!.AsArray())
         {
             var id = group!["pgid"]!.GetValue<string>().Split('.');
-            _groups[(
+            _pgs[(
                 names[int.Parse(id[0], CultureInfo.InvariantCulture)],
                 uint.Parse(id[1], NumberStyles.HexNumber, CultureInfo.InvariantCulture))] = Sum(group["stat_sum"]!.AsObject());
         }
@@ -63,7 +63,7 @@ public sealed class RecordedStorage
     public IReadOnlyList<RecordedPool> Pools { get; }
 
     /// <summary>What a group held; nothing when the recording has no such group.</summary>
-    internal ObjectStatSum Group(string pool, uint seed) => _groups.GetValueOrDefault((pool, seed), ObjectStatSum.Zero);
+    internal ObjectStatSum Pg(string pool, uint seed) => _pgs.GetValueOrDefault((pool, seed), ObjectStatSum.Zero);
 
     internal ClientRate RateOf(string pool) => _rates.GetValueOrDefault(pool);
 

@@ -184,7 +184,7 @@ internal sealed partial class FleetOsd : ISimulatedOsd
                 Send(new MOSDBeacon(beacon.Epoch, [], beacon.Epoch, UTime.Zero, BeaconSeconds));
                 break;
             case OsdEffect.Created created:
-                Send(new MOSDPGCreated(created.Epoch, created.Group));
+                Send(new MOSDPGCreated(created.Epoch, created.Pg));
                 break;
             case OsdEffect.Noted noted:
                 LogNote(_fleet.Logger, Id, noted.Text);
@@ -225,7 +225,7 @@ internal sealed partial class FleetOsd : ISimulatedOsd
         Features = Features.Default | map.Daemons.ExtraInfos[Id].Features,
     };
 
-    private DaemonWords Commands() => new(new Dictionary<string, (string, Func<JsonNode>)>
+    private SimulatedTellCommands Commands() => new(new Dictionary<string, (string, Func<JsonNode>)>
     {
         ["version"] = ("report version of the daemon", () =>
             new JsonObject { ["version"] = _metadata.GetValueOrDefault("ceph_version", "") }),

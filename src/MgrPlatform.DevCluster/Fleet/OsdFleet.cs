@@ -24,13 +24,13 @@ public abstract class OsdFleet : IAsyncDisposable
     public const int FilesPerOsd = 5;
 
     // A monitor accepts 256 unauthenticated connections from one address.
-    private const int MostHandshakes = 64;
-    private const int MostCalls = 256;
+    private const int MaxHandshakes = 64;
+    private const int MaxCalls = 256;
 
     private static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(1);
 
     private readonly Channel<bool> _wakes = Channel.CreateBounded<bool>(1);
-    private readonly Channel<Action> _calls = Channel.CreateBounded<Action>(MostCalls);
+    private readonly Channel<Action> _calls = Channel.CreateBounded<Action>(MaxCalls);
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Dictionary<int, FleetOsd> _osds = [];
     private readonly List<Task> _closing = [];
@@ -184,7 +184,7 @@ public abstract class OsdFleet : IAsyncDisposable
 
     private void RunOsds(ClusterMaps maps, TimeSpan now, bool isTick)
     {
-        var handshakes = MostHandshakes - _osds.Values.Sum(static osd => osd.Link.Handshakes);
+        var handshakes = MaxHandshakes - _osds.Values.Sum(static osd => osd.Link.Handshakes);
         foreach (var osd in _osds.Values)
         {
             osd.Run(maps, now, ref handshakes);

@@ -15,7 +15,7 @@ namespace MgrPlatform.DevCluster.Fleet;
 public sealed class RecordedFleet : OsdFleet, ISimulatedOsd
 {
     private readonly int _id;
-    private readonly PlacementGroups _groups;
+    private readonly PlacementGroups _pgs;
     private ISimulatedOsd? _osd;
     private OsdMap? _map;
 
@@ -23,7 +23,7 @@ public sealed class RecordedFleet : OsdFleet, ISimulatedOsd
         : base(options, client, loggers)
     {
         _id = int.Parse(client.Name.Id, CultureInfo.InvariantCulture);
-        _groups = groups;
+        _pgs = groups;
     }
 
     public Task<string> Completion { get; private set; } = Task.FromResult("");
@@ -67,10 +67,10 @@ public sealed class RecordedFleet : OsdFleet, ISimulatedOsd
         await base.DisposeAsync();
     }
 
-    internal override IEnumerable<PgId> FindCreated(int osd) => _groups.Creating(osd, AppliedMap);
+    internal override IEnumerable<PgId> FindCreated(int osd) => _pgs.Creating(osd, AppliedMap);
 
     // The recorded clients change the PGs all the time, so every report includes them.
-    internal override MPGStats Report(int osd, bool withPgs) => _groups.Report(osd, AppliedMap, Options.Playback.IsHeld);
+    internal override MPGStats Report(int osd, bool withPgs) => _pgs.Report(osd, AppliedMap, Options.Playback.IsHeld);
 
     private protected override int[] Update(OsdMap map, TimeSpan now, bool isTick)
     {

@@ -202,7 +202,7 @@ internal sealed class ClusterModel
         }
 
         var pgs = Pgs.Where(pg => isWanted(pg.Stat.ActingPrimary)).ToDictionary(static pg => pg.Id, static pg => pg.Stat);
-        return new PgMapImage { Groups = pgs, Osds = osds, PoolStatfs = usage };
+        return new PgMapImage { Pgs = pgs, Osds = osds, PoolStatfs = usage };
     }
 
     private void DeletePool(long id)

@@ -15,7 +15,7 @@ internal static class PoolLoader
         for (var seed = 0u; seed < cursor.Count; seed++)
         {
             cursor.MoveTo(seed);
-            var stat = state.Statistics.Groups.GetValueOrDefault(new PgId(id, seed));
+            var stat = state.Statistics.Pgs.GetValueOrDefault(new PgId(id, seed));
             var pg = new ModelPg(pool, seed, stat is null or { State: PgState.Unknown } ? NewStat(state.Map) : stat)
             {
                 Up = cursor.Up.ToArray(),

@@ -14,7 +14,7 @@ internal static class CounterRecording
     /// <summary>A daemon that was not there the moment after had been running for about this long.</summary>
     private const double UptimeSeconds = 75;
 
-    private static readonly StatusFigures Figures = StatusFigures.Read(RecordedFiles.Healthy);
+    private static readonly StatusMetrics Figures = StatusMetrics.Read(RecordedFiles.Healthy);
     private static readonly ConcurrentDictionary<(string Type, string Id), RecordedCounter[]> Daemons = new();
 
     /// <summary>Sorted by their path.</summary>

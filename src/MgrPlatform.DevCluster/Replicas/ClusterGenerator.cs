@@ -12,9 +12,9 @@ namespace MgrPlatform.DevCluster.Replicas;
 /// <summary>Makes the snapshot of a healthy cluster of a given size. The same size always gives the same placement and usage.</summary>
 public static class ClusterGenerator
 {
-    public const int FewestOsds = GeneratedLayout.FewestHosts;
-    public const int FewestPgs = 128;
-    public const int MostPgs = 131072;
+    public const int MinOsds = GeneratedLayout.MinHosts;
+    public const int MinPgs = 128;
+    public const int MaxPgs = 131072;
 
     internal const int DataShards = 4;
 
@@ -38,13 +38,13 @@ public static class ClusterGenerator
     ];
 
     public static int DefaultPgs(int osds) =>
-        Math.Clamp((int)BitOperations.RoundUpToPowerOf2((uint)(osds * PgsPerOsd)), FewestPgs, MostPgs);
+        Math.Clamp((int)BitOperations.RoundUpToPowerOf2((uint)(osds * PgsPerOsd)), MinPgs, MaxPgs);
 
     /// <param name="pgs">Of all pools together; a power of two.</param>
     public static ClusterSnapshot Generate(int osds, int pgs, DateTimeOffset now)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(osds, FewestOsds);
-        ArgumentOutOfRangeException.ThrowIfLessThan(pgs, FewestPgs);
+        ArgumentOutOfRangeException.ThrowIfLessThan(osds, MinOsds);
+        ArgumentOutOfRangeException.ThrowIfLessThan(pgs, MinPgs);
         var layout = new GeneratedLayout(osds);
         var map = MakeOsdMap(osds, pgs, layout, UTime.From(now));
         return new ClusterSnapshot

@@ -7,7 +7,7 @@ namespace MgrPlatform.DevCluster.Replicas;
 /// <summary>Lists what a replica does not reproduce of its source cluster, one sentence each.</summary>
 internal static class Differences
 {
-    private const int MostNames = 24;
+    private const int MaxNames = 24;
 
     public static IEnumerable<string> Of(ClusterSnapshot source) =>
     [
@@ -40,7 +40,7 @@ internal static class Differences
         var mds = ReplicaSnapshot.AllMds(source.FsMap).Select(static info => info.Name).Except(ReplicaSnapshot.MdsNames(source.FsMap));
         if (mds.Any())
         {
-            yield return $"These MDSs have unusual names or exceed the limit of {ReplicaSnapshot.MostMds}, and do not run: {Join(mds)}.";
+            yield return $"These MDSs have unusual names or exceed the limit of {ReplicaSnapshot.MaxMds}, and do not run: {Join(mds)}.";
         }
 
         var mirrored = source.FsMap.Filesystems.Where(static fs => fs.MirrorInfo.Mirrored).Select(static fs => fs.MdsMap.FsName);
@@ -82,7 +82,7 @@ internal static class Differences
     private static IEnumerable<string> OfStatistics(ClusterSnapshot source)
     {
         var map = source.OsdMap;
-        var known = source.PgMap.Groups.Values.Count(static stat => stat.State != PgState.Unknown);
+        var known = source.PgMap.Pgs.Values.Count(static stat => stat.State != PgState.Unknown);
         if (map.Client.Pools.Values.Sum(static pool => (long)pool.PgCount) - known is > 0 and var unknown)
         {
             yield return $"The snapshot has no statistics for {unknown} of the PGs, so they start empty.";
@@ -100,7 +100,7 @@ internal static class Differences
     private static string Join(IEnumerable<string> names)
     {
         var all = names.Distinct().ToList();
-        var shown = string.Join(", ", all.Take(MostNames));
-        return all.Count > MostNames ? $"{shown} and {all.Count - MostNames} more" : shown;
+        var shown = string.Join(", ", all.Take(MaxNames));
+        return all.Count > MaxNames ? $"{shown} and {all.Count - MaxNames} more" : shown;
     }
 }

@@ -6,14 +6,14 @@ namespace MgrPlatform.DevCluster.Replicas;
 /// <summary>The hardware of a generated cluster: racks of hosts, each with hard disks and a few SSDs.</summary>
 internal sealed class GeneratedLayout
 {
-    public const int FewestHosts = 8;
+    public const int MinHosts = 8;
     public const byte HddRule = 0;
     public const byte SsdRule = 1;
     public const byte ErasureRule = 2;
 
     private const int OsdsPerHost = 12;
     private const int OsdsPerSsd = 6;
-    private const int FewestOsdsWithSsd = 3;
+    private const int MinOsdsWithSsd = 3;
     private const int HostsPerRack = 10;
     private const ulong HddSize = 8_001_563_222_016;
     private const ulong SsdSize = 1_920_383_410_176;
@@ -36,10 +36,10 @@ internal sealed class GeneratedLayout
 
     public GeneratedLayout(int osds)
     {
-        var hosts = Math.Max(FewestHosts, (osds + OsdsPerHost - 1) / OsdsPerHost);
+        var hosts = Math.Max(MinHosts, (osds + OsdsPerHost - 1) / OsdsPerHost);
         _hostOf = [.. Enumerable.Range(0, osds).Select(osd => (int)((long)osd * hosts / osds))];
         _classOf = new int[osds];
-        HasSsds = osds / hosts >= FewestOsdsWithSsd;
+        HasSsds = osds / hosts >= MinOsdsWithSsd;
         var byHost = Enumerable.Range(0, osds).GroupBy(osd => _hostOf[osd]).ToList();
         foreach (var osd in byHost.Where(_ => HasSsds).SelectMany(static host => host.TakeLast(((host.Count() - 1) / OsdsPerSsd) + 1)))
         {

@@ -42,7 +42,7 @@ internal sealed class GeneratedStatistics(OsdMap map, GeneratedLayout layout)
         return new PgMapImage
         {
             Stamp = map.Client.Modified,
-            Groups = _pgs,
+            Pgs = _pgs,
             Osds = Enumerable.Range(0, map.Client.MaxOsd).ToDictionary(static osd => osd, osd => OsdStatOf(osd, stored[osd].Sum())),
             PoolStatfs = _usage,
         };

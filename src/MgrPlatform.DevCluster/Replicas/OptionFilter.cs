@@ -8,7 +8,7 @@ namespace MgrPlatform.DevCluster.Replicas;
 /// </summary>
 internal static class OptionFilter
 {
-    private const int LongestText = 256;
+    private const int MaxTextLength = 256;
 
     private static readonly string[] Prefixes =
     [
@@ -29,5 +29,5 @@ internal static class OptionFilter
         && IsMadeOf(option.Value, "_.-+, ") && option.Value.Count(static c => c == '.') <= 1;
 
     private static bool IsMadeOf(string text, string punctuation) =>
-        text.Length <= LongestText && text.All(c => char.IsAsciiLetterOrDigit(c) || punctuation.Contains(c, StringComparison.Ordinal));
+        text.Length <= MaxTextLength && text.All(c => char.IsAsciiLetterOrDigit(c) || punctuation.Contains(c, StringComparison.Ordinal));
 }

@@ -17,9 +17,9 @@ namespace MgrPlatform.DevCluster.Replicas;
 public static class ReplicaSnapshot
 {
     /// <summary>Each metadata server follows the maps by itself.</summary>
-    internal const int MostMds = 64;
+    internal const int MaxMds = 64;
 
-    private const int LongestMdsName = 100;
+    private const int MaxMdsNameLength = 100;
 
     /// <summary>Gives each OSD that is up a loopback port that is free now.</summary>
     /// <exception cref="Wire.Encoding.WireFormatException">The CRUSH map is invalid.</exception>
@@ -41,7 +41,7 @@ public static class ReplicaSnapshot
 
     /// <summary>The metadata servers to simulate, in an order in which the monitors give them the ranks that they had.</summary>
     public static IReadOnlyList<string> MdsNames(FsMap map) =>
-        [.. AllMds(map).Select(static mds => mds.Name).Where(IsSafeName).Distinct().Take(MostMds)];
+        [.. AllMds(map).Select(static mds => mds.Name).Where(IsSafeName).Distinct().Take(MaxMds)];
 
     internal static IEnumerable<MdsInfo> AllMds(FsMap map) => map.Filesystems
         .SelectMany(static filesystem => filesystem.MdsMap.Daemons.Values.OrderBy(static mds => mds.Rank))
@@ -50,7 +50,7 @@ public static class ReplicaSnapshot
 
     /// <summary>The name becomes part of a path and of commands.</summary>
     private static bool IsSafeName(string name) =>
-        name.Length is > 0 and <= LongestMdsName && name.All(static c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or '_');
+        name.Length is > 0 and <= MaxMdsNameLength && name.All(static c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or '_');
 
     private static EntityAddressVector[] LoopbackAddresses(OsdMap map)
     {

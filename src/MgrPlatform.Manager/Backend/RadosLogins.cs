@@ -8,12 +8,12 @@ namespace MgrPlatform.Manager.Backend;
 internal static class RadosLogins
 {
     // The command line or the environment may override these, but librados reads only the file.
-    private static readonly string[] Said = ["mon_host", "mon_host_override", "mon_dns_srv_name", "mgr_data", "keyfile"];
+    private static readonly string[] ExplicitOptions = ["mon_host", "mon_host_override", "mon_dns_srv_name", "mgr_data", "keyfile"];
 
     public static RadosLogin Of(CephConfiguration configuration)
     {
         var options = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
-        foreach (var name in Said.Where(name => configuration.Snapshot.FindSetting(name) is not null))
+        foreach (var name in ExplicitOptions.Where(name => configuration.Snapshot.FindSetting(name) is not null))
         {
             options[name] = configuration.Find(name)!;
         }

@@ -6,7 +6,7 @@ namespace MgrPlatform.Manager.Commands;
 /// <summary>Logs allowed changes and denied commands with their callers, in the format of the monitors' audit lines.</summary>
 internal sealed class CommandAudit(Action<string> write)
 {
-    private const int MostArguments = 16;
+    private const int MaxArguments = 16;
 
     /// <summary>Wraps the request so that its first permission check is audited, before any handler acts on it.</summary>
     public CommandRequest Watch(CommandRequest request)
@@ -31,7 +31,7 @@ internal sealed class CommandAudit(Action<string> write)
     private static string Shown(CommandRequest request, CommandPermission asked)
     {
         var shown = new JsonObject { ["prefix"] = request.Prefix };
-        foreach (var (name, value) in request.Command.Where(static pair => SecretArguments.IsPlain(pair.Key)).Take(MostArguments))
+        foreach (var (name, value) in request.Command.Where(static pair => SecretArguments.IsPlain(pair.Key)).Take(MaxArguments))
         {
             var isShown = !asked.SecretNames.Contains(name) && SecretArguments.IsHarmless(request.Prefix, name, value);
             shown.TryAdd(name, isShown ? value!.DeepClone() : SecretArguments.Mask);

@@ -7,7 +7,7 @@ namespace MgrPlatform.Manager.Commands;
 /// Dispatches the commands of the manager, the host and the modules. A command whose module has not loaded yet waits for a limited time
 /// instead of failing.
 /// </summary>
-internal sealed class CommandDispatcher(ModuleHost host, OwnCommandExecutor own, TimeSpan patience, TimeProvider time)
+internal sealed class CommandDispatcher(ModuleHost host, OwnCommandExecutor own, TimeSpan timeout, TimeProvider time)
 {
     private const int WaitingLimit = 256;
 
@@ -46,7 +46,7 @@ internal sealed class CommandDispatcher(ModuleHost host, OwnCommandExecutor own,
             return await own.ExecuteAsync(entry, request, cancellationToken);
         }
 
-        if (entry is not null && !host.IsOnItsWay(entry))
+        if (entry is not null && !host.IsStarting(entry))
         {
             return await host.ExecuteAsync(entry, request, cancellationToken);
         }
@@ -73,7 +73,7 @@ internal sealed class CommandDispatcher(ModuleHost host, OwnCommandExecutor own,
 
     private async Task WaitAsync(Func<CancellationToken, Task> arrival, CancellationToken cancellationToken)
     {
-        using var limit = new CancellationTokenSource(patience, time);
+        using var limit = new CancellationTokenSource(timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {

@@ -14,8 +14,8 @@ internal sealed class MappingChange
     private readonly int _total;
     private readonly int _moved;
     private readonly int _osds;
-    private readonly int _least = -1;
-    private readonly int _most = -1;
+    private readonly int _min = -1;
+    private readonly int _max = -1;
     private readonly float _deviation;
     private readonly float _newDeviation;
 
@@ -47,8 +47,8 @@ internal sealed class MappingChange
         _osds = shown.Length;
         foreach (var osd in shown)
         {
-            _least = _least < 0 || _before[osd] < _before[_least] ? osd : _least;
-            _most = _most < 0 || _before[osd] > _before[_most] ? osd : _most;
+            _min = _min < 0 || _before[osd] < _before[_min] ? osd : _min;
+            _max = _max < 0 || _before[osd] > _before[_max] ? osd : _max;
         }
 
         _deviation = Deviation(_before, shown);
@@ -68,8 +68,8 @@ internal sealed class MappingChange
         text.Append($"avg {Numbers.SixDigits(Average)}\n");
         text.Append($"stddev {Numbers.SixDigits(_deviation)} -> {Numbers.SixDigits(_newDeviation)}");
         text.Append($" (expected baseline {Numbers.SixDigits((float)Expected)})\n");
-        AppendExtreme(text, "min", _least);
-        AppendExtreme(text, "max", _most);
+        AppendExtreme(text, "min", _min);
+        AppendExtreme(text, "max", _max);
         return text.ToString();
     }
 
@@ -82,8 +82,8 @@ internal sealed class MappingChange
         json.WriteNumber("std_dev", (double)_deviation);
         json.WriteNumber("expected_baseline_std_dev", (double)(float)Expected);
         json.WriteNumber("new_std_dev", (double)_newDeviation);
-        WriteExtreme(json, "min", _least);
-        WriteExtreme(json, "max", _most);
+        WriteExtreme(json, "min", _min);
+        WriteExtreme(json, "max", _max);
         json.WriteEndObject();
     }
 

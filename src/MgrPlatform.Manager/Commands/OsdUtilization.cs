@@ -47,9 +47,9 @@ internal sealed class OsdUtilization
     /// <summary>In percent, over the OSDs that are in.</summary>
     public double Average { get; }
 
-    public double LeastDeviation { get; private set; } = -1;
+    public double MinDeviation { get; private set; } = -1;
 
-    public double MostDeviation { get; private set; } = -1;
+    public double MaxDeviation { get; private set; } = -1;
 
     public double StandardDeviation => _weights > 0 ? Math.Sqrt(_squares / _weights) : 0;
 
@@ -128,8 +128,8 @@ internal sealed class OsdUtilization
         _lines.Add(new OsdUse(node, reweight, space, space.Utilization, deviation, pgs, isStray));
         if (id >= 0 && reweight > 0)
         {
-            LeastDeviation = LeastDeviation < 0 ? deviation : Math.Min(LeastDeviation, deviation);
-            MostDeviation = Math.Max(MostDeviation, deviation);
+            MinDeviation = MinDeviation < 0 ? deviation : Math.Min(MinDeviation, deviation);
+            MaxDeviation = Math.Max(MaxDeviation, deviation);
             _squares += reweight * (space.Utilization - Average) * (space.Utilization - Average);
             _weights += reweight;
         }

@@ -41,7 +41,7 @@ internal static class OsdUtilizationReport
             Numbers.TwoDecimals(use.Average), "", "", "",
         ];
         table.Add(asTree ? [.. total, ""] : total);
-        return $"{table}MIN/MAX VAR: {Numbers.TwoDecimals(use.LeastDeviation)}/{Numbers.TwoDecimals(use.MostDeviation)}  "
+        return $"{table}MIN/MAX VAR: {Numbers.TwoDecimals(use.MinDeviation)}/{Numbers.TwoDecimals(use.MaxDeviation)}  "
             + $"STDDEV: {Numbers.TwoDecimals(use.StandardDeviation)}\n";
     }
 
@@ -71,8 +71,8 @@ internal static class OsdUtilizationReport
         json.WriteNumber("total_kb_used_meta", sum.Meta);
         json.WriteNumber("total_kb_avail", sum.Available);
         json.WriteReal("average_utilization", use.Average);
-        json.WriteReal("min_var", use.LeastDeviation);
-        json.WriteReal("max_var", use.MostDeviation);
+        json.WriteReal("min_var", use.MinDeviation);
+        json.WriteReal("max_var", use.MaxDeviation);
         json.WriteReal("dev", use.StandardDeviation);
         json.WriteEndObject();
         json.WriteEndObject();

@@ -82,7 +82,7 @@ internal static class PgCommands
         }
 
         var byPrimary = call.Prefix == "pg ls-by-primary";
-        var groups = map.Groups
+        var groups = map.Pgs
             .Where(group => pool < 0 || group.Key.Pool == pool)
             .Where(group => osd is not { } id || (byPrimary ? group.Value.ActingPrimary == id : group.Value.Acting.Contains(id)))
             .Where(group => states == AllStates || (group.Value.State & states) != 0 || (states == 0 && group.Value.State == 0))
@@ -93,7 +93,7 @@ internal static class PgCommands
             {
                 if (groups.Count > 0)
                 {
-                    PgDump.WriteGroups(json, "pg_stats", groups, context.Release);
+                    PgDump.WritePgs(json, "pg_stats", groups, context.Release);
                 }
             });
         }
@@ -104,7 +104,7 @@ internal static class PgCommands
     public static OwnAnswer DumpStuck(CommandCall call, OwnContext context)
     {
         var kinds = call.Arguments.Strings("stuckops") is { Length: > 0 } asked ? asked : ["unclean"];
-        if (kinds.FirstOrDefault(kind => !StuckGroups.IsKnown(kind)) is { } unknown)
+        if (kinds.FirstOrDefault(kind => !StuckPgs.IsKnown(kind)) is { } unknown)
         {
             return Plain(context, $"Unknown type: {unknown}\n", "failed");
         }
@@ -112,10 +112,10 @@ internal static class PgCommands
         var threshold = call.Arguments.FindInteger("threshold") is { } seconds
             ? TimeSpan.FromSeconds(seconds)
             : context.Health.StuckThreshold;
-        var groups = StuckGroups.Of(context.Map, kinds, context.Now, threshold).ToList();
+        var groups = StuckPgs.Of(context.Map, kinds, context.Now, threshold).ToList();
         return call.WantsJson
-            ? Json(call, context, 0, "ok", json => PgDump.WriteGroups(json, "stuck_pg_stats", groups, context.Release))
-            : Plain(context, groups.Count == 0 ? "" : PgTables.GroupsInBrief(groups), "ok");
+            ? Json(call, context, 0, "ok", json => PgDump.WritePgs(json, "stuck_pg_stats", groups, context.Release))
+            : Plain(context, groups.Count == 0 ? "" : PgTables.PgsBrief(groups), "ok");
     }
 
     public static OwnAnswer Debug(CommandCall call, OwnContext context)
@@ -126,7 +126,7 @@ internal static class PgCommands
             "degraded_pgs_exist" => ObjectStat.ObjectsDegraded,
             var other => throw new CommandException(Errno.Invalid, $"'{other}' is not a valid debugop"),
         };
-        var answer = context.Map.Groups.Any(group => group.Value.Stats[stat] > 0) ? "TRUE" : "FALSE";
+        var answer = context.Map.Pgs.Any(group => group.Value.Stats[stat] > 0) ? "TRUE" : "FALSE";
 
         // Ceph prints the word even where JSON was asked for, and then the JSON.
         return call.WantsJson
@@ -210,11 +210,11 @@ internal static class PgCommands
 
         if (parts.Contains("pgs"))
         {
-            PgDump.WriteGroups(json, map, context.Release);
+            PgDump.WritePgs(json, map, context.Release);
         }
         else if (parts.Contains("pgs_brief"))
         {
-            PgDump.WriteGroupsInBrief(json, map);
+            PgDump.WritePgsBrief(json, map);
         }
 
         if (parts.Contains("delta"))
@@ -229,7 +229,7 @@ internal static class PgCommands
     {
         if (parts.Contains("all"))
         {
-            return PgTables.Basics(map) + PgTables.Groups(map, release) + PgTables.Pools(map, withHeadings: false)
+            return PgTables.Basics(map) + PgTables.Pgs(map, release) + PgTables.Pools(map, withHeadings: false)
                 + PgTables.Sum(map, withHeadings: false) + PgTables.Osds(map) + PgTables.OmapNote;
         }
 
@@ -238,8 +238,8 @@ internal static class PgCommands
             return PgTables.Basics(map) + PgTables.Sum(map, withHeadings: true) + PgTables.OsdSum(map) + PgTables.OmapNote;
         }
 
-        var text = parts.Contains("pgs_brief") ? PgTables.GroupsInBrief(map.Groups) : "";
-        text += parts.Contains("pgs") ? PgTables.Groups(map, release) : "";
+        var text = parts.Contains("pgs_brief") ? PgTables.PgsBrief(map.Pgs) : "";
+        text += parts.Contains("pgs") ? PgTables.Pgs(map, release) : "";
         text += parts.Contains("pools") ? PgTables.Pools(map, withHeadings: !parts.Contains("pgs")) : "";
         text += parts.Contains("osds") ? PgTables.Osds(map) : "";
         return text + (parts.Overlaps(["pgs", "pools"]) ? PgTables.OmapNote : "");

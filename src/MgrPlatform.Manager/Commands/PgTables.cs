@@ -25,7 +25,7 @@ internal static class PgTables
     public static string Basics(PgMapSnapshot map) =>
         $"version {map.Version}\nstamp {map.Stamp}\nlast_osdmap_epoch 0\nlast_pg_scan 0\n";
 
-    public static string Groups(PgMapSnapshot map, Release release)
+    public static string Pgs(PgMapSnapshot map, Release release)
     {
         var isWide = release >= ReleaseTraits.ScrubSchedule;
         var table = new TextTable(
@@ -36,7 +36,7 @@ internal static class PgTables
                 "SCRUB_STAMP", "LAST_DEEP_SCRUB", "DEEP_SCRUB_STAMP", "SNAPTRIMQ_LEN"),
             .. isWide ? ScrubColumns : [], .. Right(isWide ? ["OBJECTS_SCRUBBED", "OBJECTS_TRIMMED"] : []),
         ]);
-        foreach (var (id, stat) in map.Groups)
+        foreach (var (id, stat) in map.Pgs)
         {
             table.Add(
             [
@@ -53,7 +53,7 @@ internal static class PgTables
         return table.ToString();
     }
 
-    public static string GroupsInBrief(IEnumerable<KeyValuePair<PgId, PgStat>> groups)
+    public static string PgsBrief(IEnumerable<KeyValuePair<PgId, PgStat>> groups)
     {
         var table = Table("PG_STAT", ["STATE", "UP", "UP_PRIMARY", "ACTING", "ACTING_PRIMARY"]);
         foreach (var (id, stat) in groups)

@@ -23,7 +23,7 @@ internal static class PoolNames
                 return OwnAnswer.Refuse(Errno.NotFound, $"unrecognized pool '{name}'");
             }
 
-            for (var seed = 0; seed < (context.Map.PoolOf(pool)?.Groups.Count ?? 0); seed++)
+            for (var seed = 0; seed < (context.Map.PoolOf(pool)?.Pgs.Count ?? 0); seed++)
             {
                 candidates.Add(new PgId(pool, (uint)seed));
             }

@@ -10,7 +10,7 @@ internal sealed class PrimaryShards(OsdMap map)
     private readonly PgMapper _mapper = new(map);
 
     /// <summary>The primary is -1 when the PG has none.</summary>
-    public (int Primary, ShardedPgId Group) Of(PgId id)
+    public (int Primary, ShardedPgId Pg) Of(PgId id)
     {
         var placement = _mapper.Map(id);
         var primary = placement.ActingPrimary;

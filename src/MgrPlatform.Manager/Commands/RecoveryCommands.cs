@@ -73,21 +73,21 @@ internal static class RecoveryCommands
                 continue;
             }
 
-            var (objection, isError) = Objection(stat.State, option);
-            if (objection.Length == 0)
+            var (rejection, isError) = FindRejection(stat.State, option);
+            if (rejection.Length == 0)
             {
                 chosen.Add(id);
                 continue;
             }
 
-            text.Append($"pg {id} {objection}; ");
+            text.Append($"pg {id} {rejection}; ");
             code = isError ? -Errno.Invalid : code;
         }
 
         return chosen;
     }
 
-    private static (string Text, bool IsError) Objection(PgState state, byte option) => option switch
+    private static (string Text, bool IsError) FindRejection(PgState state, byte option) => option switch
     {
         Recovery when (state & NeedsRecovery) == 0 => ("doesn't require recovery", false),
         Recovery when (state & PgState.ForcedRecovery) != 0 => ("recovery already forced", true),
@@ -118,7 +118,7 @@ internal static class RecoveryCommands
                 continue;
             }
 
-            ShardedPgId[] groups = [.. led.Select(static shard => shard.Group)];
+            ShardedPgId[] groups = [.. led.Select(static shard => shard.Pg)];
             orders.Add(new OwnEffect.Send(led.Key, new MOSDForceRecovery(context.Map.OsdMap.Client.Fsid, groups, option)));
             text.Append($"instructing pg(s) [{string.Join(',', groups.Select(PrimaryShards.Text))}] on osd.{led.Key} to {what}; ");
         }

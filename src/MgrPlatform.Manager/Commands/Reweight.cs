@@ -20,7 +20,7 @@ internal sealed class Reweight(PgMapSnapshot map, ReweightOptions bounds)
 
     public int MaxOsds { get; init; } = 4;
 
-    public bool ByGroups { get; init; }
+    public bool ByPgs { get; init; }
 
     public bool NeverRaises { get; init; }
 
@@ -32,7 +32,7 @@ internal sealed class Reweight(PgMapSnapshot map, ReweightOptions bounds)
     /// <summary>Computes the changes, or returns Ceph's error message.</summary>
     public bool TryRun(out string refusal)
     {
-        var use = ByGroups ? UseByGroups(out refusal) : UseBySpace(out refusal);
+        var use = ByPgs ? UseByPgs(out refusal) : UseBySpace(out refusal);
         if (use is null)
         {
             return false;
@@ -132,13 +132,13 @@ internal sealed class Reweight(PgMapSnapshot map, ReweightOptions bounds)
         return use;
     }
 
-    private SortedDictionary<int, float>? UseByGroups(out string refusal)
+    private SortedDictionary<int, float>? UseByPgs(out string refusal)
     {
         var tree = CrushIndex.Of(map.OsdMap.Client.Crush);
         var groups = new Dictionary<int, int>();
         var weights = new Dictionary<int, double>();
         var copies = 0;
-        foreach (var (id, stat) in map.Groups)
+        foreach (var (id, stat) in map.Pgs)
         {
             if (Pools is not null && !Pools.Contains(id.Pool))
             {

@@ -51,7 +51,7 @@ internal static class ReweightCommands
             Overload = (int)Math.Min(overload, int.MaxValue),
             MaxChange = maxChange,
             MaxOsds = (int)Math.Min(maxOsds, int.MaxValue),
-            ByGroups = call.Prefix.EndsWith("by-pg", StringComparison.Ordinal),
+            ByPgs = call.Prefix.EndsWith("by-pg", StringComparison.Ordinal),
             NeverRaises = call.Arguments.Flag("no_increasing"),
             Pools = pools,
         };

@@ -20,7 +20,7 @@ internal static class SafetyCommands
             return OwnAnswer.Refuse(Errno.Invalid, "must specify one or more OSDs");
         }
 
-        var report = OfflineGroups.OfMost(
+        var report = OfflinePgs.OfLargestSafeSet(
             context.Map, osds, (int)Math.Clamp(call.Arguments.FindInteger("max") ?? 1, osds.Count, int.MaxValue));
         byte[] output = [.. call.Json(report.Write).Span, (byte)'\n'];
         if (report.UnknownCount > 0)

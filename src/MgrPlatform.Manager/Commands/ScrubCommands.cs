@@ -8,7 +8,7 @@ namespace MgrPlatform.Manager.Commands;
 /// <summary>Scrub, deep-scrub and repair of a PG, an OSD or a pool, sent as messages to the primary OSDs.</summary>
 internal static class ScrubCommands
 {
-    public static OwnAnswer OfGroup(CommandCall call, OwnContext context)
+    public static OwnAnswer OfPg(CommandCall call, OwnContext context)
     {
         var what = LastWord(call);
         var text = call.Arguments.Find("pgid") ?? "";
@@ -70,9 +70,9 @@ internal static class ScrubCommands
         }
 
         var shards = new PrimaryShards(map);
-        var led = context.Map.Groups
+        var led = context.Map.Pgs
             .Select(group => shards.Of(group.Key))
-            .ToLookup(static shard => shard.Primary, static shard => shard.Group);
+            .ToLookup(static shard => shard.Primary, static shard => shard.Pg);
         var lost = osds.Except(connected).ToArray();
         return Instruct(
             [.. connected.Select(osd => Order(context, osd, [.. led[osd]], what))],
@@ -90,7 +90,7 @@ internal static class ScrubCommands
 
         var shards = new PrimaryShards(context.Map.OsdMap);
         var byPrimary = groups.Select(shards.Of).Where(static shard => shard.Primary >= 0)
-            .ToLookup(static shard => shard.Primary, static shard => shard.Group);
+            .ToLookup(static shard => shard.Primary, static shard => shard.Pg);
         var orders = new List<OwnEffect>();
         foreach (var led in byPrimary.OrderBy(static group => group.Key))
         {

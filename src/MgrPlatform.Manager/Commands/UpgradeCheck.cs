@@ -12,8 +12,8 @@ internal static partial class UpgradeCheck
     public static OwnAnswer Answer(CommandCall call, OwnContext context)
     {
         var (bucket, wanted) = (call.Arguments.Find("crush_bucket") ?? "", call.Arguments.Find("ceph_version") ?? "");
-        var most = call.Arguments.FindInteger("max") ?? 0;
-        if (most < 0 || !ShortVersion().IsMatch(wanted))
+        var max = call.Arguments.FindInteger("max") ?? 0;
+        if (max < 0 || !ShortVersion().IsMatch(wanted))
         {
             return OwnAnswer.Refuse(
                 Errno.Invalid,
@@ -25,7 +25,7 @@ internal static partial class UpgradeCheck
             .ToDictionary(static daemon => daemon.Key.Id, static daemon => daemon.Metadata.GetValueOrDefault("ceph_version_short"));
         var unknown = osds.FindAll(osd => versions.GetValueOrDefault($"{osd}") is null);
         var done = osds.FindAll(osd => versions.GetValueOrDefault($"{osd}") == wanted);
-        var chosen = unknown.Count > 0 ? [] : Choose([.. osds.Except(done)], most == 0 ? long.MaxValue : most, context.Map);
+        var chosen = unknown.Count > 0 ? [] : Choose([.. osds.Except(done)], max == 0 ? long.MaxValue : max, context.Map);
         var report = call.Json(json =>
         {
             json.WriteStartObject();
@@ -54,14 +54,14 @@ internal static partial class UpgradeCheck
             throw new CommandException(Errno.Invalid, $"\"{bucket}\" is a {type}; specify a rack, chassis, host or OSD");
         }
 
-        int GroupsOf(int osd) => map.PgsByOsd.TryGetValue(osd, out var count) ? count.Acting + count.UpNotActing : 0;
-        List<int> osds = [.. tree.DevicesBelow(id).OrderBy(osd => (GroupsOf(osd), osd))];
+        int PgsOf(int osd) => map.PgsByOsd.TryGetValue(osd, out var count) ? count.Acting + count.UpNotActing : 0;
+        List<int> osds = [.. tree.DevicesBelow(id).OrderBy(osd => (PgsOf(osd), osd))];
         return osds.Count > 0 ? osds : throw new CommandException(Errno.NotFound, $"no osds found in crush bucket: \"{bucket}\"");
     }
 
-    private static List<int> Choose(List<int> candidates, long most, PgMapSnapshot map)
+    private static List<int> Choose(List<int> candidates, long max, PgMapSnapshot map)
     {
-        if (candidates.Count <= most && OfflineGroups.Of(map, candidates.ToHashSet()).IsSafe)
+        if (candidates.Count <= max && OfflinePgs.Of(map, candidates.ToHashSet()).IsSafe)
         {
             return candidates; // As it is for a failure domain: one walk over the groups, not one for each OSD.
         }
@@ -69,7 +69,7 @@ internal static partial class UpgradeCheck
         List<int> chosen = [];
         foreach (var osd in candidates)
         {
-            if (chosen.Count < most && OfflineGroups.Of(map, chosen.Append(osd).ToHashSet()).IsSafe)
+            if (chosen.Count < max && OfflinePgs.Of(map, chosen.Append(osd).ToHashSet()).IsSafe)
             {
                 chosen.Add(osd);
             }

@@ -10,7 +10,7 @@ internal static class CounterDelta
 {
     public static byte[] Encode(ReadOnlySpan<ulong> older, ReadOnlySpan<ulong> newer)
     {
-        var longest = newer.Length * ShortNumbers.Longest;
+        var longest = newer.Length * ShortNumbers.MaxLength;
         Span<byte> buffer = longest <= 4096 ? stackalloc byte[longest] : new byte[longest];
         var (used, zeros) = (0, 0);
         for (var i = 0; i < newer.Length; i++)

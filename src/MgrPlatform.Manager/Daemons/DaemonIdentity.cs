@@ -7,7 +7,7 @@ namespace MgrPlatform.Manager.Daemons;
 /// <summary>Decides which daemon a peer may report as. Its identity comes from its ticket, not from its messages.</summary>
 internal static class DaemonIdentity
 {
-    private const int LongestName = 512;
+    private const int MaxNameLength = 512;
 
     private static readonly string[] CephTypes = ["mon", "mds", "osd", "mgr"];
 
@@ -25,7 +25,7 @@ internal static class DaemonIdentity
     }
 
     /// <summary>Names go into logs, tables and the service map.</summary>
-    private static bool IsName(string text) => text.Length <= LongestName && ControlCharacters.Replace(text) == text;
+    private static bool IsName(string text) => text.Length <= MaxNameLength && ControlCharacters.Replace(text) == text;
 
     private static bool IsItself(EntityName peer, DaemonKey key) => peer.Type switch
     {

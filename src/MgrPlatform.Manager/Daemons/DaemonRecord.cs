@@ -46,13 +46,13 @@ internal sealed class DaemonRecord
     }
 
     /// <summary>When it was last seen, in seconds since 1970.</summary>
-    public double LastHeard { get; set; }
+    public double LastSeen { get; set; }
 
     /// <summary>Its metadata must be fetched from the monitors, because it has started or was not known before.</summary>
     public bool NeedsMetadata { get; set; }
 
     /// <summary>When it last reported its status, in seconds since 1970.</summary>
-    public double StatusHeard { get; set; }
+    public double StatusReceivedAt { get; set; }
 
     public IReadOnlyList<DaemonHealthMetric> HealthMetrics { get; set; } = [];
 

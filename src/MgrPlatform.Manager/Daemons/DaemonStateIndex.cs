@@ -94,7 +94,7 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
             record = _records.GetOrAdd(key, static key => new DaemonRecord(key));
             record.Owner = session;
             record.Registrant = open.ServiceDaemon ? session.Peer.Name : null;
-            record.LastHeard = now;
+            record.LastSeen = now;
             session.Record = record;
             session.Layout = CounterLayout.Empty;
             session.IsService = open.ServiceDaemon;
@@ -108,7 +108,7 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
         {
             record.SetMetadata(open.ServiceMetadata!);
             record.SetStatus(open.ServiceStatus!);
-            record.StatusHeard = now;
+            record.StatusReceivedAt = now;
             services.Register(key, session.Peer.Gid, session.Peer.Address, open.ServiceMetadata!, now);
         }
 
@@ -136,7 +136,7 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
             AddReading(record, session.Layout, report.Packed.Span, now);
         }
 
-        record.LastHeard = now;
+        record.LastSeen = now;
         TakeStatus(session, record, report, now);
         Queries.Report(session.Peer.Name.Type, report, now);
         Interlocked.Increment(ref _version);
@@ -152,7 +152,7 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
         }
 
         var record = session.Record!;
-        record.LastHeard = now;
+        record.LastSeen = now;
         if (update.Metadata is null)
         {
             return default;
@@ -290,10 +290,10 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
         _records.Values.SelectMany(static record => record.Config?.Values.Keys ?? []).ToImmutableSortedSet(StringComparer.Ordinal);
 
     /// <summary>The status that services reported, and when they were last seen.</summary>
-    public IReadOnlyList<(DaemonState Daemon, double StatusHeard, double Heard)> Services() =>
+    public IReadOnlyList<(DaemonState Daemon, double StatusReceivedAt, double LastSeen)> Services() =>
         [.. Records
             .Where(static record => record.Owner is { IsService: true })
-            .Select(static record => (record.State, record.StatusHeard, record.LastHeard))];
+            .Select(static record => (record.State, record.StatusReceivedAt, record.LastSeen))];
 
     private int ServicesOf(EntityName name, DaemonKey besides) =>
         _records.Values.Count(record => record.Registrant == name && record.Key != besides);
@@ -348,12 +348,12 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
         if (report.DaemonStatus is { } status)
         {
             record.SetStatus(status);
-            record.StatusHeard = now;
+            record.StatusReceivedAt = now;
         }
 
         if (session.IsService)
         {
-            services.Heard(record.Key, now);
+            services.MarkSeen(record.Key, now);
         }
 
         if (report.TaskStatus is { } tasks && (tasks.Count > 0 || record.TaskStatus.Count > 0))

@@ -7,7 +7,7 @@ namespace MgrPlatform.Manager.Daemons;
 internal sealed class PerfQueryRows(PerfQuery query)
 {
     // As JSON they fit into one message to the module.
-    private const int MostBytes = 12 * 1024 * 1024;
+    private const int MaxBytes = 12 * 1024 * 1024;
     private const int BytesOfACounter = 44;
     private const int BytesOfARow = 64;
 
@@ -67,7 +67,7 @@ internal sealed class PerfQueryRows(PerfQuery query)
         {
             var bytes = BytesOfARow + (query.Counters.Length * BytesOfACounter)
                 + key.Sum(static groups => groups.Sum(static group => (6L * group.Length) + 3)); // Any letter may need an escape.
-            if (_bytes + bytes > MostBytes)
+            if (_bytes + bytes > MaxBytes)
             {
                 return null;
             }

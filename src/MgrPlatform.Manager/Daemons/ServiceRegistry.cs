@@ -14,10 +14,10 @@ public sealed class ServiceRegistry
         ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
 
     // An update that the monitors have not confirmed within this time is resent.
-    private const double ConfirmPatience = 10;
+    private const double ConfirmTimeout = 10;
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<DaemonKey, double> _heard = [];
+    private readonly Dictionary<DaemonKey, double> _lastSeen = [];
     private ImmutableSortedDictionary<string, ImmutableSortedDictionary<string, ServiceDaemon>> _services =
         ImmutableSortedDictionary.Create<string, ImmutableSortedDictionary<string, ServiceDaemon>>(StringComparer.Ordinal);
 
@@ -61,7 +61,7 @@ public sealed class ServiceRegistry
                 StringComparer.Ordinal);
             foreach (var key in Keys(_services))
             {
-                _heard[key] = now; // It has the grace time from now on to report to us.
+                _lastSeen[key] = now; // It has the grace time from now on to report to us.
             }
 
             foreach (var (key, daemon) in added
@@ -85,15 +85,15 @@ public sealed class ServiceRegistry
                 isSame ? known!.StartStamp : Time(now),
                 metadata,
                 known?.TaskStatus ?? NoTexts));
-            _heard[key] = now;
+            _lastSeen[key] = now;
         }
     }
 
-    public void Heard(DaemonKey key, double now)
+    public void MarkSeen(DaemonKey key, double now)
     {
         lock (_lock)
         {
-            _heard[key] = now;
+            _lastSeen[key] = now;
         }
     }
 
@@ -102,7 +102,7 @@ public sealed class ServiceRegistry
     {
         lock (_lock)
         {
-            _heard[key] = now;
+            _lastSeen[key] = now;
             var known = Find(key) ?? new ServiceDaemon(gid, address, _epoch + 1, Time(now), NoTexts, NoTexts);
             Set(key, known with { TaskStatus = status });
         }
@@ -112,7 +112,7 @@ public sealed class ServiceRegistry
     {
         lock (_lock)
         {
-            _heard.Remove(key);
+            _lastSeen.Remove(key);
             if (Find(key) is not null)
             {
                 var daemons = _services[key.Type].Remove(key.Id);
@@ -127,7 +127,7 @@ public sealed class ServiceRegistry
     {
         lock (_lock)
         {
-            return [.. Keys(_services).Where(key => now - _heard.GetValueOrDefault(key) > grace)];
+            return [.. Keys(_services).Where(key => now - _lastSeen.GetValueOrDefault(key) > grace)];
         }
     }
 
@@ -148,7 +148,7 @@ public sealed class ServiceRegistry
                 _epoch = Math.Max(_epoch, _confirmed) + 1;
                 _modified = Time(now);
             }
-            else if (_confirmed >= _epoch || now - _sentAt < ConfirmPatience)
+            else if (_confirmed >= _epoch || now - _sentAt < ConfirmTimeout)
             {
                 return null;
             }

@@ -28,14 +28,14 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly ManagerOptions _options;
-    private readonly Func<TellWords, ActiveTerm> _openTerm;
+    private readonly Func<ManagerTellCommands, ActiveTerm> _openTerm;
     private readonly ILogger _logger;
     private readonly TimeProvider _time;
     private readonly long _started;
     private readonly MonitorLogin _login;
     private readonly MonitorClient _monitors;
     private readonly RunningOptions _running;
-    private readonly TellWords _tell;
+    private readonly ManagerTellCommands _tell;
     private readonly ClusterIdentity _identity;
     private readonly RoleMachine _machine;
     private readonly MonitorQueries _queries;
@@ -57,7 +57,8 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
     private string? _mapProblem;
 
     internal ManagerDaemon(
-        ManagerOptions options, MonitorLogin login, MonitorClient monitors, RunningOptions running, Func<TellWords, ActiveTerm> openTerm,
+        ManagerOptions options, MonitorLogin login, MonitorClient monitors, RunningOptions running,
+        Func<ManagerTellCommands, ActiveTerm> openTerm,
         ILoggerFactory loggers)
     {
         (_options, _login, _monitors, _running, _openTerm, _time) = (options, login, monitors, running, openTerm, options.Time);
@@ -67,7 +68,7 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
         _running.Noticed += notice => Log.Notice(_logger, notice);
         _running.Changed += FollowOptions;
         FollowOptions();
-        _tell = new TellWords(_running, Status, Counters);
+        _tell = new ManagerTellCommands(_running, Status, Counters);
         _meter = ManagerMeter.Create(_identity.ManagerId, Counters);
         _machine = new RoleMachine(options.Role, options.Configuration.Name.Id, monitors.Maps.MonMap!.Fsid);
         _queries = new MonitorQueries(monitors, login.Facts, Post, _time, _logger);
@@ -84,7 +85,7 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
                         new ClusterLogEntry("audit", "warning", $"from='{peer}': access denied: {reason}")),
                 },
                 // Clients check this first, and a standby must report that it is a standby.
-                () => TellWords.With(Commands),
+                () => ManagerTellCommands.With(Commands),
                 ExecuteAsync,
                 loggers.CreateLogger<AdminSocketServer>(),
                 _time);
@@ -118,7 +119,7 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        _listening = _monitors.Listen(Hear);
+        _listening = _monitors.Listen(OnEvent);
         _changing = PrepareAsync();
         _loop = Log.OnFailureAsync(_logger, _identity.ManagerId, Task.Run(RunAsync));
         var version = Assembly.GetEntryAssembly()?.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "";
@@ -224,7 +225,7 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
         };
     }
 
-    private void Hear(MonitorEvent told)
+    private void OnEvent(MonitorEvent told)
     {
         _term?.Fence.Follow(told);
         _queries.Follow(told);

@@ -61,7 +61,7 @@ internal static class ManagerServices
         .AddScoped<IModuleBackend>(static s => s.Get<ManagerBackend>());
 
     // The term owns its scope, because it must still follow the monitors while the modules stop.
-    private static ActiveTerm OpenTerm(AsyncServiceScope scope, TellWords tell)
+    private static ActiveTerm OpenTerm(AsyncServiceScope scope, ManagerTellCommands tell)
     {
         var s = scope.ServiceProvider;
         return new ActiveTerm(

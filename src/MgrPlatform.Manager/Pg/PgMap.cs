@@ -14,13 +14,13 @@ namespace MgrPlatform.Manager.Pg;
 public sealed class PgMap
 {
     // Ceph's monitors allow 65536. A count above this limit in a map is not trusted.
-    private const uint GroupsPerPoolLimit = 1 << 20;
+    private const uint MaxPgsPerPool = 1 << 20;
 
     private readonly PgMapOptions _options;
     private readonly UTime _started;
     private readonly SortedDictionary<long, PoolAccount> _pools = [];
     private readonly Dictionary<int, OsdStat> _osds = [];
-    private readonly GroupTally _tally = new();
+    private readonly PgTally _tally = new();
     private readonly StatDelta _delta;
     private readonly HashSet<int> _reported = [];
 
@@ -63,7 +63,7 @@ public sealed class PgMap
         var options = new PgMapOptions { CollectionTimeout = TimeSpan.Zero };
         var restored = new PgMap(options, image.Stamp) { IsReady = true, _version = (long)image.MapVersion - 1 };
         restored.FollowPools(map);
-        foreach (var (id, stat) in image.Groups)
+        foreach (var (id, stat) in image.Pgs)
         {
             restored._pools[id.Pool].Set(id.Seed, stat);
         }
@@ -90,7 +90,7 @@ public sealed class PgMap
         }
 
         NoteOsd(osd, report.OsdStat, map);
-        var taken = TakeGroups(osd, report);
+        var taken = TakePgs(osd, report);
 
         foreach (var (pool, statfs) in report.Pools)
         {
@@ -161,17 +161,17 @@ public sealed class PgMap
     /// <summary>
     /// PGs are accounted at once, while their statistics are in the CPU's cache. The last snapshot keeps its own arrays and sums.
     /// </summary>
-    private int TakeGroups(int osd, MPGStats report)
+    private int TakePgs(int osd, MPGStats report)
     {
         var taken = 0;
         foreach (var (id, stat) in report.PgStats)
         {
-            if (stat.ActingPrimary != osd || !_pools.TryGetValue(id.Pool, out var pool) || id.Seed >= pool.Groups.Length)
+            if (stat.ActingPrimary != osd || !_pools.TryGetValue(id.Pool, out var pool) || id.Seed >= pool.Pgs.Length)
             {
                 continue;
             }
 
-            var known = pool.Groups[(int)id.Seed];
+            var known = pool.Pgs[(int)id.Seed];
             if (!IsNewer(stat, known))
             {
                 continue;
@@ -329,7 +329,7 @@ public sealed class PgMap
                 _pools[id] = pool = new PoolAccount(id, _options, _tally);
             }
 
-            pool.Resize((int)Math.Min(settings.PgCount, GroupsPerPoolLimit), modified);
+            pool.Resize((int)Math.Min(settings.PgCount, MaxPgsPerPool), modified);
         }
     }
 
@@ -354,9 +354,9 @@ public sealed class PgMap
             }
         }
 
-        foreach (var (id, stat) in earlier.Groups)
+        foreach (var (id, stat) in earlier.Pgs)
         {
-            if (_pools.TryGetValue(id.Pool, out var pool) && id.Seed < pool.Groups.Length)
+            if (_pools.TryGetValue(id.Pool, out var pool) && id.Seed < pool.Pgs.Length)
             {
                 pool.Set(id.Seed, stat);
             }
@@ -367,10 +367,10 @@ public sealed class PgMap
     {
         foreach (var (_, pool) in _pools)
         {
-            for (var seed = 0; seed < pool.Groups.Length; seed++)
+            for (var seed = 0; seed < pool.Pgs.Length; seed++)
             {
                 var primary = pool.CheckFields[seed].ActingPrimary;
-                if (primary != -1 && !map.IsUp(primary) && pool.Groups[seed] is var stat && (stat.State & PgState.Stale) == 0)
+                if (primary != -1 && !map.IsUp(primary) && pool.Pgs[seed] is var stat && (stat.State & PgState.Stale) == 0)
                 {
                     pool.Set((uint)seed, stat with { State = stat.State | PgState.Stale, LastUnstale = now });
                 }

@@ -89,15 +89,15 @@ public sealed class PgMapSnapshot
     public IReadOnlyDictionary<long, SnapInterval[]> PurgedSnaps => _purgedSnaps.Value;
 
     /// <summary>All PGs, by pool and number.</summary>
-    public IEnumerable<KeyValuePair<PgId, PgStat>> Groups
+    public IEnumerable<KeyValuePair<PgId, PgStat>> Pgs
     {
         get
         {
             foreach (var pool in Pools)
             {
-                for (var seed = 0; seed < pool.Groups.Count; seed++)
+                for (var seed = 0; seed < pool.Pgs.Count; seed++)
                 {
-                    yield return new(new PgId(pool.Id, (uint)seed), pool.Groups[seed]);
+                    yield return new(new PgId(pool.Id, (uint)seed), pool.Pgs[seed]);
                 }
             }
         }
@@ -116,13 +116,13 @@ public sealed class PgMapSnapshot
         return null;
     }
 
-    public PgStat? Find(PgId id) => PoolOf(id.Pool) is { } pool && id.Seed < pool.Groups.Count ? pool.Groups[(int)id.Seed] : null;
+    public PgStat? Find(PgId id) => PoolOf(id.Pool) is { } pool && id.Seed < pool.Pgs.Count ? pool.Pgs[(int)id.Seed] : null;
 
     /// <summary>As <c>ceph pg getmap</c> hands it out.</summary>
     public PgMapImage ToImage() => new()
     {
         MapVersion = (ulong)Version,
-        Groups = new OrderedDictionary<PgId, PgStat>(Groups),
+        Pgs = new OrderedDictionary<PgId, PgStat>(Pgs),
         Osds = Osds,
         Stamp = Stamp,
         PoolStatfs = new OrderedDictionary<(long Pool, int Osd), StoreStatfs>(

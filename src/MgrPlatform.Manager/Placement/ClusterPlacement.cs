@@ -21,7 +21,7 @@ internal sealed class ClusterPlacement(OsdMapHistory maps) : IPlacement
     private readonly Lock _lock = new();
     private readonly List<PgMapper> _recentFirst = [];
 
-    public IReadOnlyList<GroupPlacement>? FindGroups(long pool, uint? seed, OsdMapDraft draft)
+    public IReadOnlyList<PlacedPg>? FindPgs(long pool, uint? seed, OsdMapDraft draft)
     {
         if (MapperOf(draft.Epoch) is not { } mapper || !mapper.OsdMap.Client.Pools.TryGetValue(pool, out var settings))
         {
@@ -95,11 +95,11 @@ internal sealed class ClusterPlacement(OsdMapHistory maps) : IPlacement
         return ReferenceEquals(drafted, mapper.OsdMap) ? mapper : new PgMapper(drafted, mapper);
     }
 
-    private static GroupPlacement[] Read(PgMapper mapper, long pool, uint first, uint count)
+    private static PlacedPg[] Read(PgMapper mapper, long pool, uint first, uint count)
     {
         mapper.Compute(pool);
         var pgs = mapper.OpenPool(pool);
-        var groups = new GroupPlacement[count];
+        var groups = new PlacedPg[count];
         for (var i = 0u; i < count; i++)
         {
             pgs.MoveTo(first + i);
@@ -109,7 +109,7 @@ internal sealed class ClusterPlacement(OsdMapHistory maps) : IPlacement
         return groups;
     }
 
-    private static GroupPlacement Convert(PgPlacement found) => new(found.Up, found.UpPrimary, found.Acting, found.ActingPrimary);
+    private static PlacedPg Convert(PgPlacement found) => new(found.Up, found.UpPrimary, found.Acting, found.ActingPrimary);
 
     private ModuleCallException NotKept(long epoch) => new(
         -Errno.Stale,

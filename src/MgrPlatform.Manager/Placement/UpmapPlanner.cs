@@ -14,8 +14,8 @@ internal sealed class UpmapPlanner
 {
     private readonly OsdMap _map;
     private readonly Dictionary<int, Load> _loads = [];
-    private readonly HashSet<Group> _excepted = [];
-    private readonly HashSet<Group> _changed = [];
+    private readonly HashSet<Pg> _excepted = [];
+    private readonly HashSet<Pg> _changed = [];
 
     /// <exception cref="Wire.Encoding.WireFormatException">The map's CRUSH buckets do not form trees.</exception>
     public UpmapPlanner(OsdMap map, IReadOnlyCollection<long> pools)
@@ -93,12 +93,12 @@ internal sealed class UpmapPlanner
         {
             var pg = new PgId(id, seed);
             pgs.MoveTo(seed);
-            var group = new Group(pg, [.. pgs.Crush], [.. pgs.Upmapped], _map.Client.PgUpmap.ContainsKey(pg) ? null : standIns);
+            var group = new Pg(pg, [.. pgs.Crush], [.. pgs.Upmapped], _map.Client.PgUpmap.ContainsKey(pg) ? null : standIns);
             foreach (var osd in pgs.Upmapped)
             {
                 if (osd != CrushMapper.NoDevice)
                 {
-                    LoadOf(osd).Groups.Add(group);
+                    LoadOf(osd).Pgs.Add(group);
                 }
             }
 
@@ -156,7 +156,7 @@ internal sealed class UpmapPlanner
                     return false;
                 }
 
-                if (from.Groups.Where(group => group.MayMove(from.Osd, to.Osd)).MinBy(group => group.ExceptionsAfter(from.Osd, to.Osd))
+                if (from.Pgs.Where(group => group.MayMove(from.Osd, to.Osd)).MinBy(group => group.ExceptionsAfter(from.Osd, to.Osd))
                     is { } group)
                 {
                     Move(group, from, to);
@@ -168,11 +168,11 @@ internal sealed class UpmapPlanner
         return false;
     }
 
-    private void Move(Group group, Load from, Load to)
+    private void Move(Pg group, Load from, Load to)
     {
         group.Move(from.Osd, to.Osd);
-        from.Groups.Remove(group);
-        to.Groups.Add(group);
+        from.Pgs.Remove(group);
+        to.Pgs.Add(group);
         _changed.Add(group);
         if (group.HasExceptions)
         {
@@ -189,17 +189,17 @@ internal sealed class UpmapPlanner
     {
         public int Osd => osd;
 
-        public List<Group> Groups { get; } = [];
+        public List<Pg> Pgs { get; } = [];
 
         public double Share { get; set; }
 
-        public double Deviation => Groups.Count - Share;
+        public double Deviation => Pgs.Count - Share;
     }
 
     /// <param name="crush">Where CRUSH has it.</param>
     /// <param name="now">Where it is with its exceptions.</param>
     /// <param name="standIns">Null for a PG whose whole mapping was set manually.</param>
-    private sealed class Group(PgId id, int[] crush, int[] now, StandIns? standIns)
+    private sealed class Pg(PgId id, int[] crush, int[] now, StandIns? standIns)
     {
         // Upmaps replace OSDs sequentially, so they cannot move one OSD to the position where CRUSH chose another.
         private readonly bool _isPlain = crush.AsSpan().SequenceEqual(now) || IsPlain(crush, now);

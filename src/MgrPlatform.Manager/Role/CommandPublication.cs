@@ -26,7 +26,7 @@ internal sealed class CommandPublication(RoleOptions options)
     public CommandPhase Phase { get; private set; } = CommandPhase.Withheld;
 
     /// <summary>Whether the next beacon reports the manager as available.</summary>
-    public bool SaysAvailable => Phase is CommandPhase.Offered or CommandPhase.Published;
+    public bool ReportsAvailable => Phase is CommandPhase.Offered or CommandPhase.Published;
 
     /// <summary>What the next beacon lists.</summary>
     public IReadOnlyList<MonCommand> Listed => Phase switch
@@ -107,7 +107,7 @@ internal sealed class CommandPublication(RoleOptions options)
         }
 
         if (Phase != CommandPhase.Published || _changedFirst is not { } first
-            || (now - _changedLast < options.TableQuiet && now - first < options.TablePatience))
+            || (now - _changedLast < options.TableQuiet && now - first < options.TableTimeout))
         {
             return false;
         }

@@ -129,7 +129,7 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
         : [];
 
     /// <summary>Modules already write to the cluster while the manager is starting.</summary>
-    private bool IsInCharge => Role is ManagerRole.Starting or ManagerRole.Active;
+    private bool IsStartingOrActive => Role is ManagerRole.Starting or ManagerRole.Active;
 
     private bool IsNamed => _gid != 0 && _map is { } map && map.ActiveGid == _gid;
 
@@ -225,7 +225,7 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
 
     private void Advance(TimeSpan now, ICollection<RoleEffect> effects)
     {
-        if (Role == ManagerRole.Starting && _isStarted && (_isSettled || now - _startedAt >= options.SettlePatience))
+        if (Role == ManagerRole.Starting && _isStarted && (_isSettled || now - _startedAt >= options.SettleTimeout))
         {
             Role = ManagerRole.Active;
             _commands.Offer();
@@ -237,7 +237,7 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
     {
         Advance(now, effects);
         // A client unknown to the monitors could still write after a failover. The changes of one tick share one beacon.
-        var isAtOnce = (Role == ManagerRole.Active && _commands.Tick(_takeTables, now)) || (IsInCharge && _hasNews);
+        var isAtOnce = (Role == ManagerRole.Active && _commands.Tick(_takeTables, now)) || (IsStartingOrActive && _hasNews);
         if (isAtOnce || _lastBeacon is not { } last || now - last >= options.BeaconInterval)
         {
             Beacon(now, effects);
@@ -253,7 +253,7 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
         }
 
         _lastBeacon = now;
-        _hasNews &= !IsInCharge; // A standby's beacon has none.
+        _hasNews &= !IsStartingOrActive; // A standby's beacon has none.
 
         // mgrp monitors accept new options at any time.
         var modules = _takeTables ? _modules.Wanted : _modules.Next(Known);
@@ -261,7 +261,7 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
         {
             ServerAddresses = Role == ManagerRole.Active ? _addresses : EntityAddressVector.Empty,
             Gid = _gid,
-            Available = _commands.SaysAvailable,
+            Available = _commands.ReportsAvailable,
             Name = name,
             Fsid = fsid,
             ModuleNames = [.. modules.Select(static module => module.Name)],
@@ -270,8 +270,8 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
             Services = Role == ManagerRole.Active ? _services : ReadOnlyDictionary<string, string>.Empty,
             Modules = modules,
             Features = Features.Default,
-            ClientAddresses = IsInCharge ? [.. _clients.Select(static client => client.Value)] : [],
-            ClientNames = IsInCharge ? [.. _clients.Select(static client => client.Key)] : [],
+            ClientAddresses = IsStartingOrActive ? [.. _clients.Select(static client => client.Value)] : [],
+            ClientNames = IsStartingOrActive ? [.. _clients.Select(static client => client.Key)] : [],
         }));
     }
 }

@@ -13,7 +13,7 @@ public sealed record RoleOptions
 
     /// <summary>How long a newly active manager waits for its modules before it reports itself available.</summary>
     [Range(typeof(TimeSpan), "00:00:00", "00:01:00")]
-    public TimeSpan SettlePatience { get; init; } = TimeSpan.FromSeconds(5);
+    public TimeSpan SettleTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>Changes to the command table within this time are batched.</summary>
     [Range(typeof(TimeSpan), "00:00:00", "00:00:10")]
@@ -21,7 +21,7 @@ public sealed record RoleOptions
 
     /// <summary>But none waits longer than this.</summary>
     [Range(typeof(TimeSpan), "00:00:00", "00:01:00")]
-    public TimeSpan TablePatience { get; init; } = TimeSpan.FromSeconds(3);
+    public TimeSpan TableTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
     /// <summary>Between two publications of the table to Ceph's monitors: each makes new clients wait for a second.</summary>
     [Range(typeof(TimeSpan), "00:00:00", "00:10:00")]

@@ -28,7 +28,7 @@ public sealed partial class DaemonServer(
 {
     private static readonly TimeSpan Silence = TimeSpan.FromMinutes(10);
 
-    private readonly SayOnce _sayOnce = new(Silence, time);
+    private readonly LogThrottle _logThrottle = new(Silence, time);
     private readonly CancellationTokenSource _stopping = new();
     private readonly ConcurrentDictionary<Task, byte> _commands = [];
     private readonly Lock _configuring = new();
@@ -108,7 +108,7 @@ public sealed partial class DaemonServer(
         catch (WireFormatException error)
         {
             var name = Name(peer);
-            if (_sayOnce.ShouldSay($"wire {name}"))
+            if (_logThrottle.ShouldLog($"wire {name}"))
             {
                 Log.WireError(logger, name, error.Message);
             }
@@ -217,7 +217,7 @@ public sealed partial class DaemonServer(
 
         peer.OpenedAs = peer.Session.Key;
         _connections[peer.OpenedAs!.Value] = connection;
-        if (_sayOnce.ShouldSay($"open {Name(peer)}"))
+        if (_logThrottle.ShouldLog($"open {Name(peer)}"))
         {
             Log.Opened(logger, Name(peer)); // One whose connection flaps says so once a while.
         }
@@ -241,7 +241,7 @@ public sealed partial class DaemonServer(
         if (outcome.Refusal is { } refusal)
         {
             // Keyed by the authenticated name, because the claimed name may differ each time.
-            if (_sayOnce.ShouldSay($"refusal {peer.Identity.Name}"))
+            if (_logThrottle.ShouldLog($"refusal {peer.Identity.Name}"))
             {
                 Log.Refused(logger, refusal);
             }
@@ -264,7 +264,7 @@ public sealed partial class DaemonServer(
         if (name.Type == EntityType.Osd && int.TryParse(name.Id, NumberStyles.None, CultureInfo.InvariantCulture, out var osd))
         {
             await owner.OnPgStatsAsync(osd, stats);
-            Counters.CountGroupReport();
+            Counters.CountPgReport();
         }
         else
         {
@@ -285,7 +285,7 @@ public sealed partial class DaemonServer(
         if (all > current.Commands || own > current.CommandsPerConnection)
         {
             End(peer);
-            if (_sayOnce.ShouldSay($"commands {Name(peer)}"))
+            if (_logThrottle.ShouldLog($"commands {Name(peer)}"))
             {
                 Log.TooManyCommands(logger, Name(peer));
             }

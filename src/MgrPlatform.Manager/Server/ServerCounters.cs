@@ -4,7 +4,7 @@ namespace MgrPlatform.Manager.Server;
 public sealed class ServerCounters
 {
     private long _reports;
-    private long _groupReports;
+    private long _pgReports;
     private long _commands;
     private long _failedCommands;
     private long _commandTicks;
@@ -13,7 +13,7 @@ public sealed class ServerCounters
     public long Reports => Interlocked.Read(ref _reports);
 
     /// <summary>Reports of OSDs on their placement groups.</summary>
-    public long GroupReports => Interlocked.Read(ref _groupReports);
+    public long PgReports => Interlocked.Read(ref _pgReports);
 
     /// <summary>Commands that were answered, failed ones included.</summary>
     public long Commands => Interlocked.Read(ref _commands);
@@ -25,7 +25,7 @@ public sealed class ServerCounters
 
     internal void CountReport() => Interlocked.Increment(ref _reports);
 
-    internal void CountGroupReport() => Interlocked.Increment(ref _groupReports);
+    internal void CountPgReport() => Interlocked.Increment(ref _pgReports);
 
     internal void CountCommand(TimeSpan took, bool isSuccess)
     {

@@ -43,10 +43,10 @@ public sealed record ManagerOptions
     public Func<Func<string, string?>, ListenRange>? ChooseAddress { get; init; }
 
     /// <summary>A new active manager waits this long for the first maps before modules start without them.</summary>
-    public TimeSpan MapPatience { get; init; } = TimeSpan.FromSeconds(5);
+    public TimeSpan MapTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>A command whose module has not loaded yet waits this long.</summary>
-    public TimeSpan CommandPatience { get; init; } = TimeSpan.FromSeconds(20);
+    public TimeSpan CommandTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
     /// <summary>How often and how soon a module that fails is restarted.</summary>
     public RestartBudget Restarts { get; init; } = new();

@@ -11,7 +11,7 @@ namespace MgrPlatform.Manager.State;
 /// </summary>
 internal static class RealNumbers
 {
-    private const int LongestName = 64;
+    private const int MaxNameLength = 64;
 
     private static readonly FrozenSet<string> Names = new[]
     {
@@ -54,7 +54,7 @@ internal static class RealNumbers
         var isReal = false;
         var inPoolWeights = false; // Its members are named after pools, and hold only weights.
         var names = Names.GetAlternateLookup<ReadOnlySpan<char>>();
-        Span<char> name = stackalloc char[LongestName];
+        Span<char> name = stackalloc char[MaxNameLength];
         while (reader.Read())
         {
             if (reader.TokenType == JsonTokenType.PropertyName)

@@ -41,7 +41,7 @@ internal sealed partial class ActiveTerm
             static type => type.Key,
             static IReadOnlyDictionary<string, ServiceDaemonStatus> (type) => type.ToDictionary(
                 static service => service.Daemon.Key.Id,
-                static service => new ServiceDaemonStatus(Time(service.StatusHeard), Time(service.Heard), service.Daemon.Status),
+                static service => new ServiceDaemonStatus(Time(service.StatusReceivedAt), Time(service.LastSeen), service.Daemon.Status),
                 StringComparer.Ordinal),
             StringComparer.Ordinal),
         StringComparer.Ordinal);

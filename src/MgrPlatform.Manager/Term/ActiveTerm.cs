@@ -61,8 +61,8 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     private readonly DaemonServer _server;
     private readonly CommandDispatcher _dispatcher;
     private readonly CommandAudit _audit;
-    private readonly AdminSocketWords _words;
-    private readonly TellWords _ownWords;
+    private readonly AdminSocketBuiltins _builtins;
+    private readonly ManagerTellCommands _tellCommands;
     private readonly RunningOptions _running;
     private readonly MetadataFetcher _metadata;
     private readonly MonitorWatch _watch;
@@ -83,12 +83,12 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     private bool _isActive; // As the loop knows it.
 
     public ActiveTerm(
-        IAsyncDisposable scope, ManagerOptions options, ListenRange place, RunningOptions running, TellWords tell,
+        IAsyncDisposable scope, ManagerOptions options, ListenRange place, RunningOptions running, ManagerTellCommands tell,
         MonitorClient monitors, DaemonClient client, TermFence fence, ClusterCommands sender,
         ServiceRegistry services, DaemonStateIndex daemons, ClusterState state, ManagerBackend backend, ModuleHost host,
         ILoggerFactory loggers)
     {
-        (_options, _monitors, _running, _ownWords, _time, Fence) = (options, monitors, running, tell, options.Time, fence);
+        (_options, _monitors, _running, _tellCommands, _time, Fence) = (options, monitors, running, tell, options.Time, fence);
         (_scope, _place, _services, _daemons, _state, Backend, Host) = (scope, place, services, daemons, state, backend, host);
         _logger = loggers.CreateLogger<ActiveTerm>();
         _daemons.Queries.Changed += () => Post(new TermInput.QueriesChanged());
@@ -100,9 +100,9 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         _learner = new OptionLearner(running, options.StateDirectory, sender.SendOwnAsync, _logger);
         _commandLearner = new CommandLearner(monitors, Host, _time, _logger, _stopping.Token);
         var executor = new OwnCommandExecutor(OwnContext, Connections, sender.SendOwnAsync, new MonitorOptionFetcher(client).FetchAsync);
-        _dispatcher = sender.Dispatcher = new CommandDispatcher(Host, executor, options.CommandPatience, _time);
+        _dispatcher = sender.Dispatcher = new CommandDispatcher(Host, executor, options.CommandTimeout, _time);
         _audit = new CommandAudit(line => sender.Log(new ClusterLogEntry("audit", "info", line)));
-        _words = new AdminSocketWords(() => backend.Identity.CephVersion, () => TellWords.With(_dispatcher.Table));
+        _builtins = new AdminSocketBuiltins(() => backend.Identity.CephVersion, () => ManagerTellCommands.With(_dispatcher.Table));
         _steering = new PoolSteering(sender.SendOwnAsync, loggers.CreateLogger<PoolSteering>());
         _metadata = new MetadataFetcher(monitors, _daemons, Post, _logger, _stopping.Token);
         _watch = new MonitorWatch(_state, Backend.Apply, _logger);
@@ -145,7 +145,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         _listening = _monitors.Listen(told =>
         {
             Backend.Keys.Apply(told);
-            Post(new TermInput.Told(told));
+            Post(new TermInput.FromMonitor(told));
         });
         Backend.Keys.SetOptions(_monitors.Maps.Config, isReplay: true);
         _running.Changed += Reconfigure;
@@ -220,7 +220,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         Backend.Announce(new BackendEvent.Notified(NotifyTypes.PerfSchemaUpdate, JsonValue.Create(daemon.ToString()), 0));
 
     public Task<CommandResult> ExecuteAsync(CommandRequest request, bool isTell, CancellationToken cancellationToken) =>
-        isTell && (_ownWords.TryAnswer(_audit.Watch(request)) ?? _words.TryAnswer(request)) is { } answer
+        isTell && (_tellCommands.TryAnswer(_audit.Watch(request)) ?? _builtins.TryAnswer(request)) is { } answer
             ? Task.FromResult(answer)
             : _dispatcher.ExecuteAsync(_audit.Watch(request), cancellationToken);
 
@@ -273,11 +273,11 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     {
         try
         {
-            await _hasMaps.Task.WaitAsync(_options.MapPatience, _time, cancellationToken);
+            await _hasMaps.Task.WaitAsync(_options.MapTimeout, _time, cancellationToken);
         }
         catch (TimeoutException)
         {
-            Log.MapsLate(_logger, _options.MapPatience.TotalSeconds);
+            Log.MapsLate(_logger, _options.MapTimeout.TotalSeconds);
         }
 
         await Backend.Keys.Loaded.WaitAsync(cancellationToken);
@@ -290,7 +290,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
             Turns++;
             switch (input)
             {
-                case TermInput.Told told:
+                case TermInput.FromMonitor told:
                     Take(told.What);
                     break;
                 case TermInput.Begun:

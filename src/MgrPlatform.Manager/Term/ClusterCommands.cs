@@ -18,7 +18,7 @@ internal sealed class ClusterCommands(MonitorClient monitors, DaemonClient daemo
 {
     // A compaction takes many minutes, and ceph-mgr's modules wait for it. This timeout only cleans up abandoned commands.
     private static readonly TimeSpan Limit = TimeSpan.FromHours(1);
-    private static readonly TimeSpan MapPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MapTimeout = TimeSpan.FromSeconds(10);
     private static readonly CommandTarget Monitors = new("mon", "");
 
     /// <summary>Handles commands for the active manager. The term sets it, because it depends on the modules that send them.</summary>
@@ -76,8 +76,8 @@ internal sealed class ClusterCommands(MonitorClient monitors, DaemonClient daemo
         {
             try
             {
-                var (newest, _) = await monitors.GetVersionAsync("osdmap", MapPatience, cancellationToken);
-                await state.WhenOsdMapAsync(newest).WaitAsync(MapPatience, cancellationToken);
+                var (newest, _) = await monitors.GetVersionAsync("osdmap", MapTimeout, cancellationToken);
+                await state.WhenOsdMapAsync(newest).WaitAsync(MapTimeout, cancellationToken);
             }
             catch (Exception error) when (error is TimeoutException or ClientException)
             {

@@ -10,7 +10,7 @@ namespace MgrPlatform.Manager.Term;
 internal sealed partial class CommandLearner(
     MonitorClient monitors, ModuleHost host, TimeProvider time, ILogger logger, CancellationToken stopping)
 {
-    private static readonly TimeSpan LongestDelay = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>Completes when no request is in progress.</summary>
@@ -21,7 +21,7 @@ internal sealed partial class CommandLearner(
     {
         var reading = ReadAsync();
         Reading = Task.WhenAll(Reading, reading);
-        await await Task.WhenAny(reading, Task.Delay(LongestDelay, time, cancellationToken));
+        await await Task.WhenAny(reading, Task.Delay(MaxDelay, time, cancellationToken));
     }
 
     private async Task ReadAsync()

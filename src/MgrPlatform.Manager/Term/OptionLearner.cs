@@ -19,7 +19,7 @@ internal sealed partial class OptionLearner(
     RunningOptions options, string folder, Func<string, CancellationToken, Task<CommandResult>> askMonitors, ILogger logger)
 {
     private const string FileName = "ceph-options.json";
-    private const int MostOptions = 10_000;
+    private const int MaxOptions = 10_000;
 
     private readonly BackgroundJob _learning = new("fetching the cluster's option schema", logger);
     private IReadOnlyDictionary<string, string>? _seen;
@@ -45,7 +45,7 @@ internal sealed partial class OptionLearner(
     {
         if (map is { MinMonRelease: > Release.Pacific } && _learning.IsIdle
             && map.Ranks.Select(name => daemons.DefaultsOf(new DaemonKey("mon", name))).MaxBy(static known => known.Count)
-                is { Count: > 0 and < MostOptions } defaults
+                is { Count: > 0 and < MaxOptions } defaults
             && !ReferenceEquals(defaults, _seen))
         {
             _seen = defaults;

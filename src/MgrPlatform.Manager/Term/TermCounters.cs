@@ -39,7 +39,7 @@ internal static class TermCounters
 
     private static CounterGroup OfServer(DaemonServer server, MessengerEndpoint endpoint) => new("mgr", [
         OwnCounter.Count("reports", server.Counters.Reports, "Daemon reports received") with { Nick = "rep" },
-        OwnCounter.Count("pg_reports", server.Counters.GroupReports, "PG statistics reports received from OSDs") with { Nick = "pgs" },
+        OwnCounter.Count("pg_reports", server.Counters.PgReports, "PG statistics reports received from OSDs") with { Nick = "pgs" },
         OwnCounter.Gauge(
             "daemons",
             endpoint.Connections.Count(static connection => connection.Tag is ServerPeer { Session.Key: not null }),

@@ -13,7 +13,7 @@ internal abstract record TermInput
     /// <summary>From now on the manager is active.</summary>
     public sealed record Begun : TermInput;
 
-    public sealed record Told(MonitorEvent What) : TermInput;
+    public sealed record FromMonitor(MonitorEvent What) : TermInput;
 
     /// <summary>Other options hold.</summary>
     public sealed record OptionsChanged : TermInput;

@@ -11,7 +11,7 @@ internal static class TermQueue
     public const int MergeAbove = StatsRoom.Limit + 1024;
 
     /// <summary>Cluster log lines are no state, so only the newest are kept when they are merged.</summary>
-    public const int MostLogLines = 4096;
+    public const int MaxLogLines = 4096;
 
     public static InputQueue<TermInput> Create() => new(MergeAbove, KindOf, Merge);
 
@@ -30,7 +30,7 @@ internal static class TermQueue
         {
             if (told is not null)
             {
-                inputs.Post(new TermInput.Told(told));
+                inputs.Post(new TermInput.FromMonitor(told));
             }
         }
     }
@@ -38,21 +38,23 @@ internal static class TermQueue
     private static object? KindOf(TermInput input) => input switch
     {
         TermInput.PgStats => null, // StatsRoom bounds them.
-        TermInput.Told { What: MonitorEvent.KeysChanged changed } => changed.Keys.Prefix,
-        TermInput.Told told => told.What.GetType(),
+        TermInput.FromMonitor { What: MonitorEvent.KeysChanged changed } => changed.Keys.Prefix,
+        TermInput.FromMonitor told => told.What.GetType(),
         TermInput.MetadataKnown known => (known.Type, known.Id),
         _ => input.GetType(),
     };
 
     private static TermInput Merge(TermInput earlier, TermInput later) =>
-        (earlier, later) is (TermInput.Told first, TermInput.Told second) ? new TermInput.Told(Merge(first.What, second.What)) : later;
+        (earlier, later) is (TermInput.FromMonitor first, TermInput.FromMonitor second)
+            ? new TermInput.FromMonitor(Merge(first.What, second.What))
+            : later;
 
     private static MonitorEvent Merge(MonitorEvent earlier, MonitorEvent later) => (earlier, later) switch
     {
         (MonitorEvent.KeysChanged first, MonitorEvent.KeysChanged { Keys.Incremental: true } second) =>
             new MonitorEvent.KeysChanged(Overlay(first.Keys, second.Keys)),
         (MonitorEvent.ClusterLogged first, MonitorEvent.ClusterLogged second) =>
-            new MonitorEvent.ClusterLogged([.. first.Entries.Concat(second.Entries).TakeLast(MostLogLines)]),
+            new MonitorEvent.ClusterLogged([.. first.Entries.Concat(second.Entries).TakeLast(MaxLogLines)]),
         (_, MonitorEvent.OsdMapChanged changed) => changed with { IsWhole = true },
         _ => later,
     };

@@ -43,7 +43,7 @@ internal sealed partial class Connector(
 
             if (failure is not null)
             {
-                await connection.TellFailedAsync(failure);
+                await connection.NotifyFailedAsync(failure);
             }
 
             await PauseAsync();
@@ -54,7 +54,7 @@ internal sealed partial class Connector(
             await last.Ended;
         }
 
-        await connection.TellClosedAsync();
+        await connection.NotifyClosedAsync();
     }
 
     /// <summary>One attempt, and its connection to the end. What it returns the owner has not been told yet.</summary>

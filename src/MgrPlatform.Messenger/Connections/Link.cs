@@ -25,7 +25,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
     private Task _writing = Task.CompletedTask;
     private CloseReason? _reason;
     private long _unreadBytes;
-    private long _lastHeard = context.Time.GetTimestamp();
+    private long _lastSeen = context.Time.GetTimestamp();
     private long _lastAsked;
     private bool _isHandling;
     private bool _isGraceful;
@@ -58,7 +58,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
     /// <summary>Done when its owner has been told of the end.</summary>
     public Task Ended => _ended.Task;
 
-    public long LastHeard => Volatile.Read(ref _lastHeard);
+    public long LastSeen => Volatile.Read(ref _lastSeen);
 
     private IBufferWriter<byte> Output => _writer?.Answers ?? (IBufferWriter<byte>)transport.Transport.Output;
 
@@ -83,7 +83,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
         catch (Exception error)
         {
             // Anything else comes out of the owner's handler. One connection's owner must not cost the others.
-            if (context.Failures.IsToTell(out var count))
+            if (context.Failures.ShouldReport(out var count))
             {
                 Log.HandlerFailed(context.Logger, Who, count, error);
             }
@@ -127,7 +127,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
     /// <summary>The peer costs too much; the log says so.</summary>
     public void CutOff(CloseReason reason)
     {
-        if (Reason is null && context.CutOffs.IsToTell(out var count))
+        if (Reason is null && context.CutOffs.ShouldReport(out var count))
         {
             Log.CutOff(context.Logger, Who, reason.Text, count);
         }
@@ -180,7 +180,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
 
         writer.Tick();
         PayAcknowledgement(writer);
-        var silent = context.Time.GetElapsedTime(LastHeard);
+        var silent = context.Time.GetElapsedTime(LastSeen);
         if (Volatile.Read(ref _isHandling) || silent < options.KeepaliveInterval)
         {
             return;
@@ -238,7 +238,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
             _unread = result.Buffer;
             if (!_unread.IsEmpty)
             {
-                Volatile.Write(ref _lastHeard, context.Time.GetTimestamp());
+                Volatile.Write(ref _lastSeen, context.Time.GetTimestamp());
                 while (await StepAsync())
                 {
                 }
@@ -289,12 +289,12 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
     {
         if (WasReady)
         {
-            if (context.Breaches.IsToTell(out var breaches))
+            if (context.Breaches.ShouldReport(out var breaches))
             {
                 Log.WireError(context.Logger, Who, error.Message, breaches);
             }
         }
-        else if (context.Strangers.IsToTell(out var count))
+        else if (context.Strangers.ShouldReport(out var count))
         {
             Log.StrangeError(context.Logger, Remote, error.Message, count);
         }
@@ -365,14 +365,14 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
                 await Owner!.Handler.OnSessionLostAsync(Owner);
                 return false;
             case ConnectionEffect.Denied denied:
-                if (context.Denials.IsToTell(out var count))
+                if (context.Denials.ShouldReport(out var count))
                 {
                     Log.Denied(context.Logger, Remote, denied.Reason, count);
                 }
 
                 return false;
             case ConnectionEffect.Refused { Kind: RefusalKind.Crowded } refused:
-                if (context.Crowds.IsToTell(out var turnedAway))
+                if (context.Crowds.ShouldReport(out var turnedAway))
                 {
                     Log.Crowded(context.Logger, Remote, refused.Reason, turnedAway);
                 }
@@ -409,7 +409,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
         }
         finally
         {
-            Volatile.Write(ref _lastHeard, context.Time.GetTimestamp());
+            Volatile.Write(ref _lastSeen, context.Time.GetTimestamp());
             Volatile.Write(ref _isHandling, false);
         }
     }
@@ -417,18 +417,18 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
     private async ValueTask DecideAsync(SessionRequest request)
     {
         var server = (IServerMachine)machine;
-        var ruling = context.Desk.Decide(this, server, request);
-        if (ruling.Before is { } before)
+        var resolution = context.Registry.Decide(this, server, request);
+        if (resolution.Before is { } before)
         {
             await before; // One link at a time has the session, and one loop at a time calls the handler.
         }
 
-        if (ruling is { IsLost: true, Connection: { } loser })
+        if (resolution is { IsLost: true, Connection: { } loser })
         {
             await loser.Handler.OnSessionLostAsync(loser);
         }
 
-        _gate = ruling.Connection?.Gate ?? _gate;
+        _gate = resolution.Connection?.Gate ?? _gate;
         lock (_gate)
         {
             if (Reason is not null)
@@ -436,7 +436,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
                 return;
             }
 
-            server.Answer(ruling.Decision, Output, _effects);
+            server.Answer(resolution.Decision, Output, _effects);
         }
 
         await PassOnAsync();

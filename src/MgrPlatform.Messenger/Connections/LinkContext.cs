@@ -5,7 +5,7 @@ namespace MgrPlatform.Messenger.Connections;
 
 /// <summary>What all links of an endpoint have in common.</summary>
 internal sealed record LinkContext(
-    MessengerOptions Options, TimeProvider Time, ILogger Logger, GlobalSequence Sequence, SessionDesk Desk, RunningTasks Tasks)
+    MessengerOptions Options, TimeProvider Time, ILogger Logger, GlobalSequence Sequence, SessionRegistry Registry, RunningTasks Tasks)
 {
     /// <summary>For lines about clients that break the format before they have proved who they are.</summary>
     public BurstLimit Strangers { get; } = new(Time);

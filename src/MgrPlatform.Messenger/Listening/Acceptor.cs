@@ -12,7 +12,7 @@ namespace MgrPlatform.Messenger.Listening;
 internal sealed partial class Acceptor(
     LinkContext context, IConnectionListener listener, AcceptOptions options, HalfOpenConnections halfOpen, Func<LocalEntity> us)
 {
-    private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(0.1);
+    private static readonly TimeSpan DelayAfterFailure = TimeSpan.FromSeconds(0.1);
 
     private readonly BurstLimit _crowdedOut = new(context.Time);
     private readonly BurstLimit _failed = new(context.Time);
@@ -40,12 +40,12 @@ internal sealed partial class Acceptor(
             catch (Exception error) when (error is SocketException or IOException)
             {
                 // Out of descriptors, most likely: those that we have must be able to end.
-                if (_failed.IsToTell(out var count))
+                if (_failed.ShouldReport(out var count))
                 {
                     Log.AcceptFailed(context.Logger, EndPoint, count, error);
                 }
 
-                await Task.Delay(PauseAfterFailure, context.Time, CancellationToken.None);
+                await Task.Delay(DelayAfterFailure, context.Time, CancellationToken.None);
             }
         }
     }
@@ -80,7 +80,7 @@ internal sealed partial class Acceptor(
             BecameReady = halfOpen.Remove,
             NewConnection = (session, peer) => new PeerConnection(context, session, peer, options.Handler),
         };
-        if (halfOpen.Add(link, address) && _crowdedOut.IsToTell(out var count))
+        if (halfOpen.Add(link, address) && _crowdedOut.ShouldReport(out var count))
         {
             Log.CrowdedOut(context.Logger, EndPoint, count);
         }

@@ -17,7 +17,7 @@ internal sealed class SocketReader(Socket socket) : PipeReader
     private const int FirstSize = 4 * 1024;
 
     // A backlog should wait in the kernel, which slows the sender: a manager that falls behind holds this much for every OSD.
-    private const int LargestRead = 32 * 1024;
+    private const int MaxReadSize = 32 * 1024;
 
     private readonly Lock _gate = new();
     private CancellationTokenSource _pending = new();
@@ -60,7 +60,7 @@ internal sealed class SocketReader(Socket socket) : PipeReader
             _peak = Math.Max(_peak, _end);
             if (_end == _buffer.Length)
             {
-                _size = Math.Min(_size * 4, LargestRead);
+                _size = Math.Min(_size * 4, MaxReadSize);
             }
         }
         catch (OperationCanceledException) when (pending.IsCancellationRequested)
@@ -149,7 +149,7 @@ internal sealed class SocketReader(Socket socket) : PipeReader
         if (_buffer.Length > 0)
         {
             // An OSD sends one large message and then small ones, and thousands of OSDs may wait for their handlers at once.
-            _size = Math.Clamp((int)BitOperations.RoundUpToPowerOf2((uint)Math.Min(_peak, LargestRead) + 1), FirstSize, LargestRead);
+            _size = Math.Clamp((int)BitOperations.RoundUpToPowerOf2((uint)Math.Min(_peak, MaxReadSize) + 1), FirstSize, MaxReadSize);
             _peak = 0;
             ArrayPool<byte>.Shared.Return(_buffer);
             _buffer = [];

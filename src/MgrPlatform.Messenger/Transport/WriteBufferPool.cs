@@ -9,12 +9,12 @@ internal sealed class WriteBufferPool : MemoryPool<byte>
 {
     public static readonly WriteBufferPool Instance = new();
 
-    private const int LargestPooled = 16 * 1024 * 1024;
+    private const int MaxPooledSize = 16 * 1024 * 1024;
 
     public override int MaxBufferSize => Array.MaxLength;
 
     public override IMemoryOwner<byte> Rent(int minBufferSize = -1) =>
-        minBufferSize <= LargestPooled ? Shared.Rent(minBufferSize) : new Unpooled(GC.AllocateUninitializedArray<byte>(minBufferSize));
+        minBufferSize <= MaxPooledSize ? Shared.Rent(minBufferSize) : new Unpooled(GC.AllocateUninitializedArray<byte>(minBufferSize));
 
     protected override void Dispose(bool disposing)
     {

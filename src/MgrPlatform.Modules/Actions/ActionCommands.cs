@@ -56,7 +56,7 @@ internal sealed class ActionCommands(HostEnvironment env, ModuleDirectory module
 
         if (actions.Length == 0)
         {
-            return CommandResult.Said($"module '{module}' has sent no changing commands");
+            return CommandResult.FromStatus($"module '{module}' has sent no changing commands");
         }
 
         var table = CommandOutput.Table([["TIME", "TRIGGER", "RESULT", "COMMAND"], .. actions.Select(Row)]);

@@ -15,7 +15,7 @@ internal sealed class ActionGate(
 {
     public const string NotInManifest = "the manifest does not allow it";
 
-    private const int LongestError = 200;
+    private const int MaxErrorLength = 200;
 
     public bool IsObserved(ModuleCalls caller) => modes.IsObserved(caller.Agent.Name);
 
@@ -65,7 +65,7 @@ internal sealed class ActionGate(
 
     private void Complete(ModuleCalls caller, ModuleAction action, ActionText text, int code, string status)
     {
-        var message = code >= 0 || text.HidesSomething ? "" : ModuleText.Cut(status, LongestError);
+        var message = code >= 0 || text.HidesSomething ? "" : ModuleText.Cut(status, MaxErrorLength);
         var result = code >= 0 ? ModuleAction.Succeeded : ModuleAction.Failed;
         actionLog.Update(caller.Agent.Name, action with { Result = result, Code = Math.Min(code, 0), Message = message });
     }

@@ -9,7 +9,7 @@ namespace MgrPlatform.Modules.Actions;
 /// <param name="HidesSomething">An error message about this command might repeat a secret.</param>
 internal readonly record struct ActionText(string Line, bool HidesSomething)
 {
-    private const int LongestLine = 400;
+    private const int MaxLineLength = 400;
 
     /// <summary>For example <c>osd pool set pool=data var=size val=2</c>, or <c>tell osd.1 compact</c>.</summary>
     /// <param name="isSecret">Decides for an argument's name and value, in addition to the heuristics.</param>
@@ -18,25 +18,25 @@ internal readonly record struct ActionText(string Line, bool HidesSomething)
         var isForDaemon = ChangeRules.IsForDaemon(target);
         var builtIn = isForDaemon ? null : ChangeRules.FindBuiltIn(request.Prefix);
         var line = new StringBuilder(isForDaemon ? $"tell {ModuleText.Cut(target.Type, 16)}.{ModuleText.Cut(target.Id, 64)} " : "");
-        line.Append(ModuleText.Cut(request.Prefix, LongestLine));
+        line.Append(ModuleText.Cut(request.Prefix, MaxLineLength));
         var hides = !request.Input.IsEmpty;
         foreach (var (name, value) in request.Command.Where(static argument => argument.Key is not ("prefix" or "format")))
         {
             var isShown = IsShown(builtIn, request, name, value) && isSecret?.Invoke(name, value) != true;
             hides |= !isShown;
-            if (line.Length <= LongestLine)
+            if (line.Length <= MaxLineLength)
             {
                 line.Append(' ').Append(ModuleText.Cut(name, 64)).Append('=').Append(isShown ? Format(value) : SecretArguments.Mask);
             }
         }
 
         line.Append(request.Input.IsEmpty ? "" : $" (input: {request.Input.Length} bytes)");
-        return new ActionText(ModuleText.Cut(line.ToString(), LongestLine), hides);
+        return new ActionText(ModuleText.Cut(line.ToString(), MaxLineLength), hides);
     }
 
     /// <summary>The arguments of a method have no names by which to recognize a secret, so none is shown.</summary>
     public static ActionText OfRemoteCall(string module, string method) =>
-        new(ModuleText.Cut($"remote {module}.{method}", LongestLine), true);
+        new(ModuleText.Cut($"remote {module}.{method}", MaxLineLength), true);
 
     private static bool IsShown(CommandEntry? builtIn, CommandRequest request, string name, JsonNode? value)
     {

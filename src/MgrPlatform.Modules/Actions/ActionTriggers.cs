@@ -11,7 +11,7 @@ namespace MgrPlatform.Modules.Actions;
 /// </summary>
 internal sealed class ActionTriggers(CallerSessions sessions, ModuleCommandTable commands)
 {
-    private const int LongestTrigger = 120;
+    private const int MaxTriggerLength = 120;
 
     private readonly List<(string Caller, string Callee)> _remoteCalls = [];
     private readonly List<Activity> _activities = [];
@@ -64,7 +64,7 @@ internal sealed class ActionTriggers(CallerSessions sessions, ModuleCommandTable
             _ => Command(agent, 0) ?? ActivityOf(agent, "route") ?? RemoteCall(agent) ?? Notification(run)
                 ?? ActivityOf(agent, "schedule") ?? (run == agent.Current ? "serve" : "shutdown"),
         };
-        return ModuleText.Cut(trigger, LongestTrigger);
+        return ModuleText.Cut(trigger, MaxTriggerLength);
     }
 
     private static string? Notification(ModuleRun run) => run.Notifications.Oldest() is { } oldest ? $"notification {oldest.Type}" : null;

@@ -10,7 +10,7 @@ namespace MgrPlatform.Modules.Actions;
 /// </summary>
 internal static partial class LibradosUse
 {
-    private const int LargestFile = 4 << 20;
+    private const int MaxFileSize = 4 << 20;
 
     /// <returns>The path of the first file that uses librados, relative to the folder, or null.</returns>
     public static string? Find(string folder)
@@ -30,7 +30,7 @@ internal static partial class LibradosUse
     }
 
     private static bool Mentions(string path) =>
-        Posix.TryStat(path) is { IsFile: true } && new FileInfo(path).Length <= LargestFile && Use().IsMatch(File.ReadAllText(path));
+        Posix.TryStat(path) is { IsFile: true } && new FileInfo(path).Length <= MaxFileSize && Use().IsMatch(File.ReadAllText(path));
 
     // 'db' is MgrModule's SQLite database, which is stored in RADOS.
     [GeneratedRegex(@"\b(self|mgr|module)\.(rados\b|db\.execute)|^[ \t]*(import|from)[ \t]+(rados|rbd|cephfs)\b", RegexOptions.Multiline)]

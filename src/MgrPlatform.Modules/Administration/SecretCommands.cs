@@ -15,7 +15,7 @@ namespace MgrPlatform.Modules.Administration;
 /// <summary>The commands <c>module secret set</c>, <c>rm</c> and <c>ls</c>.</summary>
 internal sealed class SecretCommands(HostEnvironment env, ModuleDirectory modules, ModuleSecrets secrets) : IHostFeature
 {
-    private const int LongestSecret = 16 * 1024;
+    private const int MaxSecretLength = 16 * 1024;
 
     public void Register(FeatureRegistry registry)
     {
@@ -54,9 +54,9 @@ internal sealed class SecretCommands(HostEnvironment env, ModuleDirectory module
     /// <summary>Editors and <c>echo</c> add a byte order mark or a final line break, and neither belongs to the secret.</summary>
     private static string ReadValue(ReadOnlySpan<byte> input)
     {
-        if (input.Length > LongestSecret)
+        if (input.Length > MaxSecretLength)
         {
-            throw new CommandException(Errno.TooLong, $"the secret has {input.Length} bytes; at most {LongestSecret} are allowed");
+            throw new CommandException(Errno.TooLong, $"the secret has {input.Length} bytes; at most {MaxSecretLength} are allowed");
         }
 
         if (!Utf8.IsValid(input) || input.Contains((byte)0))
@@ -79,7 +79,7 @@ internal sealed class SecretCommands(HostEnvironment env, ModuleDirectory module
         var wasExposed = secrets.ExposedKeys(agent.Name, name).Any();
         await secrets.SetAsync(agent.Name, name, value.Text, env.Time.GetUtcNow(), cancellationToken);
         var note = wasExposed ? "; its previous value was removed from the configuration, but 'ceph config log' still shows it" : "";
-        return CommandResult.Said($"set the secret '{name}' of module '{agent.Name}'{note}");
+        return CommandResult.FromStatus($"set the secret '{name}' of module '{agent.Name}'{note}");
     }
 
     private async Task<OptionDeclaration> FindDeclarationAsync(ModuleAgent agent, string name, CancellationToken cancellationToken)
@@ -114,7 +114,7 @@ internal sealed class SecretCommands(HostEnvironment env, ModuleDirectory module
         }
 
         await secrets.SetAsync(agent.Name, name, null, env.Time.GetUtcNow(), cancellationToken);
-        return CommandResult.Said($"removed the secret '{name}' of module '{agent.Name}'");
+        return CommandResult.FromStatus($"removed the secret '{name}' of module '{agent.Name}'");
     }
 
     private CommandResult List(ModuleAgent[] agents, string format)

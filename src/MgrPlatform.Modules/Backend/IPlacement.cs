@@ -6,9 +6,9 @@ public interface IPlacement
     /// <summary>The placement of a pool's PGs, by PG number; null when there is no such pool.</summary>
     /// <param name="seed">Only the PG of this number.</param>
     /// <exception cref="PluginSdk.ModuleCallException">The draft's epoch is not kept.</exception>
-    IReadOnlyList<GroupPlacement>? FindGroups(long pool, uint? seed, OsdMapDraft draft);
+    IReadOnlyList<PlacedPg>? FindPgs(long pool, uint? seed, OsdMapDraft draft);
 
-    /// <summary>Like <see cref="FindGroups"/>, for as many PGs from <paramref name="first"/> on as fit in one message.</summary>
+    /// <summary>Like <see cref="FindPgs"/>, for as many PGs from <paramref name="first"/> on as fit in one message.</summary>
     PlacementPage? FindPage(long pool, uint first, OsdMapDraft draft);
 
     /// <summary>Exceptions from CRUSH (upmaps) by which the PGs of these pools are spread over their OSDs by weight.</summary>

@@ -7,8 +7,8 @@ namespace MgrPlatform.Modules.Basics;
 /// <summary>Reads the parameters of a call, which come from a module and may be anything.</summary>
 internal static class CallParameters
 {
-    public const int LongestMessage = 4096;
-    public const int LongestName = 128;
+    public const int MaxMessageLength = 4096;
+    public const int MaxNameLength = 128;
 
     public static string Text(JsonElement parameters, string name) =>
         parameters.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.String
@@ -38,5 +38,5 @@ internal static class CallParameters
     /// <summary>Text that may have several lines: shortened, without other control characters, continuation lines indented.</summary>
     public static string Lines(string text) => ControlCharacters.ReplaceForLog(Cut(text).TrimEnd('\n'));
 
-    public static string Cut(string text) => text.Length > LongestMessage ? text[..LongestMessage] : text;
+    public static string Cut(string text) => text.Length > MaxMessageLength ? text[..MaxMessageLength] : text;
 }

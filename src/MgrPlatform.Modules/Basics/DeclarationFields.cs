@@ -8,7 +8,7 @@ namespace MgrPlatform.Modules.Basics;
 /// <summary>Reads members of JSON that comes from a module. A <see cref="FormatException"/> names the member that is wrong.</summary>
 internal static class DeclarationFields
 {
-    private const int LongestText = 16 * 1024;
+    private const int MaxTextLength = 16 * 1024;
 
     public static string Choice(JsonElement parent, string name, string where, string[] choices, string? fallback = null)
     {
@@ -29,22 +29,22 @@ internal static class DeclarationFields
         }
     }
 
-    public static List<JsonElement> Objects(JsonElement parent, string name, int most)
+    public static List<JsonElement> Objects(JsonElement parent, string name, int max)
     {
-        var list = List(parent, name, "", most);
+        var list = List(parent, name, "", max);
         var wrong = list.FindIndex(static element => element.ValueKind != JsonValueKind.Object);
         return wrong < 0 ? list : throw new FormatException($"'{name}[{wrong}]' is not an object");
     }
 
-    public static ImmutableArray<string> Texts(JsonElement parent, string name, string where, int most)
+    public static ImmutableArray<string> Texts(JsonElement parent, string name, string where, int max)
     {
-        var list = List(parent, name, where, most);
+        var list = List(parent, name, where, max);
         return list.TrueForAll(static element => element.ValueKind == JsonValueKind.String)
             ? [.. list.Select(element => Bounded(element.GetString()!, name, where))]
             : throw new FormatException($"'{where}{name}' has an entry that is not a string");
     }
 
-    public static List<JsonElement> List(JsonElement parent, string name, string where, int most)
+    public static List<JsonElement> List(JsonElement parent, string name, string where, int max)
     {
         if (!TryGet(parent, name, out var value))
         {
@@ -52,8 +52,8 @@ internal static class DeclarationFields
         }
 
         return value.ValueKind != JsonValueKind.Array ? throw new FormatException($"'{where}{name}' is not a list")
-            : value.GetArrayLength() > most
-                ? throw new FormatException($"'{where}{name}' has {value.GetArrayLength()} entries; at most {most} are allowed")
+            : value.GetArrayLength() > max
+                ? throw new FormatException($"'{where}{name}' has {value.GetArrayLength()} entries; at most {max} are allowed")
             : [.. value.EnumerateArray()];
     }
 
@@ -85,6 +85,6 @@ internal static class DeclarationFields
     public static bool TryGet(JsonElement parent, string name, out JsonElement value) =>
         parent.TryGetProperty(name, out value) && value.ValueKind != JsonValueKind.Null;
 
-    private static string Bounded(string text, string name, string where) => text.Length <= LongestText ? text
-        : throw new FormatException($"'{where}{name}' is {text.Length} characters long; at most {LongestText} are allowed");
+    private static string Bounded(string text, string name, string where) => text.Length <= MaxTextLength ? text
+        : throw new FormatException($"'{where}{name}' is {text.Length} characters long; at most {MaxTextLength} are allowed");
 }

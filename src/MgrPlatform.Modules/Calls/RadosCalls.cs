@@ -64,13 +64,13 @@ internal sealed class RadosCalls(HostEnvironment env, RunReports reports, Module
     private static ModuleClient Client(ModuleCalls caller, JsonElement parameters)
     {
         var name = OptionalText(parameters, "name") ?? caller.Agent.Name;
-        if (name.Length is 0 or > LongestName)
+        if (name.Length is 0 or > MaxNameLength)
         {
-            throw new ModuleCallException(-Errno.Invalid, $"a client name must have 1 to {LongestName} characters");
+            throw new ModuleCallException(-Errno.Invalid, $"a client name must have 1 to {MaxNameLength} characters");
         }
 
         var addresses = Text(parameters, "addresses");
-        return addresses.Length <= LongestMessage && AddressText.CheckVector(addresses) is not { Length: > 0 } error
+        return addresses.Length <= MaxMessageLength && AddressText.CheckVector(addresses) is not { Length: > 0 } error
             ? new ModuleClient(Line(name), addresses)
             : throw new ModuleCallException(-Errno.Invalid, $"'{Cut(addresses)}' is not a client address such as 10.0.0.1:0/123");
     }

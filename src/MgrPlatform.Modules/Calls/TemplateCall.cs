@@ -10,9 +10,9 @@ namespace MgrPlatform.Modules.Calls;
 /// <summary>The call <c>render</c>. A module's templates take turns, so that an endless one delays only that module.</summary>
 internal sealed class TemplateCall : IHostFeature
 {
-    private const long MostBytes = 128 << 20;
+    private const long MaxBytes = 128 << 20;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RenderTimeout = TimeSpan.FromSeconds(2);
 
     private readonly ConditionalWeakTable<ModuleCalls, SemaphoreSlim> _turns = [];
 
@@ -25,7 +25,7 @@ internal sealed class TemplateCall : IHostFeature
         try
         {
             parameters.TryGetProperty("values", out var values);
-            var text = await ScribanTemplate.RenderAsync(CallParameters.Text(parameters, "template"), values, Patience, MostBytes);
+            var text = await ScribanTemplate.RenderAsync(CallParameters.Text(parameters, "template"), values, RenderTimeout, MaxBytes);
             return writer => writer.WriteString("text", Encoding.UTF8.GetBytes(text)); // It may have cut a character in two.
         }
         catch (CommandException error)

@@ -17,7 +17,7 @@ internal sealed class CachedCatalog(TimeProvider time)
     /// <summary>A folder is checked in every scan up to this many entries, in every second one up to twice as many, and so on.</summary>
     private const int EntriesPerScan = 500;
 
-    private const int LongestInterval = 10;
+    private const int MaxInterval = 10;
 
     /// <summary>Every folder is read again after this many scans, in case the file system's times cannot be relied on.</summary>
     private const int ScansPerRead = 120;
@@ -108,7 +108,7 @@ internal sealed class CachedCatalog(TimeProvider time)
                 return false;
             }
 
-            var interval = Math.Min(1 + (entries.Length / EntriesPerScan), LongestInterval);
+            var interval = Math.Min(1 + (entries.Length / EntriesPerScan), MaxInterval);
             return _scans % interval != 0 || Array.TrueForAll(entries, static entry => Posix.VersionOf(entry.Path) == entry.Version);
         }
     }

@@ -6,8 +6,8 @@ namespace MgrPlatform.Modules.Catalog;
 /// <summary>The prefixes that a manifest can list under <c>capabilities.commands</c>.</summary>
 public static class CommandNames
 {
-    private const int LongestCompared = 100;
-    private const int ShortestCorrected = 4;
+    private const int MaxComparedLength = 100;
+    private const int MinCorrectedLength = 4;
 
     /// <summary>
     /// Prefixes of the commands that mgrp's tables lack: those of Ceph's modules, OSDs and metadata servers, and some of ceph-mon's. Any
@@ -50,10 +50,10 @@ public static class CommandNames
         }
 
         var problem = $"capabilities.commands: unknown command '{ModuleText.OneLine(entry)}'";
-        var typed = Plain(entry[..Math.Min(entry.Length, LongestCompared)]);
+        var typed = Plain(entry[..Math.Min(entry.Length, MaxComparedLength)]);
         var nearest = Known.MinBy(known => EditDistance.Between(Plain(known), typed))!;
         var distance = EditDistance.Between(Plain(nearest), typed);
-        if (distance <= 2 && typed.Length >= ShortestCorrected)
+        if (distance <= 2 && typed.Length >= MinCorrectedLength)
         {
             return new UnknownCommand($"{problem}; did you mean '{nearest}'?", IsMisspelled: distance <= 1);
         }

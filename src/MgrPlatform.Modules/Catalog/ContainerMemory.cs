@@ -9,7 +9,7 @@ namespace MgrPlatform.Modules.Catalog;
 internal static class ContainerMemory
 {
     /// <summary>A runner needs about this much to start.</summary>
-    private const int SmallestDefaultMib = 128;
+    private const int MinDefaultMib = 128;
 
     private static readonly long? LimitBytes = ReadLimit("/proc/self/cgroup", "/sys/fs/cgroup");
 
@@ -17,7 +17,7 @@ internal static class ContainerMemory
     public static int Fit(int defaultMib) => Fit(defaultMib, LimitBytes);
 
     public static int Fit(int defaultMib, long? limitBytes) =>
-        limitBytes is { } bytes ? (int)Math.Clamp(bytes / 2 >> 20, SmallestDefaultMib, defaultMib) : defaultMib;
+        limitBytes is { } bytes ? (int)Math.Clamp(bytes / 2 >> 20, MinDefaultMib, defaultMib) : defaultMib;
 
     /// <summary>The lowest limit of the process's cgroup and its ancestors, in cgroup v1 or v2. Null when there is none.</summary>
     public static long? ReadLimit(string membershipFile, string mount) => ReadText(membershipFile).Split('\n')

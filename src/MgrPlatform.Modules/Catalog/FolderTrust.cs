@@ -9,7 +9,7 @@ namespace MgrPlatform.Modules.Catalog;
 internal static class FolderTrust
 {
     /// <summary>Why a folder is not to be trusted, with what to do; null when it is.</summary>
-    public static string? FindProblem(string folder, int mostFiles = FolderFiles.LimitOfAll)
+    public static string? FindProblem(string folder, int maxFiles = FolderFiles.LimitOfAll)
     {
         if (Directory.ResolveLinkTarget(folder, returnFinalTarget: true) is { } target)
         {
@@ -21,9 +21,9 @@ internal static class FolderTrust
         var seen = 0;
         foreach (var path in parent is null ? paths : paths.Prepend(parent))
         {
-            if (++seen > mostFiles)
+            if (++seen > maxFiles)
             {
-                return $"{folder} has more than {mostFiles} files, too many for a plugin; keep data in the module's data directory";
+                return $"{folder} has more than {maxFiles} files, too many for a plugin; keep data in the module's data directory";
             }
 
             if (FindProblemOf(path, isParent: path == parent) is { } problem)

@@ -9,8 +9,8 @@ namespace MgrPlatform.Modules.Catalog;
 public static partial class ManifestReader
 {
     internal const int MaximumLength = 256 * 1024;
-    private const int LongestText = 1000;
-    private const int LongestVersion = 64;
+    private const int MaxTextLength = 1000;
+    private const int MaxVersionLength = 64;
     private static readonly JsonDocumentOptions Lenient =
         new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true, MaxDepth = 16 };
 
@@ -109,7 +109,7 @@ public static partial class ManifestReader
             var standby = Choice(root, "standby", required: false, "cold", "warm", "serve");
             var manifest = new PluginManifest(
                 name,
-                ModuleText.OneLine(Text(root, "version", required: false, longest: LongestVersion) ?? "0.0.0"),
+                ModuleText.OneLine(Text(root, "version", required: false, longest: MaxVersionLength) ?? "0.0.0"),
                 ModuleText.OneLine(Text(root, "description", required: false, shortest: 0) ?? ""),
                 language,
                 entry,
@@ -271,7 +271,7 @@ public static partial class ManifestReader
             return null;
         }
 
-        private string? Text(JsonElement root, string name, bool required, int shortest = 1, int longest = LongestText)
+        private string? Text(JsonElement root, string name, bool required, int shortest = 1, int longest = MaxTextLength)
         {
             if (!root.TryGetProperty(name, out var value))
             {

@@ -14,8 +14,8 @@ internal static class OperatorLimits
     private const string Memory = "memory_mib";
     private const string Processes = "processes";
     private const string Data = "data_mib";
-    private const int LongestDeadline = 30 * 24 * 3600; // What a timer can wait.
-    private const int LargestAmount = 1 << 24;
+    private const int MaxDeadline = 30 * 24 * 3600; // What a timer can wait.
+    private const int MaxAmount = 1 << 24;
 
     /// <summary>The options reported to the cluster for every module, in addition to its own.</summary>
     public static ImmutableArray<OptionDeclaration> Declarations { get; } =
@@ -23,17 +23,17 @@ internal static class OperatorLimits
         Option(
             Deadline,
             "float",
-            LongestDeadline,
+            MaxDeadline,
             "Seconds after which a command of this module fails with ETIMEDOUT; 0 means never",
             "The default comes from the module's manifest. Modules without a manifest, such as Ceph's, have no deadline."),
         Option(
-            Memory, "uint", LargestAmount, "Memory in MiB above which this module is killed and restarted; 0 means no limit",
+            Memory, "uint", MaxAmount, "Memory in MiB above which this module is killed and restarted; 0 means no limit",
             "The default comes from the module's manifest."),
         Option(
-            Processes, "uint", LargestAmount, "Number of processes above which this module is killed and restarted; 0 means no limit",
+            Processes, "uint", MaxAmount, "Number of processes above which this module is killed and restarted; 0 means no limit",
             "The default comes from the module's manifest."),
         Option(
-            Data, "uint", LargestAmount, "MiB to which this module's data directory may grow before it is killed; 0 means no limit",
+            Data, "uint", MaxAmount, "MiB to which this module's data directory may grow before it is killed; 0 means no limit",
             "The default comes from the module's manifest."),
     ];
 
@@ -54,7 +54,7 @@ internal static class OperatorLimits
                 && double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) && number >= 0
                 ? Math.Min(number, largest)
                 : null;
-        int Amount(string name, int declared) => Read(name, LargestAmount) switch
+        int Amount(string name, int declared) => Read(name, MaxAmount) switch
         {
             null => declared,
             0 => PluginLimits.Unlimited,
@@ -62,7 +62,7 @@ internal static class OperatorLimits
         };
         return limits with
         {
-            CommandDeadline = Read(Deadline, LongestDeadline) switch
+            CommandDeadline = Read(Deadline, MaxDeadline) switch
             {
                 null => limits.CommandDeadline,
                 0 => Timeout.InfiniteTimeSpan,

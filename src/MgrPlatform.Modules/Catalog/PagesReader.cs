@@ -8,10 +8,10 @@ namespace MgrPlatform.Modules.Catalog;
 /// <summary>Reads the <c>pages</c> of a manifest.</summary>
 internal sealed class PagesReader(List<string> problems)
 {
-    private const int MostPages = 16;
-    private const int LongestText = 100;
+    private const int MaxPages = 16;
+    private const int MaxTextLength = 100;
     private const int DefaultRefreshSeconds = 10;
-    private const int LongestRefreshSeconds = 3600;
+    private const int MaxRefreshSeconds = 3600;
 
     private static readonly string[] Fields = ["title", "command", "refresh_s"];
 
@@ -44,10 +44,10 @@ internal sealed class PagesReader(List<string> problems)
 
     public ImmutableArray<PluginPage> Read(JsonElement pages)
     {
-        if (pages.ValueKind != JsonValueKind.Array || pages.GetArrayLength() > MostPages
+        if (pages.ValueKind != JsonValueKind.Array || pages.GetArrayLength() > MaxPages
             || pages.EnumerateArray().Any(static page => page.ValueKind != JsonValueKind.Object))
         {
-            problems.Add($"pages: must be a list of at most {MostPages} objects, such as [{{\"title\": \"Pools\", \"command\": \"a b\"}}]");
+            problems.Add($"pages: must be a list of at most {MaxPages} objects, such as [{{\"title\": \"Pools\", \"command\": \"a b\"}}]");
             return [];
         }
 
@@ -67,12 +67,12 @@ internal sealed class PagesReader(List<string> problems)
     private string Text(JsonElement page, string path, string name)
     {
         if (page.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.String
-            && value.GetString()!.Trim() is { Length: > 0 and <= LongestText } text)
+            && value.GetString()!.Trim() is { Length: > 0 and <= MaxTextLength } text)
         {
             return ModuleText.OneLine(text);
         }
 
-        problems.Add($"{path}{name}: must be a string of 1 to {LongestText} characters");
+        problems.Add($"{path}{name}: must be a string of 1 to {MaxTextLength} characters");
         return "";
     }
 
@@ -83,12 +83,12 @@ internal sealed class PagesReader(List<string> problems)
             return DefaultRefreshSeconds;
         }
 
-        if (ManifestNumber.FindWhole(value, 1, LongestRefreshSeconds) is { } seconds)
+        if (ManifestNumber.FindWhole(value, 1, MaxRefreshSeconds) is { } seconds)
         {
             return seconds;
         }
 
-        problems.Add($"{path}refresh_s: must be a whole number from 1 to {LongestRefreshSeconds}{ManifestNumber.Advice(value)}");
+        problems.Add($"{path}refresh_s: must be a whole number from 1 to {MaxRefreshSeconds}{ManifestNumber.Advice(value)}");
         return DefaultRefreshSeconds;
     }
 }

@@ -8,7 +8,7 @@ namespace MgrPlatform.Modules.Catalog;
 /// <param name="problems">Receives everything that is wrong, each with the field's name.</param>
 internal sealed partial class RequirementsReader(List<string> problems)
 {
-    private const int MostModules = 64;
+    private const int MaxModules = 64;
 
     public PluginRequirements Read(JsonElement json)
     {
@@ -59,9 +59,9 @@ internal sealed partial class RequirementsReader(List<string> problems)
 
     private ImmutableArray<(string Name, VersionRange? Versions)> Modules(JsonElement json)
     {
-        if (json.ValueKind != JsonValueKind.Array || json.GetArrayLength() > MostModules)
+        if (json.ValueKind != JsonValueKind.Array || json.GetArrayLength() > MaxModules)
         {
-            problems.Add($"requires.modules: must be a list of up to {MostModules} modules, such as [\"prometheus\", \"hello >=1.2\"]");
+            problems.Add($"requires.modules: must be a list of up to {MaxModules} modules, such as [\"prometheus\", \"hello >=1.2\"]");
             return [];
         }
 

@@ -7,8 +7,8 @@ namespace MgrPlatform.Modules.Catalog;
 /// <param name="problems">Receives everything that is wrong, each with the field's name.</param>
 internal sealed partial class SandboxReader(List<string> problems)
 {
-    private const int MostEntries = 64;
-    private const int LongestPath = 1000;
+    private const int MaxEntries = 64;
+    private const int MaxPathLength = 1000;
 
     /// <summary>Why a module with this manifest cannot have a sandbox; null when it can.</summary>
     public static string? FindConflict(PluginManifest manifest, PluginSandbox sandbox)
@@ -32,7 +32,7 @@ internal sealed partial class SandboxReader(List<string> problems)
     public static string? NormalizePath(string text)
     {
         var parts = text.Split('/').Where(static part => part is not ("" or ".")).ToArray();
-        var isValid = text.StartsWith('/') && text.Length <= LongestPath && !parts.Contains("..") && !text.Any(char.IsControl);
+        var isValid = text.StartsWith('/') && text.Length <= MaxPathLength && !parts.Contains("..") && !text.Any(char.IsControl);
         return isValid ? "/" + string.Join('/', parts) : null;
     }
 
@@ -175,12 +175,12 @@ internal sealed partial class SandboxReader(List<string> problems)
 
     private JsonElement[] Entries(JsonElement json, string field, string example)
     {
-        if (json.ValueKind == JsonValueKind.Array && json.GetArrayLength() <= MostEntries)
+        if (json.ValueKind == JsonValueKind.Array && json.GetArrayLength() <= MaxEntries)
         {
             return [.. json.EnumerateArray()];
         }
 
-        problems.Add($"{field}: must be a list of at most {MostEntries} entries, such as {example}");
+        problems.Add($"{field}: must be a list of at most {MaxEntries} entries, such as {example}");
         return [];
     }
 

@@ -10,7 +10,7 @@ namespace MgrPlatform.Modules.Catalog;
 /// </summary>
 public static class TypeScriptProject
 {
-    private const int LargestJson = 1 << 20;
+    private const int MaxJsonSize = 1 << 20;
 
     /// <summary>In the runner's order.</summary>
     private static readonly string[] DefaultEntries = ["index.js", "index.mjs", "index.cjs", "index.ts", "index.mts"];
@@ -51,7 +51,7 @@ public static class TypeScriptProject
             {
                 AllowDuplicateProperties = false, AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip,
             };
-            return new FileInfo(file) is { Exists: true, Length: > 0 and <= LargestJson }
+            return new FileInfo(file) is { Exists: true, Length: > 0 and <= MaxJsonSize }
                 ? JsonNode.Parse(File.ReadAllText(file), documentOptions: options) as JsonObject
                 : null;
         }

@@ -9,7 +9,7 @@ namespace MgrPlatform.Modules.Catalog;
 /// </summary>
 public sealed partial class VersionRange
 {
-    private const int LongestText = 100;
+    private const int MaxTextLength = 100;
 
     private readonly (string Operator, long[] Bound)[] _comparisons;
 
@@ -18,7 +18,7 @@ public sealed partial class VersionRange
     /// <returns>Null when the text is not a range.</returns>
     public static VersionRange? Parse(string text)
     {
-        if (text.Length > LongestText || Syntax().Match(text) is not { Success: true } match)
+        if (text.Length > MaxTextLength || Syntax().Match(text) is not { Success: true } match)
         {
             return null;
         }

@@ -11,7 +11,7 @@ namespace MgrPlatform.Modules.Dispatch;
 internal sealed partial class PluginScanner(HostEnvironment env, FeatureRegistry features, Func<string, ModuleAgent> agentFor)
 {
     /// <summary>How long a folder may be missing while it is being replaced with a new copy.</summary>
-    private static readonly TimeSpan AbsencePatience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan AbsenceGracePeriod = TimeSpan.FromSeconds(3);
 
     private readonly Dictionary<string, ulong> _changing = new(StringComparer.Ordinal);
     private readonly Dictionary<string, TimeSpan> _absentSince = new(StringComparer.Ordinal);
@@ -85,7 +85,7 @@ internal sealed partial class PluginScanner(HostEnvironment env, FeatureRegistry
         foreach (var gone in _catalog.Values.Where(plugin => !found.ContainsKey(plugin.Name)))
         {
             _absentSince.TryAdd(gone.Name, env.Clock());
-            if (IsWhole(gone.Name) || env.Clock() - _absentSince[gone.Name] > AbsencePatience)
+            if (IsWhole(gone.Name) || env.Clock() - _absentSince[gone.Name] > AbsenceGracePeriod)
             {
                 Withdraw(gone);
             }

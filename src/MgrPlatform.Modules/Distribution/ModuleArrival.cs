@@ -9,13 +9,13 @@ namespace MgrPlatform.Modules.Distribution;
 /// <summary>Waits until a new module can be used, so that the next line of a script may be one of its commands.</summary>
 internal sealed class ModuleArrival(HostEnvironment env, ModuleDirectory modules, ModuleCommandTable commands)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     /// <returns>The module's status at that point, or when the wait times out.</returns>
     public async Task<ModuleStatus?> WaitAsync(string module, CancellationToken cancellationToken)
     {
-        for (var end = env.Clock() + Patience; ; await Task.Delay(Pause, env.Time, cancellationToken))
+        for (var end = env.Clock() + WaitTimeout; ; await Task.Delay(PollInterval, env.Time, cancellationToken))
         {
             var status = modules.Find(module)?.Status();
             if (env.Clock() > end

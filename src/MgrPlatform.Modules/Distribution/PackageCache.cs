@@ -102,7 +102,7 @@ internal sealed class PackageCache(ModuleHostOptions options)
         var problem = plugin.Problem?.Replace(folder + "/", "", StringComparison.Ordinal)
             ?? (plugin.Version != contents.Version ? $"its {PluginManifest.FileName} is missing or has a different version" : null)
             ?? new PackagePlatform(RuntimeInformation.ProcessArchitecture, Environment.Version, python)
-                .FindMisfit(folder, contents.Files.Select(static file => file.Path));
+                .FindIncompatibility(folder, contents.Files.Select(static file => file.Path));
         if (problem is not null)
         {
             throw new CommandException(

@@ -16,7 +16,7 @@ internal sealed class PackageCommands(
     PackageInstaller installer) : IHostFeature
 {
     private static readonly TimeSpan SlotTimeout = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(20);
+    private static readonly TimeSpan OperationTimeout = TimeSpan.FromMinutes(20);
 
     // A parsed index takes tens of MiB. Searching needs only read access, so it must not use up the slots of administrators.
     private readonly Gate _searches = new(2, SlotTimeout, "too many searches are running; try again later");
@@ -33,7 +33,7 @@ internal sealed class PackageCommands(
     private async Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(Patience);
+        limit.CancelAfter(OperationTimeout);
         await using var client = new ClientWatch(request, env.Time, limit.Token);
         try
         {
@@ -49,7 +49,8 @@ internal sealed class PackageCommands(
         {
             return client.Token.IsCancellationRequested && !limit.IsCancellationRequested
                 ? CommandResult.Failure(Errno.Canceled, "the command was cancelled because its client disconnected")
-                : CommandResult.Failure(Errno.TimedOut, $"timed out after {Patience.TotalMinutes} minutes; it is safe to run it again");
+                : CommandResult.Failure(
+                    Errno.TimedOut, $"timed out after {OperationTimeout.TotalMinutes} minutes; it is safe to run it again");
         }
         catch (Exception error) when (error is CommandException or ModuleCallException or IOException or UnauthorizedAccessException)
         {
@@ -95,7 +96,7 @@ internal sealed class PackageCommands(
     private static async Task<PackageIndex> ReadIndexAsync(Uri place, CancellationToken cancellationToken)
     {
         using var file = new MemoryStream();
-        await PackageLocation.CopyAsync(place, file, PackageIndex.MostBytes, cancellationToken);
+        await PackageLocation.CopyAsync(place, file, PackageIndex.MaxBytes, cancellationToken);
         return PackageIndex.Parse(file.ToArray());
     }
 
@@ -220,10 +221,10 @@ internal sealed class PackageCommands(
         };
         switch (order)
         {
-            case { Input.Length: > PackageContents.MostStoredBytes }:
+            case { Input.Length: > PackageContents.MaxStoredBytes }:
                 throw new CommandException(
                     Errno.FileTooBig,
-                    $"the monitors store packages of up to {PackageContents.MostStoredBytes >> 20} MiB; "
+                    $"the monitors store packages of up to {PackageContents.MaxStoredBytes >> 20} MiB; "
                         + "put this one where every manager can download it, and pass --url and --sha256");
             case { Input.IsEmpty: false, Url: null } or { Input.IsEmpty: true, Url: not null, Sha256: not null }:
                 return order;

@@ -202,7 +202,7 @@ internal sealed class PackageInstaller(
         var records = await store.ReadAsync(cancellationToken);
         return await cache.AddAsync(
             file => order.Url is { } url
-                ? PackageLocation.CopyAsync(url, file, PackageContents.MostPackedBytes, cancellationToken)
+                ? PackageLocation.CopyAsync(url, file, PackageContents.MaxPackedBytes, cancellationToken)
                 : file.WriteAsync(order.Input, cancellationToken).AsTask(),
             order.Sha256,
             package =>
@@ -281,7 +281,7 @@ internal sealed class PackageInstaller(
 
         // An identical package is stored again too, which restores lost chunks and updates a changed URL.
         var package = new StoredPackage(contents.Version, sha256);
-        package = new FileInfo(cache.ArchiveOf(sha256)).Length > PackageContents.MostStoredBytes
+        package = new FileInfo(cache.ArchiveOf(sha256)).Length > PackageContents.MaxStoredBytes
             ? package with { Url = order.Url!.OriginalString }
             : await store.UploadAsync(package, await File.ReadAllBytesAsync(cache.ArchiveOf(sha256), cancellationToken), cancellationToken);
         var wanted = isSame

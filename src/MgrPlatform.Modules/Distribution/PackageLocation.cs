@@ -6,10 +6,10 @@ namespace MgrPlatform.Modules.Distribution;
 /// <summary>Where a manager reads a package or an index: an absolute path of its host, or a URL of HTTP or HTTPS.</summary>
 internal static class PackageLocation
 {
-    private const int MostRedirects = 20;
+    private const int MaxRedirects = 20;
 
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan Longest = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan DownloadTimeout = TimeSpan.FromMinutes(10);
 
     /// <exception cref="CommandException">It is neither, or holds a password.</exception>
     public static Uri Parse(string text) =>
@@ -26,12 +26,12 @@ internal static class PackageLocation
         ? Parse(Path.Combine(Path.GetDirectoryName(index.LocalPath)!, file))
         : new Uri(index, Uri.EscapeDataString(file));
 
-    /// <exception cref="CommandException">It cannot be had, or is longer than <paramref name="mostBytes"/>.</exception>
-    public static async Task CopyAsync(Uri uri, Stream target, long mostBytes, CancellationToken cancellationToken)
+    /// <exception cref="CommandException">It cannot be had, or is longer than <paramref name="maxBytes"/>.</exception>
+    public static async Task CopyAsync(Uri uri, Stream target, long maxBytes, CancellationToken cancellationToken)
     {
         using var whole = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(whole.Token);
-        whole.CancelAfter(Longest);
+        whole.CancelAfter(DownloadTimeout);
         limit.CancelAfter(Silence);
         try
         {
@@ -52,7 +52,9 @@ internal static class PackageLocation
         {
             throw Failure(
                 uri,
-                whole.IsCancellationRequested ? $"it took over {Longest.TotalMinutes} minutes" : $"no data for {Silence.TotalSeconds} s",
+                whole.IsCancellationRequested
+                    ? $"it took over {DownloadTimeout.TotalMinutes} minutes"
+                    : $"no data for {Silence.TotalSeconds} s",
                 Errno.TimedOut);
         }
         catch (HttpRequestException error) when (error is { HttpRequestError: HttpRequestError.ProxyTunnelError, StatusCode: { } status })
@@ -69,9 +71,9 @@ internal static class PackageLocation
             var buffer = new byte[64 * 1024];
             for (long copied = 0; await source.ReadAsync(buffer, limit.Token) is > 0 and var count;)
             {
-                if (Math.Max(announced, copied += count) > mostBytes)
+                if (Math.Max(announced, copied += count) > maxBytes)
                 {
-                    throw Failure(uri, $"the file is larger than {mostBytes >> 20} MiB", Errno.FileTooBig);
+                    throw Failure(uri, $"the file is larger than {maxBytes >> 20} MiB", Errno.FileTooBig);
                 }
 
                 await target.WriteAsync(buffer.AsMemory(0, count), limit.Token);
@@ -84,7 +86,7 @@ internal static class PackageLocation
     private static async Task<HttpResponseMessage> GetAsync(HttpClient client, Uri uri, CancellationToken cancellationToken)
     {
         var current = uri;
-        for (var redirects = 0; redirects <= MostRedirects; redirects++)
+        for (var redirects = 0; redirects <= MaxRedirects; redirects++)
         {
             var response = await client.GetAsync(current, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
             if (response.IsSuccessStatusCode)
@@ -112,7 +114,7 @@ internal static class PackageLocation
             current = next;
         }
 
-        throw Failure(uri, $"the server sent more than {MostRedirects} redirects");
+        throw Failure(uri, $"the server sent more than {MaxRedirects} redirects");
     }
 
     private static CommandException Failure(Uri uri, string reason, int errno = Errno.InputOutput) =>

@@ -14,8 +14,8 @@ namespace MgrPlatform.Modules.Distribution;
 internal sealed partial class PackageMirror(
     HostEnvironment env, ModuleDirectory modules, PackageStore store, PackageCache cache, HostSignals signals) : IHostFeature
 {
-    private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan InitialRetryDelay = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MaxRetryDelay = TimeSpan.FromMinutes(5);
 
     private readonly Lock _lock = new();
     private readonly Dictionary<(string Module, string Sha256), Fetch> _fetches = []; // A record can name another module's package.
@@ -216,7 +216,7 @@ internal sealed partial class PackageMirror(
         lock (_lock)
         {
             (fetch.IsThere, fetch.Problem, fetch.Again) = (problem is null, problem, env.Clock() + fetch.Pause);
-            fetch.Pause = fetch.Pause * 2 < LongestPause ? fetch.Pause * 2 : LongestPause;
+            fetch.Pause = fetch.Pause * 2 < MaxRetryDelay ? fetch.Pause * 2 : MaxRetryDelay;
         }
 
         signals.Wake();
@@ -243,6 +243,6 @@ internal sealed partial class PackageMirror(
 
         public TimeSpan Again { get; set; }
 
-        public TimeSpan Pause { get; set; } = FirstPause;
+        public TimeSpan Pause { get; set; } = InitialRetryDelay;
     }
 }

@@ -6,7 +6,7 @@ public sealed record PackageOptions
     public string BundledIndex { get; init; } = Path.Combine(AppContext.BaseDirectory, "index", "index.json");
 
     /// <summary>Managers whose modules differ for this long are named in health.</summary>
-    public TimeSpan VersionPatience { get; init; } = TimeSpan.FromSeconds(15);
+    public TimeSpan VersionMismatchGracePeriod { get; init; } = TimeSpan.FromSeconds(15);
 
     /// <summary>How long a new version is watched after an upgrade by default.</summary>
     public int UpgradeWatchSeconds { get; init; } = 5;

@@ -7,7 +7,7 @@ namespace MgrPlatform.Modules.Distribution;
 /// <param name="Summary">One line, which scripts match.</param>
 internal sealed record PackageOutcome(string Summary, AccessDifference? Difference = null)
 {
-    private const int LongestAuditLine = 4000;
+    private const int MaxAuditLineLength = 4000;
 
     private string Line => ModuleText.OneLine(Summary);
 
@@ -26,6 +26,6 @@ internal sealed record PackageOutcome(string Summary, AccessDifference? Differen
             line += $"; removed: [{string.Join("], [", Difference.Removed)}]";
         }
 
-        return line.Length > LongestAuditLine ? line[..LongestAuditLine] + "..." : line;
+        return line.Length > MaxAuditLineLength ? line[..MaxAuditLineLength] + "..." : line;
     }
 }

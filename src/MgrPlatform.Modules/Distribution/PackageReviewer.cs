@@ -81,7 +81,7 @@ internal sealed class PackageReviewer(
                 ? $"the option {key} is 'off'; remove it with 'ceph config rm mgr {key}'"
                 : $"its manifest has no \"sandbox\"; add one, or impose one with 'ceph config set mgr {key} on'";
         }
-        else if (sandboxes.Kernel.Shortcoming is { } missing)
+        else if (sandboxes.Kernel.MissingSupport is { } missing)
         {
             reason = $"this manager's host cannot enforce one: it lacks {missing}";
         }

@@ -11,8 +11,8 @@ internal sealed class PackageStore(IModuleBackend backend, TimeProvider time)
 {
     internal const string PiecePrefix = "mgrp/packages/";
 
-    private const int LargestPiece = 64 * 1024; // Ceph's default of mon_config_key_max_entry_size.
-    private const int SmallestPiece = 1024;
+    private const int MaxPieceSize = 64 * 1024; // Ceph's default of mon_config_key_max_entry_size.
+    private const int MinPieceSize = 1024;
     private const int AtOnce = 32; // They share a commit.
 
     /// <summary>The store has no compare-and-swap: a younger upload may be in progress at a manager that has replaced this one.</summary>
@@ -37,7 +37,7 @@ internal sealed class PackageStore(IModuleBackend backend, TimeProvider time)
     public async Task<StoredPackage> UploadAsync(StoredPackage package, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
     {
         var upload = $"{time.GetUtcNow().ToUnixTimeSeconds()}-{RandomNumberGenerator.GetHexString(8, lowercase: true)}";
-        var size = LargestPiece;
+        var size = MaxPieceSize;
         while (true)
         {
             try
@@ -45,7 +45,7 @@ internal sealed class PackageStore(IModuleBackend backend, TimeProvider time)
                 await WriteAsync(0, cancellationToken);
                 break;
             }
-            catch (CommandException error) when (error.Errno == Errno.FileTooBig && size > SmallestPiece)
+            catch (CommandException error) when (error.Errno == Errno.FileTooBig && size > MinPieceSize)
             {
                 size /= 2; // The monitors' limit is their option, which a manager does not see.
             }
@@ -63,10 +63,10 @@ internal sealed class PackageStore(IModuleBackend backend, TimeProvider time)
     {
         if (package.Url is { } url)
         {
-            await PackageLocation.CopyAsync(PackageLocation.Parse(url), target, PackageContents.MostPackedBytes, cancellationToken);
+            await PackageLocation.CopyAsync(PackageLocation.Parse(url), target, PackageContents.MaxPackedBytes, cancellationToken);
         }
 
-        for (var piece = 0; piece < package.Pieces && target.Length < PackageContents.MostStoredBytes; piece++)
+        for (var piece = 0; piece < package.Pieces && target.Length < PackageContents.MaxStoredBytes; piece++)
         {
             var bytes = await KeyAsync("get", $"{PiecePrefix}{package.Upload}/{piece}", default, cancellationToken);
             await target.WriteAsync(bytes, cancellationToken);

@@ -25,7 +25,7 @@ internal sealed class VersionWatch(
 
     /// <summary>The differences that have lasted longer than it takes a package to arrive.</summary>
     public IEnumerable<(string Module, string Text)> Differences =>
-        _since.Where(found => env.Clock() - found.Value >= options.VersionPatience).Select(static found => found.Key).Order();
+        _since.Where(found => env.Clock() - found.Value >= options.VersionMismatchGracePeriod).Select(static found => found.Key).Order();
 
     public void Register(FeatureRegistry registry)
     {

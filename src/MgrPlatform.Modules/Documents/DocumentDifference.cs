@@ -13,9 +13,9 @@ internal static class DocumentDifference
 {
     /// <summary>
     /// <c>{"set":{member:value},"items":{member:[[index,value]]}}</c>, or null when the members are not the same ones in the same order, or
-    /// the changes would be longer than <paramref name="most"/> bytes: the whole document is the better answer then.
+    /// the changes would be longer than <paramref name="max"/> bytes: the whole document is the better answer then.
     /// </summary>
-    public static ReadOnlyMemory<byte>? Find(ReadOnlySpan<byte> before, ReadOnlySpan<byte> after, int most)
+    public static ReadOnlyMemory<byte>? Find(ReadOnlySpan<byte> before, ReadOnlySpan<byte> after, int max)
     {
         var old = new Cursor(before);
         var reader = new Utf8JsonReader(after);
@@ -34,7 +34,7 @@ internal static class DocumentDifference
                 return null;
             }
 
-            if (set.WrittenCount + items.WrittenCount > most || !(old.TryTake((byte)',') || old.Is((byte)'}')))
+            if (set.WrittenCount + items.WrittenCount > max || !(old.TryTake((byte)',') || old.Is((byte)'}')))
             {
                 return null;
             }

@@ -8,10 +8,10 @@ namespace MgrPlatform.Modules.Documents;
 /// </summary>
 internal sealed class DocumentHistory
 {
-    private const int MostNames = 32;
+    private const int MaxNames = 32;
 
     // Two versions of a larger one, such as pg_stats, would stay in memory for good, and they hardly resemble each other.
-    private const int LargestDocument = 32 * 1024 * 1024;
+    private const int MaxDocumentSize = 32 * 1024 * 1024;
 
     // Beyond this part of the document, applying the changes is no cheaper than reading all of it.
     private const int WorthwhilePart = 8;
@@ -28,7 +28,7 @@ internal sealed class DocumentHistory
         Entry entry;
         lock (_lock)
         {
-            if (document.Json.Length > LargestDocument)
+            if (document.Json.Length > MaxDocumentSize)
             {
                 _entries.Remove(document.Name);
                 return null;
@@ -47,7 +47,7 @@ internal sealed class DocumentHistory
             return entry;
         }
 
-        if (entry is null && _entries.Count >= MostNames)
+        if (entry is null && _entries.Count >= MaxNames)
         {
             _entries.Clear();
         }

@@ -11,9 +11,9 @@ namespace MgrPlatform.Modules.Documents;
 /// <summary>Reads a query in the form that ceph-mgr takes. Strictly: daemons trust their manager, and assert on some mistakes.</summary>
 internal static partial class PerfQueryReader
 {
-    private const int MostEntries = 32;
+    private const int MaxEntries = 32;
     private const int FirstReleaseWithSubvolumes = 21;
-    private const int LongestPattern = 16 * 1024;
+    private const int MaxPatternLength = 16 * 1024;
 
     // Each in the order of its numbers.
     private static readonly string[] OsdKeys =
@@ -64,8 +64,8 @@ internal static partial class PerfQueryReader
 
         RequireMembers(limit, "order_by", "max_count");
         var orderBy = NumberOf(CallParameters.Text(limit, "order_by"), counterNames);
-        return counters.Contains(orderBy) && CallParameters.Number(limit, "max_count") is > 0 and <= int.MaxValue and var most
-            ? new PerfQuery(service, keys, counters, (orderBy, (ulong)most))
+        return counters.Contains(orderBy) && CallParameters.Number(limit, "max_count") is > 0 and <= int.MaxValue and var max
+            ? new PerfQuery(service, keys, counters, (orderBy, (ulong)max))
             : throw Wrong("a limit needs one of the query's counters as 'order_by', and a 'max_count' of 1 or more");
     }
 
@@ -75,7 +75,7 @@ internal static partial class PerfQueryReader
         var pattern = CallParameters.Text(key, "regex");
         try
         {
-            if (pattern.Length > LongestPattern || !PortablePattern().IsMatch(pattern)
+            if (pattern.Length > MaxPatternLength || !PortablePattern().IsMatch(pattern)
                 || new Regex(pattern, RegexOptions.ECMAScript).GetGroupNumbers().Length < 2)
             {
                 throw Wrong($"the regex '{CallParameters.Cut(pattern)}' needs a group, as '^(.*)$' has, and no (?<…), (?i) or \\1");
@@ -89,11 +89,11 @@ internal static partial class PerfQueryReader
         return (NumberOf(CallParameters.Text(key, "type"), names), pattern);
     }
 
-    private static JsonElement.ArrayEnumerator Entries(JsonElement query, string name, int least) =>
+    private static JsonElement.ArrayEnumerator Entries(JsonElement query, string name, int min) =>
         query.TryGetProperty(name, out var list) && list.ValueKind == JsonValueKind.Array
-            && list.GetArrayLength() >= least && list.GetArrayLength() <= MostEntries
+            && list.GetArrayLength() >= min && list.GetArrayLength() <= MaxEntries
             ? list.EnumerateArray()
-            : throw Wrong($"'{name}' must be a list of {least} to {MostEntries} entries");
+            : throw Wrong($"'{name}' must be a list of {min} to {MaxEntries} entries");
 
     private static void RequireMembers(JsonElement value, params string[] known)
     {

@@ -17,7 +17,7 @@ namespace MgrPlatform.Modules.Documents;
 internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, DocumentFiles files) : IHostFeature
 {
     private const string CountersDocument = "counters";
-    private const int MostCounterViews = 32;
+    private const int MaxCounterViews = 32;
 
     private readonly ConcurrentDictionary<string, (long Source, Document Document)> _counters = new(StringComparer.Ordinal);
     private readonly CounterTableFile _counterTable = new(env.Backend, files.Folder);
@@ -356,7 +356,7 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
     private Document CachedCounters(string view, Func<ReadOnlyMemory<byte>> serialize)
     {
         var source = Backend.CountersVersion;
-        if (_counters.Count > MostCounterViews)
+        if (_counters.Count > MaxCounterViews)
         {
             _counters.Clear();
         }

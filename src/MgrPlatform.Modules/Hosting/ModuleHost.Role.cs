@@ -59,7 +59,7 @@ public sealed partial class ModuleHost
     }
 
     /// <summary>The module that handles the command is starting.</summary>
-    public bool IsOnItsWay(CommandEntry entry)
+    public bool IsStarting(CommandEntry entry)
     {
         if (entry.Owner == CommandTable.MissingOwner)
         {
@@ -73,7 +73,7 @@ public sealed partial class ModuleHost
     /// <summary>Completes when the command's module has started, or never will.</summary>
     public async Task WhenArrivedAsync(CommandEntry entry, CancellationToken cancellationToken)
     {
-        await _signals.WhenAsync(() => Commands.Find(entry.Prefix) is not { } current || !IsOnItsWay(current), cancellationToken);
+        await _signals.WhenAsync(() => Commands.Find(entry.Prefix) is not { } current || !IsStarting(current), cancellationToken);
         if (Commands.Find(entry.Prefix) is null)
         {
             await WhenDescribedAsync(cancellationToken); // The previous manager listed it: it may belong to a disabled module.

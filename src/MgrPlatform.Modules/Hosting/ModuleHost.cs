@@ -101,7 +101,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
         }
 
         // Each agent bounds its own stop: drain, shutdown, kill.
-        using var limit = new CancellationTokenSource(_env.Options.DrainPatience + TimeSpan.FromSeconds(30), _env.Time);
+        using var limit = new CancellationTokenSource(_env.Options.DrainTimeout + TimeSpan.FromSeconds(30), _env.Time);
         await _signals.WhenAsync(() => _modules.All.All(static agent => agent.State == ModuleState.Stopped), limit.Token)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _subscription?.Dispose(); // Not earlier: a module that saves its state needs the echoes of its writes.

@@ -144,7 +144,7 @@ public sealed class ModuleMachine(RestartBudget budget)
         _failures.Clear();
         if (_refusal is { } refusal)
         {
-            Become(ModuleState.Failed, refusal);
+            TransitionTo(ModuleState.Failed, refusal);
             effects.Add(new ModuleEffect.Withdraw(refusal));
         }
         else if (_leaving.Count == 0)
@@ -153,7 +153,7 @@ public sealed class ModuleMachine(RestartBudget budget)
         }
         else
         {
-            Become(ModuleState.Starting, "waiting for its previous run to exit");
+            TransitionTo(ModuleState.Starting, "waiting for its previous run to exit");
         }
     }
 
@@ -163,7 +163,7 @@ public sealed class ModuleMachine(RestartBudget budget)
         _isHeld = false;
         if (_current is { } current)
         {
-            TakeCharge(current, effects);
+            BecomeActive(current, effects);
         }
         else if (_candidate is null)
         {
@@ -173,7 +173,7 @@ public sealed class ModuleMachine(RestartBudget budget)
 
     private void Start(string reason, ICollection<ModuleEffect> effects)
     {
-        Become(ModuleState.Starting, reason);
+        TransitionTo(ModuleState.Starting, reason);
         StartCandidate(effects);
     }
 
@@ -192,7 +192,7 @@ public sealed class ModuleMachine(RestartBudget budget)
         if (_current is null)
         {
             _failures.Clear();
-            Become(ModuleState.Starting, AwaitsAttach);
+            TransitionTo(ModuleState.Starting, AwaitsAttach);
         }
 
         effects.Add(new ModuleEffect.StartRun(_lastRun, ServesStandby, IsAttached: true));
@@ -229,7 +229,7 @@ public sealed class ModuleMachine(RestartBudget budget)
         }
         else if (_wanted && _candidate is null)
         {
-            Become(ModuleState.Failed, reason);
+            TransitionTo(ModuleState.Failed, reason);
             effects.Add(new ModuleEffect.Withdraw(reason));
         }
     }
@@ -268,13 +268,13 @@ public sealed class ModuleMachine(RestartBudget budget)
 
         if (_isHeld)
         {
-            Become(ModuleState.Warm, "");
+            TransitionTo(ModuleState.Warm, "");
             effects.Add(new ModuleEffect.Hold(run));
             StartServe(effects);
         }
         else
         {
-            TakeCharge(run, effects);
+            BecomeActive(run, effects);
         }
 
         if (former is { } retired)
@@ -286,9 +286,9 @@ public sealed class ModuleMachine(RestartBudget budget)
         ReloadOnceMore(effects);
     }
 
-    private void TakeCharge(int run, ICollection<ModuleEffect> effects)
+    private void BecomeActive(int run, ICollection<ModuleEffect> effects)
     {
-        Become(ModuleState.Running, "");
+        TransitionTo(ModuleState.Running, "");
         effects.Add(new ModuleEffect.Switch(run));
         StartServe(effects);
     }
@@ -316,11 +316,11 @@ public sealed class ModuleMachine(RestartBudget budget)
         }
         else if (_reloadAgain)
         {
-            Become(ModuleState.Starting, reason);
+            TransitionTo(ModuleState.Starting, reason);
         }
         else if (isBlocked)
         {
-            Become(ModuleState.Backoff, reason);
+            TransitionTo(ModuleState.Backoff, reason);
             effects.Add(new ModuleEffect.Withdraw(reason));
             effects.Add(new ModuleEffect.ArmBackoff(++_lastBackoff, budget.BlockedDelay));
         }
@@ -330,7 +330,7 @@ public sealed class ModuleMachine(RestartBudget budget)
         }
         else
         {
-            Become(otherwise, reason);
+            TransitionTo(otherwise, reason);
             effects.Add(new ModuleEffect.Withdraw(reason));
         }
 
@@ -377,7 +377,7 @@ public sealed class ModuleMachine(RestartBudget budget)
     {
         if (State == ModuleState.Draining)
         {
-            Become(_stopping ? ModuleState.Stopped : ModuleState.Disabled, "");
+            TransitionTo(_stopping ? ModuleState.Stopped : ModuleState.Disabled, "");
         }
         else if (State == ModuleState.Starting && _candidate is null)
         {
@@ -422,18 +422,18 @@ public sealed class ModuleMachine(RestartBudget budget)
         effects.Add(new ModuleEffect.Withdraw(reason));
         if (_candidate is not null)
         {
-            Become(ModuleState.Starting, reason); // A reload is under way: it is the restart.
+            TransitionTo(ModuleState.Starting, reason); // A reload is under way: it is the restart.
         }
         else if (_failures.Count > budget.Restarts)
         {
-            Become(
+            TransitionTo(
                 ModuleState.Failed,
                 $"{reason}; {_failures.Count} failures in {budget.Window.TotalMinutes:0} minutes, "
                     + "so it stays down until it is changed or reloaded ('ceph module reload')");
         }
         else
         {
-            Become(ModuleState.Backoff, reason);
+            TransitionTo(ModuleState.Backoff, reason);
             effects.Add(new ModuleEffect.ArmBackoff(++_lastBackoff, budget.DelayAfter(_failures.Count)));
         }
     }
@@ -465,10 +465,10 @@ public sealed class ModuleMachine(RestartBudget budget)
             _current = null;
         }
 
-        Become(_leaving.Count == 0 ? state : ModuleState.Draining, "");
+        TransitionTo(_leaving.Count == 0 ? state : ModuleState.Draining, "");
     }
 
-    private void Become(ModuleState state, string reason)
+    private void TransitionTo(ModuleState state, string reason)
     {
         State = state;
         Reason = reason;

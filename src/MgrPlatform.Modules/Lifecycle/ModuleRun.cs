@@ -28,7 +28,7 @@ internal sealed class ModuleRun
     private const int NoDeadline = int.MaxValue;
 
     // A call that holds the interpreter, such as a large JSON text, is no endless loop yet while a command has no deadline.
-    private const int PatienceWhileBusy = 4;
+    private const int BusyTimeoutFactor = 4;
 
     private readonly Plugin _plugin;
     private readonly Func<PluginLimits> _limits;
@@ -37,7 +37,7 @@ internal sealed class ModuleRun
     private readonly ModuleLog _log;
     private readonly TimeProvider _time;
     private readonly SemaphoreSlim _permits;
-    private readonly ConcurrentDictionary<long, CommandUnderWay> _underWay = new();
+    private readonly ConcurrentDictionary<long, CommandInFlight> _inFlight = new();
     private readonly TaskCompletionSource _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _closing = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _gate = new();
@@ -115,7 +115,7 @@ internal sealed class ModuleRun
     /// <summary>Commands that wait for their turn.</summary>
     public int Waiting => Volatile.Read(ref _waiting);
 
-    public int UnderWay => _underWay.Count;
+    public int InFlight => _inFlight.Count;
 
     /// <summary>Registers a call in this run; false when it is being retired and the caller must look for the new one.</summary>
     public bool TryEnter()
@@ -145,7 +145,7 @@ internal sealed class ModuleRun
 
     /// <summary>Rejects new calls and waits for those in progress to finish.</summary>
     /// <returns>False when the time ran out.</returns>
-    public async Task<bool> DrainAsync(TimeSpan patience)
+    public async Task<bool> DrainAsync(TimeSpan timeout)
     {
         lock (_gate)
         {
@@ -157,7 +157,7 @@ internal sealed class ModuleRun
             }
         }
 
-        await Task.WhenAny(_drained.Task, _runner.Ended, Task.Delay(patience, _time));
+        await Task.WhenAny(_drained.Task, _runner.Ended, Task.Delay(timeout, _time));
         return _drained.Task.IsCompleted || _runner.Ended.IsCompleted;
     }
 
@@ -191,8 +191,8 @@ internal sealed class ModuleRun
         }
 
         var arrived = _time.GetTimestamp();
-        using var patience = new CancellationTokenSource(limit, _time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
+        using var timeout = new CancellationTokenSource(limit, _time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
             if (OverdueWhileFull() is { } overdue)
@@ -233,13 +233,13 @@ internal sealed class ModuleRun
             return null;
         }
 
-        var stuck = _underWay.Values.OrderBy(command => command.Started).FirstOrDefault();
+        var stuck = _inFlight.Values.OrderBy(command => command.Started).FirstOrDefault();
         if (stuck is not null)
         {
             var limits = Limits;
             if (!limits.HasDeadline)
             {
-                return FindSilence(options.PingInterval, options.PingPatience * PatienceWhileBusy);
+                return FindSilence(options.PingInterval, options.PingTimeout * BusyTimeoutFactor);
             }
 
             var deadline = limits.CommandDeadline;
@@ -256,13 +256,13 @@ internal sealed class ModuleRun
             }
         }
 
-        return FindSilence(options.PingInterval, options.PingPatience);
+        return FindSilence(options.PingInterval, options.PingTimeout);
     }
 
     /// <summary>The host may not have read the response to a ping, so the wait for it starts again.</summary>
     public void NoteHostStall() => _hostStalledAt = _time.GetTimestamp();
 
-    private string? FindSilence(TimeSpan interval, TimeSpan patience)
+    private string? FindSilence(TimeSpan interval, TimeSpan timeout)
     {
         // An error counts too: an SDK without ping still responds, and a run that has ended needs no ping.
         if (_ping is not { Response.IsCompleted: false, SentAt: var sent })
@@ -276,12 +276,12 @@ internal sealed class ModuleRun
         }
 
         var silence = _time.GetElapsedTime(Math.Max(sent, _hostStalledAt));
-        if (silence > patience / 2 && !_stacksDumped)
+        if (silence > timeout / 2 && !_stacksDumped)
         {
             DumpStacks($"no response to a ping for {silence.TotalSeconds:0} s");
         }
 
-        return silence > patience
+        return silence > timeout
             ? $"it has not responded for {silence.TotalSeconds:0} s (possibly an infinite loop or a blocking call)"
             : null;
     }
@@ -289,12 +289,12 @@ internal sealed class ModuleRun
     private async Task<CallOutcome> SendAsync(QueuedCall request, TimeSpan remaining, CancellationToken cancellationToken)
     {
         var id = Interlocked.Increment(ref _lastCommand);
-        var command = new CommandUnderWay(request.Name, _time.GetTimestamp());
-        _underWay[id] = command;
+        var command = new CommandInFlight(request.Name, _time.GetTimestamp());
+        _inFlight[id] = command;
         var call = _runner.Begin(request.Method, writer => Write(writer, request, remaining));
         if (call.Answer.IsFaulted && call.Answer.Exception.InnerException is RpcException)
         {
-            _underWay.TryRemove(id, out _);
+            _inFlight.TryRemove(id, out _);
             _permits.Release();
             return CallOutcome.Failed(
                 Errno.TryAgain, $"module '{_plugin.Name}' has exited and is being restarted; try again in a moment");
@@ -304,7 +304,7 @@ internal sealed class ModuleRun
         _ = call.Answer.ContinueWith(
             _ =>
             {
-                _underWay.TryRemove(id, out var _);
+                _inFlight.TryRemove(id, out var _);
                 _permits.Release();
             },
             CancellationToken.None,
@@ -351,14 +351,14 @@ internal sealed class ModuleRun
     /// <summary>
     /// A command past its deadline while there is no room for another: further ones need not wait for their own deadline.
     /// </summary>
-    private CommandUnderWay? OverdueWhileFull()
+    private CommandInFlight? OverdueWhileFull()
     {
         if (_permits.CurrentCount > 0 || Limits is not { HasDeadline: true, CommandDeadline: var deadline })
         {
             return null;
         }
 
-        var oldest = _underWay.Values.MinBy(command => command.Started);
+        var oldest = _inFlight.Values.MinBy(command => command.Started);
         return oldest is not null && _time.GetElapsedTime(oldest.Started) > deadline ? oldest : null;
     }
 
@@ -412,5 +412,5 @@ internal sealed class ModuleRun
         return CommandResult.Failure(Errno.Invalid, text);
     }
 
-    private sealed record CommandUnderWay(string Prefix, long Started);
+    private sealed record CommandInFlight(string Prefix, long Started);
 }

@@ -70,7 +70,7 @@ internal sealed class RunRetirement(ModuleAgent agent, ModuleLog log, HostEnviro
         await run.StateImported;
         var isCephFailover = reason == ShutdownReason.Failover && run.Plugin is { IsCephPlugin: true, Manifest: null };
         var hasWork = run.Declarations.All<IDeclaredItem>().Any(static item => item.IsBackgroundWork);
-        var drainTimeout = isCephFailover && !hasWork ? CephFailoverTimeout : env.Options.DrainPatience;
+        var drainTimeout = isCephFailover && !hasWork ? CephFailoverTimeout : env.Options.DrainTimeout;
         await DrainAsync(run, reason, drainTimeout);
         if (reason == ShutdownReason.Reload && !exportsState)
         {

@@ -222,7 +222,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
                 var calls = new ModuleCalls(shared.Features, agent, plugin, number) { IsStandbyRun = isStandby };
                 var start = new RunnerStart(plugin, number, calls, agent.Log, attach)
                 {
-                    TellAttachLine = line => agent.Post(new ModuleInput.AttachReady(number, line)),
+                    ReportAttachLine = line => agent.Post(new ModuleInput.AttachReady(number, line)),
                     IsRestart = isRestart,
                     Confinement = attach ? null : shared.Sandboxes.Plan(plugin, agent.Log, agent.Account),
                 };

@@ -15,7 +15,7 @@ namespace MgrPlatform.Modules.Lifecycle;
 internal sealed class StateHandOver
 {
     /// <summary>Well below the limit of a message, which also has to hold the request around the state.</summary>
-    private const int LargestState = 8 << 20;
+    private const int MaxStateSize = 8 << 20;
 
     private readonly ModuleRun _successor;
     private readonly TaskCompletionSource _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -64,12 +64,12 @@ internal sealed class StateHandOver
             return null;
         }
 
-        if (JsonMarshal.GetRawUtf8Value(state).Length > LargestState)
+        if (JsonMarshal.GetRawUtf8Value(state).Length > MaxStateSize)
         {
             log.Write(
                 LogLevel.Warning,
                 ModuleLog.HostSource,
-                $"the new code starts without state, because the exported state is larger than {LargestState >> 20} MiB");
+                $"the new code starts without state, because the exported state is larger than {MaxStateSize >> 20} MiB");
             return null;
         }
 

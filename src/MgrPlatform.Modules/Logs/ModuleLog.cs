@@ -108,11 +108,11 @@ public sealed class ModuleLog(string module, ILogger logger, TimeProvider time)
 
     /// <summary>The newest lines after those already seen, and the total number of lines written.</summary>
     /// <param name="seen">A value above the number of lines written, as after a failover, counts as zero.</param>
-    public (IReadOnlyList<ModuleLogLine> Lines, long Next) After(long seen, int most)
+    public (IReadOnlyList<ModuleLogLine> Lines, long Next) After(long seen, int max)
     {
         lock (_lock)
         {
-            return (Tail((int)Math.Min(most, seen > _kept ? _kept : _kept - seen)), _kept);
+            return (Tail((int)Math.Min(max, seen > _kept ? _kept : _kept - seen)), _kept);
         }
     }
 

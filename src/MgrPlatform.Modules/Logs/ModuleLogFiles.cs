@@ -8,7 +8,7 @@ namespace MgrPlatform.Modules.Logs;
 /// </summary>
 internal sealed class ModuleLogFiles(string? folder, string managerId) : IDisposable
 {
-    private const long LargestFile = 32L * 1024 * 1024;
+    private const long MaxFileSize = 32L * 1024 * 1024;
     private readonly Lock _lock = new();
     private readonly Dictionary<string, StreamWriter> _writers = new(StringComparer.Ordinal);
     private readonly Dictionary<string, long> _missing = new(StringComparer.Ordinal); // Lines that a file has not taken.
@@ -29,7 +29,7 @@ internal sealed class ModuleLogFiles(string? folder, string managerId) : IDispos
                 writer.WriteLine(lost == 0 ? line.ToString() : string.Create(
                     CultureInfo.InvariantCulture, $"\n({lost} lines are missing here: they could not be written)\n{line}"));
                 _missing.Remove(module);
-                if (writer.BaseStream.Length > LargestFile)
+                if (writer.BaseStream.Length > MaxFileSize)
                 {
                     writer.Dispose();
                     _writers.Remove(module);

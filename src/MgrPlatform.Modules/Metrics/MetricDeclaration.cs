@@ -13,10 +13,10 @@ namespace MgrPlatform.Modules.Metrics;
 internal sealed partial record MetricDeclaration(
     string Name, string Type, string Help, string? Unit, ImmutableArray<string> Labels, ImmutableArray<double> Buckets) : IDeclaredItem
 {
-    private const int MostMetrics = 500;
-    private const int MostLabels = 16;
-    private const int MostBuckets = 64;
-    private const int LongestHelp = 1000;
+    private const int MaxMetrics = 500;
+    private const int MaxLabels = 16;
+    private const int MaxBuckets = 64;
+    private const int MaxHelpLength = 1000;
     private const string NameRule = "use up to 100 letters, digits and underscores, and do not begin with a digit or with '__'";
 
     public static DeclarationSection Section { get; } = new("metrics", static input => ReadAll(input.Json));
@@ -35,7 +35,7 @@ internal sealed partial record MetricDeclaration(
     /// <exception cref="FormatException">The message names the member that is wrong.</exception>
     private static ImmutableArray<MetricDeclaration> ReadAll(JsonElement declarations)
     {
-        var metrics = Objects(declarations, "metrics", MostMetrics).Select(Read).ToImmutableArray();
+        var metrics = Objects(declarations, "metrics", MaxMetrics).Select(Read).ToImmutableArray();
         RefuseDuplicates(metrics.SelectMany(static metric => metric.ExportedNames), "metric");
         return metrics;
     }
@@ -50,7 +50,7 @@ internal sealed partial record MetricDeclaration(
 
         var where = $"metrics[{index}] ('{name}').";
         var type = Choice(metric, "type", where, ["counter", "gauge", "histogram"]);
-        var labels = Texts(metric, "labels", where, MostLabels);
+        var labels = Texts(metric, "labels", where, MaxLabels);
         if (labels.FirstOrDefault(static label => !NamePattern().IsMatch(label)) is { } wrong)
         {
             throw new FormatException($"'{where}labels' has '{wrong}'; {NameRule}");
@@ -65,16 +65,16 @@ internal sealed partial record MetricDeclaration(
         var help = Text(metric, "help", where, "");
         var unit = TryGet(metric, "unit", out _) ? Choice(metric, "unit", where, ["bytes", "seconds", "ratio"]) : null;
         return new MetricDeclaration(
-            name, type, ModuleText.Cut(help, LongestHelp), unit, labels, type == "histogram" ? ReadBuckets(metric, where) : []);
+            name, type, ModuleText.Cut(help, MaxHelpLength), unit, labels, type == "histogram" ? ReadBuckets(metric, where) : []);
     }
 
     private static ImmutableArray<double> ReadBuckets(JsonElement metric, string where)
     {
-        var bounds = List(metric, "buckets", where, MostBuckets).Select(static bound => Finite(bound) ?? double.NaN).ToImmutableArray();
+        var bounds = List(metric, "buckets", where, MaxBuckets).Select(static bound => Finite(bound) ?? double.NaN).ToImmutableArray();
         var isIncreasing = bounds.Prepend(double.NegativeInfinity).Zip(bounds).All(static pair => pair.First < pair.Second);
         return isIncreasing && !bounds.IsEmpty
             ? bounds
-            : throw new FormatException($"'{where}buckets' must be 1 to {MostBuckets} finite numbers in increasing order");
+            : throw new FormatException($"'{where}buckets' must be 1 to {MaxBuckets} finite numbers in increasing order");
     }
 
     [GeneratedRegex(@"^(?!__)[A-Za-z_][A-Za-z0-9_]{0,99}\z")]

@@ -8,7 +8,7 @@ namespace MgrPlatform.Modules.Metrics;
 /// <param name="Counts">For a histogram, the count of each bucket and then of +Inf, not cumulative. Otherwise empty.</param>
 internal sealed record MetricSeries(string[] Labels, double Value, long[] Counts)
 {
-    private const int LongestLabel = 256;
+    private const int MaxLabelLength = 256;
 
     /// <exception cref="FormatException">The update does not fit the declaration.</exception>
     public static MetricSeries Read(JsonElement update, MetricDeclaration metric)
@@ -32,9 +32,9 @@ internal sealed record MetricSeries(string[] Labels, double Value, long[] Counts
         }
 
         string[] values = [.. labels.Select(static label => label.GetString()!)];
-        return Array.TrueForAll(values, static value => value.Length <= LongestLabel)
+        return Array.TrueForAll(values, static value => value.Length <= MaxLabelLength)
             ? values
-            : throw new FormatException($"a label value is longer than {LongestLabel} characters");
+            : throw new FormatException($"a label value is longer than {MaxLabelLength} characters");
     }
 
     /// <summary>The lengths keep the values apart, and sort osd 9 before osd 10.</summary>
@@ -59,9 +59,9 @@ internal sealed record MetricSeries(string[] Labels, double Value, long[] Counts
 
     private static long[] ReadCounts(JsonElement update, int length)
     {
-        const double LargestCount = 1L << 53;
+        const double MaxCount = 1L << 53;
         var counts = List(update, "counts", "", length).ConvertAll(static count => Finite(count) ?? -1);
-        return counts.Count == length && counts.TrueForAll(static count => count is >= 0 and <= LargestCount && double.IsInteger(count))
+        return counts.Count == length && counts.TrueForAll(static count => count is >= 0 and <= MaxCount && double.IsInteger(count))
             ? [.. counts.Select(static count => (long)count)]
             : throw new FormatException($"its 'counts' are not {length} whole numbers");
     }

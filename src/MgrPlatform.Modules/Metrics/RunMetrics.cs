@@ -10,7 +10,7 @@ namespace MgrPlatform.Modules.Metrics;
 /// <param name="warn">Called for the first invalid update, and for the first one over the limit.</param>
 internal sealed class RunMetrics(int limit, Action<string> warn)
 {
-    private const int MostEarlyBytes = 4 << 20;
+    private const int MaxEarlyBytes = 4 << 20;
 
     private static long _lastVersion;
 
@@ -57,7 +57,7 @@ internal sealed class RunMetrics(int limit, Action<string> warn)
                 Apply(parameters);
                 Version = Interlocked.Increment(ref _lastVersion);
             }
-            else if ((_earlyBytes += JsonMarshal.GetRawUtf8Value(parameters).Length) <= MostEarlyBytes)
+            else if ((_earlyBytes += JsonMarshal.GetRawUtf8Value(parameters).Length) <= MaxEarlyBytes)
             {
                 _early.Add(parameters);
             }

@@ -9,7 +9,7 @@ namespace MgrPlatform.Modules.Options;
 internal static class NormalizedOptions
 {
     private const string Member = "normalized";
-    private const int LongestText = 100; // Longer texts are certificates and the like.
+    private const int MaxTextLength = 100; // Longer texts are certificates and the like.
 
     private static readonly string[] Types = ["bool", "int", "uint", "float", "size", "secs", "millisecs", "uuid"];
 
@@ -30,7 +30,7 @@ internal static class NormalizedOptions
 
     private static void WriteForms(Utf8JsonWriter writer, string name, string? text)
     {
-        if (text is null || text.Length > LongestText)
+        if (text is null || text.Length > MaxTextLength)
         {
             return;
         }

@@ -9,7 +9,7 @@ namespace MgrPlatform.Modules.Options;
 /// <summary>The options of one module, its own and the four that every module has, and what values they take.</summary>
 public sealed class OptionTable
 {
-    private const int LongestText = 64 * 1024;
+    private const int MaxTextLength = 64 * 1024;
     private static readonly ImmutableArray<string> LogLevels = ["info", "debug", "critical", "error", "warning", ""];
     private readonly string _module;
     private readonly FrozenDictionary<string, OptionDeclaration> _byName;
@@ -48,7 +48,7 @@ public sealed class OptionTable
             return null;
         }
 
-        var value = text.Length <= LongestText ? OptionText.Read(option.Type, text) : null;
+        var value = text.Length <= MaxTextLength ? OptionText.Read(option.Type, text) : null;
         if (value is null || !IsWithin(option, value))
         {
             error = $"option '{name}' of module {_module} cannot be '{Shown(option, text)}'; expected {Allowed(option)}";

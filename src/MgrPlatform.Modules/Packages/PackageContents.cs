@@ -15,19 +15,19 @@ public sealed partial record PackageContents(
 {
     public const int CurrentFormat = 1;
     public const string Extension = ".mgrp";
-    public const int MostFiles = 20_000;
-    public const long MostUnpackedBytes = 512L << 20;
-    public const long MostPackedBytes = 256L << 20;
+    public const int MaxFiles = 20_000;
+    public const long MaxUnpackedBytes = 512L << 20;
+    public const long MaxPackedBytes = 256L << 20;
 
     /// <summary>A larger package is not kept by the monitors.</summary>
-    public const int MostStoredBytes = 8 << 20;
+    public const int MaxStoredBytes = 8 << 20;
 
     internal const string EntryName = "contents.json";
     internal const string SignatureName = "contents.sig";
-    internal const int LongestEntry = 8 << 20;
+    internal const int MaxEntryLength = 8 << 20;
 
-    private const int LongestPath = 1000;
-    private const int DeepestPath = 32;
+    private const int MaxPathLength = 1000;
+    private const int MaxPathDepth = 32;
 
     [JsonIgnore]
     public string FileName => $"{Name}-{Version}{Extension}";
@@ -45,7 +45,7 @@ public sealed partial record PackageContents(
     internal static bool IsChecksum(string text) => text.Length == 64 && text.All(char.IsAsciiHexDigitLower);
 
     internal static CommandException TooManyFiles() =>
-        new(Errno.FileTooBig, $"the package has more than {MostFiles} files or folders; remove those that are not needed");
+        new(Errno.FileTooBig, $"the package has more than {MaxFiles} files or folders; remove those that are not needed");
 
     internal void Check()
     {
@@ -72,14 +72,14 @@ public sealed partial record PackageContents(
                 folder = Path.GetDirectoryName(folder);
             }
 
-            if (Math.Max(files.Count, folders.Count) > MostFiles)
+            if (Math.Max(files.Count, folders.Count) > MaxFiles)
             {
                 throw TooManyFiles();
             }
 
-            if (file.Size is < 0 or > MostUnpackedBytes || (size += file.Size) > MostUnpackedBytes)
+            if (file.Size is < 0 or > MaxUnpackedBytes || (size += file.Size) > MaxUnpackedBytes)
             {
-                throw new CommandException(Errno.FileTooBig, $"the package unpacks to more than {MostUnpackedBytes >> 20} MiB");
+                throw new CommandException(Errno.FileTooBig, $"the package unpacks to more than {MaxUnpackedBytes >> 20} MiB");
             }
         }
 
@@ -92,8 +92,8 @@ public sealed partial record PackageContents(
     internal static string Quote(string text) => $"'{ModuleText.Printable(text)}'";
 
     private static bool IsInside(string path) =>
-        path.Length <= LongestPath && !path.Any(char.IsControl)
-        && path.Split('/') is { Length: <= DeepestPath } parts && !parts.Any(static part => part is "" or "." or "..");
+        path.Length <= MaxPathLength && !path.Any(char.IsControl)
+        && path.Split('/') is { Length: <= MaxPathDepth } parts && !parts.Any(static part => part is "" or "." or "..");
 
     [GeneratedRegex(@"^[0-9A-Za-z][0-9A-Za-z.+_~-]{0,63}\z")]
     private static partial Regex VersionPattern();

@@ -11,7 +11,7 @@ public sealed record PackageIndex(int Format, IReadOnlyList<IndexEntry> Modules)
 
     public const string FileName = "index.json";
 
-    internal const int MostBytes = 4 << 20;
+    internal const int MaxBytes = 4 << 20;
 
     /// <exception cref="CommandException">One of them is damaged, or two claim one version.</exception>
     public static PackageIndex Of(string folder)

@@ -15,7 +15,7 @@ internal sealed partial record PackagePlatform(Architecture Processor, Version D
     private const int ElfMachine = 18;
 
     /// <returns>An error message that names the incompatible file; null when there is none.</returns>
-    public string? FindMisfit(string folder, IEnumerable<string> files)
+    public string? FindIncompatibility(string folder, IEnumerable<string> files)
     {
         var buffer = new byte[HeadLength];
         List<(string File, string Processor)> programs = [];

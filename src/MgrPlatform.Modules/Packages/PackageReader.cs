@@ -11,7 +11,7 @@ namespace MgrPlatform.Modules.Packages;
 /// </summary>
 public sealed class PackageReader : IDisposable
 {
-    private const int LongestSignature = 1024;
+    private const int MaxSignatureLength = 1024;
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     private readonly TarReader _tar;
@@ -27,9 +27,9 @@ public sealed class PackageReader : IDisposable
             throw Damaged($"it does not begin with {PackageContents.EntryName}");
         }
 
-        ContentsJson = _next.Length <= PackageContents.LongestEntry ? TakeWhole() : throw PackageContents.TooManyFiles();
+        ContentsJson = _next.Length <= PackageContents.MaxEntryLength ? TakeWhole() : throw PackageContents.TooManyFiles();
         Contents = PackageContents.Parse(ContentsJson.Span);
-        if (_next is { Name: PackageContents.SignatureName, Length: <= LongestSignature })
+        if (_next is { Name: PackageContents.SignatureName, Length: <= MaxSignatureLength })
         {
             Signature = TakeWhole();
         }

@@ -7,8 +7,8 @@ namespace MgrPlatform.Modules.Packages;
 /// <summary>ECDSA with SHA-256, keys and signatures as OpenSSL writes them.</summary>
 public static class PackageSignature
 {
-    private const int SmallestKey = 256;
-    private const int LongestFile = 64 * 1024;
+    private const int MinKeySize = 256;
+    private const int MaxFileSize = 64 * 1024;
     private const string PrivateMark = "PRIVATE KEY-----";
 
     /// <param name="publicKey">Its public key, encoded as <c>openssl pkey -pubout -outform DER</c> does.</param>
@@ -73,7 +73,7 @@ public static class PackageSignature
         }
     }
 
-    private static string TextOf(ReadOnlyMemory<byte> pem) => pem.Length <= LongestFile ? SavedText.Of(pem) : "";
+    private static string TextOf(ReadOnlyMemory<byte> pem) => pem.Length <= MaxFileSize ? SavedText.Of(pem) : "";
 
     private static bool IsBadKey(Exception error) =>
         error is AsnContentException or ArgumentException or CryptographicException or PlatformNotSupportedException;
@@ -119,7 +119,7 @@ public static class PackageSignature
         try
         {
             encoding.ImportInto(key);
-            if (key.KeySize >= SmallestKey)
+            if (key.KeySize >= MinKeySize)
             {
                 return key;
             }

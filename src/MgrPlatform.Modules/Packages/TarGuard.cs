@@ -7,7 +7,7 @@ namespace MgrPlatform.Modules.Packages;
 internal sealed class TarGuard(Stream packed) : GZipStream(packed, CompressionMode.Decompress)
 {
     private const int Block = 512;
-    private const int LongestName = 8192;
+    private const int MaxNameLength = 8192;
 
     private readonly byte[] _header = new byte[Block];
     private int _filled;
@@ -37,7 +37,7 @@ internal sealed class TarGuard(Stream packed) : GZipStream(packed, CompressionMo
         var size = Convert.ToInt64("0" + Encoding.ASCII.GetString(_header, 124, 12).Trim(' ', '\0'), 8);
 
         // A pax header could give the next entry another size than the one that is seen here.
-        return (char)_header[156] is var type && (type is 'x' or 'g' || (type != '0' && size > LongestName))
+        return (char)_header[156] is var type && (type is 'x' or 'g' || (type != '0' && size > MaxNameLength))
             ? throw new InvalidDataException("unsupported tar header")
             : size;
     }

@@ -11,10 +11,10 @@ namespace MgrPlatform.Modules.Placement;
 /// <summary>OSD map calculations. They run in the host, where they are fast and shared by modules of every language.</summary>
 internal sealed class PlacementCalls(IModuleBackend backend) : IHostFeature, IDisposable
 {
-    private const int MostMoves = 10_000;
+    private const int MaxMoves = 10_000;
 
     // A search returns what it has found by this time, and the next one continues from there.
-    private static readonly TimeSpan LongestSearch = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan MaxSearchTime = TimeSpan.FromSeconds(20);
 
     // One calculation at a time, so that modules cannot take all CPUs from the manager.
     private readonly SemaphoreSlim _turn = new(1);
@@ -36,17 +36,17 @@ internal sealed class PlacementCalls(IModuleBackend backend) : IHostFeature, IDi
         var draft = Draft(parameters) with { Epoch = Number(parameters, "epoch") };
         if (PgNumber(parameters, "first") is { } first)
         {
-            var page = await ReckonAsync(() => placement.FindPage(pool, first, draft), cancellationToken) ?? throw NoPool(pool);
+            var page = await ComputeAsync(() => placement.FindPage(pool, first, draft), cancellationToken) ?? throw NoPool(pool);
             return writer => WritePage(writer, first, page);
         }
 
-        var groups = await ReckonAsync(() => placement.FindGroups(pool, seed, draft), cancellationToken) ?? throw NoPool(pool);
+        var groups = await ComputeAsync(() => placement.FindPgs(pool, seed, draft), cancellationToken) ?? throw NoPool(pool);
         return writer =>
         {
             writer.WriteStartArray("groups");
             foreach (var group in groups)
             {
-                WriteGroup(writer, group);
+                WritePg(writer, group);
             }
 
             writer.WriteEndArray();
@@ -65,14 +65,14 @@ internal sealed class PlacementCalls(IModuleBackend backend) : IHostFeature, IDi
 
         string[] pools = [.. given.EnumerateArray().Select(static pool => pool.GetString()!)];
         var deviation = (int)Math.Clamp(Number(parameters, "max_deviation"), 1, int.MaxValue);
-        var moves = (int)Math.Clamp(Number(parameters, "max_moves"), 0, MostMoves);
+        var moves = (int)Math.Clamp(Number(parameters, "max_moves"), 0, MaxMoves);
         var draft = Draft(parameters);
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var plan = await ReckonAsync(
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var plan = await ComputeAsync(
             () =>
             {
-                patience.CancelAfter(LongestSearch);
-                return placement.Balance(pools, deviation, moves, draft, patience.Token);
+                timeout.CancelAfter(MaxSearchTime);
+                return placement.Balance(pools, deviation, moves, draft, timeout.Token);
             },
             cancellationToken);
         return writer =>
@@ -104,12 +104,12 @@ internal sealed class PlacementCalls(IModuleBackend backend) : IHostFeature, IDi
             -Errno.NotSupported, "no OSD map is available");
     }
 
-    private async Task<T> ReckonAsync<T>(Func<T> reckon, CancellationToken cancellationToken)
+    private async Task<T> ComputeAsync<T>(Func<T> compute, CancellationToken cancellationToken)
     {
         await _turn.WaitAsync(cancellationToken);
         try
         {
-            return await Task.Run(reckon, cancellationToken);
+            return await Task.Run(compute, cancellationToken);
         }
         finally
         {
@@ -136,26 +136,26 @@ internal sealed class PlacementCalls(IModuleBackend backend) : IHostFeature, IDi
     {
         writer.WriteNumber("pg_num", page.PgCount);
         writer.WriteStartArray("up");
-        foreach (var group in page.Groups)
+        foreach (var group in page.Pgs)
         {
             WriteOsds(writer, group.Up);
         }
 
         writer.WriteEndArray();
         writer.WriteStartObject("others");
-        foreach (var (index, group) in page.Groups.Index().Where(static entry => !FollowsFromUp(entry.Item)))
+        foreach (var (index, group) in page.Pgs.Index().Where(static entry => !FollowsFromUp(entry.Item)))
         {
             writer.WritePropertyName((first + index).ToString(CultureInfo.InvariantCulture));
-            WriteGroup(writer, group);
+            WritePg(writer, group);
         }
 
         writer.WriteEndObject();
     }
 
-    private static bool FollowsFromUp(GroupPlacement group) =>
+    private static bool FollowsFromUp(PlacedPg group) =>
         group.Up is [var leader, ..] && group.UpPrimary == leader && group.ActingPrimary == leader && group.Up.SequenceEqual(group.Acting);
 
-    private static void WriteGroup(Utf8JsonWriter writer, GroupPlacement group)
+    private static void WritePg(Utf8JsonWriter writer, PlacedPg group)
     {
         writer.WriteStartObject();
         writer.WritePropertyName("up");

@@ -14,7 +14,7 @@ internal static class ChildFamily
     public const string Mark = "MGRP_RUN";
 
     private const int LooksForMarked = 50;
-    private static readonly TimeSpan PauseBetweenLooks = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
     public static string MarkOf(string runDirectory, string run) => $"{runDirectory}:{Environment.ProcessId}:{run};";
 
@@ -38,7 +38,7 @@ internal static class ChildFamily
     {
         for (var look = 0; look < LooksForMarked && KillMarked(markPrefix, session) > 0; look++)
         {
-            await Task.Delay(PauseBetweenLooks);
+            await Task.Delay(PollInterval);
         }
     }
 

@@ -7,7 +7,7 @@ namespace MgrPlatform.Modules.Processes;
 internal sealed class DataFolderMeter(string folder)
 {
     /// <summary>Empty files use up inodes, and take time to count.</summary>
-    private const long SmallestEntry = 4096;
+    private const long MinEntrySize = 4096;
 
     /// <summary>A directory with many files is measured less often.</summary>
     private static readonly TimeSpan PausePerEntry = TimeSpan.FromMicroseconds(200);
@@ -55,7 +55,7 @@ internal sealed class DataFolderMeter(string folder)
             foreach (var path in List(directory))
             {
                 var stat = Posix.TryStat(path);
-                size = new Size(size.Bytes + Math.Max(SmallestEntry, stat?.AllocatedBytes ?? 0), size.Entries + 1);
+                size = new Size(size.Bytes + Math.Max(MinEntrySize, stat?.AllocatedBytes ?? 0), size.Entries + 1);
                 if (stat is { IsDirectory: true })
                 {
                     directories.Push(path);

@@ -7,7 +7,7 @@ namespace MgrPlatform.Modules.Processes;
 /// <summary>Determines whether a process belongs to a module, of this manager or of another one that runs as the same user.</summary>
 public static class ModuleProcesses
 {
-    private const int MostAncestors = 1024;
+    private const int MaxAncestors = 1024;
 
     private static readonly ConcurrentDictionary<ProcessFamily, string> Families = new();
 
@@ -35,7 +35,7 @@ public static class ModuleProcesses
 
     private static string? FindOwner(int processId, ProcessStat stat)
     {
-        for (var level = 0; level < MostAncestors && processId != Environment.ProcessId; level++)
+        for (var level = 0; level < MaxAncestors && processId != Environment.ProcessId; level++)
         {
             foreach (var (family, module) in Families)
             {

@@ -9,10 +9,10 @@ namespace MgrPlatform.Modules.Processes;
 internal sealed class ProcessCensus
 {
     /// <summary>The modules of one round of the watchdog share a list.</summary>
-    private static readonly TimeSpan ShortestLife = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan MinLifetime = TimeSpan.FromMilliseconds(50);
 
     /// <summary>In case a container fakes the last process id.</summary>
-    private static readonly TimeSpan LongestLife = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MaxLifetime = TimeSpan.FromSeconds(2);
 
     private static readonly Lock Gate = new();
     private static ProcessCensus? _latest;
@@ -60,7 +60,7 @@ internal sealed class ProcessCensus
     private bool IsCurrent()
     {
         var age = Stopwatch.GetElapsedTime(_taken);
-        return age < ShortestLife || (_isComplete && age < LongestLife && ProcessTable.LastProcessId() == _lastProcessId);
+        return age < MinLifetime || (_isComplete && age < MaxLifetime && ProcessTable.LastProcessId() == _lastProcessId);
     }
 
     /// <param name="Parent">When the process was first seen.</param>

@@ -16,7 +16,7 @@ internal static partial class ProcessTable
 {
     private const int ReadOnlyCloseOnExec = 0x80000;
     private const int StatLength = 1024;
-    private const int LongestEnvironment = 256 * 1024;
+    private const int MaxEnvironmentLength = 256 * 1024;
 
     private static readonly EnumerationOptions Everything = new() { AttributesToSkip = 0, IgnoreInaccessible = false };
 
@@ -72,7 +72,7 @@ internal static partial class ProcessTable
     /// <summary>A variable of the environment with which the process was started.</summary>
     public static string? Variable(int processId, string name)
     {
-        var buffer = ArrayPool<byte>.Shared.Rent(LongestEnvironment);
+        var buffer = ArrayPool<byte>.Shared.Rent(MaxEnvironmentLength);
         ReadOnlySpan<byte> environment = buffer.AsSpan(0, Read($"/proc/{processId}/environ", buffer));
         var wanted = Encoding.UTF8.GetBytes($"{name}=");
         string? value = null;

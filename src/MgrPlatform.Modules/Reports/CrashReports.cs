@@ -14,15 +14,15 @@ internal sealed class CrashReports(
     HostEnvironment env, ModuleDirectory modules, ModuleCommandTable commands, CommandRouter router, HostSignals signals) : IHostFeature
 {
     private const string Command = "crash post";
-    private const int MostWaiting = 32;
-    private const int MostLines = 50;
-    private const int LongestLine = 300;
+    private const int MaxWaiting = 32;
+    private const int MaxLines = 50;
+    private const int MaxLineLength = 300;
 
     // Each is a key of the monitors for a year: a module that throws at every notification must not fill them.
     private static readonly TimeSpan Silence = TimeSpan.FromHours(1);
 
     private readonly ConcurrentQueue<byte[]> _waiting = new();
-    private readonly ConcurrentDictionary<(string Module, string Caller), DateTimeOffset> _told = new();
+    private readonly ConcurrentDictionary<(string Module, string Caller), DateTimeOffset> _reported = new();
 
     public Task Posting { get; private set; } = Task.CompletedTask;
 
@@ -37,19 +37,19 @@ internal sealed class CrashReports(
     private void Add(string module, string caller, string traceback)
     {
         var now = env.Time.GetUtcNow();
-        if (_waiting.Count >= MostWaiting || now - _told.GetValueOrDefault((module, caller)) < Silence)
+        if (_waiting.Count >= MaxWaiting || now - _reported.GetValueOrDefault((module, caller)) < Silence)
         {
             return;
         }
 
-        _told[(module, caller)] = now;
+        _reported[(module, caller)] = now;
         var stamp = now.ToString("yyyy-MM-ddTHH:mm:ss.ffffffZ", CultureInfo.InvariantCulture);
         var lines = ControlCharacters.ReplaceKeepingLines(traceback).TrimEnd().Split('\n')
-            .Select(static line => line[..Math.Min(line.Length, LongestLine)]).ToList();
+            .Select(static line => line[..Math.Min(line.Length, MaxLineLength)]).ToList();
 
         // Python names the exception last, the others first.
         var isPython = lines[0].StartsWith("Traceback", StringComparison.Ordinal);
-        var backtrace = isPython ? lines.Skip(1).TakeLast(MostLines) : lines.Take(MostLines);
+        var backtrace = isPython ? lines.Skip(1).TakeLast(MaxLines) : lines.Take(MaxLines);
 
         // The crash module of 16.2 ignores mgr_module, and would report that the manager has crashed.
         var identity = env.Backend.Identity;

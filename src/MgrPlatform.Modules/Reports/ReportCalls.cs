@@ -13,8 +13,8 @@ namespace MgrPlatform.Modules.Reports;
 /// <summary>The calls by which a run reports to operators: health checks, progress and the cluster log.</summary>
 internal sealed class ReportCalls(HostEnvironment env, ModuleDirectory modules, RunReports reports) : IHostFeature
 {
-    private const int MostChecks = 100;
-    private const int MostDetails = 1000;
+    private const int MaxChecks = 100;
+    private const int MaxDetails = 1000;
 
     public void Register(FeatureRegistry registry)
     {
@@ -40,16 +40,16 @@ internal sealed class ReportCalls(HostEnvironment env, ModuleDirectory modules, 
 
         var checks = ImmutableSortedDictionary.CreateBuilder<string, HealthCheck>(StringComparer.Ordinal);
         var advice = ImmutableSortedDictionary.CreateBuilder<string, HealthAdvice>(StringComparer.Ordinal);
-        foreach (var check in parameters.GetProperty("checks").EnumerateObject().Take(MostChecks))
+        foreach (var check in parameters.GetProperty("checks").EnumerateObject().Take(MaxChecks))
         {
-            if (check.Name.Length is 0 or > LongestName)
+            if (check.Name.Length is 0 or > MaxNameLength)
             {
-                throw new ModuleCallException(-Errno.Invalid, $"a health check code must have 1 to {LongestName} characters");
+                throw new ModuleCallException(-Errno.Invalid, $"a health check code must have 1 to {MaxNameLength} characters");
             }
 
             var body = check.Value;
             var details = body.TryGetProperty("detail", out var given) && given.ValueKind == JsonValueKind.Array
-                ? given.EnumerateArray().Where(line => line.ValueKind == JsonValueKind.String).Take(MostDetails)
+                ? given.EnumerateArray().Where(line => line.ValueKind == JsonValueKind.String).Take(MaxDetails)
                     .Select(line => Lines(caller.Agent.Secrets.Apply(line.GetString()!))).ToImmutableArray()
                 : [];
             var severity = OptionalText(body, "severity") switch
@@ -69,8 +69,8 @@ internal sealed class ReportCalls(HostEnvironment env, ModuleDirectory modules, 
             }
         }
 
-        var isTruncated = HealthBudget.Truncate(checks) || parameters.GetProperty("checks").GetPropertyCount() > MostChecks;
-        var excess = isTruncated ? $"{MostChecks} health checks with {HealthBudget.MaxBytes >> 10} KiB of details" : null;
+        var isTruncated = HealthBudget.Truncate(checks) || parameters.GetProperty("checks").GetPropertyCount() > MaxChecks;
+        var excess = isTruncated ? $"{MaxChecks} health checks with {HealthBudget.MaxBytes >> 10} KiB of details" : null;
         reports.SetHealthChecks(caller.Plugin.Name, caller.Run, checks.ToImmutable(), advice.ToImmutable(), excess);
         return null;
     }
@@ -129,9 +129,9 @@ internal sealed class ReportCalls(HostEnvironment env, ModuleDirectory modules, 
         }
 
         var channel = OptionalText(parameters, "channel") ?? "cluster";
-        if (channel.Length is 0 or > LongestName)
+        if (channel.Length is 0 or > MaxNameLength)
         {
-            throw new ModuleCallException(-Errno.Invalid, $"a channel name must have 1 to {LongestName} characters");
+            throw new ModuleCallException(-Errno.Invalid, $"a channel name must have 1 to {MaxNameLength} characters");
         }
 
         // The name keeps a line from passing as another sender's. A module without a manifest has the manager's key and could send
@@ -152,9 +152,9 @@ internal sealed class ReportCalls(HostEnvironment env, ModuleDirectory modules, 
     private Action<Utf8JsonWriter>? SetUri(ModuleCalls caller, JsonElement parameters)
     {
         var uri = OptionalText(parameters, "uri");
-        if (uri?.Length > LongestMessage)
+        if (uri?.Length > MaxMessageLength)
         {
-            throw new ModuleCallException(-Errno.TooLong, $"a URI may have at most {LongestMessage} characters");
+            throw new ModuleCallException(-Errno.TooLong, $"a URI may have at most {MaxMessageLength} characters");
         }
 
         var name = OptionalText(parameters, "name") ?? caller.Agent.Name;

@@ -12,12 +12,12 @@ namespace MgrPlatform.Modules.Reports;
 /// </summary>
 internal sealed class RunReports(IModuleBackend backend)
 {
-    private const int MostProgressEvents = 1000;
+    private const int MaxProgressEvents = 1000;
     private const int MaxProgressBytes = 256 << 10;
-    private const int MostServices = 8;
-    private const int MostClients = 1000;
+    private const int MaxServices = 8;
+    private const int MaxClients = 1000;
 
-    private static readonly string ProgressLimit = $"{MostProgressEvents} progress events with {MaxProgressBytes >> 10} KiB of text";
+    private static readonly string ProgressLimit = $"{MaxProgressEvents} progress events with {MaxProgressBytes >> 10} KiB of text";
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, int> _checks = new(StringComparer.Ordinal);
@@ -28,7 +28,7 @@ internal sealed class RunReports(IModuleBackend backend)
     private readonly HashSet<string> _progressExcess = new(StringComparer.Ordinal);
     private ImmutableArray<(string Module, int Run, ModuleClient Client)> _clients = [];
 
-    public QueriesOfRuns Queries { get; } = new(backend);
+    public RunQueries Queries { get; } = new(backend);
 
     /// <summary>By the codes of the checks that the module currently raises.</summary>
     public IReadOnlyDictionary<string, HealthAdvice> AdviceOf(string module)
@@ -77,11 +77,11 @@ internal sealed class RunReports(IModuleBackend backend)
         {
             var isRefused = _uris.TryGetValue(name, out var teller)
                 ? teller.Module != module
-                : _uris.Values.Count(other => other.Module == module) >= MostServices;
+                : _uris.Values.Count(other => other.Module == module) >= MaxServices;
             if (isRefused && name != module)
             {
                 throw new ModuleCallException(
-                    -Errno.Exists, $"'{name}' belongs to another module, or this module has {MostServices} services already");
+                    -Errno.Exists, $"'{name}' belongs to another module, or this module has {MaxServices} services already");
             }
 
             _uris[name] = (module, run);
@@ -98,9 +98,9 @@ internal sealed class RunReports(IModuleBackend backend)
             var others = _clients.RemoveAll(
                 known => (known.Module, known.Run) == (module, run)
                     && (known.Client == client || (replaces && known.Client.Name == client.Name)));
-            if (others.Count(known => known.Module == module) >= MostClients)
+            if (others.Count(known => known.Module == module) >= MaxClients)
             {
-                throw new ModuleCallException(-Errno.TryAgain, $"module '{module}' has {MostClients} clients already; unregister some");
+                throw new ModuleCallException(-Errno.TryAgain, $"module '{module}' has {MaxClients} clients already; unregister some");
             }
 
             SetClients(others.Add((module, run, client)));
@@ -129,7 +129,7 @@ internal sealed class RunReports(IModuleBackend backend)
 
             var bytes = Encoding.UTF8.GetByteCount(progress.Id) + Encoding.UTF8.GetByteCount(progress.Message);
             var others = _progress.Where(known => known.Value.Module == progress.Owner && known.Key != progress.Id).ToList();
-            if (others.Count >= MostProgressEvents || others.Sum(static known => known.Value.Bytes) + bytes > MaxProgressBytes)
+            if (others.Count >= MaxProgressEvents || others.Sum(static known => known.Value.Bytes) + bytes > MaxProgressBytes)
             {
                 _progressExcess.Add(progress.Owner);
                 throw new ModuleCallException(

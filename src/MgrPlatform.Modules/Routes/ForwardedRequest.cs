@@ -9,9 +9,9 @@ namespace MgrPlatform.Modules.Routes;
 /// <summary>An HTTP request that a module such as <c>rest</c> forwards to another module: the parameters of <c>call_route</c>.</summary>
 internal sealed class ForwardedRequest
 {
-    public const int LargestBody = 8 << 20;
+    public const int MaxBodySize = 8 << 20;
 
-    private const int LongestPath = 8192;
+    private const int MaxPathLength = 8192;
 
     /// <summary>A module must not learn the keys of its callers.</summary>
     private static readonly string[] Credentials = ["authorization", "proxy-authorization", "cookie", "x-api-key"];
@@ -29,10 +29,10 @@ internal sealed class ForwardedRequest
         Caller = Line(OptionalText(parameters, "caller") ?? "");
         MayWrite = Flag(parameters, "may_write");
         _body = Convert.FromBase64String(OptionalText(parameters, "body_base64") ?? "");
-        if (_body.Length > LargestBody || Path.Length > LongestPath)
+        if (_body.Length > MaxBodySize || Path.Length > MaxPathLength)
         {
             throw new ModuleCallException(
-                -Errno.TooLong, $"a request's body may have {LargestBody >> 20} MiB, and its path {LongestPath} characters");
+                -Errno.TooLong, $"a request's body may have {MaxBodySize >> 20} MiB, and its path {MaxPathLength} characters");
         }
 
         foreach (var member in Members(parameters, "query"))
@@ -80,7 +80,7 @@ internal sealed class ForwardedRequest
         writer.WriteEndObject();
 
         // Escapes can make a text six times as long, which a large body has no room for.
-        if (_body.Length <= LargestBody / 4 && Utf8.IsValid(_body))
+        if (_body.Length <= MaxBodySize / 4 && Utf8.IsValid(_body))
         {
             writer.WriteString("body", _body);
         }

@@ -11,8 +11,8 @@ namespace MgrPlatform.Modules.Routes;
 /// <param name="Permission"><c>r</c> or <c>rw</c>.</param>
 internal sealed partial record RouteDeclaration(string Method, string Path, string Description, string Permission) : IDeclaredItem
 {
-    private const int MostRoutes = 200;
-    private const int LongestPath = 256;
+    private const int MaxRoutes = 200;
+    private const int MaxPathLength = 256;
 
     public static DeclarationSection Section { get; } = new("routes", static input => ReadAll(input.Json, input.Misspellings));
 
@@ -37,7 +37,7 @@ internal sealed partial record RouteDeclaration(string Method, string Path, stri
     /// <exception cref="FormatException">The message names the member that is wrong.</exception>
     private static ImmutableArray<RouteDeclaration> ReadAll(JsonElement declarations, Misspellings misspellings)
     {
-        var routes = Objects(declarations, "routes", MostRoutes)
+        var routes = Objects(declarations, "routes", MaxRoutes)
             .Select((route, index) => Read(route, index, misspellings)).ToImmutableArray();
         RefuseDuplicates(routes.Select(static route => route.Shape), "route");
         return routes;
@@ -46,10 +46,10 @@ internal sealed partial record RouteDeclaration(string Method, string Path, stri
     private static RouteDeclaration Read(JsonElement json, int index, Misspellings misspellings)
     {
         var path = Text(json, "path", $"routes[{index}].");
-        if (path.Length > LongestPath || !path.StartsWith('/') || !Array.TrueForAll(Split(path), SegmentPattern().IsMatch))
+        if (path.Length > MaxPathLength || !path.StartsWith('/') || !Array.TrueForAll(Split(path), SegmentPattern().IsMatch))
         {
             throw new FormatException(
-                $"'routes[{index}].path' is '{path}'; write it like /osds/{{id}}, with up to {LongestPath} characters. "
+                $"'routes[{index}].path' is '{path}'; write it like /osds/{{id}}, with up to {MaxPathLength} characters. "
                     + "A segment is either {name} or made of letters, digits and ._~-");
         }
 

@@ -11,8 +11,8 @@ namespace MgrPlatform.Modules.Routes;
 /// <param name="Headers">With lowercase names, and always with <c>content-type</c>.</param>
 internal sealed partial record RouteReply(int Status, Dictionary<string, string> Headers, byte[] Body)
 {
-    private const int MostHeaders = 64;
-    private const int LongestHeader = 4096;
+    private const int MaxHeaders = 64;
+    private const int MaxHeaderLength = 4096;
 
     /// <exception cref="FormatException">The message names the member that is wrong.</exception>
     public static RouteReply Read(JsonElement response)
@@ -29,9 +29,9 @@ internal sealed partial record RouteReply(int Status, Dictionary<string, string>
         }
 
         var (body, contentType) = ReadBody(response);
-        if (body.Length > ForwardedRequest.LargestBody)
+        if (body.Length > ForwardedRequest.MaxBodySize)
         {
-            throw new FormatException($"its body has {body.Length} bytes; at most {ForwardedRequest.LargestBody >> 20} MiB are allowed");
+            throw new FormatException($"its body has {body.Length} bytes; at most {ForwardedRequest.MaxBodySize >> 20} MiB are allowed");
         }
 
         var headers = ReadHeaders(response);
@@ -81,19 +81,20 @@ internal sealed partial record RouteReply(int Status, Dictionary<string, string>
             return headers;
         }
 
-        if (given.ValueKind != JsonValueKind.Object || given.GetPropertyCount() > MostHeaders)
+        if (given.ValueKind != JsonValueKind.Object || given.GetPropertyCount() > MaxHeaders)
         {
-            throw new FormatException($"'headers' must be an object with at most {MostHeaders} members");
+            throw new FormatException($"'headers' must be an object with at most {MaxHeaders} members");
         }
 
         foreach (var header in given.EnumerateObject())
         {
             if (!HeaderName().IsMatch(header.Name) || header.Value.ValueKind != JsonValueKind.String
-                || header.Value.GetString() is not { Length: <= LongestHeader } value || value.AsSpan().ContainsAnyExceptInRange(' ', '~'))
+                || header.Value.GetString() is not { Length: <= MaxHeaderLength } value
+                || value.AsSpan().ContainsAnyExceptInRange(' ', '~'))
             {
                 throw new FormatException(
                     $"the header '{CallParameters.Line(header.Name)}' is invalid: a name has letters, digits and dashes, "
-                        + $"and a value is a string of up to {LongestHeader} printable ASCII characters");
+                        + $"and a value is a string of up to {MaxHeaderLength} printable ASCII characters");
             }
 
             headers[header.Name.ToLowerInvariant()] = value;

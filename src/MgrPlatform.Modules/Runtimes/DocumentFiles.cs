@@ -8,7 +8,7 @@ namespace MgrPlatform.Modules.Runtimes;
 /// </summary>
 internal sealed class DocumentFiles(string folder, TimeProvider time) : IDisposable
 {
-    private const int LongestName = 64;
+    private const int MaxNameLength = 64;
     private const int Large = 16 * 1024 * 1024;
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(60);
 
@@ -90,7 +90,7 @@ internal sealed class DocumentFiles(string folder, TimeProvider time) : IDisposa
     /// </summary>
     private string NewPath(Document document)
     {
-        var name = string.Concat(document.Name.Take(LongestName).Select(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-' ? c : '_'));
+        var name = string.Concat(document.Name.Take(MaxNameLength).Select(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-' ? c : '_'));
         return Path.Combine(folder, $"{name}.{document.Version}.{++_lastFile}.json");
     }
 

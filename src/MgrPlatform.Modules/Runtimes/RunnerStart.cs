@@ -11,9 +11,9 @@ namespace MgrPlatform.Modules.Runtimes;
 /// <param name="Calls">Answers the module's calls to the host.</param>
 /// <param name="Log">Where its output goes.</param>
 /// <param name="Attach">When true, waits for the runner to be started manually instead of starting it.</param>
-/// <param name="TellAttachLine">Receives the command that starts the runner manually.</param>
+/// <param name="ReportAttachLine">Receives the command that starts the runner manually.</param>
 public sealed record RunnerStart(
-    Plugin Plugin, int Run, IRpcHandler Calls, ModuleLog Log, bool Attach = false, Action<string>? TellAttachLine = null)
+    Plugin Plugin, int Run, IRpcHandler Calls, ModuleLog Log, bool Attach = false, Action<string>? ReportAttachLine = null)
 {
     /// <summary>Runs that are to stay count from 1.</summary>
     public const int DescribingRun = 0;

@@ -16,7 +16,7 @@ public sealed class Confinement
     // A proxy's URL can contain a password.
     private static readonly string[] ProxyVariables = ["http_proxy", "https_proxy", "HTTP_PROXY", "HTTPS_PROXY"];
 
-    private const int MostReports = 64;
+    private const int MaxReports = 64;
 
     private readonly ModuleLog _log;
     private readonly ModuleAccount _account;
@@ -137,7 +137,7 @@ public sealed class Confinement
         _account.CountDenied(operation);
         lock (_reported)
         {
-            if (IsOutdated || _reported.Count >= MostReports || !_reported.Add(operation))
+            if (IsOutdated || _reported.Count >= MaxReports || !_reported.Add(operation))
             {
                 return message;
             }

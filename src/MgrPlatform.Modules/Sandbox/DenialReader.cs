@@ -15,7 +15,7 @@ namespace MgrPlatform.Modules.Sandbox;
 internal static partial class DenialReader
 {
     // The patterns have no timeout, because a stall of the thread would count too. Their cost is linear in the text: keep it so.
-    private const int LongestText = 16 * 1024;
+    private const int MaxTextLength = 16 * 1024;
     private const RegexOptions Plain = RegexOptions.ExplicitCapture;
     private const string NoGrant = "no sandbox setting allows that";
 
@@ -24,7 +24,7 @@ internal static partial class DenialReader
     public static Denial? Find(string text, PluginSandbox sandbox, LandlockRules rules, string folder, bool hasBroker)
     {
         // Python has the error at the end of a traceback, the others at the start.
-        text = text.Length <= LongestText ? text : $"{text[..(LongestText / 2)]}\n{text[^(LongestText / 2)..]}";
+        text = text.Length <= MaxTextLength ? text : $"{text[..(MaxTextLength / 2)]}\n{text[^(MaxTextLength / 2)..]}";
         try
         {
             if (!AnyDenial().IsMatch(text))

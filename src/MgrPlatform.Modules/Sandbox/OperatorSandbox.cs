@@ -11,7 +11,7 @@ public sealed record OperatorSandbox(string? Text)
 {
     public const string OptionName = "sandbox";
 
-    private const int LongestText = 64 * 1024;
+    private const int MaxTextLength = 64 * 1024;
     private static readonly JsonDocumentOptions Lenient = new() { AllowTrailingCommas = true, MaxDepth = 8 };
 
     public static OptionDeclaration Declaration { get; } = new(
@@ -88,9 +88,9 @@ public sealed record OperatorSandbox(string? Text)
 
     private static PluginSandbox? Read(string text, List<string> problems)
     {
-        if (text.Length > LongestText)
+        if (text.Length > MaxTextLength)
         {
-            problems.Add($"it is longer than {LongestText} characters");
+            problems.Add($"it is longer than {MaxTextLength} characters");
             return null;
         }
 

@@ -40,7 +40,7 @@ internal sealed class SandboxPlanner(HostEnvironment env, Func<KeySnapshot> stor
 
         if (policy.Sandbox is not null)
         {
-            return Kernel.Shortcoming is { } missing ? $"{Required}, and this host cannot confine the module: it lacks {missing}" : null;
+            return Kernel.MissingSupport is { } missing ? $"{Required}, and this host cannot confine the module: it lacks {missing}" : null;
         }
 
         // Ceph's modules, and other directories without a sandbox, were put on this host by its administrator.

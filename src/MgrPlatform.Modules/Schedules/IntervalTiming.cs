@@ -8,15 +8,15 @@ internal sealed partial class IntervalTiming(TimeSpan interval) : ScheduleTiming
 {
     public const string Expected = "a time from 1s to 3650d, such as 30s, 5m or 1h30m";
 
-    private const double LongestSeconds = 3650 * 86400;
-    private const int LongestText = 64;
+    private const double MaxSeconds = 3650 * 86400;
+    private const int MaxTextLength = 64;
 
     /// <summary>Empty: a changed interval is counted from the last run.</summary>
     public override string Rule => "";
 
     /// <returns>Null when the length is out of range.</returns>
     public static IntervalTiming? FromSeconds(double? seconds) =>
-        seconds is >= 1 and <= LongestSeconds ? new IntervalTiming(TimeSpan.FromMilliseconds(Math.Round(seconds.Value * 1000))) : null;
+        seconds is >= 1 and <= MaxSeconds ? new IntervalTiming(TimeSpan.FromMilliseconds(Math.Round(seconds.Value * 1000))) : null;
 
     /// <summary>Reads <c>90</c>, <c>5m</c> or <c>1h 30m</c>.</summary>
     /// <returns>Null when the text is not a time.</returns>
@@ -24,7 +24,7 @@ internal sealed partial class IntervalTiming(TimeSpan interval) : ScheduleTiming
     {
         var compact = text.Replace(" ", "", StringComparison.Ordinal);
         var withUnit = compact.Length > 0 && char.IsAsciiDigit(compact[^1]) && !compact.Any(char.IsLetter) ? compact + "s" : compact;
-        if (withUnit.Length > LongestText || Parts().Match(withUnit) is not { Success: true } parts)
+        if (withUnit.Length > MaxTextLength || Parts().Match(withUnit) is not { Success: true } parts)
         {
             return null;
         }

@@ -18,7 +18,7 @@ internal sealed class ScheduleCall(
     public const string Stopped = "it was interrupted, because the module was stopped or reloaded";
 
     private const string Exited = "it was interrupted, because the module exited";
-    private const int LongestError = 500;
+    private const int MaxErrorLength = 500;
 
     /// <summary>A response that was sent just before the process exited may still be in transit.</summary>
     private static readonly TimeSpan LastResponseTimeout = TimeSpan.FromSeconds(1);
@@ -62,7 +62,7 @@ internal sealed class ScheduleCall(
 
         agent.Log.Write(LogLevel.Error, ModuleLog.HostSource, $"the schedule '{schedule.Name}' failed: {cancelled ?? details ?? error}");
         agent.Account.SetLastError($"schedule '{schedule.Name}': {failure}", env.Time.GetUtcNow());
-        var reason = ModuleText.Cut(agent.Secrets.Apply(failure), LongestError);
+        var reason = ModuleText.Cut(agent.Secrets.Apply(failure), MaxErrorLength);
         if (!run.Closed.IsCompleted && failure != Exited)
         {
             agent.Runs.Failures.NoteWorkFailure(run.Plugin.Folder, schedule.Name, $"the schedule '{schedule.Name}' failed: {reason}");

@@ -13,7 +13,7 @@ namespace MgrPlatform.Modules.Schedules;
 internal sealed class ScheduleCommands(
     HostEnvironment env, ModuleDirectory modules, Scheduler scheduler, ActionCommands actions) : IHostFeature
 {
-    private const int LongestListedError = 100;
+    private const int MaxListedErrorLength = 100;
 
     private static readonly TimeSpan ResultTimeout = TimeSpan.FromSeconds(30);
 
@@ -85,7 +85,7 @@ internal sealed class ScheduleCommands(
         Time(status.Record?.LastStart) ?? "-",
         status.Record is { IsRunning: false, DurationSeconds: { } seconds } ? CellText.Duration(seconds) : "-",
         Time(status.NextRun) ?? "-",
-        status.Error.Length > 0 ? ModuleText.Cut(status.Error, LongestListedError) : "-",
+        status.Error.Length > 0 ? ModuleText.Cut(status.Error, MaxListedErrorLength) : "-",
     ];
 
     private static string? Time(DateTimeOffset? time) => time is { } known ? CellText.Time(known) : null;
@@ -114,12 +114,12 @@ internal sealed class ScheduleCommands(
 
         if (!run.IsCompleted)
         {
-            return CommandResult.Said($"{subject} is still running; see 'ceph module schedule ls {agent.Name}'");
+            return CommandResult.FromStatus($"{subject} is still running; see 'ceph module schedule ls {agent.Name}'");
         }
 
         return await run is { Length: > 0 } error
             ? CommandResult.Failure(Errno.InputOutput, $"{subject} failed: {error}; see 'ceph module logs {agent.Name}'")
-            : CommandResult.Said($"{subject} has run");
+            : CommandResult.FromStatus($"{subject} has run");
     }
 
     private async Task<CommandResult> SetPausedAsync(ModuleAgent agent, string name, bool isPaused, CancellationToken cancellationToken)
@@ -128,7 +128,7 @@ internal sealed class ScheduleCommands(
         var store = new ScheduleStore(env.Backend, agent.Name, name);
         if (store.Pause is { IsPaused: true } == isPaused)
         {
-            return CommandResult.Said($"{subject} is {(isPaused ? "already" : "not")} paused");
+            return CommandResult.FromStatus($"{subject} is {(isPaused ? "already" : "not")} paused");
         }
 
         try
@@ -141,6 +141,6 @@ internal sealed class ScheduleCommands(
         }
 
         scheduler.Wake();
-        return CommandResult.Said($"{(isPaused ? "paused" : "resumed")} {subject}");
+        return CommandResult.FromStatus($"{(isPaused ? "paused" : "resumed")} {subject}");
     }
 }

@@ -12,11 +12,11 @@ namespace MgrPlatform.Modules.Schedules;
 internal sealed partial record ScheduleDeclaration(
     string Name, string Description, ScheduleTiming? Timing, OptionDeclaration? IntervalOption, TimeSpan Timeout) : IDeclaredItem
 {
-    private const int MostSchedules = 64;
+    private const int MaxSchedules = 64;
     private const double DefaultTimeoutSeconds = 3600;
 
     /// <summary>In milliseconds this still fits the 32-bit timers of the runners.</summary>
-    private const double LongestTimeoutSeconds = 14 * 86400;
+    private const double MaxTimeoutSeconds = 14 * 86400;
 
     private static readonly string[] Timings = ["every", "every_option", "cron"];
     private static readonly string[] IntervalTypes = ["secs", "millisecs", "int", "uint", "float", "str"];
@@ -32,7 +32,7 @@ internal sealed partial record ScheduleDeclaration(
     /// <exception cref="FormatException">The message names the member that is wrong.</exception>
     private static ImmutableArray<ScheduleDeclaration> ReadAll(JsonElement declarations, ImmutableArray<OptionDeclaration> options)
     {
-        var schedules = Objects(declarations, "schedules", MostSchedules)
+        var schedules = Objects(declarations, "schedules", MaxSchedules)
             .Select((schedule, index) => Read(schedule, index, options)).ToImmutableArray();
         RefuseDuplicates(schedules.Select(static schedule => schedule.Name), "schedule");
         return schedules;
@@ -108,9 +108,9 @@ internal sealed partial record ScheduleDeclaration(
     private static TimeSpan ReadTimeout(JsonElement schedule)
     {
         var seconds = TryGet(schedule, "timeout_s", out var given) ? Finite(given) : DefaultTimeoutSeconds;
-        return seconds is > 0 and <= LongestTimeoutSeconds
+        return seconds is > 0 and <= MaxTimeoutSeconds
             ? TimeSpan.FromSeconds(seconds.Value)
-            : throw new FormatException($"'timeout_s' must be a number above 0 and at most {LongestTimeoutSeconds}");
+            : throw new FormatException($"'timeout_s' must be a number above 0 and at most {MaxTimeoutSeconds}");
     }
 
     [GeneratedRegex(@"^[A-Za-z_][A-Za-z0-9_.-]{0,63}\z")]

@@ -16,7 +16,7 @@ internal sealed class ScheduleMachine
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
 
     /// <summary>A cursor further ahead was written with a wrong clock, and would stop the schedule until then.</summary>
-    private static readonly TimeSpan LargestClockStep = TimeSpan.FromHours(1);
+    private static readonly TimeSpan MaxClockStep = TimeSpan.FromHours(1);
 
     private Phase _phase = Phase.Unloaded;
     private Claim? _claim;
@@ -166,7 +166,7 @@ internal sealed class ScheduleMachine
         }
 
         var record = Record!;
-        if (settings.Timing is { } timing && (timing.Rule != record.Rule || record.Cursor - now > LargestClockStep))
+        if (settings.Timing is { } timing && (timing.Rule != record.Rule || record.Cursor - now > MaxClockStep))
         {
             Change(record = record with { Rule = timing.Rule, Cursor = now });
         }

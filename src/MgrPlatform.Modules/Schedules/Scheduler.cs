@@ -16,7 +16,7 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
     public static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Timers do not follow a step of the wall clock.</summary>
-    private static readonly TimeSpan LongestSleep = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MaxSleep = TimeSpan.FromSeconds(30);
 
     /// <summary>How long a stopping manager waits for the monitors to store the last results.</summary>
     private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(5);
@@ -216,8 +216,8 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
         }
 
         _failing = [.. failing.OrderBy(static status => $"{status.Module} {status.Declaration.Name}", StringComparer.Ordinal)];
-        var wait = _entries.Values.Min(entry => entry.Fault is null ? entry.Machine.WakeAt : Now + LongestSleep) - Now;
-        var sleep = wait is { } time ? TimeSpan.FromTicks(Math.Clamp(time.Ticks, TimeSpan.TicksPerMillisecond, LongestSleep.Ticks))
+        var wait = _entries.Values.Min(entry => entry.Fault is null ? entry.Machine.WakeAt : Now + MaxSleep) - Now;
+        var sleep = wait is { } time ? TimeSpan.FromTicks(Math.Clamp(time.Ticks, TimeSpan.TicksPerMillisecond, MaxSleep.Ticks))
             : Timeout.InfiniteTimeSpan;
         _timer.Change(sleep, Timeout.InfiniteTimeSpan);
         if (_stopping.IsCancellationRequested && _entries.Values.All(static entry => entry.Machine.IsSettled))

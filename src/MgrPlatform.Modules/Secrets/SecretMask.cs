@@ -12,27 +12,27 @@ namespace MgrPlatform.Modules.Secrets;
 internal sealed class SecretMask(Func<IEnumerable<string>> optionValues)
 {
     /// <summary>A shorter value would be found in unrelated text, and its masks would reveal it.</summary>
-    private const int ShortestValue = 4;
+    private const int MinValueLength = 4;
 
-    private const int LongestArgument = 16 * 1024;
+    private const int MaxArgumentLength = 16 * 1024;
 
     /// <summary>Log lines arrive after the response, so arguments are remembered beyond their command.</summary>
-    private const int MostArguments = 64;
+    private const int MaxArguments = 64;
 
     private ImmutableArray<string> _arguments = [];
     private ImmutableArray<string> _received = [];
 
     private IEnumerable<string> Values =>
-        optionValues().Concat(_arguments).Concat(_received).Where(static value => value.Length >= ShortestValue);
+        optionValues().Concat(_arguments).Concat(_received).Where(static value => value.Length >= MinValueLength);
 
     public void Remember(CommandDeclaration declaration, JsonObject command)
     {
         foreach (var given in declaration.SecretNames.Select(name => command[name]))
         {
             var values = given is JsonArray list ? [.. list] : new[] { given };
-            foreach (var value in values.Select(static value => $"{value}").Where(static value => value.Length <= LongestArgument))
+            foreach (var value in values.Select(static value => $"{value}").Where(static value => value.Length <= MaxArgumentLength))
             {
-                if (value.Length >= ShortestValue)
+                if (value.Length >= MinValueLength)
                 {
                     Add(ref _arguments, value);
                 }
@@ -68,5 +68,5 @@ internal sealed class SecretMask(Func<IEnumerable<string>> optionValues)
     }
 
     private static void Add(ref ImmutableArray<string> values, string value) =>
-        ImmutableInterlocked.Update(ref values, known => [.. known.Remove(value).TakeLast(MostArguments - 1), value]);
+        ImmutableInterlocked.Update(ref values, known => [.. known.Remove(value).TakeLast(MaxArguments - 1), value]);
 }

@@ -33,7 +33,7 @@ public sealed record ModuleHostOptions
         int.TryParse(Environment.GetEnvironmentVariable("MGRP_LANDLOCK_ABI"), CultureInfo.InvariantCulture, out var abi) ? abi : null;
 
     /// <summary>How long a module without a process of its own may compute on after it was ended.</summary>
-    public TimeSpan EndPatience { get; init; } = TimeSpan.FromSeconds(5);
+    public TimeSpan AbortTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>What modules with a librados of their own log in with; null: there is no cluster for them.</summary>
     public RadosLogin? Rados { get; init; }
@@ -80,7 +80,7 @@ public sealed record ModuleHostOptions
     /// <summary>How often a runner is asked whether it is alive, and how long it may be silent while no command keeps it busy.</summary>
     public TimeSpan PingInterval { get; init; } = TimeSpan.FromSeconds(5);
 
-    public TimeSpan PingPatience { get; init; } = TimeSpan.FromSeconds(15);
+    public TimeSpan PingTimeout { get; init; } = TimeSpan.FromSeconds(15);
 
     /// <summary>
     /// After its deadline a command may go on this long, or as long as the deadline if that is longer, before the run is ended.
@@ -91,13 +91,13 @@ public sealed record ModuleHostOptions
     public TimeSpan AccountInterval { get; init; } = TimeSpan.FromMilliseconds(250);
 
     /// <summary>A module that uses a full core for this long is reported in health.</summary>
-    public TimeSpan BusyPatience { get; init; } = TimeSpan.FromSeconds(30);
+    public TimeSpan BusyTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>A module that has not finished with one notification for this long is named in health.</summary>
-    public TimeSpan NotificationPatience { get; init; } = TimeSpan.FromSeconds(60);
+    public TimeSpan NotificationTimeout { get; init; } = TimeSpan.FromSeconds(60);
 
     /// <summary>Longest wait for commands in progress when a module is stopped. A reload waits until their deadline.</summary>
-    public TimeSpan DrainPatience { get; init; } = TimeSpan.FromSeconds(30);
+    public TimeSpan DrainTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     internal string PackageDirectory => Path.GetFullPath(Path.Combine(StateDirectory, "packages"));
 

@@ -5,7 +5,7 @@ public sealed record RestartBudget
 {
     public TimeSpan FirstDelay { get; init; } = TimeSpan.FromSeconds(1);
 
-    public TimeSpan LongestDelay { get; init; } = TimeSpan.FromSeconds(60);
+    public TimeSpan MaxDelay { get; init; } = TimeSpan.FromSeconds(60);
 
     /// <summary>One failure more than this within <see cref="Window"/> and the module is failed.</summary>
     public int Restarts { get; init; } = 5;
@@ -19,6 +19,6 @@ public sealed record RestartBudget
     public TimeSpan DelayAfter(int failures)
     {
         var delay = FirstDelay.TotalSeconds * Math.Pow(2, Math.Min(failures, 30) - 1);
-        return TimeSpan.FromSeconds(Math.Min(delay, LongestDelay.TotalSeconds));
+        return TimeSpan.FromSeconds(Math.Min(delay, MaxDelay.TotalSeconds));
     }
 }

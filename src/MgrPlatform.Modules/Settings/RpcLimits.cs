@@ -13,5 +13,5 @@ public sealed record RpcLimits
     public int OutboxMessages { get; init; } = 4096;
 
     /// <summary>Requests of the runner that may be in progress at once; further ones are answered EAGAIN.</summary>
-    public int RequestsUnderWay { get; init; } = 256;
+    public int RequestsInFlight { get; init; } = 256;
 }

@@ -71,10 +71,10 @@ internal sealed class ModuleChecks(HostEnvironment env, ModuleDirectory modules,
 
     private IEnumerable<string> OverLimits(ModuleAgent agent)
     {
-        if (agent.Account.BusySince is { } since && env.Clock() - since > env.Options.BusyPatience)
+        if (agent.Account.BusySince is { } since && env.Clock() - since > env.Options.BusyTimeout)
         {
             yield return $"Module '{agent.Name}' has kept a CPU busy "
-                    + $"for more than {env.Options.BusyPatience.TotalSeconds:0} s (possibly an infinite loop)";
+                    + $"for more than {env.Options.BusyTimeout.TotalSeconds:0} s (possibly an infinite loop)";
         }
 
         if (agent.Account.DataBytes is { } data && agent.Loaded?.Limits.DataMib is { } mib && data > (long)mib << 20)
@@ -93,10 +93,10 @@ internal sealed class ModuleChecks(HostEnvironment env, ModuleDirectory modules,
             yield return $"Module '{agent.Name}' exceeds its log rate limit; lines are being dropped ('module logs' counts them)";
         }
 
-        if (agent.Current?.Notifications.Oldest() is { } oldest && oldest.Since > env.Options.NotificationPatience)
+        if (agent.Current?.Notifications.Oldest() is { } oldest && oldest.Since > env.Options.NotificationTimeout)
         {
             yield return $"Module '{agent.Name}' has been handling one notification ({oldest.Type}) "
-                    + $"for more than {env.Options.NotificationPatience.TotalSeconds:0} s";
+                    + $"for more than {env.Options.NotificationTimeout.TotalSeconds:0} s";
         }
     }
 

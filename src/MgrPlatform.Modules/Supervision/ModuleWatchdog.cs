@@ -11,7 +11,7 @@ internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory module
 {
     private const long Mebibyte = 1 << 20;
     private const int OverloadedWorkItems = 500;
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(3);
 
     private readonly Dictionary<string, DataWatch> _data = new(StringComparer.Ordinal);
     private TimeSpan? _lastWatch;
@@ -65,7 +65,7 @@ internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory module
 
     /// <summary>A long garbage collection, a paused machine or a backlog of OSD reports is not the fault of any module.</summary>
     private bool HasHostStalled(TimeSpan lastWatch) =>
-        env.Clock() - lastWatch > env.Options.AccountInterval + LongestPause
+        env.Clock() - lastWatch > env.Options.AccountInterval + MaxPause
         || ThreadPool.PendingWorkItemCount > OverloadedWorkItems;
 
     /// <summary>mgrp-shared has one limit for all its modules.</summary>

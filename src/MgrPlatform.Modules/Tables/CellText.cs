@@ -8,7 +8,7 @@ namespace MgrPlatform.Modules.Tables;
 /// <summary>Prints a table's cells. The same value gives the same text, whichever language has serialized it.</summary>
 internal static class CellText
 {
-    private const double LargestExactInteger = 9007199254740992;
+    private const double MaxExactInteger = 9007199254740992;
     private const double LastUnixTime = 253402300799;
 
     private static readonly string[] ByteUnits = ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
@@ -26,7 +26,7 @@ internal static class CellText
             CellKind.Number when !double.IsInteger(value) => Rounded(value),
             CellKind.Bytes => Bytes(value),
             CellKind.Percent => (value * 100).ToString("0.0", Invariant) + "%",
-            CellKind.Duration when Math.Abs(value) < LargestExactInteger => Duration(value),
+            CellKind.Duration when Math.Abs(value) < MaxExactInteger => Duration(value),
             CellKind.Time when value is >= 0 and <= LastUnixTime => Time(DateTimeOffset.FromUnixTimeSeconds((long)value)),
             _ => Number(cell),
         },
@@ -86,7 +86,7 @@ internal static class CellText
             return cell.GetRawText();
         }
 
-        if (double.IsInteger(value) && Math.Abs(value) <= LargestExactInteger)
+        if (double.IsInteger(value) && Math.Abs(value) <= MaxExactInteger)
         {
             return ((long)value).ToString(Invariant);
         }

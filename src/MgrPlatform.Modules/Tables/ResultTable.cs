@@ -9,9 +9,9 @@ namespace MgrPlatform.Modules.Tables;
 internal sealed record ResultTable(ImmutableArray<ResultColumn> Columns, ImmutableArray<JsonElement[]> Rows)
 {
     // Keys and padding are repeated in every row, so these bound the size of the output.
-    private const int MostColumns = 64;
-    private const int MostCells = 500_000;
-    private const int LongestKey = 64;
+    private const int MaxColumns = 64;
+    private const int MaxCells = 500_000;
+    private const int MaxKeyLength = 64;
 
     /// <exception cref="FormatException">The message names the member that is wrong.</exception>
     public static ResultTable Read(JsonElement table)
@@ -21,14 +21,14 @@ internal sealed record ResultTable(ImmutableArray<ResultColumn> Columns, Immutab
             throw new FormatException("'table' is not an object");
         }
 
-        var columns = Objects(table, "columns", MostColumns).Select(ReadColumn).ToImmutableArray();
+        var columns = Objects(table, "columns", MaxColumns).Select(ReadColumn).ToImmutableArray();
         if (columns.IsEmpty)
         {
             throw new FormatException("the table has no columns");
         }
 
         RefuseDuplicates(columns.Select(static column => column.Key), "column");
-        var rows = List(table, "rows", "", MostCells / columns.Length);
+        var rows = List(table, "rows", "", MaxCells / columns.Length);
         var wrong = rows.FindIndex(row => row.ValueKind != JsonValueKind.Array || row.GetArrayLength() != columns.Length);
         return wrong < 0
             ? new ResultTable(columns, [.. rows.Select(static row => row.EnumerateArray().ToArray())])
@@ -41,9 +41,9 @@ internal sealed record ResultTable(ImmutableArray<ResultColumn> Columns, Immutab
     {
         var where = $"columns[{index}].";
         var key = ModuleText.OneLine(Text(column, "key", where));
-        if (key.Length is 0 or > LongestKey)
+        if (key.Length is 0 or > MaxKeyLength)
         {
-            throw new FormatException($"'{where}key' must have 1 to {LongestKey} characters");
+            throw new FormatException($"'{where}key' must have 1 to {MaxKeyLength} characters");
         }
 
         var kinds = Enum.GetValues<CellKind>();

@@ -12,7 +12,7 @@ internal static class TableFormats
     public const string ForConsole = "table-json";
 
     /// <summary>A longer cell does not widen its column.</summary>
-    private const int WidestColumn = 80;
+    private const int MaxColumnWidth = 80;
 
     public static ReadOnlyMemory<byte> Render(ResultTable table, string format)
     {
@@ -34,7 +34,7 @@ internal static class TableFormats
             [.. columns.Select(static column => column.Title)],
             .. table.Rows.Select(row => row.Select((cell, index) => CellText.Plain(cell, columns[index].Kind)).ToArray()),
         ];
-        int[] widths = [.. columns.Select((_, index) => Math.Min(WidestColumn, lines.Max(line => Width(line[index]))))];
+        int[] widths = [.. columns.Select((_, index) => Math.Min(MaxColumnWidth, lines.Max(line => Width(line[index]))))];
         var text = new StringBuilder();
         foreach (var line in lines)
         {

@@ -20,7 +20,7 @@ public abstract record CommandOutcome
     public static CommandOutcome AfterCommit(CommandResult result) => new Later(result);
 
     /// <summary>A success that says this, once it is committed.</summary>
-    public static CommandOutcome AfterCommit(string status) => new Later(CommandResult.Said(status));
+    public static CommandOutcome AfterCommit(string status) => new Later(CommandResult.FromStatus(status));
 
     /// <summary>It cannot be done now; do it all again when the next proposal of the service is committed.</summary>
     public static readonly CommandOutcome Retry = new Again();

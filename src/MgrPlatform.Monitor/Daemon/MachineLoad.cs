@@ -7,7 +7,7 @@ internal sealed class MachineLoad
 
     // A thread that wakes is still served at once with so many others for each processor.
     private const double Harmless = 2;
-    private const double Most = 15;
+    private const double MaxFactor = 15;
     private const double Fading = 0.8;
 
     // The machine's, as the threads are: a container may have fewer.
@@ -19,7 +19,7 @@ internal sealed class MachineLoad
         var running = Read("/proc/loadavg").FirstOrDefault("").Split(' ', '/') is [_, _, _, var now, ..] && int.TryParse(now, out var count)
             ? count
             : 0;
-        return _factor = Math.Clamp(Math.Max(((double)running / _processors) - Harmless, _factor * Fading), 1, Most);
+        return _factor = Math.Clamp(Math.Max(((double)running / _processors) - Harmless, _factor * Fading), 1, MaxFactor);
     }
 
     private static string[] Read(string file)

@@ -214,7 +214,7 @@ public sealed class MonitorCore
             return;
         }
 
-        session.LastHeard = _monitor.Elapsed;
+        session.LastSeen = _monitor.Elapsed;
         switch (input.Message)
         {
             case MMonGetMap:
@@ -314,7 +314,7 @@ public sealed class MonitorCore
         }
 
         _outsideSince ??= _monitor.Elapsed;
-        _quorum.TellWhoIsMissing(_monitor.Elapsed - _outsideSince.Value);
+        _quorum.LogMissingPeers(_monitor.Elapsed - _outsideSince.Value);
         if (_monitor.Elapsed - _outsideSince > _monitor.Options.OutsideLimit)
         {
             foreach (var session in _monitor.Sessions)

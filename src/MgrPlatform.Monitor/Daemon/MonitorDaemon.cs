@@ -386,7 +386,7 @@ public sealed partial class MonitorDaemon : IAsyncDisposable, ILoopPressure
                 _manager.Send(send);
                 break;
             case MonitorEffect.Close close:
-                if (_closed.IsToTell(out var count))
+                if (_closed.ShouldReport(out var count))
                 {
                     Log.ClientClosed(_logger, close.Connection, close.Reason, count);
                 }

@@ -15,20 +15,20 @@ internal sealed partial class QuorumDriver
     private static readonly TimeSpan ReminderInterval = TimeSpan.FromMinutes(10);
 
     // Longer than any election, and than a monitor takes to start.
-    private static readonly TimeSpan MissingPatience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MissingPeerWarningDelay = TimeSpan.FromSeconds(30);
 
-    private readonly Fellows _fellows = new();
+    private readonly MgrpPeers _mgrpPeers = new();
     private long _strange;
     private TimeSpan _nextStranger;
     private TimeSpan _nextMissing;
 
     public IReadOnlyList<string> ListPingTargets() =>
-        _monitor.IsWithdrawn ? [] : [.. _machine.Map.Members.Select(static member => member.Address).Where(_fellows.IsMgrp)];
+        _monitor.IsWithdrawn ? [] : [.. _machine.Map.Members.Select(static member => member.Address).Where(_mgrpPeers.IsMgrp)];
 
     public void OnMessage(string address, Message message)
     {
         // One of another cluster is the machine's to drop and count, whatever it is.
-        if (!_fellows.Hears(address, message) && (message is not MMonProbe other || other.Fsid == _monitor.Fsid))
+        if (!_mgrpPeers.Accepts(address, message) && (message is not MMonProbe other || other.Fsid == _monitor.Fsid))
         {
             OnCephsOwn(address, message);
             return;
@@ -59,9 +59,10 @@ internal sealed partial class QuorumDriver
     }
 
     /// <summary>Every tick without a quorum: seldom, and with all that somebody needs who was woken for it.</summary>
-    public void TellWhoIsMissing(TimeSpan outside)
+    public void LogMissingPeers(TimeSpan outside)
     {
-        if (outside < MissingPatience || _monitor.Elapsed < _nextMissing || _machine.Rank < 0 || _machine.Role == QuorumRole.Synchronizing)
+        if (outside < MissingPeerWarningDelay || _monitor.Elapsed < _nextMissing || _machine.Rank < 0
+            || _machine.Role == QuorumRole.Synchronizing)
         {
             return;
         }
@@ -87,7 +88,7 @@ internal sealed partial class QuorumDriver
         var who = message is MMonProbe probe ? $"mon.{probe.Name} at {address}" : address;
         if (_machine.LastCommitted == 0 && !_machine.HasJoined)
         {
-            if (Fellows.HasCluster(message))
+            if (MgrpPeers.HasCluster(message))
             {
                 _monitor.Effects.Add(new MonitorEffect.Exit(
                     IsFailure: true,

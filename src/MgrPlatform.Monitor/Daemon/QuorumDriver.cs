@@ -192,7 +192,7 @@ internal sealed partial class QuorumDriver
         .SelectMany(static committed => committed.Value.Operations)
         .Where(operation => operation.Prefix == prefix).Select(static operation => operation.Key);
 
-    private bool MaySend(QuorumEffect.Send send) => _fellows.MaySend(send.Address, send.Message)
+    private bool MaySend(QuorumEffect.Send send) => _mgrpPeers.MaySend(send.Address, send.Message)
         && (!_monitor.IsWithdrawn || send.Message is ElectionMessage { Operation: ElectionOperation.StepDown });
 
     private void OnRoleChanged(QuorumEffect.RoleChanged changed)

@@ -85,7 +85,7 @@ internal static class WireMapping
             HasEverJoined = probe.HasEverJoined,
             PaxosFirst = probe.PaxosFirst,
             PaxosLast = probe.PaxosLast,
-            RequiredFeatures = Fellows.Mark,
+            RequiredFeatures = MgrpPeers.Mark,
             Release = (Release)probe.Release,
         },
         ElectionMessage election => new MMonElection

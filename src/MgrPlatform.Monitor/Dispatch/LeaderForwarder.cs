@@ -14,13 +14,13 @@ namespace MgrPlatform.Monitor.Dispatch;
 internal sealed class LeaderForwarder(MonitorContext monitor)
 {
     /// <summary>Enough for every OSD of a large cluster to wait for the same epoch without delaying other requests.</summary>
-    public const int MostUnderWay = 8192;
-    private const long MostBytesUnderWay = 32 * 1024 * 1024;
+    public const int MaxInFlight = 8192;
+    private const long MaxBytesInFlight = 32 * 1024 * 1024;
 
-    private readonly SortedDictionary<ulong, Kept> _underWay = [];
+    private readonly SortedDictionary<ulong, Kept> _inFlight = [];
     private readonly Queue<Kept> _line = [];
-    private int _countUnderWay;
-    private long _bytesUnderWay;
+    private int _countInFlight;
+    private long _bytesInFlight;
     private ulong _lastId;
 
     public void Forward(MonitorOperation operation)
@@ -54,15 +54,15 @@ internal sealed class LeaderForwarder(MonitorContext monitor)
     /// <returns>The operation, if this monitor must still send it OSD maps.</returns>
     public MonitorOperation? OnRoute(MRoute route)
     {
-        if (!_underWay.Remove(route.ForwardId, out var kept))
+        if (!_inFlight.Remove(route.ForwardId, out var kept))
         {
             return null; // It was answered before the election.
         }
 
         if (kept.Counts)
         {
-            _countUnderWay--;
-            _bytesUnderWay -= kept.Request.Size;
+            _countInFlight--;
+            _bytesInFlight -= kept.Request.Size;
             kept.Operation.Session.Forwarded--;
             SendNext();
         }
@@ -94,10 +94,10 @@ internal sealed class LeaderForwarder(MonitorContext monitor)
     /// <summary>Takes the unanswered requests of clients that are still connected, to dispatch them again.</summary>
     public IReadOnlyList<MonitorOperation> TakeAll()
     {
-        var all = _underWay.Values.Concat(_line).Select(static kept => kept.Operation).ToList();
-        _underWay.Clear();
+        var all = _inFlight.Values.Concat(_line).Select(static kept => kept.Operation).ToList();
+        _inFlight.Clear();
         _line.Clear();
-        (_countUnderWay, _bytesUnderWay) = (0, 0);
+        (_countInFlight, _bytesInFlight) = (0, 0);
         foreach (var operation in all)
         {
             operation.Session.Forwarded = 0;
@@ -112,14 +112,14 @@ internal sealed class LeaderForwarder(MonitorContext monitor)
     private void SendNext()
     {
         while (monitor.LeaderName is not null
-            && _countUnderWay < MostUnderWay
-            && (_countUnderWay == 0 || _bytesUnderWay < MostBytesUnderWay)
+            && _countInFlight < MaxInFlight
+            && (_countInFlight == 0 || _bytesInFlight < MaxBytesInFlight)
             && _line.TryDequeue(out var next))
         {
             if (IsWanted(next.Operation))
             {
-                _countUnderWay++;
-                _bytesUnderWay += next.Request.Size;
+                _countInFlight++;
+                _bytesInFlight += next.Request.Size;
                 Send(next);
             }
         }
@@ -129,7 +129,7 @@ internal sealed class LeaderForwarder(MonitorContext monitor)
     {
         var id = ++_lastId | ForwardRoute.SendsOwnMapsBit;
         var session = kept.Operation.Session;
-        _underWay[id] = kept;
+        _inFlight[id] = kept;
         monitor.SendToMonitor(monitor.LeaderName!, new MForward(
             id, session.Type, session.Addresses, session.Socket, session.Caps.Text, kept.Request, session.Features, session.Name));
     }

@@ -17,18 +17,18 @@ namespace MgrPlatform.Monitor.Dispatch;
 internal sealed class ManagerForwarder(MonitorContext monitor)
 {
     // Ceph's monitors hand on no more bytes at once: 30% of what they read from clients (mon_mgr_proxy_client_bytes_ratio).
-    private const long MostBytesUnderWay = 30 * 1024 * 1024;
+    private const long MaxBytesInFlight = 30 * 1024 * 1024;
 
     // Half of what a connection holds before it loses messages.
-    private const int MostUnderWay = 2048;
+    private const int MaxInFlight = 2048;
 
     // One client's, which would else take the others' places.
     private const int SessionLimit = 1000;
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
-    private readonly SortedDictionary<ulong, Kept> _underWay = [];
-    private long _bytesUnderWay;
+    private readonly SortedDictionary<ulong, Kept> _inFlight = [];
+    private long _bytesInFlight;
     private ulong _lastId;
     private long _connection;
     private bool _isConnected;
@@ -37,7 +37,7 @@ internal sealed class ManagerForwarder(MonitorContext monitor)
     private bool _isMissed;
 
     /// <summary>When <see cref="Look"/> has something to do though nothing else happens.</summary>
-    public TimeSpan? WakeAt => _underWay.Count > 0 && !IsConnected && Manager.Msgr2 is not null ? _retryAt : null;
+    public TimeSpan? WakeAt => _inFlight.Count > 0 && !IsConnected && Manager.Msgr2 is not null ? _retryAt : null;
 
     private EntityAddressVector Manager =>
         monitor.Service<MgrService>().Map is { Available: true } map ? map.ActiveAddresses : EntityAddressVector.Empty;
@@ -48,15 +48,15 @@ internal sealed class ManagerForwarder(MonitorContext monitor)
     {
         var session = operation.Session;
         var size = command.Command.Sum(static word => (long)word.Length) + command.Data.Length;
-        if (_underWay.Count >= MostUnderWay || _bytesUnderWay + size > MostBytesUnderWay || session.HandedOn >= SessionLimit)
+        if (_inFlight.Count >= MaxInFlight || _bytesInFlight + size > MaxBytesInFlight || session.HandedOn >= SessionLimit)
         {
             Reply(operation, command, -Errno.TryAgain, "hit limit on proxied mgr commands", default);
             return;
         }
 
         var kept = new Kept(operation, command, size);
-        _underWay.Add(++_lastId, kept);
-        _bytesUnderWay += size;
+        _inFlight.Add(++_lastId, kept);
+        _bytesInFlight += size;
         session.HandedOn++;
         if (IsConnected)
         {
@@ -67,7 +67,7 @@ internal sealed class ManagerForwarder(MonitorContext monitor)
     /// <summary>After every input: goes to the manager that is active now, if anything is wanted of it.</summary>
     public void Look()
     {
-        if (_underWay.Count == 0 || IsConnected || Manager is not { Msgr2: not null } manager)
+        if (_inFlight.Count == 0 || IsConnected || Manager is not { Msgr2: not null } manager)
         {
             return;
         }
@@ -79,7 +79,7 @@ internal sealed class ManagerForwarder(MonitorContext monitor)
 
         (_target, _isConnected, _retryAt) = (manager, true, monitor.Elapsed + RetryInterval);
         monitor.Effects.Add(new MonitorEffect.ConnectToManager(++_connection, manager));
-        foreach (var (id, kept) in _underWay.ToList())
+        foreach (var (id, kept) in _inFlight.ToList())
         {
             Send(id, kept);
         }
@@ -102,7 +102,7 @@ internal sealed class ManagerForwarder(MonitorContext monitor)
         }
 
         _isConnected = false;
-        if (_underWay.Count > 0 && !_isMissed)
+        if (_inFlight.Count > 0 && !_isMissed)
         {
             _isMissed = true; // Once, not every second.
             monitor.Effects.Add(new MonitorEffect.Report(
@@ -118,7 +118,7 @@ internal sealed class ManagerForwarder(MonitorContext monitor)
             return;
         }
 
-        foreach (var (id, _) in _underWay.Where(pair => ReferenceEquals(pair.Value.Operation.Session, session)).ToList())
+        foreach (var (id, _) in _inFlight.Where(pair => ReferenceEquals(pair.Value.Operation.Session, session)).ToList())
         {
             Remove(id);
         }
@@ -126,9 +126,9 @@ internal sealed class ManagerForwarder(MonitorContext monitor)
 
     private Kept? Remove(ulong id)
     {
-        if (_underWay.Remove(id, out var kept))
+        if (_inFlight.Remove(id, out var kept))
         {
-            _bytesUnderWay -= kept.Size;
+            _bytesInFlight -= kept.Size;
             kept.Operation.Session.HandedOn--;
         }
 

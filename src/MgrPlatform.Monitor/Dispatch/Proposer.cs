@@ -12,7 +12,7 @@ namespace MgrPlatform.Monitor.Dispatch;
 internal sealed class Proposer(MonitorContext monitor, ReplyCache answers)
 {
     // What is far larger keeps the members from telling each other that they live, and after the election it would be as large again.
-    private const long LargestValue = 1024 * 1024;
+    private const long MaxValueSize = 1024 * 1024;
 
     private readonly SortedDictionary<long, Flight> _flights = [];
     private readonly Dictionary<PaxosService, List<Waiter>> _gathering = [];
@@ -29,7 +29,7 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache answers)
         : TimeSpan.Zero;
 
     /// <summary>False when what has gathered is enough for one proposal: what else there is waits for the next.</summary>
-    public bool HasRoom => _gathered < LargestValue;
+    public bool HasRoom => _gathered < MaxValueSize;
 
     /// <summary>Calls <paramref name="finished"/> once, when what is pending at a service is committed (true) or not (false).</summary>
     /// <param name="size">Of the request, in bytes: about what it adds to the proposal.</param>
@@ -129,7 +129,7 @@ internal sealed class Proposer(MonitorContext monitor, ReplyCache answers)
 
     // Services that are not due yet are taken along. A paced one is only if its requests are the main reason that there is no room.
     private bool JoinsNextProposal(PaxosService service) => service.ProposeAt is { } due
-        && (!service.IsPaced || due <= monitor.Elapsed || (!HasRoom && _gatheredPaced >= LargestValue / 2));
+        && (!service.IsPaced || due <= monitor.Elapsed || (!HasRoom && _gatheredPaced >= MaxValueSize / 2));
 
     private void Finish(List<Waiter> waiters, bool isCommitted)
     {

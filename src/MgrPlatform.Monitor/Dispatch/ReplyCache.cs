@@ -19,10 +19,10 @@ internal sealed class ReplyCache(MonitorContext monitor)
     /// <summary>Where the rows lie in the store, under their numbers.</summary>
     public const string Prefix = "answers";
 
-    private const int TrimAtLeast = 64;
+    private const int MinTrimCount = 64;
 
     // After an idle hour there may be 50,000 to erase, and a commit is not to wait for that.
-    private const int TrimAtMost = 1000;
+    private const int MaxTrimCount = 1000;
 
     private readonly Dictionary<RequestIdentity, CommandResult> _answers = [];
     private readonly Queue<Kept> _rows = [];
@@ -123,7 +123,7 @@ internal sealed class ReplyCache(MonitorContext monitor)
         var (count, size, dropped, first) = (_answers.Count, _size, 0, _first);
         foreach (var row in _rows)
         {
-            if (dropped == TrimAtMost
+            if (dropped == MaxTrimCount
                 || (count <= monitor.Options.AnswersKept
                     && size <= monitor.Options.AnswerBytesKept
                     && monitor.Elapsed - row.Since <= monitor.Options.AnswerLife))
@@ -134,7 +134,7 @@ internal sealed class ReplyCache(MonitorContext monitor)
             (count, size, dropped, first) = (count - row.Requests.Length, size - row.Size, dropped + 1, row.Number + 1);
         }
 
-        return dropped >= TrimAtLeast ? first : _first;
+        return dropped >= MinTrimCount ? first : _first;
     }
 
     private static string Key(ulong number) => number.ToString("D20", CultureInfo.InvariantCulture);

@@ -185,7 +185,7 @@ internal sealed class RequestDispatcher(
             return;
         }
 
-        if (IsUnderWay(identity))
+        if (IsInFlight(identity))
         {
             Wait(operation);
             return;
@@ -255,7 +255,7 @@ internal sealed class RequestDispatcher(
             return;
         }
 
-        if (IsUnderWay(identity))
+        if (IsInFlight(identity))
         {
             Wait(operation);
             return;
@@ -264,7 +264,7 @@ internal sealed class RequestDispatcher(
         var outcome = service.Prepare(operation);
         if (!outcome.Proposes)
         {
-            if (outcome.StartsAnew)
+            if (outcome.Restarts)
             {
                 Wait(operation);
             }
@@ -277,7 +277,7 @@ internal sealed class RequestDispatcher(
         }
 
         service.Propose(cause: operation);
-        if (outcome.StartsAnew)
+        if (outcome.Restarts)
         {
             WaitForCommit(operation, service, null, () => Dispatch(operation));
         }
@@ -300,7 +300,7 @@ internal sealed class RequestDispatcher(
     }
 
     /// <summary>Another copy of it is on its way: by the time this one is tried again its answer is known.</summary>
-    private bool IsUnderWay(RequestIdentity? request) => request is { } known && proposals.IsAwaited(known);
+    private bool IsInFlight(RequestIdentity? request) => request is { } known && proposals.IsAwaited(known);
 
     private static RecordedAnswer? Recorded(RequestIdentity? request, CommandResult? answer) =>
         request is { } known && answer is not null ? new RecordedAnswer(known, answer) : null;

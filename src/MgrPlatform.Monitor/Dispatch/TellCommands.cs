@@ -49,7 +49,7 @@ internal static class TellCommands
         Refuse.If(
             isWithdrawn && monitor.MonMap.Ranks.Count == 1, Errno.Invalid, "the only monitor cannot exit the quorum; stop it instead");
         monitor.IsWithdrawn = isWithdrawn;
-        return CommandResult.Said(isWithdrawn
+        return CommandResult.FromStatus(isWithdrawn
             ? $"stopped responding to quorum; to rejoin, run 'ceph daemon mon.{monitor.Name} quorum enter' or restart it"
             : "started responding to quorum");
     }
@@ -65,7 +65,7 @@ internal static class TellCommands
             Errno.PermissionDenied,
             $"this replaces the store of mon.{monitor.Name} with a copy from another monitor; pass --yes-i-really-mean-it");
         monitor.IsSyncWanted = true;
-        return CommandResult.Said($"mon.{monitor.Name} will leave the quorum, sync its store and rejoin; see its log for progress");
+        return CommandResult.FromStatus($"mon.{monitor.Name} will leave the quorum, sync its store and rejoin; see its log for progress");
     }
 
     private static CommandResult Help(CommandCall call) => call.Json(

@@ -16,7 +16,7 @@ internal sealed record DumpedEntry(string Prefix, string Key, byte[] Value);
 internal static class CephStoreDump
 {
     private const int OffsetDigits = 8;
-    private const int LargestValue = 1 << 30;
+    private const int MaxValueSize = 1 << 30;
 
     public static IEnumerable<DumpedEntry> Parse(TextReader text)
     {
@@ -90,7 +90,7 @@ internal static class CephStoreDump
     private static int ParseOffset(string line) =>
         line.Length >= OffsetDigits
         && uint.TryParse(line.AsSpan(0, OffsetDigits), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var offset)
-        && offset <= LargestValue
+        && offset <= MaxValueSize
             ? (int)offset
             : throw Malformed("an offset");
 

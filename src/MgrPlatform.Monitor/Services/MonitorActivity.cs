@@ -7,7 +7,7 @@ namespace MgrPlatform.Monitor.Services;
 internal sealed class MonitorActivity
 {
     private const int Kept = 20;
-    private const int MostOpen = 10_000;
+    private const int MaxOpen = 10_000;
 
     // Ceph's mon_op_history_slow_op_threshold.
     private static readonly TimeSpan SlowFrom = TimeSpan.FromSeconds(10);
@@ -29,7 +29,7 @@ internal sealed class MonitorActivity
     /// <param name="prefix">Its words alone: arguments may be secrets.</param>
     public void Begin(MonitorOperation operation, string prefix, UTime now)
     {
-        if (operation.Session.Connection != 0 && _open.Count < MostOpen)
+        if (operation.Session.Connection != 0 && _open.Count < MaxOpen)
         {
             _open.TryAdd((operation.Session.Connection, operation.TransactionId), new Operation(operation.Session.Name, prefix, now));
         }

@@ -25,8 +25,8 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
     private const string FirstCommittedKey = "first_committed";
     private const string LastCommittedKey = "last_committed";
     private const string HealthPrefix = "health";
-    private const ulong TrimAtLeast = 250;
-    private const ulong TrimAtMost = 500;
+    private const ulong MinTrimCount = 250;
+    private const ulong MaxTrimCount = 500;
 
     private static readonly IReadOnlyDictionary<string, HealthCheck> Healthy = new SortedDictionary<string, HealthCheck>();
     private TimeSpan? _changedAt;
@@ -261,12 +261,12 @@ public abstract class PaxosService(MonitorContext monitor, string name) : Monito
     private void EncodeTrim(MonitorTransaction transaction)
     {
         var keepFrom = Math.Min(TrimTo(), LastCommitted);
-        if (FirstCommitted == 0 || keepFrom < FirstCommitted + TrimAtLeast)
+        if (FirstCommitted == 0 || keepFrom < FirstCommitted + MinTrimCount)
         {
             return;
         }
 
-        var end = Math.Min(keepFrom, FirstCommitted + TrimAtMost);
+        var end = Math.Min(keepFrom, FirstCommitted + MaxTrimCount);
         for (var version = FirstCommitted; version < end; version++)
         {
             Trim(transaction, version);

@@ -41,7 +41,7 @@ public sealed record MonitorSession(
     public string HostName { get; internal set; } = "";
 
     /// <summary>When it was last heard of, on the monitor's steady clock.</summary>
-    public TimeSpan LastHeard { get; internal set; }
+    public TimeSpan LastSeen { get; internal set; }
 
     /// <inheritdoc cref="Messenger.Auth.AuthenticatedPeer.PendingKeyStamp"/>
     internal UTime? PendingKeyStamp { get; set; }

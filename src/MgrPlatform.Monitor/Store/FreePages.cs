@@ -21,7 +21,7 @@ internal sealed class FreePages(SqliteConnection connection)
     public const string Setting = "PRAGMA auto_vacuum=INCREMENTAL;";
 
     /// <summary>Rewrites a store that cannot shrink incrementally. Runs at startup, when no client is waiting.</summary>
-    public void WriteAnew()
+    public void Rewrite()
     {
         if (!AreMany() || Number("auto_vacuum") == Incremental)
         {

@@ -19,7 +19,7 @@ public sealed class SqliteMonitorStore : IMonitorStore
     private const long PieceBytes = 1024 * 1024;
 
     // Seconds to wait for the previous process to exit. A process that holds the store for longer keeps it.
-    private const int LockPatience = 2;
+    private const int LockTimeout = 2;
     private const int Busy = 5; // SQLITE_BUSY
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
@@ -64,7 +64,7 @@ public sealed class SqliteMonitorStore : IMonitorStore
         _log = new CommitLog(path);
         _free = new FreePages(_connection);
         CarryOutCommits();
-        _free.WriteAnew();
+        _free.Rewrite();
     }
 
     /// <summary>Something was applied and is not durable yet.</summary>
@@ -246,7 +246,7 @@ public sealed class SqliteMonitorStore : IMonitorStore
     private static SqliteConnection Connect(string path)
     {
         var connection = new SqliteConnection(
-            new SqliteConnectionStringBuilder { DataSource = path, Pooling = false, DefaultTimeout = LockPatience }.ToString());
+            new SqliteConnectionStringBuilder { DataSource = path, Pooling = false, DefaultTimeout = LockTimeout }.ToString());
         try
         {
             connection.Open();

@@ -10,7 +10,7 @@ namespace MgrPlatform.Script.Bindings;
 /// <summary>A client's socket, Unix or TCP.</summary>
 internal sealed class SocketBinding(ScriptRun run, Socket socket, Task connecting)
 {
-    private const long MostWaiting = 64 << 20;
+    private const long MaxWaiting = 64 << 20;
 
     private static readonly TimeSpan LeaveTime = TimeSpan.FromMilliseconds(800); // The protocol grants a second.
 
@@ -61,9 +61,9 @@ internal sealed class SocketBinding(ScriptRun run, Socket socket, Task connectin
     /// <param name="bytes">Null: no more will follow.</param>
     private void Send(byte[]? bytes, JsValue done)
     {
-        if (Interlocked.Read(ref _waiting) > MostWaiting)
+        if (Interlocked.Read(ref _waiting) > MaxWaiting)
         {
-            throw new IOException($"more than {MostWaiting >> 20} MiB are queued on this socket; wait for earlier writes to finish");
+            throw new IOException($"more than {MaxWaiting >> 20} MiB are queued on this socket; wait for earlier writes to finish");
         }
 
         Interlocked.Add(ref _waiting, bytes?.Length ?? 0);

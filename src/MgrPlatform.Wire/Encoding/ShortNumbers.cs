@@ -8,7 +8,7 @@ namespace MgrPlatform.Wire.Encoding;
 public static class ShortNumbers
 {
     /// <summary>Bytes that any number fits in.</summary>
-    public const int Longest = 10;
+    public const int MaxLength = 10;
 
     private const int Bits = 7;
     private const byte More = 1 << Bits;

@@ -11,14 +11,14 @@ namespace MgrPlatform.Wire.Frames;
 public static class FrameMemory
 {
     // Borrowed memory may be twice as large as what it holds: neither worth it for little, nor harmless for much.
-    private const int Smallest = 1024;
-    private const int Largest = 64 * 1024;
+    private const int MinSize = 1024;
+    private const int MaxSize = 64 * 1024;
 
     /// <summary>Takes back the memory that a segment lies in. None of that frame's segments may be used afterwards.</summary>
     public static void Return(ReadOnlyMemory<byte> segment)
     {
         if (MemoryMarshal.TryGetArray(segment, out var part)
-            && part.Array is { Length: >= Smallest and <= Largest } bytes
+            && part.Array is { Length: >= MinSize and <= MaxSize } bytes
             && BitOperations.IsPow2(bytes.Length)) // Only such are borrowed.
         {
             ArrayPool<byte>.Shared.Return(bytes);
@@ -26,7 +26,7 @@ public static class FrameMemory
     }
 
     /// <summary>At least so many bytes, of any content.</summary>
-    internal static byte[] Take(int length) => length is >= Smallest and <= Largest
+    internal static byte[] Take(int length) => length is >= MinSize and <= MaxSize
         ? ArrayPool<byte>.Shared.Rent(length)
         : GC.AllocateUninitializedArray<byte>(length);
 }

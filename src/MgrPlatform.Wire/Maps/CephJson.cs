@@ -30,7 +30,7 @@ public static class CephJson
 
     private static void WriteElements(Utf8JsonWriter json, EntityAddressVector addresses)
     {
-        Span<byte> text = stackalloc byte[EntityAddress.LongestText];
+        Span<byte> text = stackalloc byte[EntityAddress.MaxTextLength];
         foreach (var address in addresses.Addresses)
         {
             json.WriteStartObject();
@@ -46,7 +46,7 @@ public static class CephJson
     /// <summary><c>127.0.0.1:6800/123</c></summary>
     public static void WriteLegacyAddress(this Utf8JsonWriter json, JsonEncodedText name, EntityAddress address)
     {
-        Span<byte> text = stackalloc byte[EntityAddress.LongestText];
+        Span<byte> text = stackalloc byte[EntityAddress.MaxTextLength];
         var length = address.FormatAddress(text);
         text[length++] = (byte)'/';
         Utf8Formatter.TryFormat(address.Nonce, text[length..], out var digits);
@@ -55,7 +55,7 @@ public static class CephJson
 
     public static void WriteTime(this Utf8JsonWriter json, string name, UTime time)
     {
-        Span<byte> text = stackalloc byte[UTime.LongestText];
+        Span<byte> text = stackalloc byte[UTime.MaxTextLength];
         json.WriteString(name, text[..time.Format(text)]);
     }
 

@@ -107,7 +107,7 @@ public sealed record EntityAddress(
     public string ToAddressAndNonce() => string.Create(CultureInfo.InvariantCulture, $"{ToAddress()}/{Nonce}");
 
     /// <summary>The most bytes that <see cref="FormatAddress"/> writes, with room for a slash and a nonce.</summary>
-    internal const int LongestText = 96;
+    internal const int MaxTextLength = 96;
 
     /// <summary><see cref="ToAddress"/> as UTF-8, without a string.</summary>
     /// <returns>How many bytes were written.</returns>

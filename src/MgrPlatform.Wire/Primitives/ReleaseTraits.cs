@@ -39,5 +39,5 @@ public static class ReleaseTraits
     public const Release MonitorAuth = Release.Tentacle;
     public const Release PlainMonitorKeys = Release.Tentacle;
     public const Release NonPrimaryShards = Release.Tentacle;
-    public const Release UnavailableGroups = Release.Tentacle;
+    public const Release UnavailablePgs = Release.Tentacle;
 }

@@ -9,7 +9,7 @@ public static class ServiceRecords
 
     private const int HeaderBytes = 12;
     private const int Pointer = 0xc0;
-    private const int MostLabels = 128;
+    private const int MaxLabels = 128;
 
     /// <summary>The records of an answer (RFC 2782) as <c>host:port</c>, the preferred ones first; none of a damaged one.</summary>
     public static IReadOnlyList<string> Read(ReadOnlySpan<byte> answer)
@@ -52,7 +52,7 @@ public static class ServiceRecords
         var at = start;
         for (var steps = 0; answer.Slice(at, 1)[0] is > 0 and var length; steps++)
         {
-            ArgumentOutOfRangeException.ThrowIfGreaterThan(steps, MostLabels);
+            ArgumentOutOfRangeException.ThrowIfGreaterThan(steps, MaxLabels);
             if (length >= Pointer)
             {
                 end ??= at + 2;

@@ -12,7 +12,7 @@ public readonly record struct UTime(uint Seconds, uint Nanoseconds) : IWireType<
     private const long NanosecondsPerTick = 100;
 
     /// <summary>Bytes that <see cref="Format"/> needs, even if a peer sent more nanoseconds than a second has.</summary>
-    public const int LongestText = 32;
+    public const int MaxTextLength = 32;
 
     public static readonly UTime Zero;
 
@@ -61,7 +61,7 @@ public readonly record struct UTime(uint Seconds, uint Nanoseconds) : IWireType<
     /// <summary>As in Ceph's JSON: <c>2026-11-22T16:10:22.123456+0000</c>, or <c>3.500000</c> for a duration.</summary>
     public override string ToString()
     {
-        Span<byte> text = stackalloc byte[LongestText];
+        Span<byte> text = stackalloc byte[MaxTextLength];
         return System.Text.Encoding.ASCII.GetString(text[..Format(text)]);
     }
 

@@ -13,7 +13,7 @@ namespace MgrPlatform.Wire.Text;
 public sealed class ConfScanner(string text, bool isForCeph = false)
 {
     private const char End = '\0';
-    private const int LongestQuote = 32; // A key has 40 letters and more.
+    private const int MaxQuoteLength = 32; // A key has 40 letters and more.
     private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
     // A file without a line feed may end its lines with a carriage return alone.
@@ -60,7 +60,7 @@ public sealed class ConfScanner(string text, bool isForCeph = false)
     /// key in another form.
     /// </summary>
     public static bool IsShowable(string written) =>
-        written.Length is > 0 and <= LongestQuote && !written.StartsWith("AQ", StringComparison.Ordinal)
+        written.Length is > 0 and <= MaxQuoteLength && !written.StartsWith("AQ", StringComparison.Ordinal)
             && !written.StartsWith("Ag", StringComparison.Ordinal)
             && written.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is ' ' or '_' or '-' or '.');
 

@@ -5,7 +5,7 @@ namespace MgrPlatform.Wire.Text;
 /// <summary>Durations as operators write them: <c>90</c>, <c>10m</c>, <c>1h</c>, <c>1d 12h</c>.</summary>
 public static class Durations
 {
-    private const long LongestSeconds = 100L * 365 * 24 * 3600;
+    private const long MaxSeconds = 100L * 365 * 24 * 3600;
 
     /// <param name="error">What Ceph says is wrong with it.</param>
     public static bool TryParse(string text, out TimeSpan duration, out string error)
@@ -50,7 +50,7 @@ public static class Durations
             }
 
             total += (decimal)number * seconds;
-            if (total > LongestSeconds)
+            if (total > MaxSeconds)
             {
                 error = "too long";
                 return false;

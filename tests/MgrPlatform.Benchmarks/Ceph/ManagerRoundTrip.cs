@@ -35,8 +35,8 @@ internal sealed class ManagerRoundTrip : IBenchmark
             await ours.MeasureAsync(pace);
         }
 
-        theirs.Tell(report, Name, null);
-        ours.Tell(report, Name, Disturbed);
+        theirs.AddResults(report, Name, null);
+        ours.AddResults(report, Name, Disturbed);
         report.AddFigure(
             Name, "ours : ceph-mgr, quiet", ours.Quiet.P50 / theirs.Quiet.P50, "x", Slower,
             $"at p99 {ours.Quiet.P99 / theirs.Quiet.P99:0.00} x");
@@ -62,7 +62,7 @@ internal sealed class ManagerRoundTrip : IBenchmark
             _shares.Add(disturbed.Cpu!.Value);
         }
 
-        public void Tell(Report report, string benchmark, double? goal)
+        public void AddResults(Report report, string benchmark, double? goal)
         {
             report.Add(benchmark, $"{title}, quiet", Quiet);
             report.Add(

@@ -6,7 +6,7 @@ namespace MgrPlatform.Benchmarks.Ceph;
 /// <summary>Runs a program of this machine to its end.</summary>
 internal static class Tool
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan ExitTimeout = TimeSpan.FromMinutes(2);
 
     public static string Mgrp =>
         Environment.GetEnvironmentVariable("MGRP") is { Length: > 0 } published ? published : Commands.WholeProcess.FindTool();
@@ -31,7 +31,7 @@ internal static class Tool
         }
 
         using var process = Start(info);
-        using var limit = new CancellationTokenSource(Patience);
+        using var limit = new CancellationTokenSource(ExitTimeout);
         try
         {
             var error = process.StandardError.ReadToEndAsync(limit.Token);
@@ -44,7 +44,7 @@ internal static class Tool
         catch (OperationCanceledException)
         {
             process.Kill(entireProcessTree: true);
-            throw new TimeoutException($"{program} did not end within {Patience.TotalSeconds:0} s");
+            throw new TimeoutException($"{program} did not end within {ExitTimeout.TotalSeconds:0} s");
         }
     }
 
@@ -64,7 +64,7 @@ internal static class Tool
     {
         var start = Stopwatch.GetTimestamp();
         var last = "";
-        while (Stopwatch.GetElapsedTime(start) < Patience)
+        while (Stopwatch.GetElapsedTime(start) < ExitTimeout)
         {
             try
             {
@@ -81,6 +81,6 @@ internal static class Tool
             await Task.Delay(TimeSpan.FromMilliseconds(500));
         }
 
-        throw new TimeoutException($"after {Patience.TotalSeconds:0} s still not: {what}. {last}");
+        throw new TimeoutException($"after {ExitTimeout.TotalSeconds:0} s still not: {what}. {last}");
     }
 }

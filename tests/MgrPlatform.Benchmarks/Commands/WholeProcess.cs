@@ -9,7 +9,7 @@ namespace MgrPlatform.Benchmarks.Commands;
 /// </summary>
 internal sealed class WholeProcess : IBenchmark
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan ExitTimeout = TimeSpan.FromMinutes(2);
 
     public string Name => "whole process";
 
@@ -76,7 +76,7 @@ internal sealed class WholeProcess : IBenchmark
 
     private static async Task UntilReadyAsync(Process cluster)
     {
-        using var limit = new CancellationTokenSource(Patience);
+        using var limit = new CancellationTokenSource(ExitTimeout);
         while (await cluster.StandardOutput.ReadLineAsync(limit.Token) is { } line)
         {
             if (line.StartsWith("READY", StringComparison.Ordinal))

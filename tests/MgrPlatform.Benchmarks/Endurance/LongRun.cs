@@ -39,7 +39,7 @@ internal sealed class LongRun : IBenchmark
         {
             await BeginAsync(cluster);
             var looks = await LookOftenAsync(cluster, manager, Duration(pace));
-            Tell(report, looks);
+            AddResults(report, looks);
         }
         finally
         {
@@ -113,7 +113,7 @@ internal sealed class LongRun : IBenchmark
         return looks;
     }
 
-    private void Tell(Report report, List<Look> looks)
+    private void AddResults(Report report, List<Look> looks)
     {
         // The beginning is not compared: what is compiled and filled once is filled by then.
         var later = looks.Skip(looks.Count / 4).ToList();

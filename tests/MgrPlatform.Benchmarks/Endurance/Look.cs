@@ -11,12 +11,12 @@ namespace MgrPlatform.Benchmarks.Endurance;
 /// <param name="IsAnswered">A module's command was answered with what it answers.</param>
 internal sealed record Look(
     TimeSpan At,
-    ProcessFigures Process,
+    ProcessMetrics Process,
     string Term,
     int Epoch,
     bool IsAvailable,
     string Health,
-    string Groups,
+    string Pgs,
     bool IsAnswered,
     TimeSpan AnswerTook)
 {
@@ -32,12 +32,12 @@ internal sealed record Look(
         var took = Stopwatch.GetElapsedTime(start);
         return new Look(
             at,
-            ProcessFigures.Of(manager),
+            ProcessMetrics.Of(manager),
             map is { } known ? $"{known.GetProperty("active_gid")} {known.GetProperty("active_change")}" : "unknown",
             map?.GetProperty("epoch").GetInt32() ?? 0,
             map?.GetProperty("available").GetBoolean() ?? false,
             HealthOf(status),
-            GroupsOf(status),
+            PgsOf(status),
             answer?.Trim() == "ok",
             took);
     }
@@ -52,7 +52,7 @@ internal sealed record Look(
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture,
         $"{At.TotalSeconds:0},{Process.OwnMemory / 1024},{Process.ChildMemory / 1024},{Process.Children},{Process.OpenFiles},"
-            + $"{Process.Cpu.TotalSeconds:0.00},{Term},{Epoch},{IsAvailable},{Health},{Groups},"
+            + $"{Process.Cpu.TotalSeconds:0.00},{Term},{Epoch},{IsAvailable},{Health},{Pgs},"
             + $"{IsAnswered},{AnswerTook.TotalMilliseconds:0}");
 
     private static JsonElement? Json(string? text) => text is null ? null : JsonDocument.Parse(text).RootElement;
@@ -62,7 +62,7 @@ internal sealed record Look(
         : string.Join(' ', health.GetProperty("checks").EnumerateObject()
             .Select(static check => check.Name).Prepend(health.GetProperty("status").GetString()));
 
-    private static string GroupsOf(JsonElement? status) => status?.GetProperty("pgmap") is not { } map
+    private static string PgsOf(JsonElement? status) => status?.GetProperty("pgmap") is not { } map
         ? "unknown"
         : string.Join(' ', map.GetProperty("pgs_by_state").EnumerateArray()
             .Select(static state => $"{state.GetProperty("count")} {state.GetProperty("state_name").GetString()}"));

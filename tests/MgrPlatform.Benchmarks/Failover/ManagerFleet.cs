@@ -18,7 +18,7 @@ internal sealed class ManagerFleet : IAsyncDisposable
 {
     private const string ReadyLine = "is ready for failover";
     private static readonly string[] Caps = ["mon", "allow profile mgr", "osd", "allow *", "mds", "allow *"];
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(90);
 
     private readonly OurServers _monitors = new();
     private readonly Dictionary<string, Manager> _managers = new(StringComparer.Ordinal);
@@ -45,7 +45,7 @@ internal sealed class ManagerFleet : IAsyncDisposable
         var options = await MonitorClientOptions.FromAsync(
             CephConfiguration.Load(new CephConfigurationSource { Path = _monitors.Conf }), CancellationToken.None);
         _client = await ClusterClient.ConnectAsync(
-            options with { Subscriptions = ["mgrmap"] }, Patience, null, TimeProvider.System,
+            options with { Subscriptions = ["mgrmap"] }, WaitTimeout, null, TimeProvider.System,
             NullLoggerFactory.Instance, CancellationToken.None);
         // Two managers share this machine, and other tests do, too: any free port.
         await AskAsync(new()
@@ -90,7 +90,7 @@ internal sealed class ManagerFleet : IAsyncDisposable
     public async Task UntilReadyAsync(string name)
     {
         await UntilAsync(map => map.Standbys.Values.Any(standby => standby.Name == name), $"mgr.{name} stands by");
-        await _managers[name].Ready.WaitAsync(Patience);
+        await _managers[name].Ready.WaitAsync(WaitTimeout);
     }
 
     public string LogOf(string name) => _managers[name].Log;
@@ -104,7 +104,7 @@ internal sealed class ManagerFleet : IAsyncDisposable
 
     public async Task<MgrMap> UntilAsync(Func<MgrMap, bool> condition, string what)
     {
-        using var limit = new CancellationTokenSource(Patience);
+        using var limit = new CancellationTokenSource(WaitTimeout);
         try
         {
             return await Client.Monitors.WhenAsync(maps => maps.MgrMap is { } map && condition(map) ? map : null, limit.Token);
@@ -112,7 +112,7 @@ internal sealed class ManagerFleet : IAsyncDisposable
         catch (OperationCanceledException)
         {
             throw new TimeoutException(
-                $"after {Patience.TotalSeconds:0} s still not: {what}.\n"
+                $"after {WaitTimeout.TotalSeconds:0} s still not: {what}.\n"
                     + $"{string.Join('\n', _managers.Select(static manager => $"mgr.{manager.Key}:\n{manager.Value.Log}"))}");
         }
     }
@@ -131,7 +131,7 @@ internal sealed class ManagerFleet : IAsyncDisposable
 
     private async Task<string> AskAsync(JsonObject command)
     {
-        var result = await Client.Monitors.CommandAsync(command.ToJsonString(), default, Patience, CancellationToken.None);
+        var result = await Client.Monitors.CommandAsync(command.ToJsonString(), default, WaitTimeout, CancellationToken.None);
         return result.IsSuccess
             ? result.OutputText
             : throw new InvalidOperationException($"{command["prefix"]}: {result.Code} {result.Status}");
@@ -146,8 +146,8 @@ internal sealed class ManagerFleet : IAsyncDisposable
         public Manager(Process process)
         {
             Process = process;
-            process.OutputDataReceived += (_, line) => Hear(line.Data);
-            process.ErrorDataReceived += (_, line) => Hear(line.Data);
+            process.OutputDataReceived += (_, line) => OnEvent(line.Data);
+            process.ErrorDataReceived += (_, line) => OnEvent(line.Data);
             process.BeginOutputReadLine();
             process.BeginErrorReadLine();
         }
@@ -167,7 +167,7 @@ internal sealed class ManagerFleet : IAsyncDisposable
             }
         }
 
-        private void Hear(string? line)
+        private void OnEvent(string? line)
         {
             if (line is null)
             {

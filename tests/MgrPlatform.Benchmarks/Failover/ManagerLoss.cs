@@ -44,12 +44,12 @@ internal sealed class ManagerLoss : IBenchmark
             await fleet.StartAsync(active);
         }
 
-        Tell(report, "SIGKILL, the map names the next one", named, null);
-        Tell(report, "SIGKILL, it is available", available, null);
-        Tell(report, "SIGKILL, commands that waited are answered, by every module", answered, Goal);
+        AddResults(report, "SIGKILL, the map names the next one", named, null);
+        AddResults(report, "SIGKILL, it is available", available, null);
+        AddResults(report, "SIGKILL, commands that waited are answered, by every module", answered, Goal);
     }
 
-    private void Tell(Report report, string @case, Samples samples, double? goal)
+    private void AddResults(Report report, string @case, Samples samples, double? goal)
     {
         report.Add(Name, @case, samples, note: string.Create(CultureInfo.InvariantCulture, $"p95 {samples.P95:0} ms"));
         report.AddFigure(Name, $"{@case}, longest", samples.Max, "ms", goal);

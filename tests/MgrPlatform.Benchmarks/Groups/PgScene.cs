@@ -10,7 +10,7 @@ namespace MgrPlatform.Benchmarks.Groups;
 internal sealed class PgScene(int osds)
 {
     public const int Pools = 3;
-    public const uint GroupsPerPool = 3347;
+    public const uint PgsPerPool = 3347;
 
     public OsdMap Map(UTime now)
     {
@@ -23,7 +23,7 @@ internal sealed class PgScene(int osds)
             Pools = Enumerable.Range(1, Pools).ToDictionary(
                 static id => (long)id,
                 static _ =>
-                    new PgPool { PgCount = GroupsPerPool, Size = 3, PgCountTarget = GroupsPerPool, PgpCountTarget = GroupsPerPool }),
+                    new PgPool { PgCount = PgsPerPool, Size = 3, PgCountTarget = PgsPerPool, PgpCountTarget = PgsPerPool }),
             PoolNames = Enumerable.Range(1, Pools).ToDictionary(static id => (long)id, static id => $"pool{id}"),
         };
         return new OsdMap(client, new OsdMapDaemonPart(), 0);
@@ -33,7 +33,7 @@ internal sealed class PgScene(int osds)
     public byte[][] Reports(int round)
     {
         var groups = from pool in Enumerable.Range(1, Pools)
-                     from seed in Enumerable.Range(0, (int)GroupsPerPool)
+                     from seed in Enumerable.Range(0, (int)PgsPerPool)
                      select new PgId(pool, (uint)seed);
         var byPrimary = groups
             .Select((id, at) => (Id: id, Osd: at % osds))
@@ -41,7 +41,7 @@ internal sealed class PgScene(int osds)
         return [.. Enumerable.Range(0, osds).Select(osd => MessageCodec.EncodeFront(new MPGStats
         {
             OsdStat = Osd(osd, round),
-            PgStats = byPrimary[osd].ToDictionary(static id => id, id => Group(osd, round)),
+            PgStats = byPrimary[osd].ToDictionary(static id => id, id => Pg(osd, round)),
             Pools = Enumerable.Range(1, Pools)
                 .ToDictionary(static id => (long)id, _ => StoreStatfs.Zero with { Allocated = 1 << 20, DataStored = 1 << 20 }),
         }))];
@@ -60,7 +60,7 @@ internal sealed class PgScene(int osds)
 
     private static readonly PingTimes Times = new([900, 900, 900], [800, 800, 800], [1000, 1000, 1000], 900);
 
-    private PgStat Group(int osd, int round)
+    private PgStat Pg(int osd, int round)
     {
         int[] places = [osd, (osd + 1) % osds, (osd + 2) % osds];
         return new PgStat

@@ -17,7 +17,7 @@ namespace MgrPlatform.Benchmarks.Hosting;
 /// <summary>A module host with real children and the modules of a benchmark, all running.</summary>
 internal sealed class BenchHost(TestModuleHost test) : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
 
     public ModuleHost Host => test.Host;
 
@@ -47,7 +47,7 @@ internal sealed class BenchHost(TestModuleHost test) : IAsyncDisposable
             }));
         try
         {
-            using var limit = new CancellationTokenSource(Patience);
+            using var limit = new CancellationTokenSource(WaitTimeout);
             await host.Host.WhenSettledAsync(limit.Token);
             if (host.Host.Modules.FirstOrDefault(module => module.State != ModuleState.Running) is { } lame)
             {

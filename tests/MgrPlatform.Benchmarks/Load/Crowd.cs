@@ -27,8 +27,8 @@ internal sealed class Crowd : IAsyncDisposable
     public const string Word = "as-crowd";
 
     private const int AsksPerSecond = 20;
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(0.2); // Ceph's ms_initial_backoff.
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(0.2); // Ceph's ms_initial_backoff.
     private static readonly TimeSpan Beat = TimeSpan.FromMilliseconds(10);
 
     private readonly CrowdKeys _keys = new();
@@ -59,11 +59,11 @@ internal sealed class Crowd : IAsyncDisposable
             int.Parse(words[1], CultureInfo.InvariantCulture),
             uint.Parse(words[2], CultureInfo.InvariantCulture),
             int.Parse(words[3], CultureInfo.InvariantCulture));
-        Say(new CrowdAnswer(0, 0, 0, 0));
+        Print(new CrowdAnswer(0, 0, 0, 0));
         while (await Console.In.ReadLineAsync() is { } line)
         {
             var parts = line.Split(' ');
-            Say(parts[0] == "open"
+            Print(parts[0] == "open"
                 ? await crowd.OpenAsync()
                 : await crowd.ReportAsync(
                     int.Parse(parts[1], CultureInfo.InvariantCulture),
@@ -75,7 +75,7 @@ internal sealed class Crowd : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _endpoint.DisposeAsync();
 
-    private static void Say(CrowdAnswer answer) => Console.WriteLine(JsonSerializer.Serialize(answer));
+    private static void Print(CrowdAnswer answer) => Console.WriteLine(JsonSerializer.Serialize(answer));
 
     private CrowdMember Connect(EntityName name, Message? first, Action onAnswer, Action onRefused)
     {
@@ -106,7 +106,7 @@ internal sealed class Crowd : IAsyncDisposable
 
         try
         {
-            await all.Task.WaitAsync(Patience);
+            await all.Task.WaitAsync(WaitTimeout);
         }
         catch (TimeoutException)
         {
@@ -141,7 +141,7 @@ internal sealed class Crowd : IAsyncDisposable
 
         async Task RetryAsync(int osd)
         {
-            await Task.Delay(RetryPause); // As Ceph's daemons do: at once would keep the manager busy with refusing.
+            await Task.Delay(RetryDelay); // As Ceph's daemons do: at once would keep the manager busy with refusing.
             Open(osd);
         }
     }
@@ -192,7 +192,7 @@ internal sealed class Crowd : IAsyncDisposable
         {
             var asked = Stopwatch.GetTimestamp();
             admin.Connection.Send(command, 1);
-            await answered.WaitAsync(Patience);
+            await answered.WaitAsync(WaitTimeout);
             if (!isFirst)
             {
                 samples.AddMilliseconds(asked);

@@ -11,14 +11,14 @@ internal sealed class CrowdReports
     private const int Counters = 129;
     private const int Rounds = 4;
 
-    private readonly byte[][][] _groups;
+    private readonly byte[][][] _pgs;
     private readonly byte[][] _first;
     private readonly byte[][] _later;
 
     public CrowdReports(int count)
     {
         var scene = new PgScene(count);
-        _groups = [.. Enumerable.Range(1, Rounds).Select(scene.Reports)];
+        _pgs = [.. Enumerable.Range(1, Rounds).Select(scene.Reports)];
         PerfCounterType[] types = [.. Enumerable.Range(0, Counters).Select(static number => new PerfCounterType(
             $"osd.counter_{number:000}", "what it counts", "c", Kind(number), 5, PerfCounterUnit.None))];
         var packed = PerfCounterSession.Pack(
@@ -34,7 +34,7 @@ internal sealed class CrowdReports
     {
         bool Sent(MessageKind kind, byte[] front) =>
             daemon.Connection.Send(new OutgoingMessage((ushort)kind.Type, kind.Version, kind.OldestReader, front));
-        if (!Sent(MMgrReport.KindOf, (isFirst ? _first : _later)[osd]) || !Sent(MPGStats.KindOf, _groups[round % Rounds][osd]))
+        if (!Sent(MMgrReport.KindOf, (isFirst ? _first : _later)[osd]) || !Sent(MPGStats.KindOf, _pgs[round % Rounds][osd]))
         {
             throw new InvalidOperationException($"osd.{osd} cannot send: its connection is {daemon.Closed ?? "full"}");
         }

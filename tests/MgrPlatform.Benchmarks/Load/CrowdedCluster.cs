@@ -39,8 +39,8 @@ internal sealed class CrowdedCluster(int osds) : IAsyncDisposable
             async () => (int?)(await JsonAsync("osd stat"))["num_up_osds"] == up, $"{up} OSDs are up"));
         for (var pool = 1; pool <= PgScene.Pools; pool++)
         {
-            await CephAsync($"config set mon mon_osd_max_initial_pgs {PgScene.GroupsPerPool}");
-            await CephAsync($"osd pool create pool{pool} {PgScene.GroupsPerPool}");
+            await CephAsync($"config set mon mon_osd_max_initial_pgs {PgScene.PgsPerPool}");
+            await CephAsync($"osd pool create pool{pool} {PgScene.PgsPerPool}");
         }
 
         await CephAsync($"config set mgr mgr/{module}/server_addr 127.0.0.1 --force");
@@ -61,7 +61,7 @@ internal sealed class CrowdedCluster(int osds) : IAsyncDisposable
         {
             await Tool.UntilAsync(async () => (bool)(await JsonAsync("mgr stat"))["available"]!, $"mgr.{id} is available");
             reporting = _crowd.ReportAsync(AddressOf((await JsonAsync("mgr dump"))["active_addrs"]!), done.Token);
-            var all = $"{PgScene.Pools * PgScene.GroupsPerPool} active+clean";
+            var all = $"{PgScene.Pools * PgScene.PgsPerPool} active+clean";
             await Tool.UntilAsync(async () => (await CephAsync("pg stat")).Contains(all, StringComparison.Ordinal), all);
             await work(manager);
         }

@@ -15,7 +15,7 @@ internal sealed class DaemonLoad : IBenchmark
 {
     private const double MiB = 1024 * 1024;
     private static readonly (int Rate, double GoalCpu)[] Steps = [(1000, 14.9), (4000, 36)];
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(3);
 
     public string Name => "daemons";
 
@@ -66,7 +66,7 @@ internal sealed class DaemonLoad : IBenchmark
         {
             var (sentBefore, start) = (manager.Taken, Stopwatch.GetTimestamp());
             before = Environment.CpuUsage.TotalTime;
-            manager.TakeLongestStep();
+            manager.TakeMaxStep();
             var collections = Collections.SoFar;
             using var pauses = new PauseWatch();
             var said = await TellAsync(crowd, $"report {rate} {seconds}");
@@ -82,17 +82,17 @@ internal sealed class DaemonLoad : IBenchmark
             report.AddFigure(Name, $"{title}, osd perf p99", said.PerfP99, "ms", 20, string.Create(
                 CultureInfo.InvariantCulture,
                 $"p50 {said.PerfP50:0.0} ms; {Collections.SoFar - collections}, {pauses}; "
-                    + $"steps up to {manager.TakeLongestStep().TotalMilliseconds:0} ms"));
+                    + $"steps up to {manager.TakeMaxStep().TotalMilliseconds:0} ms"));
             report.AddFigure(Name, $"{title}, memory", Environment.WorkingSet / MiB, "MiB", 300, string.Create(
                 CultureInfo.InvariantCulture,
                 $"resident; {GC.GetTotalMemory(false) / MiB:0} of it objects, "
                     + $"{GC.GetGCMemoryInfo().TotalCommittedBytes / MiB:0} the collector's"));
         }
 
-        if (manager.Daemons != count || manager.UnknownGroups > 0)
+        if (manager.Daemons != count || manager.UnknownPgs > 0)
         {
             throw new InvalidOperationException(
-                $"{manager.Daemons} daemons are connected, {manager.UnknownGroups} groups were never reported");
+                $"{manager.Daemons} daemons are connected, {manager.UnknownPgs} groups were never reported");
         }
     }
 
@@ -105,7 +105,7 @@ internal sealed class DaemonLoad : IBenchmark
 
     private static async Task<CrowdAnswer> AnswerAsync(Process crowd)
     {
-        using var limit = new CancellationTokenSource(Patience);
+        using var limit = new CancellationTokenSource(WaitTimeout);
         var line = await crowd.StandardOutput.ReadLineAsync(limit.Token) ?? throw new InvalidOperationException("the crowd has ended");
         return JsonSerializer.Deserialize<CrowdAnswer>(line)!;
     }
@@ -115,7 +115,7 @@ internal sealed class DaemonLoad : IBenchmark
         var start = Stopwatch.GetTimestamp();
         while (manager.Taken < sent)
         {
-            if (Stopwatch.GetElapsedTime(start) > Patience)
+            if (Stopwatch.GetElapsedTime(start) > WaitTimeout)
             {
                 throw new TimeoutException($"{sent} reports were sent and {manager.Taken} taken");
             }

@@ -21,14 +21,14 @@ internal sealed class JoinedCrowd(int count) : IAsyncDisposable
     /// <summary>Ceph's mgr_stats_period.</summary>
     public static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
 
     private readonly CrowdReports _reports = new(count);
 
     // One each: Ceph takes an OSD's number from its connection.
     private readonly MessengerEndpoint[] _endpoints = [.. Enumerable.Range(0, count).Select(static osd => new MessengerEndpoint(
         new LocalEntity(EntityType.Osd, EntityAddressVector.Empty, MessengerEndpoint.NewNonce(), osd),
-        MessengerOptions.Default with { Tick = Patience, HandshakeLimit = Patience, KeepaliveLimit = TimeSpan.FromHours(1) },
+        MessengerOptions.Default with { Tick = WaitTimeout, HandshakeLimit = WaitTimeout, KeepaliveLimit = TimeSpan.FromHours(1) },
         new SocketTransport(),
         TimeProvider.System,
         NullLogger<MessengerEndpoint>.Instance))];
@@ -67,7 +67,7 @@ internal sealed class JoinedCrowd(int count) : IAsyncDisposable
             var answered = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             var open = new MMgrOpen($"{osd}", "", false, null, null, null, null);
             daemons[osd] = Connect(osd, EntityType.Manager, manager, open, () => answered.TrySetResult());
-            await answered.Task.WaitAsync(Patience, token);
+            await answered.Task.WaitAsync(WaitTimeout, token);
         });
 
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(50));

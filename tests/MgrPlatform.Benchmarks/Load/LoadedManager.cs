@@ -47,7 +47,7 @@ internal sealed class LoadedManager : IDaemonServerOwner, IAsyncDisposable
     private readonly Task _loop;
     private long _taken;
     private PgMapSnapshot _snapshot;
-    private long _longestStep;
+    private long _maxStep;
 
     private LoadedManager(int osds)
     {
@@ -71,9 +71,9 @@ internal sealed class LoadedManager : IDaemonServerOwner, IAsyncDisposable
     public long Taken => Interlocked.Read(ref _taken);
 
     /// <summary>Of the steps, digests and checks since it was asked last.</summary>
-    public TimeSpan TakeLongestStep() => TimeSpan.FromTicks(Interlocked.Exchange(ref _longestStep, 0));
+    public TimeSpan TakeMaxStep() => TimeSpan.FromTicks(Interlocked.Exchange(ref _maxStep, 0));
 
-    public int UnknownGroups => Volatile.Read(ref _snapshot).UnknownPgCount;
+    public int UnknownPgs => Volatile.Read(ref _snapshot).UnknownPgCount;
 
     public int Daemons => _index.Connected;
 
@@ -138,7 +138,7 @@ internal sealed class LoadedManager : IDaemonServerOwner, IAsyncDisposable
             }
 
             PgHealth.Check(snapshot, now, new PgHealthOptions());
-            Interlocked.Exchange(ref _longestStep, Math.Max(_longestStep, Stopwatch.GetElapsedTime(start).Ticks));
+            Interlocked.Exchange(ref _maxStep, Math.Max(_maxStep, Stopwatch.GetElapsedTime(start).Ticks));
         }
     }
 }

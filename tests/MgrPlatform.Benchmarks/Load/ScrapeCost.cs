@@ -74,7 +74,7 @@ internal sealed class ScrapeCost : IBenchmark
                 while (memory.Count < pace.Reads / 4)
                 {
                     await ScrapeAsync();
-                    var figures = ProcessFigures.Of(manager.Id);
+                    var figures = ProcessMetrics.Of(manager.Id);
                     memory.Add((figures.OwnMemory + figures.ChildMemory) / 1048576.0);
                 }
 

@@ -29,12 +29,12 @@ internal sealed class LeaderLoss : IBenchmark
                 await LoseAsync(servers, how == "SIGKILL", near, far);
             }
 
-            Tell(report, $"{how}, client of another member", far, goal);
-            Tell(report, $"{how}, client of the leader", near, goal);
+            AddResults(report, $"{how}, client of another member", far, goal);
+            AddResults(report, $"{how}, client of the leader", near, goal);
         }
     }
 
-    private void Tell(Report report, string @case, Samples samples, double goal)
+    private void AddResults(Report report, string @case, Samples samples, double goal)
     {
         report.Add(Name, @case, samples, note: string.Create(CultureInfo.InvariantCulture, $"at most {samples.Max:0} ms"));
         report.AddFigure(Name, $"{@case}, p95", samples.P95, "ms", goal);
@@ -56,7 +56,7 @@ internal sealed class LeaderLoss : IBenchmark
         }
 
         var gone = servers.ExitAsync(leader);
-        var waits = await Task.WhenAll(LongestAsync(ofLeader, "near", gone), LongestAsync(ofOther, "far", gone));
+        var waits = await Task.WhenAll(MeasureMaxGapAsync(ofLeader, "near", gone), MeasureMaxGapAsync(ofOther, "far", gone));
         near.Add(waits[0]);
         far.Add(waits[1]);
         servers.Start(leader);
@@ -64,7 +64,7 @@ internal sealed class LeaderLoss : IBenchmark
     }
 
     /// <summary>Until a write has been committed that began when the leader was gone.</summary>
-    private static async Task<double> LongestAsync(IWriter writer, string key, Task gone)
+    private static async Task<double> MeasureMaxGapAsync(IWriter writer, string key, Task gone)
     {
         var longest = TimeSpan.Zero;
         bool isLast;

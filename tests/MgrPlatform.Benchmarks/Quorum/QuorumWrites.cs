@@ -46,7 +46,7 @@ internal sealed class QuorumWrites : IBenchmark
 
             foreach (var side in sides)
             {
-                side.Tell(report, Name);
+                side.AddResults(report, Name);
                 await side.DisposeAsync();
             }
 
@@ -164,7 +164,7 @@ internal sealed class QuorumWrites : IBenchmark
             }
         }
 
-        public void Tell(Report report, string benchmark)
+        public void AddResults(Report report, string benchmark)
         {
             foreach (var (series, who, goal) in new[] { (One, "1 client", GoalOfOne), (Many, $"{QuorumWrites.Many} clients", GoalOfMany) })
             {

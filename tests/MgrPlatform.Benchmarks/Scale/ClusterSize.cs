@@ -10,9 +10,9 @@ internal sealed record ClusterSize(int Osds, int Pgs)
     public const int HostsPerRack = 10;
     public const int OsdsPerRack = OsdsPerHost * HostsPerRack;
     public const double OsdWeight = 3.6; // The root of 10,000 OSDs must weigh less than 65,536.
-    private const int LargestPool = 65536;
+    private const int MaxPgsPerPool = 65536;
 
-    public int PgsPerPool => Math.Min(Pgs, LargestPool);
+    public int PgsPerPool => Math.Min(Pgs, MaxPgsPerPool);
 
     public int Pools => Pgs / PgsPerPool;
 

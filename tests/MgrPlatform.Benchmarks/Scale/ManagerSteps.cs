@@ -123,7 +123,7 @@ internal sealed class ManagerSteps(ScaleCluster cluster, ScaleManager manager, S
 
     private async Task RunPgDumpAsync()
     {
-        const int SmallestPgBytes = 1000;
+        const int MinPgBytes = 1000;
         string[] arguments = ["ceph", "-c", cluster.Monitors.Conf, "pg", "dump", "-f", "json"];
         var start = new ProcessStartInfo(Tool.Mgrp, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
         using var client = Tool.Start(start);
@@ -138,7 +138,7 @@ internal sealed class ManagerSteps(ScaleCluster cluster, ScaleManager manager, S
         }
 
         await client.WaitForExitAsync();
-        if (client.ExitCode != 0 || total < (long)_reports.Pgs.Count * SmallestPgBytes)
+        if (client.ExitCode != 0 || total < (long)_reports.Pgs.Count * MinPgBytes)
         {
             throw new InvalidOperationException($"pg dump exited with {client.ExitCode} after {total} bytes: {await status}");
         }

@@ -13,7 +13,7 @@ namespace MgrPlatform.Cli.Tests.Dev;
 [Trait("tier", "slow")]
 public sealed class DevMonitorsTests : IAsyncDisposable
 {
-    private const string OfficialTool = "/usr/bin/ceph";
+    private const string CephCli = "/usr/bin/ceph";
     private static readonly string Mgrp = Path.Combine(AppContext.BaseDirectory, "mgrp.dll");
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
 
@@ -77,7 +77,7 @@ public sealed class DevMonitorsTests : IAsyncDisposable
             Assert.Equal("over a restart", await AskAsync(client, """{"prefix":"config-key get","key":"kept"}"""));
         }
 
-        await AskOfficiallyAsync();
+        await RunCephCliAsync();
         await InterruptAsync();
     }
 
@@ -157,16 +157,16 @@ public sealed class DevMonitorsTests : IAsyncDisposable
     }
 
     /// <summary>Runs last, because without Ceph's CLI the test stops here and reports that.</summary>
-    private async Task AskOfficiallyAsync()
+    private async Task RunCephCliAsync()
     {
-        if (!File.Exists(OfficialTool))
+        if (!File.Exists(CephCli))
         {
             await InterruptAsync();
-            Assert.False(Environment.GetEnvironmentVariable("CI") == "true", $"CI has no {OfficialTool}");
-            Assert.Skip($"{OfficialTool} is not installed");
+            Assert.False(Environment.GetEnvironmentVariable("CI") == "true", $"CI has no {CephCli}");
+            Assert.Skip($"{CephCli} is not installed");
         }
 
-        var official = await ToolRun.RunAsync(_folder, OfficialTool, "-c", Conf, "--connect-timeout", "60", "-s");
+        var official = await ToolRun.RunAsync(_folder, CephCli, "-c", Conf, "--connect-timeout", "60", "-s");
         Assert.True(official.ExitCode == 0, official.Everything);
         Assert.Contains("quorum a,b,c", official.Output, StringComparison.Ordinal);
     }

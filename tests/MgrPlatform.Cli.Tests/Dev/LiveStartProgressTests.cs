@@ -19,8 +19,8 @@ public sealed class LiveStartProgressTests
         {
             foreach (var module in (string[])["fsstatus", "rest"])
             {
-                progress.Show(new ModuleLine(module, "python", "starting", "", ModuleMood.Busy));
-                progress.Show(new ModuleLine(module, "python", "running", "", ModuleMood.Good));
+                progress.Show(new ModuleLine(module, "python", "starting", "", ModuleSeverity.Busy));
+                progress.Show(new ModuleLine(module, "python", "running", "", ModuleSeverity.Good));
             }
 
             return Task.CompletedTask;

@@ -22,7 +22,7 @@ public sealed class MonitorProcessTests
         var args = line.Split(' ');
 
         var first = SiblingProgram.For(args);
-        var last = first == SiblingProgram.Monitor && MonitorProcess.Parse(args) is null ? SiblingProgram.Whole : first;
+        var last = first == SiblingProgram.Monitor && MonitorProcess.Parse(args) is null ? SiblingProgram.Host : first;
 
         Assert.Equal(expected, last);
     }

@@ -19,7 +19,7 @@ public sealed class SnapshotFileTests
         Assert.Equal(("20.2.4", true), (snapshot.CephVersion, snapshot.IsAnonymized));
         Assert.Equal([7], Enumerable.Range(0, 8).Where(osd => !snapshot.OsdMap.IsUp(osd)));
         Assert.Equal([32u, 8u, 16u, 4u, 4u], snapshot.OsdMap.Client.Pools.Values.Select(static pool => pool.PgCount));
-        Assert.Equal((64, 8), (snapshot.PgMap.Groups.Count, snapshot.PgMap.Osds.Count));
+        Assert.Equal((64, 8), (snapshot.PgMap.Pgs.Count, snapshot.PgMap.Osds.Count));
         Assert.Equal(0, EpochMatch.Of(snapshot.OsdMap, snapshot.PgMap).LaggingPgs);
         Assert.Equal("fs-1", Assert.Single(snapshot.FsMap.Filesystems).MdsMap.FsName);
         Assert.Equal(["mon-1"], snapshot.MonMap.Ranks);
@@ -177,7 +177,7 @@ public sealed class SnapshotFileTests
         var lagging = EpochMatch.Of(later, snapshot.PgMap).LaggingPgs;
 
         // A PG whose only OSD is down cannot report.
-        Assert.Equal(snapshot.PgMap.Groups.Values.Count(static pg => pg.Acting.Contains(0) && pg.Acting.Count > 1), lagging);
+        Assert.Equal(snapshot.PgMap.Pgs.Values.Count(static pg => pg.Acting.Contains(0) && pg.Acting.Count > 1), lagging);
         Assert.NotEqual(0, lagging);
     }
 

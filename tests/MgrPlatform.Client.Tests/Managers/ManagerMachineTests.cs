@@ -149,7 +149,7 @@ public sealed class ManagerMachineTests
 
         Step(new ManagerClientInput.Stopped());
 
-        Assert.IsType<ManagerClientEffect.SayGoodbye>(_effects[0]);
+        Assert.IsType<ManagerClientEffect.SendClose>(_effects[0]);
         Assert.IsType<ManagerClientEffect.Close>(_effects[1]);
         Assert.Equal(TimeSpan.MaxValue, _machine.NextWake);
     }

@@ -15,13 +15,13 @@ internal sealed class RunnerChild : IAsyncDisposable
     private readonly Process _process;
     private readonly NetworkStream _stream;
     private readonly Task _reading;
-    private readonly Task<int>? _toldExit;
+    private readonly Task<int>? _reportedExit;
     private readonly StringBuilder _output;
     private readonly Channel<string> _lines = Channel.CreateBounded<string>(MaxWaiting);
 
-    private RunnerChild(Process process, Socket socket, StringBuilder output, Task<int>? toldExit)
+    private RunnerChild(Process process, Socket socket, StringBuilder output, Task<int>? reportedExit)
     {
-        _toldExit = toldExit;
+        _reportedExit = reportedExit;
         _process = process;
         _stream = new NetworkStream(socket, ownsSocket: true);
         _output = output;
@@ -127,9 +127,9 @@ internal sealed class RunnerChild : IAsyncDisposable
 
     public async Task<int> WaitForExitAsync(CancellationToken cancellationToken)
     {
-        if (_toldExit is not null)
+        if (_reportedExit is not null)
         {
-            return await _toldExit.WaitAsync(cancellationToken);
+            return await _reportedExit.WaitAsync(cancellationToken);
         }
 
         await _process.WaitForExitAsync(cancellationToken);

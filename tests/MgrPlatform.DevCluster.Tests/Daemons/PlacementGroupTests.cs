@@ -10,7 +10,7 @@ public sealed class PlacementGroupTests
     private static readonly DateTimeOffset Start = DateTimeOffset.UnixEpoch.AddYears(56);
     private static readonly PgPool Pool = new() { Size = 3, MinSize = 2, PgCount = 8 };
 
-    private readonly PlacementGroup _group = new(
+    private readonly PlacementGroup _pg = new(
         ObjectStatSum.Of((ObjectStat.Objects, 100), (ObjectStat.Bytes, 1000)), new ClientRate(0, 0, 10, 40), 7, Start);
 
     [Fact]
@@ -83,5 +83,5 @@ public sealed class PlacementGroupTests
     }
 
     private PgStat Report(double seconds, params int[] acting) =>
-        _group.Report(new PgPlacement(acting, acting[0], acting, acting[0]), Pool, 9, Start.AddSeconds(seconds));
+        _pg.Report(new PgPlacement(acting, acting[0], acting, acting[0]), Pool, 9, Start.AddSeconds(seconds));
 }

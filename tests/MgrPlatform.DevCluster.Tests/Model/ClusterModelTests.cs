@@ -19,7 +19,7 @@ public sealed class ClusterModelTests
         _scene.Edit(static map => map with { Flags = map.Flags | OsdMapFlags.NoOut });
 
         var saved = _scene.Model.Save().Statistics;
-        Assert.All(Generated.PgMap.Groups, pg => Assert.Same(pg.Value, saved.Groups[pg.Key]));
+        Assert.All(Generated.PgMap.Pgs, pg => Assert.Same(pg.Value, saved.Pgs[pg.Key]));
         Assert.All(Generated.PgMap.Osds, osd => Assert.Equal(osd.Value.Statfs, saved.Osds[osd.Key].Statfs));
         Assert.Equal(Generated.PgMap.PoolStatfs.ToDictionary(), saved.PoolStatfs.ToDictionary());
     }
@@ -234,10 +234,10 @@ public sealed class ClusterModelTests
     [Fact]
     public void A_scrub_in_the_snapshot_ends_unless_the_speed_is_zero_and_an_inconsistency_stays()
     {
-        var (id, stat) = Generated.PgMap.Groups.First();
-        var pgs = Generated.PgMap.Groups.ToDictionary();
+        var (id, stat) = Generated.PgMap.Pgs.First();
+        var pgs = Generated.PgMap.Pgs.ToDictionary();
         pgs[id] = stat with { State = Clean | PgState.Scrubbing | PgState.Inconsistent };
-        var scene = new ModelScene(new ModelState(Generated.OsdMap, Generated.PgMap with { Groups = pgs }) { BackfillSpeed = 0 });
+        var scene = new ModelScene(new ModelState(Generated.OsdMap, Generated.PgMap with { Pgs = pgs }) { BackfillSpeed = 0 });
 
         scene.Pass(1);
         Assert.Same(pgs[id], scene.Stats.First());

@@ -71,6 +71,6 @@ public sealed class RandomChangesTests
     private static void AssertEveryPgIsReportedOnce(ClusterModel model)
     {
         var reports = Enumerable.Range(0, Osds).Where(model.Map.IsUp).SelectMany(osd => model.Report(osd, withPgs: true).PgStats.Keys);
-        Assert.Equal(model.Pgs.Select(static pg => pg.Id), reports.Concat(model.DescribeDown().Groups.Keys).Order());
+        Assert.Equal(model.Pgs.Select(static pg => pg.Id), reports.Concat(model.DescribeDown().Pgs.Keys).Order());
     }
 }

@@ -38,7 +38,7 @@ public sealed class RecordedSceneTests
     }
 
     private static IEnumerable<string> Describe(PgMapImage statistics) =>
-        statistics.Groups.OrderBy(static pg => pg.Key).Select(static pg => Describe(pg.Key, pg.Value));
+        statistics.Pgs.OrderBy(static pg => pg.Key).Select(static pg => Describe(pg.Key, pg.Value));
 
     // Clients wrote between the recordings, so the counts are compared per object.
     private static string Describe(PgId id, PgStat pg)

@@ -66,7 +66,7 @@ public sealed class ReplicaSnapshotTests
         var cluster = ClusterGenerator.Generate(osds, ClusterGenerator.DefaultPgs(osds), ModelScene.Start);
 
         Assert.Null(SnapshotCheck.FindProblem(cluster));
-        Assert.All(cluster.PgMap.Groups, pg => Assert.Equal(
+        Assert.All(cluster.PgMap.Pgs, pg => Assert.Equal(
             cluster.OsdMap.Client.Pools[pg.Key.Pool].Size, pg.Value.Up.Count(cluster.OsdMap.Exists)));
         Assert.InRange(cluster.PgMap.Osds.Values.Average(static osd => osd.PgCount), 70, 160);
         Assert.InRange(cluster.PgMap.Osds.Values.Max(static osd => osd.Statfs.UsedRawRatio), 0.69, 0.71);
@@ -91,7 +91,7 @@ public sealed class ReplicaSnapshotTests
         return generated with
         {
             OsdMap = WithAddresses(generated.OsdMap),
-            PgMap = generated.PgMap with { Groups = generated.PgMap.Groups.Skip(1).ToDictionary() },
+            PgMap = generated.PgMap with { Pgs = generated.PgMap.Pgs.Skip(1).ToDictionary() },
             FsMap = generated.FsMap with
             {
                 Filesystems = [filesystem with { MdsMap = filesystem.MdsMap with { Daemons = Only(active) } }],

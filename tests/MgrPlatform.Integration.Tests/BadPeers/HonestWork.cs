@@ -11,7 +11,7 @@ internal sealed class HonestWork
 
     public int Writes => Volatile.Read(ref _writes);
 
-    public TimeSpan Longest { get; private set; }
+    public TimeSpan MaxWait { get; private set; }
 
     /// <summary>Until it is told to end; what has begun is finished.</summary>
     public async Task RunAsync(QuorumClient client, CancellationToken end)
@@ -22,7 +22,7 @@ internal sealed class HonestWork
             var value = Writes.ToString(CultureInfo.InvariantCulture);
             var (code, text) = await client.SetAsync("honest", value, TestContext.Current.CancellationToken);
             Assert.True(code == 0, $"{code} {text}");
-            Longest = watch.Elapsed > Longest ? watch.Elapsed : Longest;
+            MaxWait = watch.Elapsed > MaxWait ? watch.Elapsed : MaxWait;
             Interlocked.Increment(ref _writes);
         }
     }

@@ -74,7 +74,7 @@ public sealed class Siege : IAsyncLifetime
         }
 
         return new SiegeReport(
-            watch.Elapsed, work.Writes, work.Longest, Monitors.Names.Select((name, i) => Monitors.Memory(name) - memory[i]).Max());
+            watch.Elapsed, work.Writes, work.MaxWait, Monitors.Names.Select((name, i) => Monitors.Memory(name) - memory[i]).Max());
     }
 
     /// <summary>Whether it logs one more line of a kind before the next may come.</summary>

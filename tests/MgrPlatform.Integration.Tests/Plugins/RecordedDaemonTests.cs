@@ -12,15 +12,15 @@ public sealed class RecordedDaemonTests
     {
         await using var first = await StartAsync();
         await using var second = await StartAsync();
-        var held = await FiguresAsync(first);
+        var held = await MetricsAsync(first);
 
         Assert.Contains("cephfs:1 {0=m=up:active}", held, StringComparison.Ordinal);
-        Assert.Equal(held, await FiguresAsync(second));
+        Assert.Equal(held, await MetricsAsync(second));
 
         second.Dev.Storage.Playback.IsHeld = false;
         await second.UntilTextAsync("pg stat", " wr, ");
-        Assert.NotEqual(held, await FiguresAsync(second));
-        Assert.Equal(held, await FiguresAsync(first));
+        Assert.NotEqual(held, await MetricsAsync(second));
+        Assert.Equal(held, await MetricsAsync(first));
     }
 
     [Fact]
@@ -51,7 +51,7 @@ public sealed class RecordedDaemonTests
         return (latency["sum"]!.GetValue<double>(), latency["avgcount"]!.GetValue<long>());
     }
 
-    private static async Task<string> FiguresAsync(TestCluster cluster) =>
+    private static async Task<string> MetricsAsync(TestCluster cluster) =>
         (await cluster.UntilTextAsync("mds stat", "up:active")).OutputText
         + await cluster.AskAsync("df detail --format json") + await cluster.AskAsync("osd df") + await CountersAsync(cluster);
 }

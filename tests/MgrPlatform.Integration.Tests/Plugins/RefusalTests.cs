@@ -78,9 +78,9 @@ public sealed class RefusalTests
     {
         // The module stays down, and a manager that held the command would hold it until the client times out.
         var hour = TimeSpan.FromHours(1);
-        var restarts = new RestartBudget { FirstDelay = hour, LongestDelay = hour };
+        var restarts = new RestartBudget { FirstDelay = hour, MaxDelay = hour };
         await using var cluster = await TestCluster.StartAsync(
-            options => options with { AdjustManager = manager => manager with { Restarts = restarts, CommandPatience = hour } },
+            options => options with { AdjustManager = manager => manager with { Restarts = restarts, CommandTimeout = hour } },
             static plugins => AddSlow(plugins, deadline: "60"));
         await cluster.EnableAsync("slow");
         await cluster.SayAsync("slow quit");
@@ -97,7 +97,7 @@ public sealed class RefusalTests
     [Fact]
     public async Task Unknown_words_answer_EINVAL_with_the_nearest_match()
     {
-        (string Words, string Told)[] mistakes =
+        (string Words, string Expected)[] mistakes =
         [
             ("fs statu", "matching commands: fs status"),
             ("fs stautus", "did you mean 'fs status'?"),
@@ -139,7 +139,7 @@ public sealed class RefusalTests
     [Fact]
     public async Task A_broken_manifest_names_the_field()
     {
-        (string Module, string Manifest, string Told)[] mistakes =
+        (string Module, string Manifest, string Expected)[] mistakes =
         [
             ("perl", """{"name": "perl", "language": "perl"}""", "language: 'perl' is not one of python, javascript, dotnet"),
             ("limit", """{"name": "limit", "language": "python", "limits": {"memory_mib": "a"}}""",
@@ -158,7 +158,7 @@ public sealed class RefusalTests
             }
         });
 
-        await Task.WhenAll(mistakes.Select(mistake => AssertRefusedAsync(cluster, mistake.Module, mistake.Told)));
+        await Task.WhenAll(mistakes.Select(mistake => AssertRefusedAsync(cluster, mistake.Module, mistake.Expected)));
     }
 
     [Theory]

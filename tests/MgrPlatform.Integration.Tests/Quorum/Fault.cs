@@ -7,8 +7,8 @@ namespace MgrPlatform.Integration.Tests.Quorum;
 internal sealed record Fault(IReadOnlyList<string> Victims, bool IsKill, TimeSpan Length, TimeSpan Pause)
 {
     private const int OneOf = 6;
-    private const double LongestLength = 3;
-    private const double LongestPause = 1.5;
+    private const double MaxDuration = 3;
+    private const double MaxPause = 1.5;
 
     /// <summary>Mostly one member, now and then two (and with them the quorum), seldom all of them.</summary>
     public static Fault Draw(Random random, IReadOnlyList<string> names)
@@ -19,8 +19,8 @@ internal sealed record Fault(IReadOnlyList<string> Victims, bool IsKill, TimeSpa
         return new Fault(
             victims,
             random.Next(2) == 0,
-            TimeSpan.FromSeconds(random.NextDouble() * LongestLength),
-            TimeSpan.FromSeconds(random.NextDouble() * LongestPause));
+            TimeSpan.FromSeconds(random.NextDouble() * MaxDuration),
+            TimeSpan.FromSeconds(random.NextDouble() * MaxPause));
     }
 
     public override string ToString() => FormattableString.Invariant(

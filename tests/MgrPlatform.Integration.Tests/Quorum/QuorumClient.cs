@@ -9,7 +9,7 @@ namespace MgrPlatform.Integration.Tests.Quorum;
 /// <summary>A client with a session of its own, which it keeps through whatever happens to the monitors.</summary>
 internal sealed class QuorumClient(ClusterClient client) : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan CommandTimeout = TimeSpan.FromMinutes(2);
 
     public static async Task<QuorumClient> ConnectAsync(string conf, int? port, CancellationToken cancellationToken)
     {
@@ -21,7 +21,8 @@ internal sealed class QuorumClient(ClusterClient client) : IAsyncDisposable
         }
 
         return new QuorumClient(
-            await ClusterClient.ConnectAsync(options, Patience, null, TimeProvider.System, NullLoggerFactory.Instance, cancellationToken));
+            await ClusterClient.ConnectAsync(
+                options, CommandTimeout, null, TimeProvider.System, NullLoggerFactory.Instance, cancellationToken));
     }
 
     /// <summary>A command whose arguments are named in pairs.</summary>
@@ -33,7 +34,7 @@ internal sealed class QuorumClient(ClusterClient client) : IAsyncDisposable
             command[arguments[i]] = arguments[i + 1];
         }
 
-        var result = await client.Monitors.CommandAsync(JsonSerializer.Serialize(command), default, Patience, cancellationToken);
+        var result = await client.Monitors.CommandAsync(JsonSerializer.Serialize(command), default, CommandTimeout, cancellationToken);
         return (result.Code, result.Code == 0 ? result.OutputText : result.Status);
     }
 

@@ -21,19 +21,19 @@ public sealed class ServiceNoticeTests
         await File.WriteAllTextAsync($"{folder}/ceph.conf", $"[global]\nmon_host = v2:{address}\nkeyring = k\nrun_dir = {folder}\n", Token);
         await RunAsync($"mon mkfs --id a --data mon --mon a={address} --keyring k", 0);
         using var monitor = new Service(folder, "mon run --id a --data mon -o mon_data_avail_crit=0");
-        await monitor.HearAsync("READY=1", "WATCHDOG=1\nSTATUS=leader");
+        await monitor.ReceiveNoticesAsync("READY=1", "WATCHDOG=1\nSTATUS=leader");
         await RunAsync("mon run --id a --data mon", 1);
         await RunAsync("mgr run --id x -c ceph.conf --state x", 1);
 
         await RunAsync("ceph -c ceph.conf auth get-or-create mgr.x mon allow~* -o kx", 0);
         await RunAsync("ceph -c ceph.conf mgr module enable fsstatus --force", 0);
         using var manager = new Service(folder, "mgr run --id x -c ceph.conf -k kx --state x");
-        await manager.HearAsync("READY=1", "WATCHDOG=1\nSTATUS=active, 1 module");
+        await manager.ReceiveNoticesAsync("READY=1", "WATCHDOG=1\nSTATUS=active, 1 module");
         await manager.StopAsync();
 
         // This one has authenticated, and fails when its term begins: a file is where its state should be.
         using var failing = new Service(folder, "mgr run --id x -c ceph.conf -k kx --state ceph.conf");
-        await failing.HearAsync("READY=1");
+        await failing.ReceiveNoticesAsync("READY=1");
         Assert.Equal(1, await failing.ExitAsync());
         await monitor.StopAsync();
         Directory.Delete(folder, recursive: true);
@@ -48,7 +48,7 @@ public sealed class ServiceNoticeTests
     private sealed class Service : IDisposable
     {
         private readonly Socket _socket = new(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
-        private readonly Channel<string> _heard = Channel.CreateBounded<string>(1000);
+        private readonly Channel<string> _received = Channel.CreateBounded<string>(1000);
         private readonly Process _process;
 
         public Service(string folder, string words)
@@ -59,18 +59,18 @@ public sealed class ServiceNoticeTests
             _ = ListenAsync();
         }
 
-        public async Task HearAsync(params string[] notices)
+        public async Task ReceiveNoticesAsync(params string[] notices)
         {
             foreach (var notice in notices)
             {
-                await Eventually.SeeAsync(() => _heard.Reader.TryRead(out var heard) ? heard : "", heard => heard == notice, notice, Token);
+                await Eventually.SeeAsync(() => _received.Reader.TryRead(out var seen) ? seen : "", seen => seen == notice, notice, Token);
             }
         }
 
         public async Task StopAsync()
         {
             await ToolRun.RunAsync(new ProcessStartInfo("kill", [$"{_process.Id}"]), Token);
-            await HearAsync("STOPPING=1");
+            await ReceiveNoticesAsync("STOPPING=1");
             Assert.Equal(0, await ExitAsync());
         }
 
@@ -92,7 +92,7 @@ public sealed class ServiceNoticeTests
             var buffer = new byte[256];
             while (true)
             {
-                _heard.Writer.TryWrite(Encoding.UTF8.GetString(buffer, 0, await _socket.ReceiveAsync(buffer)));
+                _received.Writer.TryWrite(Encoding.UTF8.GetString(buffer, 0, await _socket.ReceiveAsync(buffer)));
             }
         }
     }

@@ -44,7 +44,7 @@ public sealed class ClusterPair(int monitors) : IAsyncDisposable
             async () => (
                 await _theirs!.AskAsync("status -f json", Token),
                 await _ours.AskAsync("status", "-f", "json")),
-            static both => IsWhole(both.Item1) && IsWhole(both.Item2) && Groups(both.Item1) == Groups(both.Item2),
+            static both => IsWhole(both.Item1) && IsWhole(both.Item2) && Pgs(both.Item1) == Pgs(both.Item2),
             "both clusters are healthy and have as many groups",
             Token);
     }
@@ -150,6 +150,6 @@ public sealed class ClusterPair(int monitors) : IAsyncDisposable
                 .All(static state => state.GetProperty("state_name").GetString() == "active+clean");
     }
 
-    private static int Groups(string status) =>
+    private static int Pgs(string status) =>
         JsonDocument.Parse(status).RootElement.GetProperty("pgmap").GetProperty("num_pgs").GetInt32();
 }

@@ -149,7 +149,7 @@ public abstract class CommandTests(int monitors, ClusterPair clusters)
     private List<(IReadOnlyList<string> Words, bool IsCodeAlone)> Calls(string folder) =>
     [
         .. TableLine.Read(ToolBatch.Asset("table.txt"), Path.Combine(folder, ClusterPair.ToolFolder))
-            .Where(line => line.LeastMonitors <= monitors)
+            .Where(line => line.MinMonitors <= monitors)
             .SelectMany(static line => line.Calls()),
     ];
 

@@ -4,7 +4,7 @@ namespace MgrPlatform.Interop.Tests.Commands;
 
 /// <summary>A line of <c>tests/assets/commands/table.txt</c>: what the tool is asked, and how its answers are compared.</summary>
 /// <param name="How">The first character of a line.</param>
-internal sealed record TableLine(char How, int LeastMonitors, IReadOnlyList<string> Words)
+internal sealed record TableLine(char How, int MinMonitors, IReadOnlyList<string> Words)
 {
     public static IReadOnlyList<TableLine> Read(string file, string folder) =>
         [.. File.ReadLines(file).Where(static line => line.Length > 0 && line[0] != '#').Select(line => Parse(line, folder))];
@@ -25,10 +25,10 @@ internal sealed record TableLine(char How, int LeastMonitors, IReadOnlyList<stri
 
     private static TableLine Parse(string line, string folder)
     {
-        var least = char.IsAsciiDigit(line[0]) ? line[0] - '0' : 0;
-        var rest = least > 0 ? line[2..] : line;
+        var min = char.IsAsciiDigit(line[0]) ? line[0] - '0' : 0;
+        var rest = min > 0 ? line[2..] : line;
         var words = Split(rest[2..]).Select(word => word.Replace("@DIR@", folder, StringComparison.Ordinal));
-        return new TableLine(rest[0], least, [.. words]);
+        return new TableLine(rest[0], min, [.. words]);
     }
 
     // As a shell does, with single quotes alone.

@@ -14,7 +14,7 @@ internal static class ToolBatch
         List<CephRun> runs = [];
         foreach (var words in calls)
         {
-            runs.Add(await OfficialTool.RunAsync(tool, conf, ["--connect-timeout", "60", .. words], default, cancellationToken));
+            runs.Add(await CephCli.RunAsync(tool, conf, ["--connect-timeout", "60", .. words], default, cancellationToken));
         }
 
         return runs;

@@ -8,7 +8,7 @@ namespace MgrPlatform.Interop.Tests.Manager;
 /// <summary>Ceph's own balancer, loaded by our manager: it judges a real cluster as under ceph-mgr, and evens it out.</summary>
 public sealed class BalancerTests
 {
-    private const int Groups = 64;
+    private const int Pgs = 64;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -22,7 +22,7 @@ public sealed class BalancerTests
         await cluster.AskAsync("osd set-require-min-compat-client luminous", Token);
         await cluster.AskAsync("balancer off", Token);
         await cluster.AskAsync("config set mgr mgr/balancer/upmap_max_deviation 1", Token);
-        await cluster.AskAsync($"osd pool create uneven {Groups} {Groups} --autoscale-mode=off", Token);
+        await cluster.AskAsync($"osd pool create uneven {Pgs} {Pgs} --autoscale-mode=off", Token);
         await cluster.UntilCleanAsync(Token);
         Assert.True(await SpreadAsync(cluster) > 2, "CRUSH has spread the groups evenly by itself: there is nothing to see");
         var theirs = await cluster.AskAsync("balancer eval uneven", Token);
@@ -42,7 +42,7 @@ public sealed class BalancerTests
         // Our manager has devicehealth, which ceph-mgr lacked here and which makes a pool; the balancer plans only when all is clean.
         await Eventually.SeeAsync(
             () => cluster.AskAsync("pg stat", Token),
-            static stat => stat.Contains($": {Groups + 1} active+clean;", StringComparison.Ordinal),
+            static stat => stat.Contains($": {Pgs + 1} active+clean;", StringComparison.Ordinal),
             "the pool of devicehealth is clean too",
             Token);
         await cluster.AskAsync("balancer mode upmap", Token);
@@ -58,7 +58,7 @@ public sealed class BalancerTests
     {
         var text = await Eventually.SeeAsync(
             () => cluster.AskAsync("pg ls-by-pool uneven clean -f json", Token),
-            static text => Lists(text).Count == Groups, "all groups are clean", Token);
+            static text => Lists(text).Count == Pgs, "all groups are clean", Token);
         var loads = Lists(text).SelectMany(static osds => osds).CountBy(static osd => osd).Select(static load => load.Value).ToList();
         return loads.Max() - loads.Min();
     }

@@ -36,7 +36,7 @@ public sealed class DeviceHealthTests
 
         await cluster.UntilDoneAsync("device scrape-daemon-health-metrics osd.2", Token);
 
-        await cluster.UntilSaysAsync("device ls", @"DISK_3 +lab:sdb +osd\.2 *\n.*NVME_1 +lab:nvme0n1 +osd\.2 +7%.*SSD_2 .* 41%", Token);
+        await cluster.UntilOutputAsync("device ls", @"DISK_3 +lab:sdb +osd\.2 *\n.*NVME_1 +lab:nvme0n1 +osd\.2 +7%.*SSD_2 .* 41%", Token);
         foreach (var (device, said) in new[] { ("NVME_1", "percentage_used"), ("SSD_2", "pages"), ("DISK_3", "7200") })
         {
             Assert.Contains(said, await cluster.AskAsync($"device get-health-metrics {device}", Token), StringComparison.Ordinal);
@@ -44,11 +44,11 @@ public sealed class DeviceHealthTests
 
         var soon = DateTime.UtcNow.AddDays(35);
         await cluster.AskAsync($"device set-life-expectancy SSD_2 {soon:yyyy-MM-dd} {soon.AddDays(7):yyyy-MM-dd}", Token);
-        await cluster.UntilSaysAsync("device ls", "41% +4w to 5w", Token);
+        await cluster.UntilOutputAsync("device ls", "41% +4w to 5w", Token);
         await cluster.AskAsync("device check-health", Token);
-        await cluster.UntilSaysAsync("health detail", "DEVICE_HEALTH.*SSD_2", Token);
+        await cluster.UntilOutputAsync("health detail", "DEVICE_HEALTH.*SSD_2", Token);
         await cluster.AskAsync("device rm-life-expectancy SSD_2", Token);
-        await cluster.UntilSaysAsync("device ls", @"41% *\n", Token);
+        await cluster.UntilOutputAsync("device ls", @"41% *\n", Token);
         Assert.Contains("\"restarts\": 0", await cluster.AskAsync("module info devicehealth", Token), StringComparison.Ordinal);
     }
 

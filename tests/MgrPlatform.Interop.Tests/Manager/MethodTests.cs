@@ -35,7 +35,7 @@ public sealed class MethodTests
         await cluster.AskAsync("mgr fail x", Token);
         await manager.UntilAvailableAsync(Token);
         var theirStandby = await OfStandbyAsync(cluster, "x");
-        await cluster.UntilSaysAsync("tell mgr.y config get osd_op_queue", release == CephRelease.Pacific ? "wpq" : "mclock", Token);
+        await cluster.UntilOutputAsync("tell mgr.y config get osd_op_queue", release == CephRelease.Pacific ? "wpq" : "mclock", Token);
         var ours = await OfActiveAsync(cluster);
 
         await AssertOptionIsInEveryAvailableMapAsync(cluster);

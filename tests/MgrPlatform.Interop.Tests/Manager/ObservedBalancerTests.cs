@@ -56,7 +56,7 @@ public sealed class ObservedBalancerTests
         var after = await cluster.AskAsync("osd dump", Token);
         var pg = $"{all[^1]["command"]}".Split(' ')[2]["pgid=".Length..];
         Assert.Contains($"pg_upmap_items {pg} ", after, StringComparison.Ordinal);
-        await cluster.UntilSaysAsync("log last 1000 info audit", "module='balancer' trigger=.serve. cmd=.osd pg-upmap-items", Token);
+        await cluster.UntilOutputAsync("log last 1000 info audit", "module='balancer' trigger=.serve. cmd=.osd pg-upmap-items", Token);
         var table = await cluster.AskAsync("module actions balancer", Token);
         TestContext.Current.TestOutputHelper!.WriteLine($"{before.Split('\n')[0]}, then {after.Split('\n')[0]}\n{table}");
 
@@ -64,7 +64,7 @@ public sealed class ObservedBalancerTests
         await cluster.AskAsync("config set mgr mgr/pg_autoscaler/sleep_interval 1", Token);
         await cluster.AskAsync("osd pool create small 1 1 --autoscale-mode=on", Token);
         await cluster.AskAsync("module reload pg_autoscaler", Token);
-        await cluster.UntilSaysAsync("module actions pg_autoscaler", "observed +osd pool set pool=small var=pg_num", Token);
+        await cluster.UntilOutputAsync("module actions pg_autoscaler", "observed +osd pool set pool=small var=pg_num", Token);
         Assert.Equal("pg_num: 1", (await cluster.AskAsync("osd pool get small pg_num", Token)).Trim());
     }
 

@@ -34,7 +34,7 @@ public sealed class PlannerOnCephTests
         await cluster.AskAsync("config set mgr mgr/planner/behavior login", Token);
         await cluster.AskAsync("planner login direct-pin", Token);
         await cluster.AskAsync("module schedule run planner job", Token);
-        await cluster.UntilSaysAsync("log last 1000 debug audit", "planner login pin=", Token);
+        await cluster.UntilOutputAsync("log last 1000 debug audit", "planner login pin=", Token);
 
         List<string> texts = [manager.Log, .. Directory.GetFiles(cluster.Folder, "*.log").Select(File.ReadAllText)];
         Assert.Contains(texts, static text => text.Contains("handle_command", StringComparison.Ordinal));
@@ -74,10 +74,10 @@ public sealed class PlannerOnCephTests
 
         await standby.UntilStandbyAsync(Token);
         await cluster.AskAsync("config set mgr mgr/planner/work 600", Token);
-        await cluster.UntilSaysAsync("module options planner", "work +float +600", Token);
+        await cluster.UntilOutputAsync("module options planner", "work +float +600", Token);
         await cluster.AskAsync("module schedule pause planner tick", Token);
         await cluster.AskAsync("module reload planner", Token);
-        await cluster.UntilSaysAsync("module schedule ls", "tick .* paused", Token);
+        await cluster.UntilOutputAsync("module schedule ls", "tick .* paused", Token);
         var next = PlannerModule.UntilNextRunAsync(journal, Token);
         await cluster.AskAsync("module schedule resume planner tick", Token);
         await next;
@@ -88,7 +88,7 @@ public sealed class PlannerOnCephTests
 
         active.Kill();
         await cluster.AskAsync($"mgr fail {active.Name}", Token);
-        await cluster.UntilSaysAsync("health detail", "failing schedule 'tick': it was interrupted, because the manager", Token);
+        await cluster.UntilOutputAsync("health detail", "failing schedule 'tick': it was interrupted, because the manager", Token);
         var after = await Eventually.SeeAsync(() => PlannerModule.ReadJournal(journal), all => all.Count > runs.Count, "it resumes", Token);
         Assert.Equal((false, runs[^1].Due), (after[^2].EndedInTurn, after[^1].Previous));
         Assert.True(after[^1].Due > runs[^1].Due);

@@ -56,7 +56,7 @@ public sealed class TakeoverTests
         }
 
         Assert.Contains("mgr: y(active", await cluster.AskAsync("-s", Token), StringComparison.Ordinal);
-        Assert.Equal(Groups(before["pg stat"]), Groups(after["pg stat"]));
+        Assert.Equal(Pgs(before["pg stat"]), Pgs(after["pg stat"]));
         await ModulesAnswerAsync(cluster, ours);
     }
 
@@ -222,7 +222,7 @@ public sealed class TakeoverTests
     private static long Gid(string map) => JsonDocument.Parse(map).RootElement.GetProperty("active_gid").GetInt64();
 
     /// <summary>How many groups there are in which state.</summary>
-    private static string Groups(string status)
+    private static string Pgs(string status)
     {
         var summary = Summary(status);
         return summary.GetProperty("num_pgs").GetRawText() + summary.GetProperty("num_pg_by_state").GetRawText();

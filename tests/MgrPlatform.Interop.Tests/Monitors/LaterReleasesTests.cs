@@ -33,7 +33,7 @@ public sealed class LaterReleasesTests
             Directory.Delete(root + cluster.Folder, recursive: true);
         }
 
-        Task<CephRun> InsideAsync(params string[] words) => OfficialTool.RunAsync(
+        Task<CephRun> InsideAsync(params string[] words) => CephCli.RunAsync(
             installation, cluster.Conf, ["--connect-timeout", "60", .. words], default, Token);
     }
 }

@@ -19,7 +19,7 @@ internal sealed partial class OurMonitors : IAsyncDisposable
     private const int PortCount = 600;
 
     // Of a client that asks one thing after the other: librados itself may wait for ever.
-    private static readonly TimeSpan PythonPatience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan PythonTimeout = TimeSpan.FromMinutes(5);
 
     private static readonly string Assembly = typeof(OurMonitors).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
         .Single(static attribute => attribute.Key == "MgrpAssembly").Value!;
@@ -157,7 +157,7 @@ internal sealed partial class OurMonitors : IAsyncDisposable
 
     /// <summary>Runs the Ceph CLI installed on this machine.</summary>
     public Task<CephRun> CephAsync(IEnumerable<string> words, ReadOnlyMemory<byte> input = default) =>
-        OfficialTool.RunAsync(CephInstallation.Of(CephRelease.Pacific), Conf, ["--connect-timeout", "60", .. words], input, Token);
+        CephCli.RunAsync(CephInstallation.Of(CephRelease.Pacific), Conf, ["--connect-timeout", "60", .. words], input, Token);
 
     /// <summary>Runs Ceph's CLI, which must succeed.</summary>
     public async Task<string> AskAsync(params string[] words)
@@ -185,7 +185,7 @@ internal sealed partial class OurMonitors : IAsyncDisposable
     /// <summary>What a program of <see cref="StartPython"/> has printed when it has ended, which must be something.</summary>
     public async Task<string> OutputOfAsync(Process python)
     {
-        await python.WaitForExitAsync(Token).WaitAsync(PythonPatience, Token);
+        await python.WaitForExitAsync(Token).WaitAsync(PythonTimeout, Token);
         var told = await python.StandardOutput.ReadToEndAsync(Token);
         Assert.True(told.Length > 0, $"{await python.StandardError.ReadToEndAsync(Token)}\n{Log}");
         return told;

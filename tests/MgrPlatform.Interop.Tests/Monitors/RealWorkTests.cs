@@ -14,7 +14,7 @@ namespace MgrPlatform.Interop.Tests.Monitors;
 public sealed class RealWorkTests(ITestOutputHelper output)
 {
     private const int Osds = 4;
-    private const int Groups = 8;
+    private const int Pgs = 8;
 
     private const string ManyEpochs = """
         import json, rados, sys
@@ -112,9 +112,9 @@ public sealed class RealWorkTests(ITestOutputHelper output)
         foreach (var words in (string[])
             [
                 "osd erasure-code-profile set two k=2 m=1 crush-failure-domain=osd",
-                $"osd pool create ec {Groups} {Groups} erasure two", "osd pool set ec allow_ec_overwrites true",
-                $"osd pool create rbd {Groups}", $"osd pool create shrinking {groups}",
-                $"osd pool create meta {Groups}", $"osd pool create data {Groups}", "fs new cephfs meta data",
+                $"osd pool create ec {Pgs} {Pgs} erasure two", "osd pool set ec allow_ec_overwrites true",
+                $"osd pool create rbd {Pgs}", $"osd pool create shrinking {groups}",
+                $"osd pool create meta {Pgs}", $"osd pool create data {Pgs}", "fs new cephfs meta data",
             ])
         {
             await cluster.AskAsync(words.Split(' '));
@@ -135,14 +135,14 @@ public sealed class RealWorkTests(ITestOutputHelper output)
     {
         await SetAsync("pg_autoscale_mode", "off");
         await SetAsync("pg_num", from);
-        await Eventually.SeeAsync(() => GroupsAsync(cluster), now => now == from, $"{from} groups", Token);
+        await Eventually.SeeAsync(() => PgsAsync(cluster), now => now == from, $"{from} groups", Token);
         await SetAsync("pg_num_min", to);
         await (byAutoscaler ? SetAsync("pg_autoscale_mode", "on") : SetAsync("pg_num", to));
 
         Task SetAsync(string name, object value) => cluster.AskAsync("osd", "pool", "set", "shrinking", name, $"{value}");
     }
 
-    private static async Task<int> GroupsAsync(OurMonitors cluster) =>
+    private static async Task<int> PgsAsync(OurMonitors cluster) =>
         (await cluster.AskJsonAsync("osd", "pool", "get", "shrinking", "pg_num")).GetProperty("pg_num").GetInt32();
 
     // A thousand epochs, and the first ones are gone: a new OSD cannot follow the history from its beginning.
@@ -164,7 +164,7 @@ public sealed class RealWorkTests(ITestOutputHelper output)
         {
             var last = from;
             from = await Eventually.SeeAsync(
-                () => GroupsAsync(cluster),
+                () => PgsAsync(cluster),
                 now => now < last,
                 $"fewer than {last} groups",
                 Token);

@@ -142,9 +142,9 @@ public sealed class SnapshotTests
     private static void AssertSamePlacement(ClusterSnapshot expected, ClusterSnapshot actual)
     {
         var mapper = new PgMapper(actual.OsdMap);
-        foreach (var (id, reported) in expected.PgMap.Groups)
+        foreach (var (id, reported) in expected.PgMap.Pgs)
         {
-            Assert.Equal(reported.Acting, actual.PgMap.Groups[id].Acting);
+            Assert.Equal(reported.Acting, actual.PgMap.Pgs[id].Acting);
             Assert.Equal(reported.Acting, mapper.Map(id).Acting);
         }
     }

@@ -116,7 +116,7 @@ internal sealed class SourceCluster : IAsyncDisposable
             await RunProgramAsync($"rados -p {pool} bench 60 write -b 65536 -t 4 --max-objects {ObjectsPerPool} --no-cleanup");
         }
 
-        await Cluster.UntilSaysAsync("mds stat", "up:active", _token);
+        await Cluster.UntilOutputAsync("mds stat", "up:active", _token);
         await UntilSettledAsync();
         await Cluster.KillAsync($"osd.{DownOsd}", _token);
         await RunAsync($"osd down {DownOsd}");

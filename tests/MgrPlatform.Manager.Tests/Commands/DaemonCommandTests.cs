@@ -62,7 +62,7 @@ public sealed class DaemonCommandTests
     {
         var scene = PgScene.Load("acts");
         var context = new OwnContext(scene.PlayAtRest().Current, scene.Now);
-        var (id, stat) = scene.Image.Groups.First(static pair => pair.Key.Pool == 5); // The erasure-coded one.
+        var (id, stat) = scene.Image.Pgs.First(static pair => pair.Key.Pool == 5); // The erasure-coded one.
 
         var answer = OwnCommands.Answer(new JsonObject { ["prefix"] = "pg deep-scrub", ["pgid"] = id.ToString() }, context)!;
 
@@ -85,7 +85,7 @@ public sealed class DaemonCommandTests
 
         var scrub = Assert.IsType<MOSDScrub2>(Assert.IsType<OwnEffect.Send>(Assert.Single(answer.Effects)).Message);
         Assert.Equal(
-            scene.Image.Groups.Where(static pair => pair.Value.ActingPrimary == 1).Select(static pair => pair.Key).Order(),
+            scene.Image.Pgs.Where(static pair => pair.Value.ActingPrimary == 1).Select(static pair => pair.Key).Order(),
             scrub.Pgs.Select(static pg => pg.Pg).Order());
     }
 

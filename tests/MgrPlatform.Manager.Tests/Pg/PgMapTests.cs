@@ -295,7 +295,7 @@ public sealed class PgMapTests
 
     private static void CheckSums(PgMapSnapshot map, int seed)
     {
-        var groups = map.Groups.Select(static pair => pair.Value).ToArray();
+        var groups = map.Pgs.Select(static pair => pair.Value).ToArray();
         var because = $"seed {seed}, version {map.Version}";
         Assert.True(groups.Length == map.PgCount, because);
         Assert.True(groups.Count(static stat => stat.State == 0) == map.UnknownPgCount, because);

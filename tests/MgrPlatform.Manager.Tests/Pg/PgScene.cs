@@ -64,12 +64,12 @@ internal sealed class PgScene
         var start = UTime.FromNanoseconds(Image.Stamp.ToNanoseconds() - duration);
         var map = new PgMap(new PgMapOptions(), start);
         map.Follow(AllUp(), start);
-        var earlier = Image.Groups.ToDictionary();
+        var earlier = Image.Pgs.ToDictionary();
         var (changed, stat) = earlier.First(static pair => pair.Value.ActingPrimary >= 0);
         earlier[changed] = stat with { Stats = stat.Stats.Subtract(SumOf(delta.GetProperty("stat_sum"))) };
         Report(map, earlier);
         map.Advance(start);
-        Report(map, Image.Groups);
+        Report(map, Image.Pgs);
         map.Advance(Image.Stamp);
         map.Follow(OsdMap, Image.Stamp);
         return map;
@@ -80,7 +80,7 @@ internal sealed class PgScene
     {
         var map = new PgMap(new PgMapOptions(), Image.Stamp);
         map.Follow(AllUp(), Image.Stamp);
-        Report(map, Image.Groups);
+        Report(map, Image.Pgs);
         map.Advance(Image.Stamp);
         map.Follow(OsdMap, Image.Stamp);
         return map;

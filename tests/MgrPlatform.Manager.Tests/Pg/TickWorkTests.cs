@@ -16,8 +16,8 @@ public sealed class TickWorkTests
     public void Health_checks_and_the_digest_read_one_PG_per_pool_of_a_healthy_cluster()
     {
         var map = _scene.PlayAtRest().Current;
-        var lists = map.Pools.Select(static pool => new CountingList(pool.Groups)).ToArray();
-        var counted = new PgMapSnapshot(map.OsdMap, [.. map.Pools.Select((pool, i) => pool with { Groups = lists[i] })], map.Osds)
+        var lists = map.Pools.Select(static pool => new CountingList(pool.Pgs)).ToArray();
+        var counted = new PgMapSnapshot(map.OsdMap, [.. map.Pools.Select((pool, i) => pool with { Pgs = lists[i] })], map.Osds)
         {
             PgsByState = map.PgsByState,
         };
@@ -32,11 +32,11 @@ public sealed class TickWorkTests
     public void The_state_checks_read_only_the_unhealthy_PGs()
     {
         var pgMap = _scene.PlayAtRest();
-        var (id, stat) = pgMap.Current.Groups.Last();
+        var (id, stat) = pgMap.Current.Pgs.Last();
         pgMap.Ingest(stat.ActingPrimary, _scene.ReportOf(stat.ActingPrimary, [new(id, stat with { State = PgState.Down })]));
         var map = pgMap.Advance(_scene.Now);
-        var lists = map.Pools.Select(static pool => new CountingList(pool.Groups)).ToArray();
-        var counted = new PgMapSnapshot(map.OsdMap, [.. map.Pools.Select((pool, i) => pool with { Groups = lists[i] })], map.Osds)
+        var lists = map.Pools.Select(static pool => new CountingList(pool.Pgs)).ToArray();
+        var counted = new PgMapSnapshot(map.OsdMap, [.. map.Pools.Select((pool, i) => pool with { Pgs = lists[i] })], map.Osds)
         {
             PgsByState = map.PgsByState,
         };
@@ -63,7 +63,7 @@ public sealed class TickWorkTests
     {
         var map = _scene.PlayAtRest();
         var before = map.Current;
-        var (id, stat) = before.Groups.First();
+        var (id, stat) = before.Pgs.First();
 
         map.Ingest(stat.ActingPrimary, _scene.ReportOf(stat.ActingPrimary, [new(id, stat with { LastScrubStamp = new UTime(1, 0) })]));
         var after = map.Advance(_scene.Now);
@@ -77,7 +77,7 @@ public sealed class TickWorkTests
     {
         var time = new Clock();
         var map = _scene.PlayAtRest().Current;
-        var pool = map.Pools[0] with { Groups = [.. Enumerable.Repeat(map.Pools[0].Groups[0], PgDocumentSource.Large / 1500)] };
+        var pool = map.Pools[0] with { Pgs = [.. Enumerable.Repeat(map.Pools[0].Pgs[0], PgDocumentSource.Large / 1500)] };
         var source = new PgDocumentSource(static () => Release.Pacific, time) { Map = new(map.OsdMap, [pool], map.Osds) };
         var (large, small) = (source.Find("pg_stats")!, source.Find("pg_ready"));
         Assert.False(source.DropUnused());

@@ -70,16 +70,16 @@ public sealed class ClusterPlacementTests
         var draft = new OsdMapDraft { Weights = new Dictionary<int, double> { [0] = 0 } };
 
         var first = placement.FindPage(RackMap.ByHost, 0, draft)!;
-        var second = placement.FindPage(RackMap.ByHost, (uint)first.Groups.Count, draft)!;
+        var second = placement.FindPage(RackMap.ByHost, (uint)first.Pgs.Count, draft)!;
 
-        Assert.Equal((70_000u, 70_000), (first.PgCount, first.Groups.Count + second.Groups.Count));
-        Assert.Equal(placement.FindGroups(RackMap.ByHost, 69_999, draft)![0].Up, second.Groups[^1].Up);
-        Assert.DoesNotContain(second.Groups, static pg => pg.Up.Contains(0));
-        Assert.Empty(placement.FindPage(RackMap.ByHost, uint.MaxValue, draft)!.Groups);
+        Assert.Equal((70_000u, 70_000), (first.PgCount, first.Pgs.Count + second.Pgs.Count));
+        Assert.Equal(placement.FindPgs(RackMap.ByHost, 69_999, draft)![0].Up, second.Pgs[^1].Up);
+        Assert.DoesNotContain(second.Pgs, static pg => pg.Up.Contains(0));
+        Assert.Empty(placement.FindPage(RackMap.ByHost, uint.MaxValue, draft)!.Pgs);
     }
 
-    private static IReadOnlyList<GroupPlacement> Pool(ClusterPlacement placement, long epoch) =>
-        placement.FindPage(RackMap.ByHost, 0, new OsdMapDraft { Epoch = epoch })!.Groups;
+    private static IReadOnlyList<PlacedPg> Pool(ClusterPlacement placement, long epoch) =>
+        placement.FindPage(RackMap.ByHost, 0, new OsdMapDraft { Epoch = epoch })!.Pgs;
 
     private OsdMap Epoch(uint epoch, int osdOut = -1) => _map with
     {

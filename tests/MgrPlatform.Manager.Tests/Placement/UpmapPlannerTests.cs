@@ -23,7 +23,7 @@ public sealed class UpmapPlannerTests
         Assert.True(before > 5, $"there was nothing to do: {before}");
         Assert.InRange(new UpmapPlanner(after, [pool]).Deviation, 0, deviation + 0.01);
         Assert.Equal(plan.Moves, Differences(map, after, pool));
-        Assert.All(Groups(after, pool), osds => CheckRule(after, pool, osds));
+        Assert.All(Pgs(after, pool), osds => CheckRule(after, pool, osds));
     }
 
     [Fact]
@@ -41,7 +41,7 @@ public sealed class UpmapPlannerTests
     public void Exceptions_that_are_in_the_way_are_taken_back()
     {
         var map = RackMap.Load();
-        var groups = Groups(map, RackMap.ByHost);
+        var groups = Pgs(map, RackMap.ByHost);
         var crowd = Enumerable.Range(0, groups.Count).Where(seed => groups[seed].Contains(1) && !groups[seed].Contains(2)).Take(12)
             .ToDictionary(
                 static seed => new PgId(RackMap.ByHost, (uint)seed).ToString(), static _ => (IReadOnlyList<(int From, int To)>)[(1, 2)]);
@@ -70,7 +70,7 @@ public sealed class UpmapPlannerTests
         var plan = new UpmapPlanner(map, [RackMap.ByHost]).Plan(1, 10_000, CancellationToken.None);
 
         Assert.DoesNotContain(plan.Items.Values.SelectMany(static items => items), static item => item.To is Out or Down);
-        var loads = Groups(DraftedMap.Of(map, new OsdMapDraft { UpmapItems = plan.Items }), RackMap.ByHost)
+        var loads = Pgs(DraftedMap.Of(map, new OsdMapDraft { UpmapItems = plan.Items }), RackMap.ByHost)
             .SelectMany(static osds => osds).CountBy(static osd => osd).ToDictionary();
         Assert.InRange(loads[Half], (loads[Half + 3] / 2) - 2, (loads[Half + 3] / 2) + 2);
     }
@@ -82,12 +82,12 @@ public sealed class UpmapPlannerTests
         var lighter = DraftedMap.Of(map, new OsdMapDraft { CompatWeights = new Dictionary<int, double> { [0] = 0.5 } });
 
         Assert.InRange(Count(lighter, 0), 1, Count(map, 0) / 2);
-        Assert.All(Groups(lighter, RackMap.ByHost), osds => CheckRule(lighter, RackMap.ByHost, osds));
+        Assert.All(Pgs(lighter, RackMap.ByHost), osds => CheckRule(lighter, RackMap.ByHost, osds));
     }
 
-    private static int Count(OsdMap map, int osd) => Groups(map, RackMap.ByHost).Count(osds => osds.Contains(osd));
+    private static int Count(OsdMap map, int osd) => Pgs(map, RackMap.ByHost).Count(osds => osds.Contains(osd));
 
-    private static List<IReadOnlyList<int>> Groups(OsdMap map, long pool)
+    private static List<IReadOnlyList<int>> Pgs(OsdMap map, long pool)
     {
         var mapper = new PgMapper(map);
         var count = (int)map.Client.Pools[pool].PgCount;
@@ -95,7 +95,7 @@ public sealed class UpmapPlannerTests
     }
 
     private static int Differences(OsdMap before, OsdMap after, long pool) =>
-        Groups(before, pool).Zip(Groups(after, pool)).Sum(static pair => pair.First.Except(pair.Second).Count());
+        Pgs(before, pool).Zip(Pgs(after, pool)).Sum(static pair => pair.First.Except(pair.Second).Count());
 
     private static void CheckRule(OsdMap map, long pool, IReadOnlyList<int> osds)
     {

@@ -75,7 +75,7 @@ public sealed class DaemonServerTests
     [Fact]
     public async Task Reports_that_come_in_close_together_keep_what_each_of_them_said()
     {
-        const int Osds = 4, Rounds = 25, Groups = 5;
+        const int Osds = 4, Rounds = 25, Pgs = 5;
         await using var scene = await ServerScene.StartAsync();
         var peers = await Task.WhenAll(Enumerable.Range(0, Osds).Select(scene.OpenOsdAsync));
 
@@ -85,7 +85,7 @@ public sealed class DaemonServerTests
             {
                 peer.Send(new MPGStats
                 {
-                    PgStats = Enumerable.Range(0, Groups).ToDictionary(
+                    PgStats = Enumerable.Range(0, Pgs).ToDictionary(
                         static seed => new PgId(1, (uint)seed),
                         seed => new PgStat
                         {
@@ -102,7 +102,7 @@ public sealed class DaemonServerTests
         {
             var (osd, report) = await scene.Stats.Reader.ReadAsync(TestContext.Current.CancellationToken);
             var round = next[osd]++;
-            Assert.Equal(Groups, report.PgStats.Count);
+            Assert.Equal(Pgs, report.PgStats.Count);
             Assert.All(report.PgStats, group => Assert.Equal(
                 (osd, round, osd, group.Key.Seed, (100 * osd) + round),
                 (group.Value.Up[0], group.Value.Up[1], group.Value.Acting[0], (uint)group.Value.Acting[1],

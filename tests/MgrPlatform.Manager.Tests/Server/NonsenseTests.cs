@@ -23,7 +23,7 @@ public sealed class NonsenseTests(ITestOutputHelper output)
 {
     private const int Megabyte = 1024 * 1024;
     private const int Floods = 4;
-    private const int LinesAtMost = 3; // One every ten seconds, and a crowded machine makes a second of flood longer.
+    private const int MaxLines = 3; // One every ten seconds, and a crowded machine makes a second of flood longer.
 
     private static readonly TimeSpan Burst = TimeSpan.FromSeconds(1);
     private static readonly PerfCounterType[] Types = [Reports.Type("osd.op_r"), Reports.Type("osd.op_w")];
@@ -110,7 +110,7 @@ public sealed class NonsenseTests(ITestOutputHelper output)
             {
                 var attacker = scene.Connect(EntityType.Osd, "1");
                 await attacker.OpenAsOsdAsync(1);
-                attacker.SendRaw(message.Kind, Spoil(front, random));
+                attacker.SendRaw(message.Kind, Corrupt(front, random));
                 attacker.Leave();
                 await attacker.UntilClosedAsync();
             }
@@ -120,7 +120,7 @@ public sealed class NonsenseTests(ITestOutputHelper output)
         await scene.UntilReportedAsync("osd.op_r", 10);
         Assert.DoesNotContain(scene.Log, static line => line.Contains("failed", StringComparison.Ordinal));
         Assert.All(scene.Index.Daemons, static daemon => Assert.Contains(daemon.Key.ToString(), (string[])["osd.0", "osd.1"]));
-        Assert.InRange(scene.Log.Count, 3, 3 + LinesAtMost); // Two open, one breaks the format, one is not believed.
+        Assert.InRange(scene.Log.Count, 3, 3 + MaxLines); // Two open, one breaks the format, one is not believed.
     }
 
     /// <summary>Floods, while an honest OSD reports; all that it said must be there at the end, and nothing of the floods.</summary>
@@ -148,7 +148,7 @@ public sealed class NonsenseTests(ITestOutputHelper output)
             $"{carried.Sum(static one => one.Bytes) / Megabyte} MB on {carried.Sum(static one => one.Connections)} connections, "
                 + $"{sent} reports meanwhile, memory grown by {grown / 1024} KiB");
         Assert.All(carried, static one => Assert.True(one.Bytes > 0, "an attacker got nothing through"));
-        Assert.InRange(scene.Log.Count(logged => logged.Contains(line, StringComparison.Ordinal)), 1, Floods * LinesAtMost);
+        Assert.InRange(scene.Log.Count(logged => logged.Contains(line, StringComparison.Ordinal)), 1, Floods * MaxLines);
         Assert.DoesNotContain(scene.Log, static logged => logged.Contains("failed", StringComparison.Ordinal));
         Assert.All(scene.Index.Daemons.Where(static daemon => daemon.Key.Id != "0"), static daemon => Assert.Empty(daemon.Counters));
         Assert.Equal(sent, scene.Index.Find(new DaemonKey("osd", "0"))!.Counters["osd.op_w"].Latest()!.Value.Value);
@@ -231,7 +231,7 @@ public sealed class NonsenseTests(ITestOutputHelper output)
         new MCommand(Guid.Empty, ["{\"prefix\":\"pg stat\"}"]),
     ];
 
-    private static byte[] Spoil(byte[] right, Random random)
+    private static byte[] Corrupt(byte[] right, Random random)
     {
         var wrong = random.Next(3) == 0 ? right[..random.Next(right.Length)] : (byte[])right.Clone();
         for (var changes = random.Next(1, 4); changes > 0 && wrong.Length > 0; changes--)

@@ -34,7 +34,7 @@ public sealed class CommandDispatcherTests : IAsyncDisposable
     [Fact]
     public async Task A_command_whose_module_has_not_loaded_yet_waits_until_the_modules_have()
     {
-        var desk = Desk(Long);
+        var desk = CreateDispatcher(Long);
         var waiting = desk.ExecuteAsync(Request("greet py"), Token);
         Assert.False(waiting.IsCompleted);
 
@@ -47,13 +47,13 @@ public sealed class CommandDispatcherTests : IAsyncDisposable
     [Fact]
     public async Task A_command_does_not_wait_longer_than_it_is_allowed_to()
     {
-        Assert.Equal(-Errno.Invalid, (await Desk(TimeSpan.FromMilliseconds(1)).ExecuteAsync(Request("greet py"), Token)).Code);
+        Assert.Equal(-Errno.Invalid, (await CreateDispatcher(TimeSpan.FromMilliseconds(1)).ExecuteAsync(Request("greet py"), Token)).Code);
     }
 
     [Fact]
     public async Task More_waiting_commands_than_there_is_room_for_are_answered_at_once()
     {
-        var desk = Desk(Long);
+        var desk = CreateDispatcher(Long);
         var waiting = Enumerable.Range(0, 300).Select(_ => desk.ExecuteAsync(Request("greet py"), Token)).ToArray();
 
         await Task.WhenAll(waiting[256..]);
@@ -66,7 +66,7 @@ public sealed class CommandDispatcherTests : IAsyncDisposable
     [Fact]
     public async Task The_managers_own_commands_and_the_hosts_wait_for_nobody()
     {
-        var desk = Desk(Long);
+        var desk = CreateDispatcher(Long);
 
         Assert.StartsWith("0 pgs", (await desk.ExecuteAsync(Request("pg stat"), Token)).OutputText, StringComparison.Ordinal);
         Assert.Equal(0, (await desk.ExecuteAsync(Request("module ls"), Token)).Code);
@@ -76,7 +76,7 @@ public sealed class CommandDispatcherTests : IAsyncDisposable
     public async Task Everybody_may_ask_what_commands_there_are_and_is_told_of_the_managers_and_the_hosts()
     {
         var nobody = new CommandCaller("client.nobody", static _ => false);
-        var answer = await Desk(Long).ExecuteAsync(Request("get_command_descriptions", nobody), Token);
+        var answer = await CreateDispatcher(Long).ExecuteAsync(Request("get_command_descriptions", nobody), Token);
 
         var signatures = JsonNode.Parse(answer.OutputText)!.AsObject()
             .Select(static command =>
@@ -92,8 +92,9 @@ public sealed class CommandDispatcherTests : IAsyncDisposable
     {
         var reader = new CommandCaller("client.reader", static asked => asked.Permission == "r");
 
-        Assert.Equal(0, (await Desk(Long).ExecuteAsync(Request("pg stat", reader), Token)).Code);
-        Assert.Equal(-Errno.AccessDenied, (await Desk(Long).ExecuteAsync(Request("osd scrub", reader, ("who", "0")), Token)).Code);
+        Assert.Equal(0, (await CreateDispatcher(Long).ExecuteAsync(Request("pg stat", reader), Token)).Code);
+        Assert.Equal(
+            -Errno.AccessDenied, (await CreateDispatcher(Long).ExecuteAsync(Request("osd scrub", reader, ("who", "0")), Token)).Code);
     }
 
     [Fact]
@@ -109,7 +110,7 @@ public sealed class CommandDispatcherTests : IAsyncDisposable
         ];
         foreach (var request in requests)
         {
-            await Desk(Long).ExecuteAsync(audit.Watch(request), Token);
+            await CreateDispatcher(Long).ExecuteAsync(audit.Watch(request), Token);
         }
 
         Assert.Equal(
@@ -123,7 +124,7 @@ public sealed class CommandDispatcherTests : IAsyncDisposable
     [Fact]
     public async Task Arguments_are_held_against_the_declaration()
     {
-        var result = await Desk(Long).ExecuteAsync(Request("osd df", null, ("output_method", "sideways")), Token);
+        var result = await CreateDispatcher(Long).ExecuteAsync(Request("osd df", null, ("output_method", "sideways")), Token);
 
         Assert.Equal(-Errno.Invalid, result.Code);
         Assert.NotEmpty(result.Status);
@@ -146,13 +147,13 @@ public sealed class CommandDispatcherTests : IAsyncDisposable
         return new CommandRequest(command, Encoding.UTF8.GetBytes(""), caller ?? CommandCaller.Local);
     }
 
-    private CommandDispatcher Desk(TimeSpan patience)
+    private CommandDispatcher CreateDispatcher(TimeSpan timeout)
     {
         var own = new OwnCommandExecutor(
             static () => new OwnContext(PgMapSnapshot.Empty, UTime.Zero),
             static _ => [],
             static (_, _) => Task.FromResult(CommandResult.Success("")),
             static (_, _) => Task.FromResult<DaemonOptions?>(null));
-        return new CommandDispatcher(_host, own, patience, TimeProvider.System);
+        return new CommandDispatcher(_host, own, timeout, TimeProvider.System);
     }
 }

@@ -28,7 +28,7 @@ public sealed class MonitorWatchTests
     {
         for (var gap = 0; gap < 3; gap++)
         {
-            Hear();
+            OnEvent();
             Wait(60);
             Assert.Equal((Digest.MonStatus, Digest.Health), (_state.MonStatus, _state.Health));
         }
@@ -37,7 +37,7 @@ public sealed class MonitorWatchTests
     [Fact]
     public void A_longer_silence_raises_the_check_and_empties_the_quorum_until_the_next_digest()
     {
-        Hear();
+        OnEvent();
         _events.Clear();
 
         Wait(300);
@@ -50,7 +50,7 @@ public sealed class MonitorWatchTests
         Assert.Equal(0, JsonElement.Parse(_state.MonStatus).GetProperty("quorum").GetArrayLength());
         Assert.Equal(["mon_status", "health"], Notified);
 
-        Hear();
+        OnEvent();
 
         Assert.Equal((Digest.MonStatus, Digest.Health), (_state.MonStatus, _state.Health));
         Assert.Equal(["mon_status", "health", "mon_status", "health"], Notified);
@@ -68,7 +68,7 @@ public sealed class MonitorWatchTests
         Assert.Equal(Captured.MonMap().Ranks.Count, monitors.GetArrayLength());
     }
 
-    private void Hear()
+    private void OnEvent()
     {
         _state.Apply(Digest, _events);
         _watch.OnDigest();

@@ -24,7 +24,8 @@ public sealed class TermQueueTests
             PostMap(epoch);
         }
 
-        var epochs = (await DrainAsync()).OfType<TermInput.Told>().Select(static told => ((MonitorEvent.MgrMapChanged)told.What).Map.Epoch);
+        var epochs = (await DrainAsync()).OfType<TermInput.FromMonitor>()
+            .Select(static told => ((MonitorEvent.MgrMapChanged)told.What).Map.Epoch);
 
         Assert.Equal(Enumerable.Range(1, 100).Select(static epoch => (uint)epoch), epochs);
     }
@@ -73,7 +74,7 @@ public sealed class TermQueueTests
     private static KeySnapshot StoreOf(List<TermInput> inputs)
     {
         var keys = new MonitorKeyStore(new ScriptedSender(), "x", static _ => { }, TimeProvider.System);
-        foreach (var told in inputs.OfType<TermInput.Told>())
+        foreach (var told in inputs.OfType<TermInput.FromMonitor>())
         {
             keys.Apply(told.What);
         }
@@ -84,7 +85,7 @@ public sealed class TermQueueTests
     private static ClusterState Apply(List<TermInput> inputs)
     {
         var state = new ClusterState(new RunningOptions());
-        foreach (var told in inputs.OfType<TermInput.Told>())
+        foreach (var told in inputs.OfType<TermInput.FromMonitor>())
         {
             state.Apply(told.What, []);
         }
@@ -92,12 +93,13 @@ public sealed class TermQueueTests
         return state;
     }
 
-    private void PostMap(uint epoch) => _queue.Post(new TermInput.Told(new MonitorEvent.MgrMapChanged(new MgrMap { Epoch = epoch })));
+    private void PostMap(uint epoch) =>
+        _queue.Post(new TermInput.FromMonitor(new MonitorEvent.MgrMapChanged(new MgrMap { Epoch = epoch })));
 
     private void PostKeys(string prefix, bool isIncremental, params (string Key, string? Value)[] keys)
     {
         var values = keys.ToDictionary(static key => key.Key, static key => key.Value is null ? null : Encoding.UTF8.GetBytes(key.Value));
-        _queue.Post(new TermInput.Told(new MonitorEvent.KeysChanged(new MKVData(1, prefix, isIncremental, values))));
+        _queue.Post(new TermInput.FromMonitor(new MonitorEvent.KeysChanged(new MKVData(1, prefix, isIncremental, values))));
     }
 
     private async Task<List<TermInput>> DrainAsync()

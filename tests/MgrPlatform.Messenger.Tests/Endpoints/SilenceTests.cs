@@ -67,14 +67,14 @@ public sealed class SilenceTests
         await using var ends = await TestEndpoints.StartAsync(options: Short with { KeepaliveLimit = TimeSpan.FromSeconds(60) });
         var connection = ends.Connect();
         await ends.ClientHandler.NextAsync<RecordingHandler.Ready>();
-        var heard = connection.LastHeard;
+        var seen = connection.LastSeen;
 
         for (var changes = 0; changes < 5;)
         {
             await Task.Yield();
-            if (connection.LastHeard != heard)
+            if (connection.LastSeen != seen)
             {
-                heard = connection.LastHeard;
+                seen = connection.LastSeen;
                 changes++;
             }
         }

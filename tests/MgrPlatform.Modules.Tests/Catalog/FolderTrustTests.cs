@@ -96,7 +96,7 @@ public sealed class FolderTrustTests : IDisposable
 
     [Fact]
     public void A_folder_with_too_many_files_is_no_plugin() =>
-        Assert.StartsWith($"{_plugin} has more than 3 files", FolderTrust.FindProblem(_plugin, mostFiles: 3), StringComparison.Ordinal);
+        Assert.StartsWith($"{_plugin} has more than 3 files", FolderTrust.FindProblem(_plugin, maxFiles: 3), StringComparison.Ordinal);
 
     private static void Chown(string owner, string path)
     {

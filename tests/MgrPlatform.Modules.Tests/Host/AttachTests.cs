@@ -51,7 +51,7 @@ public sealed class AttachTests
         test.Host.FindAgent(Module)!.Current!.Runner.Kill("it crashed");
         await test.UntilAsync(Module, static status => status.State == ModuleState.Starting, "waiting");
 
-        Assert.False(test.Host.IsOnItsWay(test.Host.Commands.Find("greet py")!));
+        Assert.False(test.Host.IsStarting(test.Host.Commands.Find("greet py")!));
         Assert.Contains($"ceph module detach {Module}", (await test.CallAsync("greet py")).Status, StringComparison.Ordinal);
 
         await CallAsync(test, "module detach");

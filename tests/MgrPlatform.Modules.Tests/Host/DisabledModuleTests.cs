@@ -31,7 +31,7 @@ public sealed class DisabledModuleTests
                 return HandleCommandResult(stdout='here')
         """;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -157,21 +157,21 @@ public sealed class DisabledModuleTests
             """));
         await LetInAsync();
         await UntilDescribedAsync(test, "slow");
-        Assert.False(test.Host.IsOnItsWay(test.Host.Commands.Find("slow")!));
+        Assert.False(test.Host.IsStarting(test.Host.Commands.Find("slow")!));
 
         test.Backend.Enable("slow");
         await test.UntilAsync("slow", static status => status.State == ModuleState.Starting, "starting");
-        Assert.True(test.Host.IsOnItsWay(test.Host.Commands.Find("slow")!));
+        Assert.True(test.Host.IsStarting(test.Host.Commands.Find("slow")!));
         var arrival = test.Host.WhenArrivedAsync(test.Host.Commands.Find("slow")!, Token);
         Assert.False(arrival.IsCompleted);
         await LetInAsync();
-        await arrival.WaitAsync(Patience, Token);
+        await arrival.WaitAsync(WaitTimeout, Token);
 
         Assert.Equal("here\n", (await test.CallAsync("slow")).OutputText);
 
         async Task LetInAsync()
         {
-            using var visitor = await door.AcceptSocketAsync(Token).AsTask().WaitAsync(Patience, Token);
+            using var visitor = await door.AcceptSocketAsync(Token).AsTask().WaitAsync(WaitTimeout, Token);
             await visitor.SendAsync(new byte[1], Token);
         }
     }
@@ -181,8 +181,8 @@ public sealed class DisabledModuleTests
 
     private static async Task<ModuleReport> UntilDescribedAsync(TestModuleHost test, string module)
     {
-        await test.Backend.UntilAsync(backend => Find(backend) is { Commands.Length: > 0 }, $"{module} is described", Patience);
-        await test.Host.WhenDescribedAsync(Token).WaitAsync(Patience, Token); // A report can precede the listing of its commands.
+        await test.Backend.UntilAsync(backend => Find(backend) is { Commands.Length: > 0 }, $"{module} is described", WaitTimeout);
+        await test.Host.WhenDescribedAsync(Token).WaitAsync(WaitTimeout, Token); // A report can precede the listing of its commands.
         return Find(test.Backend)!;
 
         ModuleReport? Find(MemoryBackend backend) => backend.Reported.SingleOrDefault(report => report.Name == module);

@@ -18,7 +18,7 @@ namespace MgrPlatform.Modules.Tests.Host;
 public sealed class HostileModuleTests
 {
     private const int DeadlineSeconds = 50;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     public static TheoryData<string> Languages => ["py", "js", "net"];
 
@@ -228,9 +228,9 @@ public sealed class HostileModuleTests
                 PingInterval = TimeSpan.FromMilliseconds(200),
 
                 // Only this one is found by its silence. Elsewhere, a short timeout would restart a module that a busy machine stalls.
-                PingPatience = (language, mode) is ("js", "serve_loop") ? TimeSpan.FromSeconds(2) : options.PingPatience,
-                BusyPatience = TimeSpan.FromSeconds(1),
-                NotificationPatience = TimeSpan.FromSeconds(1),
+                PingTimeout = (language, mode) is ("js", "serve_loop") ? TimeSpan.FromSeconds(2) : options.PingTimeout,
+                BusyTimeout = TimeSpan.FromSeconds(1),
+                NotificationTimeout = TimeSpan.FromSeconds(1),
                 Restarts = new RestartBudget { FirstDelay = TimeSpan.FromMilliseconds(200), Restarts = 3 },
             },
             time: time))
@@ -267,7 +267,7 @@ public sealed class HostileModuleTests
                     line.Contains($"'{module}'", StringComparison.Ordinal) && line.Contains(reason, StringComparison.Ordinal)),
             $"health names {module} in {code} for '{reason}'; "
             + $"it has {string.Join(" | ", test.Backend.Checks.Values.SelectMany(check => check.Detail))}; log: {test.Logs(module, 20)}",
-            Patience);
+            WaitTimeout);
 
     /// <summary>Processes that carry the mark of this host's runners.</summary>
     private static int Marked(TestModuleHost test) => MarkedBelow(test.Folder);

@@ -137,8 +137,8 @@ public sealed class HostileReachTests
             static options => options with
             {
                 StuckGrace = TimeSpan.FromSeconds(1),
-                BusyPatience = TimeSpan.FromSeconds(2),
-                NotificationPatience = TimeSpan.FromSeconds(1),
+                BusyTimeout = TimeSpan.FromSeconds(2),
+                NotificationTimeout = TimeSpan.FromSeconds(1),
                 PingInterval = TimeSpan.FromSeconds(1),
             });
         await test.UntilRunningAsync(Outsider);

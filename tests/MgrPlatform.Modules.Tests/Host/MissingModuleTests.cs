@@ -130,7 +130,7 @@ public sealed class MissingModuleTests
 
         var entry = test.Host.Commands.Find("slow");
         Assert.NotNull(entry);
-        Assert.True(test.Host.IsOnItsWay(entry));
+        Assert.True(test.Host.IsStarting(entry));
         await test.Backend.SetStoreAsync("mgr/slow/go", "yes", token);
         await test.Host.WhenArrivedAsync(entry, token);
 

@@ -77,7 +77,7 @@ public sealed class RunRetirementTests
                 TestModuleHost.WriteFile(plugins, "slow", "module.py", code);
                 backend.Enable("slow");
             },
-            static options => options with { DrainPatience = DrainTimeout },
+            static options => options with { DrainTimeout = DrainTimeout },
             time: _time);
         await test.UntilRunningAsync("slow");
         return test;

@@ -208,13 +208,13 @@ internal sealed class MachineWalk
             case ModuleEffect.Hold held:
                 Require(_isStandby, "a run is held back of a module that should be in charge");
                 Require(_runs[held.Run] is { Phase: Phase.Up, IsKilled: false, IsRetired: false }, "a run is held that is not ready");
-                _runs[held.Run].WasInCharge = true;
+                _runs[held.Run].WasActive = true;
                 break;
             case ModuleEffect.Switch to:
                 Require(!_isStandby, "commands go to a module that is held back");
                 Require(_runs[to.Run] is { Phase: Phase.Up, IsKilled: false, IsRetired: false }, "commands go to a run that is not ready");
                 _route = to.Run;
-                _runs[to.Run].WasInCharge = true;
+                _runs[to.Run].WasActive = true;
                 break;
             case ModuleEffect.Withdraw:
                 _route = null;
@@ -224,13 +224,13 @@ internal sealed class MachineWalk
                 Require(!_isStandby, "a serve was started of a module that is held back");
                 Require(!_runs[serve.Run].Served, "a serve was started twice");
                 Require(
-                    _runs.Values.All(run => run.Number == serve.Run || run.Phase == Phase.Gone || !run.WasInCharge),
+                    _runs.Values.All(run => run.Number == serve.Run || run.Phase == Phase.Gone || !run.WasActive),
                     "a serve was started while a former run is alive");
                 _runs[serve.Run].Served = true;
                 break;
             case ModuleEffect.Retire retire:
                 Require(
-                    _runs[retire.Run] is { WasInCharge: true, IsRetired: false, IsKilled: false },
+                    _runs[retire.Run] is { WasActive: true, IsRetired: false, IsKilled: false },
                     "a run was retired that was not in charge");
                 _runs[retire.Run].IsRetired = true;
                 break;
@@ -291,7 +291,7 @@ internal sealed class MachineWalk
 
         public Phase Phase { get; set; }
 
-        public bool WasInCharge { get; set; }
+        public bool WasActive { get; set; }
 
         public bool IsRetired { get; set; }
 

@@ -16,7 +16,7 @@ namespace MgrPlatform.Modules.Tests.Lifecycle;
 public sealed class ModuleRunTests : IAsyncDisposable
 {
     private const string Fine = """{"retval": 0, "stdout": "out", "stderr": ""}""";
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(20);
     private static readonly ModuleHostOptions Options = new() { StateDirectory = "/nowhere", SdkDirectory = "/nowhere" };
     private readonly FakeRunner _runner = new();
     private readonly ManualTimeProvider _time = new();
@@ -48,7 +48,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
             (sent.Method, sent.Parameters.GetProperty("cmd").GetProperty("prefix").GetString(),
                 sent.Parameters.GetProperty("inbuf").GetString(),
                 sent.Parameters.GetProperty("session").GetInt32(), sent.Parameters.GetProperty("deadline_ms").GetInt32()));
-        Assert.Equal((0, "out", ""), Show(await result.WaitAsync(Patience, TestContext.Current.CancellationToken)));
+        Assert.Equal((0, "out", ""), Show(await result.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken)));
         Assert.Equal(1, _account.Calls);
         Assert.InRange(_account.Latency.Quantile(0.5).TotalMilliseconds, 20, 24);
     }
@@ -61,7 +61,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
         sent.Answer("""{"retval": 0, "stdout_base64": "/wA=", "stderr": ""}""");
 
         Assert.Equal("/wA=", sent.Parameters.GetProperty("inbuf_base64").GetString());
-        Assert.Equal(new byte[] { 0xFF, 0 }, (await result.WaitAsync(Patience, TestContext.Current.CancellationToken)).Output.ToArray());
+        Assert.Equal(new byte[] { 0xFF, 0 }, (await result.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken)).Output.ToArray());
     }
 
     [Theory]
@@ -78,7 +78,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
 
         Assert.Equal(
             (-Errno.Invalid, "", "module 'hello' returned an invalid result for 'hello'"),
-            Show(await result.WaitAsync(Patience, TestContext.Current.CancellationToken)));
+            Show(await result.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken)));
         Assert.Equal(1, _account.Failures);
     }
 
@@ -88,7 +88,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
         var result = _run.ExecuteAsync(Request("hello"), 1, CancellationToken.None);
         _runner.Calls.Single().Fail(new ModuleCallException(-Errno.NotFound, "no such thing", "Traceback"));
 
-        Assert.Equal((-Errno.NotFound, "", "Traceback"), Show(await result.WaitAsync(Patience, TestContext.Current.CancellationToken)));
+        Assert.Equal((-Errno.NotFound, "", "Traceback"), Show(await result.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken)));
         Assert.Equal("'hello': no such thing", _account.LastError.Text);
     }
 
@@ -98,9 +98,9 @@ public sealed class ModuleRunTests : IAsyncDisposable
         var slow = _run.ExecuteAsync(Request("slow"), 1, CancellationToken.None);
         _time.Advance(TimeSpan.FromSeconds(31));
 
-        var late = await slow.WaitAsync(Patience, TestContext.Current.CancellationToken);
+        var late = await slow.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken);
         var refused = await _run.ExecuteAsync(Request("next"), 1, CancellationToken.None)
-            .WaitAsync(Patience, TestContext.Current.CancellationToken);
+            .WaitAsync(WaitTimeout, TestContext.Current.CancellationToken);
         _runner.Calls.Single().Answer(Fine);
         var next = _run.ExecuteAsync(Request("next"), 1, CancellationToken.None);
         _runner.Calls[1].Answer(Fine);
@@ -111,7 +111,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
             Show(late));
         Assert.Equal(
             (-Errno.TryAgain, "", "module 'hello' has been running 'slow' for 31 s, past its deadline; try again later"), Show(refused));
-        Assert.Equal(0, (await next.WaitAsync(Patience, TestContext.Current.CancellationToken)).Code);
+        Assert.Equal(0, (await next.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken)).Code);
         Assert.True(_runner.Calls[0].IsCancelled);
         Assert.Equal((1, 1), (_account.Timeouts, _runner.StacksDumped));
     }
@@ -125,7 +125,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
         Assert.Equal((1, 2), (_runner.Calls.Count, _run.Waiting));
 
         var refused = await _run.ExecuteAsync(Request("c3"), 1, CancellationToken.None)
-            .WaitAsync(Patience, TestContext.Current.CancellationToken);
+            .WaitAsync(WaitTimeout, TestContext.Current.CancellationToken);
         _runner.Calls[0].Answer(Fine);
         await UntilAsync(() => _runner.Calls.Count == 2);
         _runner.Calls[1].Answer(Fine);
@@ -134,9 +134,9 @@ public sealed class ModuleRunTests : IAsyncDisposable
 
         Assert.Equal((-Errno.TryAgain, "", "module 'hello' has 2 commands queued; try again later"), Show(refused));
         Assert.All(
-            await Task.WhenAll(commands).WaitAsync(Patience, TestContext.Current.CancellationToken),
+            await Task.WhenAll(commands).WaitAsync(WaitTimeout, TestContext.Current.CancellationToken),
             result => Assert.Equal(0, result.Code));
-        Assert.Equal((0, 0), (_run.Waiting, _run.UnderWay));
+        Assert.Equal((0, 0), (_run.Waiting, _run.InFlight));
     }
 
     [Fact]
@@ -149,9 +149,9 @@ public sealed class ModuleRunTests : IAsyncDisposable
 
         Assert.EndsWith(
             "within 30 s; the command was still queued",
-            (await second.WaitAsync(Patience, TestContext.Current.CancellationToken)).Status,
+            (await second.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken)).Status,
             StringComparison.Ordinal);
-        Assert.Equal(-Errno.TimedOut, (await first.WaitAsync(Patience, TestContext.Current.CancellationToken)).Code);
+        Assert.Equal(-Errno.TimedOut, (await first.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken)).Code);
         Assert.Single(_runner.Calls);
     }
 
@@ -164,8 +164,8 @@ public sealed class ModuleRunTests : IAsyncDisposable
 
         await gone.CancelAsync();
 
-        Assert.Equal(-Errno.Canceled, (await first.WaitAsync(Patience, TestContext.Current.CancellationToken)).Code);
-        Assert.Equal(-Errno.Canceled, (await second.WaitAsync(Patience, TestContext.Current.CancellationToken)).Code);
+        Assert.Equal(-Errno.Canceled, (await first.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken)).Code);
+        Assert.Equal(-Errno.Canceled, (await second.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken)).Code);
         Assert.True(_runner.Calls.Single().IsCancelled);
         Assert.Equal(0, _run.Waiting);
     }
@@ -181,9 +181,9 @@ public sealed class ModuleRunTests : IAsyncDisposable
 
         Assert.Equal(
             (-Errno.InputOutput, "", "module 'hello' exited while running 'first': exit code 1; the command may have been partly applied"),
-            Show(await first.WaitAsync(Patience, TestContext.Current.CancellationToken)));
-        Assert.Equal(-Errno.TryAgain, (await second.WaitAsync(Patience, TestContext.Current.CancellationToken)).Code);
-        Assert.Equal(-Errno.TryAgain, (await third.WaitAsync(Patience, TestContext.Current.CancellationToken)).Code);
+            Show(await first.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken)));
+        Assert.Equal(-Errno.TryAgain, (await second.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken)).Code);
+        Assert.Equal(-Errno.TryAgain, (await third.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken)).Code);
     }
 
     [Fact]
@@ -215,8 +215,8 @@ public sealed class ModuleRunTests : IAsyncDisposable
         _runner.Calls[0].Answer(Fine);
         await UntilAsync(() => _runner.Calls[^1].Method == "command");
         _runner.Calls[^1].Answer(Fine);
-        Assert.Equal(0, (await slow.WaitAsync(Patience, TestContext.Current.CancellationToken)).Code);
-        Assert.Equal(0, (await next.WaitAsync(Patience, TestContext.Current.CancellationToken)).Code);
+        Assert.Equal(0, (await slow.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken)).Code);
+        Assert.Equal(0, (await next.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken)).Code);
     }
 
     [Fact]
@@ -287,7 +287,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
         Assert.False(drained.IsCompleted);
         _run.Leave();
 
-        await drained.WaitAsync(Patience, TestContext.Current.CancellationToken);
+        await drained.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken);
     }
 
     [Theory]
@@ -307,7 +307,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
             _time.Advance(TimeSpan.FromSeconds(31));
         }
 
-        await drained.WaitAsync(Patience, TestContext.Current.CancellationToken);
+        await drained.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken);
     }
 
     /// <summary>Of a plugin without a manifest.</summary>
@@ -322,7 +322,7 @@ public sealed class ModuleRunTests : IAsyncDisposable
 
     private static async Task UntilAsync(Func<bool> condition)
     {
-        using var limit = new CancellationTokenSource(Patience);
+        using var limit = new CancellationTokenSource(WaitTimeout);
         while (!condition())
         {
             limit.Token.ThrowIfCancellationRequested();

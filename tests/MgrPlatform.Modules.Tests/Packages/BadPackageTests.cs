@@ -129,7 +129,7 @@ public sealed class BadPackageTests : IDisposable
         Write(Fitting, Elf(62));
         Write(file, text == "arm" ? Elf(183) : Encoding.UTF8.GetBytes(text));
 
-        var found = new PackagePlatform(Architecture.X64, new(10, 0, 1), new(3, 11, 2)).FindMisfit(_folder, [Fitting, file]);
+        var found = new PackagePlatform(Architecture.X64, new(10, 0, 1), new(3, 11, 2)).FindIncompatibility(_folder, [Fitting, file]);
 
         Assert.StartsWith(reason is null ? "fits" : $"'{file}' {reason}", found ?? "fits", StringComparison.Ordinal);
 

@@ -22,9 +22,9 @@ public sealed class NativeLibraryTests : IDisposable
     [InlineData("bin/alarm", "bin/al", false)]
     public void A_foreign_program_is_accepted_if_its_library_also_has_one_that_fits(string foreign, string fitting, bool isAccepted)
     {
-        var misfit = FindMisfit((foreign, X86), (fitting, X64));
+        var incompatibility = FindIncompatibility((foreign, X86), (fitting, X64));
 
-        Assert.Equal(isAccepted ? null : $"'{foreign}' is built for x86, but this host's CPU is x64", misfit);
+        Assert.Equal(isAccepted ? null : $"'{foreign}' is built for x86, but this host's CPU is x64", incompatibility);
     }
 
     [Theory]
@@ -34,14 +34,15 @@ public sealed class NativeLibraryTests : IDisposable
     [InlineData("b.cpython-311-x86_64-linux-gnu.so", false)]
     public void An_extension_for_another_Python_is_accepted_beside_one_that_fits(string other, bool isAccepted)
     {
-        var misfit = FindMisfit(("site-packages/p/a.cpython-312-x86_64-linux-gnu.so", X64), ($"site-packages/p/{other}", X64));
+        var incompatibility =
+            FindIncompatibility(("site-packages/p/a.cpython-312-x86_64-linux-gnu.so", X64), ($"site-packages/p/{other}", X64));
 
-        Assert.Equal(isAccepted, misfit is null);
+        Assert.Equal(isAccepted, incompatibility is null);
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
-    private string? FindMisfit(params (string Path, byte Machine)[] programs)
+    private string? FindIncompatibility(params (string Path, byte Machine)[] programs)
     {
         foreach (var (path, machine) in programs)
         {
@@ -50,6 +51,6 @@ public sealed class NativeLibraryTests : IDisposable
         }
 
         return new PackagePlatform(Architecture.X64, new(10, 0), new(3, 11, 2))
-            .FindMisfit(_folder, programs.Select(static program => program.Path));
+            .FindIncompatibility(_folder, programs.Select(static program => program.Path));
     }
 }

@@ -40,7 +40,7 @@ internal sealed class PackageHost : IAsyncDisposable
             },
             static options => options with { SkipsMissing = true, IsMissed = static _ => true },
             configure: static services =>
-                services.AddSingleton(new PackageOptions { VersionPatience = TimeSpan.Zero, UpgradeWatchSeconds = 0 }));
+                services.AddSingleton(new PackageOptions { VersionMismatchGracePeriod = TimeSpan.Zero, UpgradeWatchSeconds = 0 }));
         await host.Test.Host.WhenSettledAsync(CancellationToken.None).WaitAsync(Eventually.Limit);
         return host;
     }

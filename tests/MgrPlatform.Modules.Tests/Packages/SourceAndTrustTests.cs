@@ -19,7 +19,7 @@ public sealed class SourceAndTrustTests
         await host.RefusesAsync("module search", null, "no index is set");
         host.Package("1.9.0");
         host.Package("2.0.0-rc.1");
-        var large = host.Package("1.10.0", PackageContents.MostStoredBytes);
+        var large = host.Package("1.10.0", PackageContents.MaxStoredBytes);
         var index = Encoding.UTF8.GetString(PackageIndex.Of(host.Test.Folder).ToJson().Span).ReplaceLineEndings("\r\n");
         await File.WriteAllTextAsync(Path.Combine(host.Test.Folder, "index.json"), index, Encoding.Unicode, Token);
         await using var server = await ServeAsync(host.Test.Folder);

@@ -9,7 +9,7 @@ namespace MgrPlatform.Modules.Tests.Runtimes;
 
 public sealed class RpcConnectionTests : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(20);
     private readonly ScriptedHandler _handler = new();
     private readonly Stream _theirs;
     private readonly StreamReader _lines;
@@ -45,8 +45,8 @@ public sealed class RpcConnectionTests : IAsyncDisposable
 
         Assert.Equal("command", (string?)request["method"]);
         Assert.Equal(1, (int?)request["params"]!["x"]);
-        Assert.Equal(0, (await call.Answer.WaitAsync(Patience, TestContext.Current.CancellationToken)).GetProperty("retval").GetInt32());
-        Assert.Equal(0, connection.CallsUnderWay);
+        Assert.Equal(0, (await call.Answer.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken)).GetProperty("retval").GetInt32());
+        Assert.Equal(0, connection.CallsInFlight);
     }
 
     [Fact]
@@ -59,8 +59,8 @@ public sealed class RpcConnectionTests : IAsyncDisposable
 
         await SendAsync($$"""{"id":{{two}},"result":"b"}""", $$"""{"id":{{one}},"result":"a"}""", """{"id":99,"result":"nobody asked"}""");
 
-        Assert.Equal("a", (await first.Answer.WaitAsync(Patience, TestContext.Current.CancellationToken)).GetString());
-        Assert.Equal("b", (await second.Answer.WaitAsync(Patience, TestContext.Current.CancellationToken)).GetString());
+        Assert.Equal("a", (await first.Answer.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken)).GetString());
+        Assert.Equal("b", (await second.Answer.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken)).GetString());
         Assert.False(connection.Ended.IsCompleted);
     }
 
@@ -74,7 +74,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
             $$$$"""{"id":{{{{id}}}},"error":{"code":-32000,"message":"bad","data":{"errno":-2,"file":"module.py","line":3,"traceback":"T"}}}""");
 
         var error = await Assert.ThrowsAsync<ModuleCallException>(
-            () => call.Answer.WaitAsync(Patience, TestContext.Current.CancellationToken));
+            () => call.Answer.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken));
         Assert.Equal((-2, "bad (module.py, line 3)", "T"), (error.Errno, error.Message, error.Traceback));
     }
 
@@ -93,7 +93,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
         await SendAsync(answer);
 
         var error = await Assert.ThrowsAsync<ModuleCallException>(
-            () => call.Answer.WaitAsync(Patience, TestContext.Current.CancellationToken));
+            () => call.Answer.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken));
         Assert.Equal((errno, message), (error.Errno, error.Message));
         Assert.False(connection.Ended.IsCompleted);
     }
@@ -149,9 +149,9 @@ public sealed class RpcConnectionTests : IAsyncDisposable
         Assert.Equal(-32700, (int)(await ReadAsync())["error"]!["code"]!);
         Assert.StartsWith(
             "it sent a line that is not JSON",
-            await connection.Ended.WaitAsync(Patience, TestContext.Current.CancellationToken),
+            await connection.Ended.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken),
             StringComparison.Ordinal);
-        await Assert.ThrowsAsync<RpcException>(() => call.Answer.WaitAsync(Patience, TestContext.Current.CancellationToken));
+        await Assert.ThrowsAsync<RpcException>(() => call.Answer.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken));
     }
 
     [Fact]
@@ -185,7 +185,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
         await SendAsync(line);
 
         Assert.StartsWith(
-            reason, await connection.Ended.WaitAsync(Patience, TestContext.Current.CancellationToken), StringComparison.Ordinal);
+            reason, await connection.Ended.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -207,7 +207,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
         Assert.Equal(
             text,
             (await Assert.ThrowsAsync<ModuleCallException>(
-                () => call.Answer.WaitAsync(Patience, TestContext.Current.CancellationToken))).Message);
+                () => call.Answer.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken))).Message);
     }
 
     [Fact]
@@ -220,7 +220,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
 
         Assert.Equal(
             "it sent a line that is not JSON (it is not UTF-8)",
-            await connection.Ended.WaitAsync(Patience, TestContext.Current.CancellationToken));
+            await connection.Ended.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken));
     }
 
     [Theory]
@@ -235,7 +235,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
 
         Assert.Equal(
             "it sent a message above the limit of 1000 bytes",
-            await connection.Ended.WaitAsync(Patience, TestContext.Current.CancellationToken));
+            await connection.Ended.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken));
         Assert.Empty(_handler.Notified);
     }
 
@@ -257,7 +257,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
     [Fact]
     public async Task More_requests_than_the_limit_are_answered_EAGAIN()
     {
-        Start(new RpcLimits { RequestsUnderWay = 2 });
+        Start(new RpcLimits { RequestsInFlight = 2 });
 
         await SendAsync("""{"id":1,"method":"hold"}""", """{"id":2,"method":"hold"}""", """{"id":3,"method":"hold"}""");
         var refused = await ReadAsync();
@@ -295,12 +295,12 @@ public sealed class RpcConnectionTests : IAsyncDisposable
 
         foreach (var call in calls)
         {
-            await Assert.ThrowsAsync<RpcException>(() => call.Answer.WaitAsync(Patience, TestContext.Current.CancellationToken));
+            await Assert.ThrowsAsync<RpcException>(() => call.Answer.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken));
         }
 
-        Assert.Equal("", await connection.Ended.WaitAsync(Patience, TestContext.Current.CancellationToken));
+        Assert.Equal("", await connection.Ended.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken));
         await Assert.ThrowsAsync<RpcException>(
-            () => connection.Begin("late", static _ => { }).Answer.WaitAsync(Patience, TestContext.Current.CancellationToken));
+            () => connection.Begin("late", static _ => { }).Answer.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken));
     }
 
     [Theory]
@@ -317,7 +317,8 @@ public sealed class RpcConnectionTests : IAsyncDisposable
         }
 
         Assert.Equal(
-            "it stopped reading the manager's messages", await connection.Ended.WaitAsync(Patience, TestContext.Current.CancellationToken));
+            "it stopped reading the manager's messages",
+            await connection.Ended.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken));
     }
 
     [Fact]
@@ -349,7 +350,7 @@ public sealed class RpcConnectionTests : IAsyncDisposable
         Assert.Equal(
             -7,
             (await Assert.ThrowsAsync<ModuleCallException>(
-                () => call.Answer.WaitAsync(Patience, TestContext.Current.CancellationToken))).Errno);
+                () => call.Answer.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken))).Errno);
         await SendAsync("""{"id":1,"method":"echo","params":{"text":"still here"}}""");
         Assert.Equal("still here", (string?)(await ReadAsync())["result"]!["text"]);
     }
@@ -366,8 +367,8 @@ public sealed class RpcConnectionTests : IAsyncDisposable
 
         connection.End("it was killed");
 
-        Assert.Equal("it was killed", await connection.Ended.WaitAsync(Patience, TestContext.Current.CancellationToken));
-        await connection.DisposeAsync().AsTask().WaitAsync(Patience, TestContext.Current.CancellationToken);
+        Assert.Equal("it was killed", await connection.Ended.WaitAsync(WaitTimeout, TestContext.Current.CancellationToken));
+        await connection.DisposeAsync().AsTask().WaitAsync(WaitTimeout, TestContext.Current.CancellationToken);
     }
 
     private RpcConnection Start(RpcLimits? limits = null)
@@ -381,5 +382,5 @@ public sealed class RpcConnectionTests : IAsyncDisposable
         await _theirs.WriteAsync(Encoding.UTF8.GetBytes(string.Join('\n', lines) + "\n"), TestContext.Current.CancellationToken);
 
     private async Task<JsonObject> ReadAsync() =>
-        JsonNode.Parse((await _lines.ReadLineAsync().WaitAsync(Patience, TestContext.Current.CancellationToken))!)!.AsObject();
+        JsonNode.Parse((await _lines.ReadLineAsync().WaitAsync(WaitTimeout, TestContext.Current.CancellationToken))!)!.AsObject();
 }

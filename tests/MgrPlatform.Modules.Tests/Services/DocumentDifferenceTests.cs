@@ -75,8 +75,8 @@ public sealed class DocumentDifferenceTests
         Assert.Null(history.ChangesSince(1, second));
     }
 
-    private static string? Find(string before, string after, int most) =>
-        DocumentDifference.Find(Encoding.UTF8.GetBytes(before), Encoding.UTF8.GetBytes(after), most) is { } changes
+    private static string? Find(string before, string after, int max) =>
+        DocumentDifference.Find(Encoding.UTF8.GetBytes(before), Encoding.UTF8.GetBytes(after), max) is { } changes
             ? Encoding.UTF8.GetString(changes.Span)
             : null;
 

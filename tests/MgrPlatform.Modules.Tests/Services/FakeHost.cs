@@ -21,7 +21,7 @@ namespace MgrPlatform.Modules.Tests.Services;
 /// <summary>Agents with scripted runs over a cluster in memory and a clock that stands: no child is started.</summary>
 internal sealed class FakeHost : IRuntime, IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(20);
     private readonly string _folder = Directory.CreateTempSubdirectory("mgrp-calls-").FullName;
     private readonly ServiceProvider _services;
     private readonly Dictionary<string, Action<FakeRunner.Call>> _scripts = new(StringComparer.Ordinal);
@@ -88,7 +88,7 @@ internal sealed class FakeHost : IRuntime, IAsyncDisposable
 
     public async Task UntilAsync(ModuleAgent agent, ModuleState state)
     {
-        using var limit = new CancellationTokenSource(Patience);
+        using var limit = new CancellationTokenSource(WaitTimeout);
         await Get<HostSignals>().WhenAsync(() => agent.State == state, limit.Token);
     }
 

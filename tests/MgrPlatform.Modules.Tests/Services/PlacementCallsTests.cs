@@ -99,14 +99,14 @@ public sealed class PlacementCallsTests : IAsyncDisposable
 
         public (string Pools, int MaxDeviation, int MaxMoves) Asked { get; private set; }
 
-        public IReadOnlyList<GroupPlacement>? FindGroups(long pool, uint? seed, OsdMapDraft draft)
+        public IReadOnlyList<PlacedPg>? FindPgs(long pool, uint? seed, OsdMapDraft draft)
         {
             Draft = draft;
-            return pool == 1 ? [new GroupPlacement([0, 1], 0, [1], 1), new GroupPlacement([], -1, [], -1)] : null;
+            return pool == 1 ? [new PlacedPg([0, 1], 0, [1], 1), new PlacedPg([], -1, [], -1)] : null;
         }
 
         public PlacementPage? FindPage(long pool, uint first, OsdMapDraft draft) =>
-            new(20, [new GroupPlacement([3, 2], 3, [3, 2], 3), .. FindGroups(pool, null, draft)!]);
+            new(20, [new PlacedPg([3, 2], 3, [3, 2], 3), .. FindPgs(pool, null, draft)!]);
 
         public UpmapPlan Balance(
             IReadOnlyCollection<string> pools, int maxDeviation, int maxMoves, OsdMapDraft draft, CancellationToken cancellationToken)

@@ -15,10 +15,10 @@ public sealed class ClientInboxTests
         var inbox = New();
         for (var i = 0; i < 10; i++)
         {
-            await inbox.PostAsync(_greedy, Said(_greedy), size: 1);
+            await inbox.PostAsync(_greedy, MessageFrom(_greedy), size: 1);
         }
 
-        await inbox.PostAsync(_modest, Said(_modest), size: 1);
+        await inbox.PostAsync(_modest, MessageFrom(_modest), size: 1);
         inbox.Post(_modest, new MonitorInput.ClientClosed(_modest.Id));
 
         Assert.Equal([1, 2, 1, 2, 1, 1, 1, 1, 1, 1, 1, 1], TakeAll(inbox));
@@ -32,11 +32,11 @@ public sealed class ClientInboxTests
         var inbox = New(perClient: 4);
         for (var i = 0; i < 4; i++)
         {
-            await inbox.PostAsync(_greedy, Said(_greedy), size: 1);
+            await inbox.PostAsync(_greedy, MessageFrom(_greedy), size: 1);
         }
 
-        var waiting = inbox.PostAsync(_greedy, Said(_greedy), size: 1).AsTask();
-        Assert.True(inbox.PostAsync(_modest, Said(_modest), size: 1).AsTask().IsCompletedSuccessfully);
+        var waiting = inbox.PostAsync(_greedy, MessageFrom(_greedy), size: 1).AsTask();
+        Assert.True(inbox.PostAsync(_modest, MessageFrom(_modest), size: 1).AsTask().IsCompletedSuccessfully);
         Assert.False(waiting.IsCompleted);
 
         Take(inbox, 3);
@@ -48,9 +48,9 @@ public sealed class ClientInboxTests
     public async Task All_together_hold_no_more_bytes_than_the_limit_but_one_message_may_be_larger()
     {
         var inbox = New(bytes: 100);
-        await inbox.PostAsync(_greedy, Said(_greedy), size: 1000);
+        await inbox.PostAsync(_greedy, MessageFrom(_greedy), size: 1000);
 
-        var waiting = inbox.PostAsync(_modest, Said(_modest), size: 1).AsTask();
+        var waiting = inbox.PostAsync(_modest, MessageFrom(_modest), size: 1).AsTask();
         Assert.False(waiting.IsCompleted);
 
         Take(inbox, 1);
@@ -62,16 +62,16 @@ public sealed class ClientInboxTests
     public async Task Nobody_waits_for_an_inbox_that_is_closed()
     {
         var inbox = New(messages: 2, perClient: 1);
-        await inbox.PostAsync(_greedy, Said(_greedy), size: 1);
-        var full = inbox.PostAsync(_greedy, Said(_greedy), size: 1).AsTask();
-        await inbox.PostAsync(_modest, Said(_modest), size: 1);
+        await inbox.PostAsync(_greedy, MessageFrom(_greedy), size: 1);
+        var full = inbox.PostAsync(_greedy, MessageFrom(_greedy), size: 1).AsTask();
+        await inbox.PostAsync(_modest, MessageFrom(_modest), size: 1);
         var third = new ClientLane(3);
-        var inLine = inbox.PostAsync(third, Said(third), size: 1).AsTask();
+        var inLine = inbox.PostAsync(third, MessageFrom(third), size: 1).AsTask();
 
         inbox.Close();
 
         await Task.WhenAll(full, inLine).WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
-        Assert.True(inbox.PostAsync(_greedy, Said(_greedy), size: 1).AsTask().IsCompletedSuccessfully);
+        Assert.True(inbox.PostAsync(_greedy, MessageFrom(_greedy), size: 1).AsTask().IsCompletedSuccessfully);
         Assert.False(inbox.TryTake(out _));
     }
 
@@ -108,7 +108,7 @@ public sealed class ClientInboxTests
         Assert.True(inbox.IsEmpty);
     }
 
-    private static MonitorInput.ClientMessage Said(ClientLane lane) => new(lane.Id, new Wire.Messages.Mon.MMonGetMap(), 0);
+    private static MonitorInput.ClientMessage MessageFrom(ClientLane lane) => new(lane.Id, new Wire.Messages.Mon.MMonGetMap(), 0);
 
     private static void Take(ClientInbox inbox, int count)
     {

@@ -21,7 +21,7 @@ namespace MgrPlatform.Monitor.Tests.Daemon;
 public sealed class LeaderForwarderTests
 {
     private readonly MonitorContext _peon;
-    private readonly LeaderForwarder _desk;
+    private readonly LeaderForwarder _forwarder;
     private long _connections;
 
     public LeaderForwarderTests()
@@ -36,7 +36,7 @@ public sealed class LeaderForwarderTests
             Leader = 0,
             Quorum = [0, 1],
         };
-        _desk = new LeaderForwarder(_peon);
+        _forwarder = new LeaderForwarder(_peon);
     }
 
     private List<MForward> Sent =>
@@ -48,14 +48,14 @@ public sealed class LeaderForwarderTests
         const int Requests = 10_000;
         for (var i = 0; i < Requests; i++)
         {
-            _desk.Forward(Request(new MMonCommand(0, TestCluster.Fsid, ["{}"])));
+            _forwarder.Forward(Request(new MMonCommand(0, TestCluster.Fsid, ["{}"])));
         }
 
-        Assert.Equal(LeaderForwarder.MostUnderWay, Sent.Count);
+        Assert.Equal(LeaderForwarder.MaxInFlight, Sent.Count);
         for (var i = 0; i < Requests; i++)
         {
             var forward = (MForward)((MonitorEffect.SendToMonitor)_peon.Effects[i]).Message;
-            _desk.OnRoute(new MRoute(forward.ForwardId, null, 0));
+            _forwarder.OnRoute(new MRoute(forward.ForwardId, null, 0));
         }
 
         Assert.Equal(Requests, Sent.Count);
@@ -64,12 +64,12 @@ public sealed class LeaderForwarderTests
     [Fact]
     public void Reports_that_the_leader_keeps_without_an_answer_hold_no_command_up()
     {
-        for (var i = 0; i < LeaderForwarder.MostUnderWay; i++)
+        for (var i = 0; i < LeaderForwarder.MaxInFlight; i++)
         {
-            _desk.Forward(Request(new MOSDFailure(1, TestCluster.Fsid, i, TestCluster.Address(9), 1, OsdFailureFlags.Failed, 30)));
+            _forwarder.Forward(Request(new MOSDFailure(1, TestCluster.Fsid, i, TestCluster.Address(9), 1, OsdFailureFlags.Failed, 30)));
         }
 
-        _desk.Forward(Request(new MMonCommand(0, TestCluster.Fsid, ["{}"])));
+        _forwarder.Forward(Request(new MMonCommand(0, TestCluster.Fsid, ["{}"])));
 
         Assert.Equal(MessageType.MonCommand, Sent[^1].Request.Type);
     }

@@ -148,7 +148,7 @@ public sealed class QuorumTests
         cluster.Until(() => cluster.Monitors.Values.All(static monitor => monitor.Context.IsReadable));
         var writer = cluster.Connect("a");
         var client = cluster.Connect("b");
-        var heard = client.Received.Count;
+        var seen = client.Received.Count;
 
         writer.Ask(new Dictionary<string, object> { ["prefix"] = "config-key set", ["key"] = "k", ["val"] = "v" });
         cluster.Settle(() => !cluster.Monitors["b"].Context.IsReadable);
@@ -160,10 +160,10 @@ public sealed class QuorumTests
                 ["monmap"] = new(0, SubscriptionFlags.None)
             },
             "host"));
-        cluster.Settle(() => client.Received.Count == heard + 2);
+        cluster.Settle(() => client.Received.Count == seen + 2);
 
-        Assert.Single(client.Received.Skip(heard).OfType<MConfig>());
-        Assert.Single(client.Received.Skip(heard).OfType<MMonMap>());
+        Assert.Single(client.Received.Skip(seen).OfType<MConfig>());
+        Assert.Single(client.Received.Skip(seen).OfType<MMonMap>());
     }
 
     [Fact]

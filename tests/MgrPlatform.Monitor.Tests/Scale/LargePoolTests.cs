@@ -62,12 +62,12 @@ public sealed class LargePoolTests : IDisposable
         var atPeons = osds.Osds.Where(static osd => osd.Monitor != "a").ToList();
         var acknowledged = Acknowledge(atPeons);
         osds.Cluster.Settle();
-        Assert.True(osds.Service.PendingCreations.Groups.Count < 64);
+        Assert.True(osds.Service.PendingCreations.Pgs.Count < 64);
 
         osds.Cluster.Kill("a");
         osds.Cluster.Pass(TimeSpan.FromSeconds(5));
 
-        Assert.Equal(64 - acknowledged.Count, osds.Service.PendingCreations.Groups.Count);
+        Assert.Equal(64 - acknowledged.Count, osds.Service.PendingCreations.Pgs.Count);
     }
 
     /// <summary>
@@ -79,7 +79,7 @@ public sealed class LargePoolTests : IDisposable
     {
         var cluster = OpenSample("half-created-pool.db.gz");
         var service = cluster.Leader.Service<OsdMapService>();
-        var missing = service.PendingCreations.Groups.Keys.ToHashSet();
+        var missing = service.PendingCreations.Pgs.Keys.ToHashSet();
         Assert.InRange(missing.Count, 3500, 4700);
         var before = service.Map;
         var osds = Enumerable.Range(0, 100).Where(before.IsUp).Select(osd => Subscribe(cluster, osd, before.Client.ClientAddresses[osd]))

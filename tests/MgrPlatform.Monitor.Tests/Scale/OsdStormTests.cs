@@ -24,8 +24,8 @@ public sealed class OsdStormTests
     {
         var osds = new ManyOsds(200).BootAll();
         var (epoch, election) = (osds.Map.Epoch, osds.Cluster.Leader.Context.ElectionEpoch);
-        var mostSent = 0;
-        osds.Cluster.OnStep = (_, effects) => mostSent = Math.Max(mostSent, effects.OfType<MonitorEffect.Send>().Count());
+        var maxSent = 0;
+        osds.Cluster.OnStep = (_, effects) => maxSent = Math.Max(maxSent, effects.OfType<MonitorEffect.Send>().Count());
 
         for (var target = 140; target < 200; target++)
         {
@@ -39,7 +39,7 @@ public sealed class OsdStormTests
         Assert.Equal(Enumerable.Range(0, 140), Enumerable.Range(0, 200).Where(osds.Map.IsUp));
         Assert.Equal((epoch + 1, election), (osds.Map.Epoch, osds.Cluster.Leader.Context.ElectionEpoch));
         Assert.All(osds.Osds.Take(100), static reporter => Assert.InRange(reporter.All<MOSDMap>().Count, 60, 61));
-        Assert.InRange(mostSent, 1, MessagesPerStep + 100);
+        Assert.InRange(maxSent, 1, MessagesPerStep + 100);
         var log = osds.Cluster.Leader.Service<LogService>().Recent;
         Assert.Single(log, static entry => entry.Message.StartsWith("osd.150 failed", StringComparison.Ordinal));
     }
@@ -186,19 +186,19 @@ public sealed class OsdStormTests
         var subscribers = Enumerable.Range(0, 5).Select(_ => cluster.Connect("a")).ToList();
         subscribers.ForEach(static subscriber => subscriber.Subscribe("kv:k"));
         cluster.Leader.Core.Pressure = new Overloaded();
-        var mostReplies = 0;
+        var maxReplies = 0;
         var allReplies = 0;
         cluster.OnStep = (monitor, effects) =>
         {
             var replies = effects.Count(static effect => effect is MonitorEffect.SendToMonitor { Message: MRoute });
-            (mostReplies, allReplies) = (Math.Max(mostReplies, replies), allReplies + replies);
+            (maxReplies, allReplies) = (Math.Max(maxReplies, replies), allReplies + replies);
         };
 
         var asked = Enumerable.Range(0, 30).Select(i => client.Ask(new { prefix = "config-key set", key = "k", val = $"{i}" })).ToList();
         cluster.Until(() => asked.TrueForAll(id => client.Answer(id) is { Result: 0 }));
         cluster.Pass(TimeSpan.FromSeconds(1));
 
-        Assert.Equal((1, 30), (mostReplies, allReplies));
+        Assert.Equal((1, 30), (maxReplies, allReplies));
         Assert.Equal("29", client.Run("config-key get", "key", "k").Output);
         Assert.All(subscribers, static subscriber =>
             Assert.Equal("29"u8.ToArray(), subscriber.All<Wire.Messages.Mon.MKVData>()[^1].Values["k"]));
@@ -209,7 +209,7 @@ public sealed class OsdStormTests
     {
         var lane = new RequestLane();
         List<Message> sent = [];
-        var replies = Enumerable.Range(0, LeaderForwarder.MostUnderWay).Select(static id => new MRoute((ulong)id, null, 0)).ToList();
+        var replies = Enumerable.Range(0, LeaderForwarder.MaxInFlight).Select(static id => new MRoute((ulong)id, null, 0)).ToList();
         replies.ForEach(lane.Add);
 
         lane.Drain(held: 0, static _ => false);

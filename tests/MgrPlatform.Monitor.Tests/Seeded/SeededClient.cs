@@ -17,7 +17,7 @@ internal sealed class SeededClient(SeededCluster cluster, int number)
 {
     private const int KeyNotFound = -2;
     private static readonly string[] Keys = ["alpha", "beta", "gamma"];
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(2);
 
     private readonly Dictionary<long, TimeSpan> _lastArrival = [];
     private SeededMonitor? _monitor;
@@ -125,7 +125,7 @@ internal sealed class SeededClient(SeededCluster cluster, int number)
     private void Ask()
     {
         var attempt = ++_attempt;
-        cluster.Events.After(Patience, () => GiveUpOn(attempt));
+        cluster.Events.After(CommandTimeout, () => GiveUpOn(attempt));
         if (_monitor is not { } monitor)
         {
             monitor = cluster.Monitors[cluster.Random.Next(cluster.Monitors.Count)];

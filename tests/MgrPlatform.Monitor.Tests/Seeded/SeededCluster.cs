@@ -80,7 +80,7 @@ internal sealed class SeededCluster
 
     public long NewConnection() => ++_connections;
 
-    public TimeSpan Between(double least, double most) => TimeSpan.FromMilliseconds(least + (Random.NextDouble() * (most - least)));
+    public TimeSpan Between(double min, double max) => TimeSpan.FromMilliseconds(min + (Random.NextDouble() * (max - min)));
 
     public bool Chance(double chance) => Random.NextDouble() < chance;
 

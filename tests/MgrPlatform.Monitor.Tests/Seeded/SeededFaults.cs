@@ -21,9 +21,9 @@ internal sealed class SeededFaults(SeededCluster cluster, IReadOnlyList<SeededCl
     public void End()
     {
         _isOver = true;
-        foreach (var mend in _mends.ToList())
+        foreach (var repair in _mends.ToList())
         {
-            mend();
+            repair();
         }
 
         cluster.Monitors.ForEach(cluster.Start);
@@ -39,7 +39,7 @@ internal sealed class SeededFaults(SeededCluster cluster, IReadOnlyList<SeededCl
         {
             case 0 or 1:
                 cluster.Kill(victim);
-                MendAfter(cluster.Between(50, 6000), () => cluster.Start(victim));
+                RepairAfter(cluster.Between(50, 6000), () => cluster.Start(victim));
                 break;
             case 2:
                 cluster.StandStill(victim, cluster.Between(50, 4000));
@@ -71,7 +71,7 @@ internal sealed class SeededFaults(SeededCluster cluster, IReadOnlyList<SeededCl
             cluster.Block(from, to);
         }
 
-        MendAfter(cluster.Between(100, 6000), () =>
+        RepairAfter(cluster.Between(100, 6000), () =>
         {
             foreach (var (from, to) in ways)
             {
@@ -80,7 +80,7 @@ internal sealed class SeededFaults(SeededCluster cluster, IReadOnlyList<SeededCl
         });
     }
 
-    private void MendAfter(TimeSpan time, Action mend)
+    private void RepairAfter(TimeSpan time, Action repair)
     {
         _mends.Add(Once);
         cluster.Events.After(time, Once);
@@ -89,7 +89,7 @@ internal sealed class SeededFaults(SeededCluster cluster, IReadOnlyList<SeededCl
         {
             if (_mends.Remove(Once))
             {
-                mend();
+                repair();
             }
         }
     }

@@ -14,7 +14,7 @@ public sealed class SeededWritesTests(ITestOutputHelper output)
     private const int Seeds = 10;
     private const int Clients = 4;
     private static readonly TimeSpan Disturbed = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan Mended = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Repaired = TimeSpan.FromSeconds(30);
 
     [Fact]
     public void Whatever_breaks_a_write_is_done_once_and_every_key_is_linearizable()
@@ -56,9 +56,9 @@ public sealed class SeededWritesTests(ITestOutputHelper output)
         cluster.Run(Disturbed);
         faults.End();
         clients.ForEach(static client => client.IsPatient = true);
-        cluster.Run(Mended);
+        cluster.Run(Repaired);
         clients.ForEach(static client => client.IsStopped = true);
-        cluster.Run(Mended);
+        cluster.Run(Repaired);
         operations += clients.Sum(static client => client.Done);
         faultCount += faults.Count;
         if (cluster.Errors.Count > 0)

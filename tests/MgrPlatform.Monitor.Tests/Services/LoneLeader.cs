@@ -142,7 +142,7 @@ internal sealed class LoneLeader
             }
 
             outcome.Finish?.Invoke();
-            if (!outcome.StartsAnew)
+            if (!outcome.Restarts)
             {
                 break;
             }

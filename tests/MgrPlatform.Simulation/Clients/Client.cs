@@ -9,7 +9,7 @@ namespace MgrPlatform.Simulation.Clients;
 public sealed class Client(int number, Cluster cluster, Randomness random)
 {
     private static readonly string[] Keys = ["alpha", "beta", "gamma", "delta"];
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1.5);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(1.5);
     private HistoryEntry? _current;
     private ClientRequest? _request;
     private long _operations;
@@ -76,7 +76,7 @@ public sealed class Client(int number, Cluster cluster, Randomness random)
         var request = _request! with { Attempt = _request.Attempt + 1 };
         _request = request;
         cluster.SendFromClient(random.Pick([.. cluster.Members.Where(static member => !member.IsRemoved)]), request, Refused);
-        cluster.Events.After(Patience, () => GiveUpOn(request));
+        cluster.Events.After(WaitTimeout, () => GiveUpOn(request));
     }
 
     /// <summary>Nobody listens there.</summary>

@@ -7,7 +7,7 @@ namespace MgrPlatform.Simulation.Faults;
 /// <summary>What an operator does to the members, and what may happen to their stores.</summary>
 public sealed partial class FaultPlanner
 {
-    private const int MostMembers = 5;
+    private const int MaxMembers = 5;
 
     private string WipeStore(MemberProcess victim)
     {
@@ -31,7 +31,7 @@ public sealed partial class FaultPlanner
     private string AddMember()
     {
         var names = cluster.NewestMap.Members.Count;
-        if (names >= MostMembers || cluster.Leader is null)
+        if (names >= MaxMembers || cluster.Leader is null)
         {
             return "";
         }
@@ -39,7 +39,7 @@ public sealed partial class FaultPlanner
         var process = cluster.Members.FirstOrDefault(static member => member.IsRemoved);
         if (process is null)
         {
-            if (cluster.Members.Count >= MostMembers + 2)
+            if (cluster.Members.Count >= MaxMembers + 2)
             {
                 return "";
             }

@@ -38,9 +38,9 @@ public sealed partial class FaultPlanner(Cluster cluster, SimulationOptions opti
     public void HealAll()
     {
         _isOver = true;
-        foreach (var mend in _mends.ToList())
+        foreach (var repair in _mends.ToList())
         {
-            mend();
+            repair();
         }
 
         _mends.Clear();
@@ -158,7 +158,7 @@ public sealed partial class FaultPlanner(Cluster cluster, SimulationOptions opti
     {
         var wasRunning = victim.IsRunning;
         victim.Pause();
-        MendAfter(random.Skewed(TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(4)), victim.Resume);
+        RepairAfter(random.Skewed(TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(4)), victim.Resume);
         return wasRunning ? "pause" : "";
     }
 
@@ -205,14 +205,14 @@ public sealed partial class FaultPlanner(Cluster cluster, SimulationOptions opti
     private string SlowDisk(MemberProcess victim)
     {
         victim.DiskSlowness = random.Pick([10, 100, 1000]);
-        MendAfter(random.Between(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(10)), () => victim.DiskSlowness = 1);
+        RepairAfter(random.Between(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(10)), () => victim.DiskSlowness = 1);
         return "slow disk";
     }
 
     private string FullDisk(MemberProcess victim)
     {
         victim.IsDiskFull = true;
-        MendAfter(random.Between(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(6)), () =>
+        RepairAfter(random.Between(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(6)), () =>
         {
             victim.IsDiskFull = false;
             victim.Start();
@@ -228,7 +228,7 @@ public sealed partial class FaultPlanner(Cluster cluster, SimulationOptions opti
         }
 
         victim.BeginLying();
-        MendAfter(random.Between(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(4)), () =>
+        RepairAfter(random.Between(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(4)), () =>
         {
             if (random.Chance(0.7) && victim.IsDiskLying)
             {
@@ -268,7 +268,7 @@ public sealed partial class FaultPlanner(Cluster cluster, SimulationOptions opti
             foreach (var other in rest)
             {
                 other.Crash();
-                MendAfter(random.Between(TimeSpan.FromSeconds(3), TimeSpan.FromSeconds(8)), other.Start);
+                RepairAfter(random.Between(TimeSpan.FromSeconds(3), TimeSpan.FromSeconds(8)), other.Start);
             }
 
             victim.Wipe();
@@ -318,7 +318,7 @@ public sealed partial class FaultPlanner(Cluster cluster, SimulationOptions opti
         cluster.Network.Duplication = random.Pick([0, 0.01]);
         cluster.Network.Replay = random.Pick([0, 0.02]);
         victim.NetworkSlowness = random.Pick([1, 10, 40]);
-        MendAfter(random.Between(TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(12)), () =>
+        RepairAfter(random.Between(TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(12)), () =>
         {
             cluster.Network.Loss = 0;
             cluster.Network.Duplication = 0;
@@ -338,7 +338,7 @@ public sealed partial class FaultPlanner(Cluster cluster, SimulationOptions opti
             cluster.Network.Block(from, to);
         }
 
-        MendAfter(time, () =>
+        RepairAfter(time, () =>
         {
             foreach (var (from, to) in directions)
             {
@@ -348,17 +348,17 @@ public sealed partial class FaultPlanner(Cluster cluster, SimulationOptions opti
         return directions.Count > 0 ? name : "";
     }
 
-    private void RestartLater(MemberProcess member, TimeSpan most) =>
-        MendAfter(random.Skewed(TimeSpan.FromMilliseconds(20), most), member.Start);
+    private void RestartLater(MemberProcess member, TimeSpan max) =>
+        RepairAfter(random.Skewed(TimeSpan.FromMilliseconds(20), max), member.Start);
 
     /// <summary>It may die at any time from now on: see that it is up in the end.</summary>
-    private void AgainLater(MemberProcess member, TimeSpan after) => MendAfter(after, () =>
+    private void AgainLater(MemberProcess member, TimeSpan after) => RepairAfter(after, () =>
     {
         member.Disarm();
         member.Start();
     });
 
-    private void MendAfter(TimeSpan delay, Action mend)
+    private void RepairAfter(TimeSpan delay, Action repair)
     {
         var isDone = false;
         void Once()
@@ -366,7 +366,7 @@ public sealed partial class FaultPlanner(Cluster cluster, SimulationOptions opti
             if (!isDone)
             {
                 isDone = true;
-                mend();
+                repair();
             }
         }
 

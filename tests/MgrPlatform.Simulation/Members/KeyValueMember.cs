@@ -22,7 +22,7 @@ public sealed class KeyValueMember : ISimulatedMember
     private readonly QuorumMachine _machine;
     private readonly List<QuorumEffect> _effects = [];
     private readonly Queue<QuorumInput> _inputs = [];
-    private readonly Dictionary<long, WriteUnderWay> _underWay = [];
+    private readonly Dictionary<long, WriteInFlight> _inFlight = [];
     private readonly Dictionary<(int Client, long Id), long> _tickets = [];
     private readonly SortedDictionary<(int Client, long Id), ClientRequest> _own = []; // From our clients, to be answered.
     private readonly List<ClientRequest> _reads = [];
@@ -30,7 +30,7 @@ public sealed class KeyValueMember : ISimulatedMember
     // Came to a leader that does not know yet what was done before it.
     private readonly List<(ClientRequest Request, string Origin)> _early = [];
     private long _nextTicket;
-    private bool _isMapUnderWay;
+    private bool _isMapInFlight;
     private bool _isStepping;
     private TimeSpan _now;
 
@@ -42,7 +42,7 @@ public sealed class KeyValueMember : ISimulatedMember
         View = new KeyValueView(_machine, () => _own.Count + _reads.Count, setup);
     }
 
-    private sealed record WriteUnderWay(ClientRequest? Request, List<string> Origins);
+    private sealed record WriteInFlight(ClientRequest? Request, List<string> Origins);
 
     public MemberView View { get; }
 
@@ -307,13 +307,13 @@ public sealed class KeyValueMember : ISimulatedMember
 
         if (_tickets.TryGetValue((request.Client, request.Id), out var known))
         {
-            _underWay[known].Origins.Add(origin);
-            _underWay[known] = _underWay[known] with { Request = request };
+            _inFlight[known].Origins.Add(origin);
+            _inFlight[known] = _inFlight[known] with { Request = request };
             return;
         }
 
         var ticket = ++_nextTicket;
-        _underWay[ticket] = new WriteUnderWay(request, [origin]);
+        _inFlight[ticket] = new WriteInFlight(request, [origin]);
         _tickets[(request.Client, request.Id)] = ticket;
         var value = new StoreTransactionBuilder();
         if (request.Kind == OperationKind.Set)
@@ -331,14 +331,14 @@ public sealed class KeyValueMember : ISimulatedMember
 
     private void OnFinished(QuorumEffect.ProposalFinished finished)
     {
-        if (!_underWay.Remove(finished.Ticket, out var write))
+        if (!_inFlight.Remove(finished.Ticket, out var write))
         {
             return;
         }
 
         if (write.Request is not { } request)
         {
-            _isMapUnderWay = false;
+            _isMapInFlight = false;
             return;
         }
 
@@ -391,14 +391,14 @@ public sealed class KeyValueMember : ISimulatedMember
     private void ProposeMap(IEnumerable<QuorumMember> members)
     {
         var map = VirtualCodec.Map(_machine.Map.Epoch + 1, members, _machine.Map.PrefersConnected, _machine.Map.DisallowedLeaders);
-        if (_isMapUnderWay || map.Members.Count == 0)
+        if (_isMapInFlight || map.Members.Count == 0)
         {
             return;
         }
 
-        _isMapUnderWay = true;
+        _isMapInFlight = true;
         var ticket = ++_nextTicket;
-        _underWay[ticket] = new WriteUnderWay(null, []);
+        _inFlight[ticket] = new WriteInFlight(null, []);
         _inputs.Enqueue(new QuorumInput.Proposed(
             ticket,
             new StoreTransactionBuilder()

@@ -420,8 +420,8 @@ public sealed class MemberProcess(string name, int index, Cluster cluster, Rando
         _isSyncing = true;
         var life = _life;
         var number = _lastDurable;
-        var most = random.Chance(0.01) ? TimeSpan.FromMilliseconds(200) : TimeSpan.FromMilliseconds(4);
-        var delay = random.Skewed(TimeSpan.FromMicroseconds(200), most) * DiskSlowness;
+        var max = random.Chance(0.01) ? TimeSpan.FromMilliseconds(200) : TimeSpan.FromMilliseconds(4);
+        var delay = random.Skewed(TimeSpan.FromMicroseconds(200), max) * DiskSlowness;
         cluster.Events.After(delay > SlowestSync ? SlowestSync : delay, () =>
         {
             if (life != _life || _hasDiskFailed)

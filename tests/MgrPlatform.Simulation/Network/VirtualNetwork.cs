@@ -31,9 +31,9 @@ public sealed class VirtualNetwork(Cluster cluster, EventQueue events, Randomnes
     /// <summary>Chance that a message comes once more, much later, whatever has come since.</summary>
     public double Replay { get; set; }
 
-    public TimeSpan LeastDelay { get; set; } = TimeSpan.FromMicroseconds(100);
+    public TimeSpan MinDelay { get; set; } = TimeSpan.FromMicroseconds(100);
 
-    public TimeSpan MostDelay { get; set; } = TimeSpan.FromMilliseconds(5);
+    public TimeSpan MaxDelay { get; set; } = TimeSpan.FromMilliseconds(5);
 
     public long Sent { get; private set; }
 
@@ -60,7 +60,7 @@ public sealed class VirtualNetwork(Cluster cluster, EventQueue events, Randomnes
         var copies = Duplication > 0 && random.Chance(Duplication) ? 2 : 1;
         for (var copy = 0; copy < copies; copy++)
         {
-            var delay = random.Skewed(LeastDelay, MostDelay) * (from.NetworkSlowness + to.NetworkSlowness);
+            var delay = random.Skewed(MinDelay, MaxDelay) * (from.NetworkSlowness + to.NetworkSlowness);
             var arrival = events.Now + delay + (cluster.Hardware?.LinkDelay(from, to) ?? TimeSpan.Zero);
             if (arrival <= direction.LastArrival)
             {
@@ -75,7 +75,7 @@ public sealed class VirtualNetwork(Cluster cluster, EventQueue events, Randomnes
         if (Replay > 0 && random.Chance(Replay))
         {
             var generation = direction.Generation;
-            events.After(random.Skewed(LeastDelay, TimeSpan.FromSeconds(10)), () => Arrive(from, to, direction, generation, message));
+            events.After(random.Skewed(MinDelay, TimeSpan.FromSeconds(10)), () => Arrive(from, to, direction, generation, message));
         }
     }
 
@@ -84,8 +84,8 @@ public sealed class VirtualNetwork(Cluster cluster, EventQueue events, Randomnes
     {
         Of(one, other).Generation++;
         Of(other, one).Generation++;
-        Tell(one, other);
-        Tell(other, one);
+        Notify(one, other);
+        Notify(other, one);
     }
 
     /// <summary>The process of a member died: its peers mostly hear it at once.</summary>
@@ -97,7 +97,7 @@ public sealed class VirtualNetwork(Cluster cluster, EventQueue events, Randomnes
             Of(other, dead).Generation++;
             if (Of(dead, other).Blocks == 0)
             {
-                Tell(other, dead);
+                Notify(other, dead);
             }
         }
     }
@@ -134,7 +134,7 @@ public sealed class VirtualNetwork(Cluster cluster, EventQueue events, Randomnes
         {
             if (random.Chance(0.5))
             {
-                Tell(from, to); // Refused.
+                Notify(from, to); // Refused.
             }
 
             return;
@@ -148,16 +148,16 @@ public sealed class VirtualNetwork(Cluster cluster, EventQueue events, Randomnes
         to.Deliver(1, Kind(message), life => life.Receive(from.Address, message, to.LocalTime));
     }
 
-    private void Tell(MemberProcess who, MemberProcess peer)
+    private void Notify(MemberProcess who, MemberProcess peer)
     {
         if (random.Chance(0.1))
         {
             return;
         }
 
-        var most = random.Chance(0.2) ? TimeSpan.FromSeconds(3) : TimeSpan.FromMilliseconds(3);
+        var max = random.Chance(0.2) ? TimeSpan.FromSeconds(3) : TimeSpan.FromMilliseconds(3);
         events.After(
-            random.Skewed(LeastDelay, most),
+            random.Skewed(MinDelay, max),
             () => who.Deliver(2, peer.Index, life => life.ConnectionReset(peer.Address, who.LocalTime)));
     }
 

@@ -23,14 +23,14 @@ public sealed class Randomness(ulong seed)
 
     public bool Chance(double probability) => Fraction() < probability;
 
-    public TimeSpan Between(TimeSpan least, TimeSpan most) => least + ((most - least) * Fraction());
+    public TimeSpan Between(TimeSpan min, TimeSpan max) => min + ((max - min) * Fraction());
 
     /// <summary>Mostly near the least, seldom near the most: as delays are.</summary>
-    public TimeSpan Skewed(TimeSpan least, TimeSpan most)
+    public TimeSpan Skewed(TimeSpan min, TimeSpan max)
     {
         var fraction = Fraction();
         fraction *= fraction;
-        return least + ((most - least) * fraction * fraction);
+        return min + ((max - min) * fraction * fraction);
     }
 
     public T Pick<T>(IReadOnlyList<T> items) => items[Below(items.Count)];

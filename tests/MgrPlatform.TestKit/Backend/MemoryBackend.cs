@@ -224,9 +224,9 @@ public sealed class MemoryBackend : IModuleBackend
     }
 
     /// <summary>Waits until something that the host did makes <paramref name="condition"/> true.</summary>
-    public async Task UntilAsync(Func<MemoryBackend, bool> condition, string what, TimeSpan patience)
+    public async Task UntilAsync(Func<MemoryBackend, bool> condition, string what, TimeSpan timeout)
     {
-        using var limit = new CancellationTokenSource(patience);
+        using var limit = new CancellationTokenSource(timeout);
         while (true)
         {
             var changed = Volatile.Read(ref _changed).Task;
@@ -241,7 +241,7 @@ public sealed class MemoryBackend : IModuleBackend
             }
             catch (OperationCanceledException)
             {
-                throw new TimeoutException($"after {patience.TotalSeconds:0} s still not: {what}");
+                throw new TimeoutException($"after {timeout.TotalSeconds:0} s still not: {what}");
             }
         }
     }

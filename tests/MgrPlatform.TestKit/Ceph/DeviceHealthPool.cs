@@ -5,7 +5,7 @@ namespace MgrPlatform.TestKit.Ceph;
 /// <summary>The pool that ceph-mgr's module devicehealth makes for itself when it finds OSDs enough.</summary>
 public static class DeviceHealthPool
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>
     /// The module looks at each new map, and misses the one that shows the OSDs when it is loaded later than that: so it is given one
@@ -18,7 +18,7 @@ public static class DeviceHealthPool
         return Eventually.SeeAsync(
             async () =>
             {
-                if (sinceMap.Elapsed > Patience)
+                if (sinceMap.Elapsed > WaitTimeout)
                 {
                     await ask("osd set nodeep-scrub");
                     await ask("osd unset nodeep-scrub");

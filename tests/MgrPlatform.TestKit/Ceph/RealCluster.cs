@@ -78,7 +78,7 @@ public sealed class RealCluster : IAsyncDisposable
 
     /// <summary>Runs Ceph's CLI of this cluster's release as client.admin.</summary>
     public Task<CephRun> CephAsync(IEnumerable<string> words, ReadOnlyMemory<byte> input, CancellationToken cancellationToken) =>
-        OfficialTool.RunAsync(_installation, PathInside("ceph.conf"), words, input, cancellationToken);
+        CephCli.RunAsync(_installation, PathInside("ceph.conf"), words, input, cancellationToken);
 
     /// <inheritdoc cref="CephAsync(IEnumerable{string}, ReadOnlyMemory{byte}, CancellationToken)"/>
     public Task<CephRun> CephAsync(string words, CancellationToken cancellationToken) =>
@@ -97,7 +97,7 @@ public sealed class RealCluster : IAsyncDisposable
         () => CephAsync(words, cancellationToken), static run => run.ExitCode == 0, $"'{words}' succeeds", cancellationToken);
 
     /// <summary>Retries Ceph's CLI until its output matches a regular expression.</summary>
-    public Task<string> UntilSaysAsync(string words, string pattern, CancellationToken cancellationToken) => Eventually.SeeAsync(
+    public Task<string> UntilOutputAsync(string words, string pattern, CancellationToken cancellationToken) => Eventually.SeeAsync(
         async () => await CephAsync(words, cancellationToken) is var run && run.ExitCode == 0 ? run.Text : run.Everything,
         text => Regex.IsMatch(text, pattern, RegexOptions.Singleline),
         $"'{words}' says /{pattern}/",
@@ -189,11 +189,11 @@ public sealed class RealCluster : IAsyncDisposable
 
         await Eventually.SeeAsync(
             async () => (Pools: await AskAsync("osd pool ls detail -f json", cancellationToken),
-                Groups: await AskAsync("pg stat", cancellationToken)),
+                Pgs: await AskAsync("pg stat", cancellationToken)),
             seen => JsonElement.Parse(seen.Pools).EnumerateArray().ToArray() is var pools
                 && pools.All(static pool => pool.GetProperty("application_metadata").GetPropertyCount() > 0)
                 && pools.Sum(static pool => pool.GetProperty("pg_num").GetInt32()) is var groups
-                && seen.Groups.StartsWith($"{groups} pgs: {groups} active+clean;", StringComparison.Ordinal),
+                && seen.Pgs.StartsWith($"{groups} pgs: {groups} active+clean;", StringComparison.Ordinal),
             "each pool has its application, and all groups are clean",
             cancellationToken);
         await UntilCleanAsync(cancellationToken);

@@ -16,7 +16,7 @@ namespace MgrPlatform.TestKit.Hosting;
 /// <summary>A module host with real children, a cluster in memory, and plugins in a folder of its own that is gone afterwards.</summary>
 public sealed class TestModuleHost : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
     private readonly TaskQueue _changes = new();
     private readonly ServiceProvider _services;
 
@@ -110,7 +110,7 @@ public sealed class TestModuleHost : IAsyncDisposable
             command[name] = value;
         }
 
-        using var limit = new CancellationTokenSource(Patience);
+        using var limit = new CancellationTokenSource(WaitTimeout);
         return await Host.ExecuteAsync(new CommandRequest(command, default, CommandCaller.Local), limit.Token);
     }
 
@@ -120,9 +120,9 @@ public sealed class TestModuleHost : IAsyncDisposable
         Encoding.UTF8.GetString(CallAsync("module logs", ("module", name), ("lines", lines)).GetAwaiter().GetResult().Output.Span);
 
     /// <summary>Waits until a module's status makes <paramref name="condition"/> true; the failure says where it is instead.</summary>
-    public async Task<ModuleStatus> UntilAsync(string name, Func<ModuleStatus, bool> condition, string what, TimeSpan? patience = null)
+    public async Task<ModuleStatus> UntilAsync(string name, Func<ModuleStatus, bool> condition, string what, TimeSpan? timeout = null)
     {
-        using var limit = new CancellationTokenSource(patience ?? Patience);
+        using var limit = new CancellationTokenSource(timeout ?? WaitTimeout);
         while (true)
         {
             var next = _changes.Next();

@@ -12,7 +12,7 @@ public sealed record ToolRun(int ExitCode, string Output, string Error)
     public static Task<ToolRun> RunAsync(ProcessStartInfo info, CancellationToken cancellationToken) =>
         RunAsync(info, Limit, cancellationToken);
 
-    public static async Task<ToolRun> RunAsync(ProcessStartInfo info, TimeSpan patience, CancellationToken cancellationToken)
+    public static async Task<ToolRun> RunAsync(ProcessStartInfo info, TimeSpan timeout, CancellationToken cancellationToken)
     {
         info.RedirectStandardOutput = true;
         info.RedirectStandardError = true;
@@ -20,7 +20,7 @@ public sealed record ToolRun(int ExitCode, string Output, string Error)
         using var process = ProcessorAccount.Start(info);
         process.StandardInput.Close();
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(patience);
+        limit.CancelAfter(timeout);
         try
         {
             var error = process.StandardError.ReadToEndAsync(limit.Token);

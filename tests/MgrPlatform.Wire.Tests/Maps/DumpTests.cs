@@ -120,7 +120,7 @@ public sealed class DumpTests
     [InlineData("wire/golden_realx_pg_dump.json", "wire/MPGStats_realmgr2", Release.Pacific, 10, 1)]
     [InlineData("releases/golden_18.2.7_pg_dump.json", "releases/MPGStats_18.2.7", Release.Reef, 0, 0)]
     [InlineData("releases/golden_20.2.4_pg_dump.json", "releases/MPGStats_20.2.4", Release.Tentacle, 0, 0)]
-    public void Placement_groups_and_osds_of_reports(string golden, string vectors, Release release, int leastPgs, int leastOsds)
+    public void Placement_groups_and_osds_of_reports(string golden, string vectors, Release release, int minPgs, int minOsds)
     {
         var expected = JsonElement.Parse(Vectors.Text(golden));
         expected = expected.TryGetProperty("pg_map", out var inner) ? inner : expected;
@@ -149,8 +149,8 @@ public sealed class DumpTests
             }
         }
 
-        Assert.True(pgs >= leastPgs, $"only {pgs} groups were the same at both times");
-        Assert.True(CompareOsds(expected, reports, release) >= leastOsds);
+        Assert.True(pgs >= minPgs, $"only {pgs} groups were the same at both times");
+        Assert.True(CompareOsds(expected, reports, release) >= minOsds);
     }
 
     /// <summary>What a decoder lets pass, a module will ask for: no value of a peer may stop a dump.</summary>

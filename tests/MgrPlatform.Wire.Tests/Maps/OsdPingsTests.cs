@@ -40,8 +40,8 @@ public sealed class OsdPingsTests
             new OsdPing(2, 0, new PingTimes([3, 2, 1], [9, 9, 9], [9, 9, 9], 9), new PingTimes([1, 7, 3], [9, 9, 9], [9, 9, 9], 9)),
         ];
 
-        Assert.Equal(7u, pings.LongestAverage);
-        Assert.Equal(0u, OsdPings.None.LongestAverage);
+        Assert.Equal(7u, pings.MaxAverage);
+        Assert.Equal(0u, OsdPings.None.MaxAverage);
     }
 
     /// <summary>Of any length in bytes.</summary>

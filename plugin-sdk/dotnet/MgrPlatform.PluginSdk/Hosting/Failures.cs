@@ -20,10 +20,10 @@ internal static class Failures
         }
 
         var (file, line) = Place(error);
-        return new ModuleCallException(-ErrorCode.Invalid, Sentence(error), Traceback(error)) { File = file, Line = line };
+        return new ModuleCallException(-ErrorCode.Invalid, Summarize(error), Traceback(error)) { File = file, Line = line };
     }
 
-    public static string Sentence(Exception error) => Describe(error, static it => $"{it.GetType().Name}: {it.Message}");
+    public static string Summarize(Exception error) => Describe(error, static it => $"{it.GetType().Name}: {it.Message}");
 
     public static string Traceback(Exception error) => Describe(error, static it => it.ToString());
 

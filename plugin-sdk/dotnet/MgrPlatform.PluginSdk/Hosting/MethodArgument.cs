@@ -58,7 +58,7 @@ internal sealed class MethodArgument
                 $"{Where()} has type {_parameter.ParameterType.Name}, which is not supported for a command argument; "
                     + "use string, a number, bool, Guid, IPAddress, an enum or a list of these.");
         var text = $"name={Name},type={type}";
-        var choices = Attribute?.Choices ?? (_valueType.IsEnum ? ValueConversion.EnumWords(_valueType) : null);
+        var choices = Attribute?.Choices ?? (_valueType.IsEnum ? ValueConversion.EnumChoices(_valueType) : null);
         text += choices is null ? "" : $",strings={choices}";
         text += Attribute?.Range is { } range ? $",range={range}" : "";
         text += _itemType is null ? "" : ",n=N";
@@ -125,7 +125,7 @@ internal sealed class MethodArgument
         _ when _valueType == typeof(bool) => "true or false",
         _ when _valueType == typeof(Guid) => "a UUID",
         _ when _valueType == typeof(IPAddress) => "an IP address",
-        { IsEnum: true } => "one of " + ValueConversion.EnumWords(_valueType).Replace("|", ", ", StringComparison.Ordinal),
+        { IsEnum: true } => "one of " + ValueConversion.EnumChoices(_valueType).Replace("|", ", ", StringComparison.Ordinal),
         _ when _valueType == typeof(double) || _valueType == typeof(float) => "a number",
         _ => $"a whole number that fits {_valueType.Name}",
     };

@@ -267,7 +267,7 @@ public sealed class ModuleInstance : IAsyncDisposable
         }
         catch (Exception failure)
         {
-            error = new JsonObject { ["message"] = Failures.Sentence(failure), ["traceback"] = Failures.Traceback(failure) };
+            error = new JsonObject { ["message"] = Failures.Summarize(failure), ["traceback"] = Failures.Traceback(failure) };
         }
 
         if (!_stopping.IsCancellationRequested)

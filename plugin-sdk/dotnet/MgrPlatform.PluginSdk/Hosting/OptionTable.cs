@@ -51,7 +51,7 @@ internal sealed class OptionTable
         foreach (var (name, property, attribute, value) in _options)
         {
             var type = TypeOf(property);
-            var allowed = attribute.Allowed.Length > 0 || !type.IsEnum ? attribute.Allowed : ValueConversion.EnumWords(type).Split('|');
+            var allowed = attribute.Allowed.Length > 0 || !type.IsEnum ? attribute.Allowed : ValueConversion.EnumChoices(type).Split('|');
             var initial = value is TimeSpan time && attribute.Type == Milliseconds ? (long)time.TotalMilliseconds : value;
             list.Add(new JsonObject
             {

@@ -49,7 +49,7 @@ internal static class ValueConversion
         _ => null,
     };
 
-    public static string EnumWords(Type type) => string.Join('|', Enum.GetNames(type).Select(SnakeCase.Of));
+    public static string EnumChoices(Type type) => string.Join('|', Enum.GetNames(type).Select(SnakeCase.Of));
 
     /// <summary>Ceph's argument type, or null when a command cannot have such an argument.</summary>
     public static string? ArgumentType(Type type) => type switch

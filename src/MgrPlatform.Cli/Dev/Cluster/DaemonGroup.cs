@@ -10,7 +10,7 @@ namespace MgrPlatform.Cli.Dev.Cluster;
 internal abstract class DaemonGroup<TDaemon>(Action<string> warn) : IDaemonGroup, IAsyncDisposable
     where TDaemon : class, IAsyncDisposable
 {
-    private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(20);
 
     private readonly ConcurrentDictionary<string, TDaemon> _running = new(StringComparer.Ordinal);
     private readonly SemaphoreSlim _one = new(1);
@@ -77,11 +77,11 @@ internal abstract class DaemonGroup<TDaemon>(Action<string> warn) : IDaemonGroup
         _isStopping = true;
         try
         {
-            await Task.WhenAll(_running.Values.Select(static daemon => daemon.DisposeAsync().AsTask())).WaitAsync(StopPatience);
+            await Task.WhenAll(_running.Values.Select(static daemon => daemon.DisposeAsync().AsTask())).WaitAsync(StopTimeout);
         }
         catch (TimeoutException)
         {
-            warn($"{Summary}: not all stopped within {StopPatience.TotalSeconds:0} s; the rest exit with this process");
+            warn($"{Summary}: not all stopped within {StopTimeout.TotalSeconds:0} s; the rest exit with this process");
         }
     }
 
@@ -95,12 +95,12 @@ internal abstract class DaemonGroup<TDaemon>(Action<string> warn) : IDaemonGroup
     {
         var daemon = await CreateAsync(name, cancellationToken);
         _running[name] = daemon;
-        _ = TellEndAsync(name, daemon);
+        _ = ReportExitAsync(name, daemon);
     }
 
     private Task CloseAsync(string name) => _running.TryRemove(name, out var daemon) ? daemon.DisposeAsync().AsTask() : Task.CompletedTask;
 
-    private async Task TellEndAsync(string name, TDaemon daemon)
+    private async Task ReportExitAsync(string name, TDaemon daemon)
     {
         string reason;
         try

@@ -13,12 +13,12 @@ internal sealed class DevAdmin : IAsyncDisposable
 {
     private readonly DevDirectory _directory;
     private readonly ClusterClient _client;
-    private readonly Patience _patience;
+    private readonly StartupWaiter _waiter;
     private readonly Action<string>? _whenAnswered;
     private readonly ConcurrentDictionary<object, string> _unanswered = [];
 
-    private DevAdmin(DevDirectory directory, ClusterClient client, Patience patience, Action<string>? whenAnswered) =>
-        (_directory, _client, _patience, _whenAnswered) = (directory, client, patience, whenAnswered);
+    private DevAdmin(DevDirectory directory, ClusterClient client, StartupWaiter waiter, Action<string>? whenAnswered) =>
+        (_directory, _client, _waiter, _whenAnswered) = (directory, client, waiter, whenAnswered);
 
     public ClusterClient Client => _client;
 
@@ -28,20 +28,20 @@ internal sealed class DevAdmin : IAsyncDisposable
     /// <param name="whenAnswered">Told of each command that the monitors have carried out or refused; what it throws ends the step.</param>
     /// <exception cref="ClientException">The monitors refuse client.admin.</exception>
     public static async Task<DevAdmin> ConnectAsync(
-        DevDirectory directory, Patience patience, CancellationToken cancellationToken, Action<string>? whenAnswered = null)
+        DevDirectory directory, StartupWaiter waiter, CancellationToken cancellationToken, Action<string>? whenAnswered = null)
     {
-        var client = await patience.AwaitAsync(
+        var client = await waiter.AwaitAsync(
             token => ClusterClient.ConnectAsync(
-                directory.Load(new EntityName(EntityType.Client, "admin")), Patience.Limit, NullLoggerFactory.Instance, token),
+                directory.Load(new EntityName(EntityType.Client, "admin")), StartupWaiter.Limit, NullLoggerFactory.Instance, token),
             static () => "the monitors to authenticate client.admin",
             cancellationToken);
         await client.Manager.StartAsync(); // From now on we know which manager is active.
-        return new DevAdmin(directory, client, patience, whenAnswered);
+        return new DevAdmin(directory, client, waiter, whenAnswered);
     }
 
     /// <summary>Runs one step of cluster initialization, however long the monitors take.</summary>
     /// <exception cref="CommandLineException">The monitors refuse something, or do not answer in time.</exception>
-    public Task StepAsync(Func<CancellationToken, Task> step, CancellationToken cancellationToken) => _patience.AwaitAsync(
+    public Task StepAsync(Func<CancellationToken, Task> step, CancellationToken cancellationToken) => _waiter.AwaitAsync(
         step,
         () => _unanswered.Values.FirstOrDefault() is { } command ? $"the monitors to reply to '{PrefixOf(command)}'" : "the monitors",
         cancellationToken);
@@ -73,7 +73,7 @@ internal sealed class DevAdmin : IAsyncDisposable
     public async Task<JsonDocument?> TryReadAsync(string prefix, CancellationToken cancellationToken)
     {
         var answer = await _client.Monitors.CommandAsync(
-            $$"""{"prefix":"{{prefix}}","format":"json"}""", default, Patience.Limit, cancellationToken);
+            $$"""{"prefix":"{{prefix}}","format":"json"}""", default, StartupWaiter.Limit, cancellationToken);
         return answer.IsSuccess ? JsonDocument.Parse(answer.Output) : null;
     }
 
@@ -131,7 +131,7 @@ internal sealed class DevAdmin : IAsyncDisposable
         _unanswered[asked] = command;
         try
         {
-            var answer = await _client.Monitors.CommandAsync(command, input, Patience.Limit, cancellationToken);
+            var answer = await _client.Monitors.CommandAsync(command, input, StartupWaiter.Limit, cancellationToken);
             _whenAnswered?.Invoke(command);
             return answer;
         }

@@ -15,11 +15,11 @@ namespace MgrPlatform.Cli.Dev.Cluster;
 /// <summary>The managers of a dev cluster.</summary>
 /// <param name="tell">Told of a manager's warnings and errors.</param>
 internal sealed class DevManagers(
-    DevDirectory directory, DevOptions options, DevAdmin admin, DevLogs logs, Patience patience, Action<LogLevel, string> tell)
+    DevDirectory directory, DevOptions options, DevAdmin admin, DevLogs logs, StartupWaiter waiter, Action<LogLevel, string> tell)
     : DaemonGroup<ManagerHost>(line => tell(LogLevel.Error, line))
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
-    private static readonly TimeSpan StrangerPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan ForeignManagerTimeout = TimeSpan.FromSeconds(5);
 
     private readonly ConcurrentDictionary<string, LogVerbosity> _verbosity = new(StringComparer.Ordinal);
 
@@ -54,7 +54,7 @@ internal sealed class DevManagers(
         foreach (var name in Names)
         {
             var before = GidsOf(name, admin.MgrMap);
-            await patience.AwaitAsync(
+            await waiter.AwaitAsync(
                 async token =>
                 {
                     await OpenAsync(name, token);
@@ -64,7 +64,7 @@ internal sealed class DevManagers(
                 cancellationToken);
         }
 
-        return await patience.AwaitAsync(WhenServedAsync, Hindrance, cancellationToken);
+        return await waiter.AwaitAsync(WhenServedAsync, DescribeBlocker, cancellationToken);
     }
 
     protected override async Task<ManagerHost> CreateAsync(string name, CancellationToken cancellationToken)
@@ -89,7 +89,7 @@ internal sealed class DevManagers(
 
     private async Task<string> WhenServedAsync(CancellationToken cancellationToken)
     {
-        using var timer = new PeriodicTimer(Pause);
+        using var timer = new PeriodicTimer(PollInterval);
         var askedAt = Stopwatch.GetTimestamp();
         while (true)
         {
@@ -107,7 +107,7 @@ internal sealed class DevManagers(
                     return name;
                 }
             }
-            else if (Stopwatch.GetElapsedTime(askedAt) > StrangerPatience)
+            else if (Stopwatch.GetElapsedTime(askedAt) > ForeignManagerTimeout)
             {
                 if (await FindStrangerAsync(cancellationToken) is { } stranger)
                 {
@@ -124,7 +124,7 @@ internal sealed class DevManagers(
     /// <summary>A manager of another process that serves this cluster; the map alone may speak of one that is long dead.</summary>
     private async Task<string?> FindStrangerAsync(CancellationToken cancellationToken) =>
         admin.MgrMap is { Available: true } map && !IsOurs(map)
-            && (await admin.AskManagerAsync("""{"prefix":"pg stat"}""", StrangerPatience, cancellationToken)).IsSuccess
+            && (await admin.AskManagerAsync("""{"prefix":"pg stat"}""", ForeignManagerTimeout, cancellationToken)).IsSuccess
             && admin.MgrMap is { } now && now.ActiveGid == map.ActiveGid
             ? $"mgr.{map.ActiveName}"
             : null;
@@ -142,7 +142,7 @@ internal sealed class DevManagers(
     private bool IsOurs(MgrMap map) => Names.Contains($"mgr.{map.ActiveName}");
 
     /// <summary>Why no manager serves yet.</summary>
-    private string Hindrance()
+    private string DescribeBlocker()
     {
         var (name, ours) = Find(static role => role is ManagerRole.Starting or ManagerRole.Active);
         if (ours is not null)

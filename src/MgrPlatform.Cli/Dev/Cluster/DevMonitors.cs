@@ -5,10 +5,10 @@ using MgrPlatform.Monitor.Daemon;
 namespace MgrPlatform.Cli.Dev.Cluster;
 
 /// <summary>The monitors of a dev cluster.</summary>
-internal sealed class DevMonitors(DevDirectory directory, DevLogs logs, Patience patience, Action<string> warn)
+internal sealed class DevMonitors(DevDirectory directory, DevLogs logs, StartupWaiter waiter, Action<string> warn)
     : DaemonGroup<MonitorDaemon>(warn)
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly SocketTransport _transport = new();
 
@@ -27,10 +27,10 @@ internal sealed class DevMonitors(DevDirectory directory, DevLogs logs, Patience
     public Task WhenTogetherAsync(DevAdmin admin, CancellationToken cancellationToken)
     {
         var missing = Names;
-        return patience.AwaitAsync(
+        return waiter.AwaitAsync(
             async token =>
             {
-                using var timer = new PeriodicTimer(Pause);
+                using var timer = new PeriodicTimer(PollInterval);
                 while ((missing = await MissingAsync(admin, token)).Count > 0)
                 {
                     await timer.WaitForNextTickAsync(token);

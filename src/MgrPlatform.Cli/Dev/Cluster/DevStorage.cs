@@ -7,14 +7,14 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Cli.Dev.Cluster;
 
 /// <summary>The recorded OSDs and metadata servers of a dev cluster.</summary>
-internal sealed class DevStorage(DevDirectory directory, DevAdmin admin, DevLogs logs, Patience patience, Action<string> warn)
+internal sealed class DevStorage(DevDirectory directory, DevAdmin admin, DevLogs logs, StartupWaiter waiter, Action<string> warn)
     : SimulatedStorage(warn)
 {
     private const int Listed = 6;
 
     private static readonly string[] MdsNames = ["m", "n"];
 
-    private readonly PlacementGroups _groups = new(new RecordedStorage(), TimeProvider.System);
+    private readonly PlacementGroups _pgs = new(new RecordedStorage(), TimeProvider.System);
     private int _count;
     private HashSet<string> _staysDown = [];
 
@@ -72,7 +72,7 @@ internal sealed class DevStorage(DevDirectory directory, DevAdmin admin, DevLogs
     /// <exception cref="CommandLineException">They do not come up in time.</exception>
     public async Task StartAllAsync(CancellationToken cancellationToken)
     {
-        await patience.AwaitAsync(
+        await waiter.AwaitAsync(
             token => Task.WhenAll([.. Names.Take(_count).Select(name => TryOpenAsync(name, token)), OpenServersAsync(token)]),
             () => $"the monitors to authenticate {string.Join(", ", Names.Where(name => !Running.ContainsKey(name)))}",
             cancellationToken);
@@ -84,7 +84,7 @@ internal sealed class DevStorage(DevDirectory directory, DevAdmin admin, DevLogs
         var coming = Running.Where(daemon => !_staysDown.Contains(daemon.Key))
             .Select(daemon => (Name: daemon.Key, Up: WhenUpAsync(daemon.Value)))
             .ToArray();
-        await patience.AwaitAsync(
+        await waiter.AwaitAsync(
             token => Task.WhenAll(coming.Select(static daemon => daemon.Up)).WaitAsync(token),
             () => string.Join(", ", coming.Where(static one => !one.Up.IsCompleted).Select(static one => one.Name)) + " to be up",
             cancellationToken);
@@ -103,7 +103,7 @@ internal sealed class DevStorage(DevDirectory directory, DevAdmin admin, DevLogs
             var osd = int.Parse(id, CultureInfo.InvariantCulture);
             return await RecordedFleet.StartAsync(
                 directory.OsdUuid(osd),
-                _groups,
+                _pgs,
                 options with { Metadata = RecordedMetadata.OfOsd(osd, RecordedMetadata.HostOf(osd, _count), directory.Daemon(name)) },
                 loggers,
                 cancellationToken);

@@ -14,8 +14,8 @@ namespace MgrPlatform.Cli.Dev.Cluster;
 /// <summary>
 /// Monitors, managers and recorded daemons in this process, and the steps of their start in their order. Disposing stops what runs.
 /// </summary>
-/// <param name="say">Told what the start waits for, and what goes wrong with a daemon.</param>
-internal sealed class LocalCluster(DevOptions options, Action<LogLevel, string> say) : IAsyncDisposable
+/// <param name="report">Told what the start waits for, and what goes wrong with a daemon.</param>
+internal sealed class LocalCluster(DevOptions options, Action<LogLevel, string> report) : IAsyncDisposable
 {
     private static readonly string[] ManagerNames = ["x", "y", "z", "w", "v"];
 
@@ -26,10 +26,10 @@ internal sealed class LocalCluster(DevOptions options, Action<LogLevel, string> 
     private const int DefaultOsds = 3;
 
     /// <summary>Groups that are not clean and do not change for so long have been broken by somebody.</summary>
-    private static readonly TimeSpan Stillness = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>Nobody can have broken a new cluster, but its machine may be busy.</summary>
-    private static readonly TimeSpan NewStillness = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan NewClusterStallTimeout = TimeSpan.FromMinutes(2);
 
     /// <summary>Disabled modules are loaded one at a time and at low priority, so many of them could delay the start for long.</summary>
     private static readonly TimeSpan OptionsTimeout = TimeSpan.FromSeconds(5);
@@ -39,11 +39,11 @@ internal sealed class LocalCluster(DevOptions options, Action<LogLevel, string> 
     private IDisposable? _published;
     private bool _isNew;
 
-    public static int MostManagers => ManagerNames.Length;
+    public static int MaxManagers => ManagerNames.Length;
 
     public DevDirectory Directory { get; } = new(options.Directory);
 
-    public Patience Patience { get; } = new(line => say(LogLevel.Information, line), TimeProvider.System);
+    public StartupWaiter StartupWaiter { get; } = new(line => report(LogLevel.Information, line), TimeProvider.System);
 
     /// <summary>This and the next three: from <see cref="StartMonitorsAsync"/> on.</summary>
     public DevMonitors Monitors { get; private set; } = null!;
@@ -82,14 +82,14 @@ internal sealed class LocalCluster(DevOptions options, Action<LogLevel, string> 
     public async Task StartMonitorsAsync(CancellationToken cancellationToken)
     {
         var logs = Keep(new DevLogs(Directory, options.LogLevel));
-        Monitors = Keep(new DevMonitors(Directory, logs, Patience, Warn));
+        Monitors = Keep(new DevMonitors(Directory, logs, StartupWaiter, Warn));
         await Monitors.StartAllAsync(_monitorNames, cancellationToken);
-        Admin = Keep(await DevAdmin.ConnectAsync(Directory, Patience, cancellationToken));
+        Admin = Keep(await DevAdmin.ConnectAsync(Directory, StartupWaiter, cancellationToken));
         await Monitors.WhenTogetherAsync(Admin, cancellationToken);
-        Managers = Keep(new DevManagers(Directory, options, Admin, logs, Patience, say));
+        Managers = Keep(new DevManagers(Directory, options, Admin, logs, StartupWaiter, report));
         Storage = Keep<SimulatedStorage>(Replica is null
-            ? new DevStorage(Directory, Admin, logs, Patience, Warn)
-            : new ReplicaStorage(Replica.Snapshot, Directory, Admin, logs, Patience, Warn));
+            ? new DevStorage(Directory, Admin, logs, StartupWaiter, Warn)
+            : new ReplicaStorage(Replica.Snapshot, Directory, Admin, logs, StartupWaiter, Warn));
         Storage.Playback.IsHeld = options.IsHeld;
         _published = new ClusterFile(
             Directory.AdminSocket($"mgr.{ManagerNames[0]}"), Environment.ProcessId, Product.Version, Directory.Conf)
@@ -135,10 +135,11 @@ internal sealed class LocalCluster(DevOptions options, Action<LogLevel, string> 
     {
         if (Storage is not ReplicaStorage replica)
         {
-            return await new CleanGroups(Admin, Patience).WaitAsync(_isNew ? NewStillness : Stillness, cancellationToken);
+            return await new CleanPgs(Admin, StartupWaiter).WaitAsync(_isNew ? NewClusterStallTimeout : StallTimeout, cancellationToken);
         }
 
-        var areReported = await new CleanGroups(Admin, Patience, () => replica.KnownPgs).WaitAsync(NewStillness, cancellationToken);
+        var areReported = await new CleanPgs(Admin, StartupWaiter, () => replica.KnownPgs)
+            .WaitAsync(NewClusterStallTimeout, cancellationToken);
         await replica.WhenRanksAreTakenAsync(cancellationToken);
         return areReported;
     }
@@ -154,7 +155,7 @@ internal sealed class LocalCluster(DevOptions options, Action<LogLevel, string> 
     }
 
     /// <summary>Clients look commands up with the monitors, which learn a manager's a moment after it has them.</summary>
-    public Task WhenCommandsAreKnownAsync(CancellationToken cancellationToken) => Patience.AwaitAsync(
+    public Task WhenCommandsAreKnownAsync(CancellationToken cancellationToken) => StartupWaiter.AwaitAsync(
         async token =>
         {
             using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
@@ -203,7 +204,7 @@ internal sealed class LocalCluster(DevOptions options, Action<LogLevel, string> 
         return module.Options.All(option => option.IsSecret || listed?.Options.ContainsKey(option.Name) == true);
     }
 
-    private void Warn(string line) => say(LogLevel.Warning, line);
+    private void Warn(string line) => report(LogLevel.Warning, line);
 
     private T Keep<T>(T part)
         where T : IAsyncDisposable

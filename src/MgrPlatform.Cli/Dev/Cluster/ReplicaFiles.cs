@@ -37,7 +37,7 @@ internal sealed class ReplicaFiles(DevDirectory directory)
             return new ReplicaRequest(origin, () => Convert(source, file));
         }
 
-        if (options.Osds is not { } osds || (osds <= DevOptions.MostRecordedOsds && options.Pgs is null))
+        if (options.Osds is not { } osds || (osds <= DevOptions.MaxRecordedOsds && options.Pgs is null))
         {
             return null;
         }

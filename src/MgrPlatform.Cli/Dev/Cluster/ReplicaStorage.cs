@@ -18,7 +18,7 @@ namespace MgrPlatform.Cli.Dev.Cluster;
 
 /// <summary>The OSDs and metadata servers of a replica. The OSD map decides which OSDs exist and which of them are started.</summary>
 internal sealed class ReplicaStorage(
-    ClusterSnapshot snapshot, DevDirectory directory, DevAdmin admin, DevLogs logs, Patience patience, Action<string> warn)
+    ClusterSnapshot snapshot, DevDirectory directory, DevAdmin admin, DevLogs logs, StartupWaiter waiter, Action<string> warn)
     : SimulatedStorage(warn)
 {
     private const string FleetId = "simulator";
@@ -44,14 +44,14 @@ internal sealed class ReplicaStorage(
 
     /// <summary>The PGs whose state the manager will know once every OSD has reported.</summary>
     public long KnownPgs => Fleet.Map.Client.Pools.Values.Sum(static pool => (long)pool.PgCount)
-        - Fleet.DownStatistics.Groups.Values.Count(static pg => pg.State == PgState.Unknown);
+        - Fleet.DownStatistics.Pgs.Values.Count(static pg => pg.State == PgState.Unknown);
 
     private IEnumerable<int> OsdIds => _fleet?.Map is { } map ? Enumerable.Range(0, map.Client.MaxOsd).Where(map.Exists) : [];
 
     public override IEnumerable<string> MdsOn(string host) => _mds.Where(name => MetadataOf(name).GetValueOrDefault("hostname") == host);
 
     /// <param name="backfillSpeed">Null for that of the last run, or the default.</param>
-    public Task StartAllAsync(double? backfillSpeed, CancellationToken cancellationToken) => patience.AwaitAsync(
+    public Task StartAllAsync(double? backfillSpeed, CancellationToken cancellationToken) => waiter.AwaitAsync(
         async token =>
         {
             await StartFleetAsync(backfillSpeed, token);

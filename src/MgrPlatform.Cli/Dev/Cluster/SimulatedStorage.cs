@@ -34,7 +34,7 @@ internal abstract class SimulatedStorage(Action<string> warn) : DaemonGroup<IRec
     protected override Task<string> EndOf(IRecordedDaemon daemon) => daemon.Completion;
 
     protected RecordedDaemonOptions OptionsOf(DevDirectory directory, EntityType type, string id) =>
-        new() { Configuration = directory.Load(new EntityName(type, id)), ConnectLimit = Patience.Limit, Playback = Playback };
+        new() { Configuration = directory.Load(new EntityName(type, id)), ConnectLimit = StartupWaiter.Limit, Playback = Playback };
 
     /// <summary>A daemon that the cluster refuses, because it or its key was removed, does not keep the others from starting.</summary>
     protected async Task TryOpenAsync(string name, CancellationToken cancellationToken)

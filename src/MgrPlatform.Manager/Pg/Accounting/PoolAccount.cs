@@ -4,14 +4,14 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Manager.Pg.Accounting;
 
 /// <summary>A pool's placement groups and their sums, kept up with each change.</summary>
-internal sealed class PoolAccount(long id, PgMapOptions options, GroupTally tally)
+internal sealed class PoolAccount(long id, PgMapOptions options, PgTally tally)
 {
     private readonly long[] _counts = new long[ObjectStatSum.Count];
     private readonly long[] _countsBefore = new long[ObjectStatSum.Count];
     private readonly Dictionary<PgState, int> _byState = [];
     private readonly Dictionary<int, StoreStatfs> _statfs = [];
     private readonly StatDelta _delta = new(options.SmoothIntervals);
-    private PgStat[] _groups = [];
+    private PgStat[] _pgs = [];
     private bool _isShared; // A snapshot reads the array: the next change is made to a copy.
     private PgCheckFields[] _checkFields = [];
     private bool _areCheckFieldsShared;
@@ -26,7 +26,7 @@ internal sealed class PoolAccount(long id, PgMapOptions options, GroupTally tall
     public ReadOnlySpan<long> Counts => _counts;
 
     /// <summary>Indexed by PG number.</summary>
-    public ReadOnlySpan<PgStat> Groups => _groups;
+    public ReadOnlySpan<PgStat> Pgs => _pgs;
 
     public ReadOnlySpan<PgCheckFields> CheckFields => _checkFields;
 
@@ -58,8 +58,8 @@ internal sealed class PoolAccount(long id, PgMapOptions options, GroupTally tall
     public void Set(uint seed, PgStat stat)
     {
         Own();
-        var before = _groups[seed];
-        _groups[seed] = stat;
+        var before = _pgs[seed];
+        _pgs[seed] = stat;
         SetCheckFields(seed, PgCheckFields.Of(stat));
         before.Stats.SubtractFrom(_counts);
         stat.Stats.AddTo(_counts);
@@ -69,8 +69,8 @@ internal sealed class PoolAccount(long id, PgMapOptions options, GroupTally tall
         _acting += stat.Acting.Count - before.Acting.Count;
         if (before.State != stat.State)
         {
-            GroupTally.Count(_byState, before.State, -1);
-            GroupTally.Count(_byState, stat.State, 1);
+            PgTally.Count(_byState, before.State, -1);
+            PgTally.Count(_byState, stat.State, 1);
         }
 
         tally.Change(before, stat);
@@ -79,25 +79,25 @@ internal sealed class PoolAccount(long id, PgMapOptions options, GroupTally tall
     /// <summary>Appends unknown PGs or removes PGs from the end, as a split or a merge does.</summary>
     public void Resize(int count, UTime mapModified)
     {
-        if (count == _groups.Length)
+        if (count == _pgs.Length)
         {
             return;
         }
 
-        for (var seed = count; seed < _groups.Length; seed++)
+        for (var seed = count; seed < _pgs.Length; seed++)
         {
-            var gone = _groups[seed];
+            var gone = _pgs[seed];
             gone.Stats.SubtractFrom(_counts);
             _logSize -= gone.LogSize;
             _ondiskLogSize -= gone.OndiskLogSize;
             _up -= gone.Up.Count;
             _acting -= gone.Acting.Count;
-            GroupTally.Count(_byState, gone.State, -1);
+            PgTally.Count(_byState, gone.State, -1);
             tally.Change(gone, null);
         }
 
-        var had = _groups.Length;
-        Array.Resize(ref _groups, count); // A new array: the shared one stays as it is.
+        var had = _pgs.Length;
+        Array.Resize(ref _pgs, count); // A new array: the shared one stays as it is.
         _isShared = false;
         var unknown = Unknown(mapModified);
         Array.Resize(ref _checkFields, count);
@@ -105,8 +105,8 @@ internal sealed class PoolAccount(long id, PgMapOptions options, GroupTally tall
         _checkFields.AsSpan(Math.Min(had, count)).Fill(PgCheckFields.Of(unknown));
         for (var seed = had; seed < count; seed++)
         {
-            _groups[seed] = unknown;
-            GroupTally.Count(_byState, unknown.State, 1);
+            _pgs[seed] = unknown;
+            PgTally.Count(_byState, unknown.State, 1);
             tally.Change(null, unknown);
         }
     }
@@ -132,7 +132,7 @@ internal sealed class PoolAccount(long id, PgMapOptions options, GroupTally tall
         var statfs = _statfsSnapshot ??= (SumStatfs(), [.. _statfs]);
         return new PoolSnapshot(
             id,
-            _groups,
+            _pgs,
             _checkFields,
             new PoolStat(
                 ObjectStatSum.From(_counts), _logSize, _ondiskLogSize, _up, _acting, statfs.Sum, (uint)_statfs.Count),
@@ -188,7 +188,7 @@ internal sealed class PoolAccount(long id, PgMapOptions options, GroupTally tall
     {
         if (_isShared)
         {
-            _groups = [.. _groups];
+            _pgs = [.. _pgs];
             _isShared = false;
         }
     }

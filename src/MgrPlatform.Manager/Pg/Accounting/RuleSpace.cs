@@ -95,7 +95,7 @@ internal static class RuleSpace
             return weights is null ? -2 : 0; // What Ceph's digest carries for a rule that is not there: ENOENT.
         }
 
-        var least = -1L;
+        var min = -1L;
         foreach (var (osd, weight) in weights)
         {
             if (weight == 0 || !osds.TryGetValue(osd, out var stat) || stat.Statfs.Total == 0)
@@ -106,12 +106,12 @@ internal static class RuleSpace
             var unusable = (stat.Statfs.Total >> KiB) * (1.0 - map.Daemons.FullRatio);
             var available = Math.Max(0.0, (stat.Statfs.Available >> KiB) - unusable) * 1024.0;
             var projected = (long)(available / weight);
-            if (least < 0 || projected < least)
+            if (min < 0 || projected < min)
             {
-                least = projected;
+                min = projected;
             }
         }
 
-        return least;
+        return min;
     }
 }

@@ -11,9 +11,9 @@ internal static class SnapsPurged
         var purged = new SortedList<long, SnapInterval[]>();
         foreach (var pool in pools)
         {
-            if (pool.Groups.Count > 0 && !pool.ByState.ContainsKey(PgState.Unknown))
+            if (pool.Pgs.Count > 0 && !pool.ByState.ContainsKey(PgState.Unknown))
             {
-                purged[pool.Id] = InAll(pool.Groups);
+                purged[pool.Id] = InAll(pool.Pgs);
             }
         }
 

@@ -10,7 +10,7 @@ public static class DigestBuilder
     /// <param name="stuckThreshold"><c>mon_pg_stuck_threshold</c>, for that map.</param>
     public static PgMapDigest Build(PgMapSnapshot map, Release release, UTime now, TimeSpan stuckThreshold) => Space(map) with
     {
-        StructVersion = release >= ReleaseTraits.UnavailableGroups ? PgMapDigest.TentacleVersion : PgMapDigest.PacificVersion,
+        StructVersion = release >= ReleaseTraits.UnavailablePgs ? PgMapDigest.TentacleVersion : PgMapDigest.PacificVersion,
         PgCount = map.PgCount,
         ActivePgCount = map.ActivePgCount,
         UnknownPgCount = map.UnknownPgCount,
@@ -18,7 +18,7 @@ public static class DigestBuilder
         PoolSum = map.Sum,
         PgsByState = new SortedList<ulong, int>(map.PgsByState.ToDictionary(static pair => (ulong)pair.Key, static pair => pair.Value)),
         PgsByOsd = map.PgsByOsd,
-        PgsByPool = new SortedList<long, long>(map.Pools.ToDictionary(static pool => pool.Id, static pool => (long)pool.Groups.Count)),
+        PgsByPool = new SortedList<long, long>(map.Pools.ToDictionary(static pool => pool.Id, static pool => (long)pool.Pgs.Count)),
         OsdLastSequence = Sequences(map),
         PoolDeltas = new SortedList<long, PoolStatDelta>(
             map.Pools.Where(static pool => pool.Delta is not null).ToDictionary(static pool => pool.Id, static pool => pool.Delta!)),
@@ -27,7 +27,7 @@ public static class DigestBuilder
         PoolSumDelta = map.Delta,
         DeltaDuration = map.DeltaDuration,
         PurgedSnaps = map.PurgedSnaps,
-        UnavailablePgs = release >= ReleaseTraits.UnavailableGroups
+        UnavailablePgs = release >= ReleaseTraits.UnavailablePgs
             ? Unavailable(map, now, stuckThreshold)
             : new SortedList<ulong, PgId[]>(),
     };
@@ -61,7 +61,7 @@ public static class DigestBuilder
         {
             var isAvailable = pool.Sum.Stats[ObjectStat.ObjectsUnfound] == 0
                 && pool.ByState.Keys.All(static state => (state & (PgState.Active | PgState.Stale)) == PgState.Active);
-            unavailable[(ulong)pool.Id] = isAvailable ? [] : [.. pool.Groups
+            unavailable[(ulong)pool.Id] = isAvailable ? [] : [.. pool.Pgs
                 .Select((stat, seed) => (Stat: stat, Id: new PgId(pool.Id, (uint)seed)))
                 .Where(group => IsUnavailable(group.Stat, cutoff))
                 .Select(static group => group.Id)];

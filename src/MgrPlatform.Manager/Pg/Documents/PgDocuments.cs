@@ -16,7 +16,7 @@ public static class PgDocuments
             ["pg_summary"] = static (json, map, _) => WriteSummary(json, map),
             ["pg_status"] = static (json, map, _) => InObject(json, () => PgStatusSummary.WriteMembers(json, map, withPools: true)),
             ["pg_dump"] = static (json, map, release) => InObject(json, () => PgDump.WriteAll(json, map, release, withPings: false)),
-            ["pg_stats"] = static (json, map, release) => InObject(json, () => PgDump.WriteGroups(json, map, release)),
+            ["pg_stats"] = static (json, map, release) => InObject(json, () => PgDump.WritePgs(json, map, release)),
             ["pg_progress"] = static (json, map, _) => WriteProgress(json, map),
             ["pg_ready"] = static (json, map, _) => InObject(json, () => json.WriteBoolean("pg_ready", map.IsReady)),
             ["stats_status"] = static (json, map, _) => WriteStatsStatus(json, map),
@@ -55,7 +55,7 @@ public static class PgDocuments
     private static void WriteSummary(Utf8JsonWriter json, PgMapSnapshot map)
     {
         var byOsd = new SortedDictionary<int, Dictionary<PgState, int>>();
-        foreach (var (_, stat) in map.Groups)
+        foreach (var (_, stat) in map.Pgs)
         {
             // An OSD that is missing twice in an erasure-coded PG counts once more, as in Ceph.
             foreach (var osd in stat.Acting)
@@ -106,7 +106,7 @@ public static class PgDocuments
     {
         json.WriteStartObject();
         json.WriteStartObject("pgs");
-        foreach (var (id, stat) in map.Groups)
+        foreach (var (id, stat) in map.Pgs)
         {
             json.WriteStartObject(id.ToString());
             json.WriteNumber("num_bytes_recovered", stat.Stats[ObjectStat.BytesRecovered]);
@@ -125,7 +125,7 @@ public static class PgDocuments
     {
         json.WriteStartObject();
         json.WriteStartArray("pg_stats");
-        foreach (var (id, stat) in map.Groups)
+        foreach (var (id, stat) in map.Pgs)
         {
             if (stat.State.Has(PgStateSet.ActiveClean))
             {

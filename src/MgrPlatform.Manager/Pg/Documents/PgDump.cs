@@ -28,7 +28,7 @@ public static class PgDump
     public static void WriteAll(Utf8JsonWriter json, PgMapSnapshot map, Release release, bool withPings)
     {
         WriteBasics(json, map, release);
-        WriteGroups(json, map, release);
+        WritePgs(json, map, release);
         WritePools(json, map);
         WriteOsds(json, map, release, withPings);
     }
@@ -41,10 +41,10 @@ public static class PgDump
         json.WriteEndObject();
     }
 
-    public static void WriteGroups(Utf8JsonWriter json, PgMapSnapshot map, Release release) =>
-        WriteGroups(json, "pg_stats", map.Groups, release);
+    public static void WritePgs(Utf8JsonWriter json, PgMapSnapshot map, Release release) =>
+        WritePgs(json, "pg_stats", map.Pgs, release);
 
-    public static void WriteGroups(
+    public static void WritePgs(
         Utf8JsonWriter json, string name, IEnumerable<KeyValuePair<PgId, PgStat>> groups, Release release)
     {
         json.WriteStartArray(name);
@@ -56,10 +56,10 @@ public static class PgDump
         json.WriteEndArray();
     }
 
-    public static void WriteGroupsInBrief(Utf8JsonWriter json, PgMapSnapshot map)
+    public static void WritePgsBrief(Utf8JsonWriter json, PgMapSnapshot map)
     {
         json.WriteStartArray("pg_stats");
-        foreach (var (id, stat) in map.Groups)
+        foreach (var (id, stat) in map.Pgs)
         {
             stat.DumpBrief(json, id);
         }
@@ -74,7 +74,7 @@ public static class PgDump
         {
             json.WriteStartObject();
             json.WriteNumber("poolid", pool.Id);
-            json.WriteNumber("num_pg", pool.Groups.Count);
+            json.WriteNumber("num_pg", pool.Pgs.Count);
             pool.Sum.DumpMembers(json);
             json.WriteEndObject();
         }

@@ -31,13 +31,13 @@ internal sealed class OsdChecks(PgMapSnapshot map, UTime now, PgHealthOptions op
 
     public void AddTo(SortedDictionary<string, HealthCheck> checks)
     {
-        AddGroupsPerOsd(checks);
+        AddPgsPerOsd(checks);
         AddPings(checks);
         AddRepairs(checks);
         AddAlerts(checks);
     }
 
-    private void AddGroupsPerOsd(SortedDictionary<string, HealthCheck> checks)
+    private void AddPgsPerOsd(SortedDictionary<string, HealthCheck> checks)
     {
         var osds = Enumerable.Range(0, map.OsdMap.Client.OsdStates.Count).ToArray();
         var copies = Math.Max(map.Sum.Up, map.PgCount);
@@ -82,7 +82,7 @@ internal sealed class OsdChecks(PgMapSnapshot map, UTime now, PgHealthOptions op
         }
 
         List<SlowPing> back = [], front = [];
-        foreach (var (from, stat) in map.Osds.Where(osd => osd.Value.Pings.LongestAverage > limit))
+        foreach (var (from, stat) in map.Osds.Where(osd => osd.Value.Pings.MaxAverage > limit))
         {
             foreach (var ping in stat.Pings)
             {
@@ -100,9 +100,9 @@ internal sealed class OsdChecks(PgMapSnapshot map, UTime now, PgHealthOptions op
 
     private static void Note(List<SlowPing> slow, int from, int to, PingTimes times, double limit)
     {
-        if (times.LongestAverage > limit)
+        if (times.MaxAverage > limit)
         {
-            slow.Add(new SlowPing(times.LongestAverage, from, to, times.Improves));
+            slow.Add(new SlowPing(times.MaxAverage, from, to, times.Improves));
         }
     }
 

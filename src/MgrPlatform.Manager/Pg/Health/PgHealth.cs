@@ -45,7 +45,7 @@ public static class PgHealth
     private static List<string> Unfound(PgMapSnapshot map, int limit)
     {
         var detail = new List<string>();
-        foreach (var (id, stat) in map.Groups)
+        foreach (var (id, stat) in map.Pgs)
         {
             if (stat.Stats[ObjectStat.ObjectsUnfound] is not 0 and var count)
             {
@@ -77,7 +77,7 @@ public static class PgHealth
             {
                 if (fields[seed].SnapTrimQueueLength >= limit)
                 {
-                    slow.Add(new(new PgId(pool.Id, (uint)seed), pool.Groups[seed]));
+                    slow.Add(new(new PgId(pool.Id, (uint)seed), pool.Pgs[seed]));
                 }
             }
         }

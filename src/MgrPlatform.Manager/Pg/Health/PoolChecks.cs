@@ -22,7 +22,7 @@ internal sealed class PoolChecks(PgMapSnapshot map, UTime now, PgHealthOptions o
     {
         AddLargeOmap(checks);
         AddCaches(checks);
-        AddGroupNumbers(checks);
+        AddPgNumChecks(checks);
         AddQuotas(checks);
         AddApplications(checks);
     }
@@ -76,7 +76,7 @@ internal sealed class PoolChecks(PgMapSnapshot map, UTime now, PgHealthOptions o
         }
     }
 
-    private void AddGroupNumbers(SortedDictionary<string, HealthCheck> checks)
+    private void AddPgNumChecks(SortedDictionary<string, HealthCheck> checks)
     {
         if (map.PgCount == 0)
         {

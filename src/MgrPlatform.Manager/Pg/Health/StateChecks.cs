@@ -60,7 +60,7 @@ internal sealed class StateChecks(PgMapSnapshot map, UTime now, PgHealthOptions 
             {
                 if (!IsHealthy(fields[seed].State))
                 {
-                    Examine(new PgId(pool.Id, (uint)seed), pool.Groups[seed]);
+                    Examine(new PgId(pool.Id, (uint)seed), pool.Pgs[seed]);
                 }
             }
         }

@@ -129,8 +129,8 @@ public sealed class PgNumberPlan
 
         // Use at most half of the misplaced limit at once, because this estimate assumes that all PGs are the same size.
         var room = Math.Min(_options.MaxMisplacedRatio - _misplaced, _options.MaxMisplacedRatio / 2);
-        var most = Math.Max((long)(pool.PgCount * room), 1);
-        var next = Math.Clamp(target, Math.Max(0, pool.PgpCount - most), pool.PgpCount + most);
+        var limit = Math.Max((long)(pool.PgCount * room), 1);
+        var next = Math.Clamp(target, Math.Max(0, pool.PgpCount - limit), pool.PgpCount + limit);
         if (pool.PgpCountTarget == pool.PgCountTarget && pool.PgpCountTarget < pool.PgCount)
         {
             // Do not run far ahead of the merges: it would pile PGs onto few OSDs.

@@ -49,7 +49,7 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
 
     public Confinement? Confinement => launch.Start.Confinement;
 
-    private string LastWords => launch.LastWords;
+    private string LastOutput => launch.LastOutput;
 
     public void Own(IRunProcess process) => (_process, ProcessId) = (process, process.Id);
 
@@ -230,7 +230,7 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
         _connection.End("");
         await WaitForOutputAsync();
         var said = await _connection.Ended;
-        _ended.TrySetResult(_killReason ?? (said.Length > 0 && !IsBlameless ? said : exit) + LastWords);
+        _ended.TrySetResult(_killReason ?? (said.Length > 0 && !IsBlameless ? said : exit) + LastOutput);
     }
 
     /// <summary>What the runner sent just before it exited may still be unread, such as its state for a reload.</summary>

@@ -17,16 +17,16 @@ internal sealed class ChildRuntime(
     ILaunchPlanner planner, ModuleHostOptions options, string runDirectory, Func<RunLaunch, CancellationToken, Task<IRunProcess>> place)
     : IRuntime
 {
-    private static readonly TimeSpan AttachPatience = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan AttachTimeout = TimeSpan.FromMinutes(15);
 
     public string? FindObstacle(RunnerStart start) => planner.FindObstacle(start);
 
     public async Task<IRunner> StartAsync(RunnerStart start, CancellationToken cancellationToken)
     {
         var plan = await planner.PlanAsync(start, cancellationToken);
-        var patience = start.Attach ? AttachPatience : start.Plugin.Limits.StartTimeout;
+        var timeout = start.Attach ? AttachTimeout : start.Plugin.Limits.StartTimeout;
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        deadline.CancelAfter(patience);
+        deadline.CancelAfter(timeout);
 
         var folder = Path.Combine(runDirectory, $"{start.Plugin.Name}.{start.Run}");
         CreatePrivate(folder);
@@ -57,8 +57,8 @@ internal sealed class ChildRuntime(
             if (start.Attach)
             {
                 start.Log.Write(
-                    LogLevel.Information, "host", $"waiting {AttachPatience.TotalMinutes:0} minutes for a runner that is started by hand");
-                start.TellAttachLine?.Invoke(AttachLine(start, plan, path, token));
+                    LogLevel.Information, "host", $"waiting {AttachTimeout.TotalMinutes:0} minutes for a runner that is started by hand");
+                start.ReportAttachLine?.Invoke(AttachLine(start, plan, path, token));
             }
             else
             {
@@ -71,7 +71,7 @@ internal sealed class ChildRuntime(
         catch (OperationCanceledException) when (start.Attach && !cancellationToken.IsCancellationRequested)
         {
             await runner.DisposeAsync();
-            throw new RunnerStartException($"'module attach' timed out: no runner connected within {patience.TotalMinutes:0} minutes")
+            throw new RunnerStartException($"'module attach' timed out: no runner connected within {timeout.TotalMinutes:0} minutes")
             {
                 IsAttachExpired = true,
             };
@@ -81,13 +81,13 @@ internal sealed class ChildRuntime(
             runner.DumpStacks();
             await runner.DisposeAsync();
             throw new RunnerStartException(
-                $"it did not connect to the manager within {patience.TotalSeconds:0} s{launch.LastWords}");
+                $"it did not connect to the manager within {timeout.TotalSeconds:0} s{launch.LastOutput}");
         }
         catch (Exception error) when (error is RpcException or ModuleCallException or IOException or SocketException
             or System.ComponentModel.Win32Exception)
         {
             await runner.DisposeAsync();
-            throw new RunnerStartException($"{error.Message}{launch.LastWords}");
+            throw new RunnerStartException($"{error.Message}{launch.LastOutput}");
         }
         catch
         {

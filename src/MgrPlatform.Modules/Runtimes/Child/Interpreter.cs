@@ -12,7 +12,7 @@ namespace MgrPlatform.Modules.Runtimes.Child;
 /// </summary>
 internal sealed record Interpreter(string Path, Version Version)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(30);
     private static readonly ConcurrentDictionary<(string Path, DateTime Changed), Lazy<Interpreter?>> Known = new();
 
     /// <summary>Asks a program for its path and version, once per file and change of it; null when it does not answer.</summary>
@@ -49,7 +49,7 @@ internal sealed record Interpreter(string Path, Version Version)
         try
         {
             using var process = Process.Start(new ProcessStartInfo(path, question) { RedirectStandardOutput = true });
-            if (process is null || !process.WaitForExit(Patience))
+            if (process is null || !process.WaitForExit(ProbeTimeout))
             {
                 process?.Kill(entireProcessTree: true);
                 return null;

@@ -16,7 +16,7 @@ namespace MgrPlatform.Modules.Runtimes.Child;
 /// </summary>
 internal sealed class Launcher : IAsyncDisposable
 {
-    private const int LongestLine = 128 * 1024;
+    private const int MaxLineLength = 128 * 1024;
 
     private static long _lastId;
 
@@ -48,12 +48,12 @@ internal sealed class Launcher : IAsyncDisposable
 
     public static long NextId() => Interlocked.Increment(ref _lastId);
 
-    /// <param name="hear">Receives the run's events up to its <c>exit</c> or <c>refused</c>, in order.</param>
-    public void Order(long id, JsonObject order, Action<JsonElement>? hear = null)
+    /// <param name="onEvent">Receives the run's events up to its <c>exit</c> or <c>refused</c>, in order.</param>
+    public void Order(long id, JsonObject order, Action<JsonElement>? onEvent = null)
     {
-        if (hear is not null)
+        if (onEvent is not null)
         {
-            _listeners[id] = hear;
+            _listeners[id] = onEvent;
         }
 
         order["id"] = id;
@@ -86,7 +86,7 @@ internal sealed class Launcher : IAsyncDisposable
         await ChildFamily.EndMarkedAsync(_mark, Id);
         OrphanReaper.Remove(Id);
         await Task.WhenAny(pipes, Task.Delay(TimeSpan.FromMilliseconds(200)));
-        return how + errors.LastWords;
+        return how + errors.LastOutput;
     }
 
     private async Task WriteAsync(Stream orders)
@@ -101,7 +101,7 @@ internal sealed class Launcher : IAsyncDisposable
     {
         try
         {
-            while (await reader.ReadAsync() is { IsCompleted: false, Buffer: { Length: < LongestLine } rest })
+            while (await reader.ReadAsync() is { IsCompleted: false, Buffer: { Length: < MaxLineLength } rest })
             {
                 while (rest.PositionOf((byte)'\n') is { } end)
                 {

@@ -15,7 +15,7 @@ internal sealed record RunLaunch(RunnerStart Start, LaunchPlan Plan, ImmutableDi
     public RunOutput Errors { get; } = new(line => Start.Log.Write(LogLevel.Warning, "stderr", line));
 
     /// <summary>The end of its stderr, and the sandbox's part in that, to follow the reason of a failure.</summary>
-    public string LastWords => Start.Confinement?.Explain(Errors.LastWords) ?? Errors.LastWords;
+    public string LastOutput => Start.Confinement?.Explain(Errors.LastOutput) ?? Errors.LastOutput;
 
     public void Print(int stream, string text) => (stream == 1 ? Output : Errors).Take(Encoding.UTF8.GetBytes(text));
 

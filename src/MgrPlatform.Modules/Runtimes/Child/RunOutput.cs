@@ -8,13 +8,13 @@ namespace MgrPlatform.Modules.Runtimes.Child;
 /// <summary>A run's stdout or stderr, as lines. What is too long is cut; what is too much is dropped by the log.</summary>
 internal sealed class RunOutput(Action<string> write)
 {
-    private const int LongestLine = ModuleLog.LineLength * 2;
+    private const int MaxLineLength = ModuleLog.LineLength * 2;
 
     private readonly ArrayBufferWriter<byte> _line = new();
     private ImmutableList<string> _last = [];
 
     /// <summary>The last lines of output, to append to a failure reason; empty when there was no output.</summary>
-    public string LastWords => _last is { IsEmpty: false } last ? $": {string.Join(" | ", last)}" : "";
+    public string LastOutput => _last is { IsEmpty: false } last ? $": {string.Join(" | ", last)}" : "";
 
     public async Task PumpAsync(Stream stream)
     {
@@ -39,7 +39,7 @@ internal sealed class RunOutput(Action<string> write)
     {
         foreach (var part in bytes.Split((byte)'\n'))
         {
-            _line.Write(bytes[part][..Math.Min(LongestLine - _line.WrittenCount, bytes[part].Length)]);
+            _line.Write(bytes[part][..Math.Min(MaxLineLength - _line.WrittenCount, bytes[part].Length)]);
             if (part.End.Value < bytes.Length)
             {
                 var text = Encoding.UTF8.GetString(_line.WrittenSpan);

@@ -12,7 +12,7 @@ namespace MgrPlatform.Modules.Runtimes.Confined;
 internal sealed class ConfinedCalls(IRpcHandler calls, Confinement confinement) : IRpcHandler
 {
     /// <summary>A result that only names a file is shorter.</summary>
-    private const int LongestFileResult = 4096;
+    private const int MaxFileResultLength = 4096;
 
     public ValueTask<RpcAnswer> CallAsync(string method, JsonElement parameters, CancellationToken cancellationToken)
     {
@@ -72,7 +72,7 @@ internal sealed class ConfinedCalls(IRpcHandler calls, Confinement confinement) 
     private async ValueTask<RpcAnswer> GetAsync(string method, JsonElement parameters, CancellationToken cancellationToken)
     {
         var json = JsonBytes.Write((await calls.CallAsync(method, parameters, cancellationToken)).WriteTo);
-        if (json.Length <= LongestFileResult && json.Span is [(byte)'{', ..] && json.Span.IndexOf("\"path\""u8) >= 0)
+        if (json.Length <= MaxFileResultLength && json.Span is [(byte)'{', ..] && json.Span.IndexOf("\"path\""u8) >= 0)
         {
             var named = JsonElement.Parse(json.Span);
             json = JsonBytes.Write(new RpcAnswer(writer => confinement.WriteWithLinks(writer, named)).WriteTo);

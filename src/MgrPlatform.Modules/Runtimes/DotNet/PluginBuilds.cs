@@ -14,9 +14,9 @@ namespace MgrPlatform.Modules.Runtimes.DotNet;
 /// </summary>
 internal sealed class PluginBuilds(ModuleHostOptions options) : IDisposable
 {
-    private const long LargestPlugin = 512L * 1024 * 1024;
+    private const long MaxPluginSize = 512L * 1024 * 1024;
     private const int KeptCopies = 3;
-    private static readonly TimeSpan BuildPatience = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan BuildTimeout = TimeSpan.FromMinutes(3);
     private readonly SemaphoreSlim _oneBuild = new(1);
     private readonly ConcurrentDictionary<string, (ulong Stamp, string Copy)> _built = new(StringComparer.Ordinal);
 
@@ -139,10 +139,10 @@ internal sealed class PluginBuilds(ModuleHostOptions options) : IDisposable
             if (entry is FileInfo file && Posix.TryStat(file.FullName, followLink: true) is { IsFile: true })
             {
                 copied += file.Length;
-                if (copied > LargestPlugin)
+                if (copied > MaxPluginSize)
                 {
                     throw new RunnerStartException(
-                        $"{from} is larger than {LargestPlugin >> 20} MiB, the limit for a .NET plugin", isPermanent: true);
+                        $"{from} is larger than {MaxPluginSize >> 20} MiB, the limit for a .NET plugin", isPermanent: true);
                 }
 
                 Directory.CreateDirectory(Path.GetDirectoryName(target)!);
@@ -188,7 +188,7 @@ internal sealed class PluginBuilds(ModuleHostOptions options) : IDisposable
         info.Environment["MGRP_SDK"] = Path.Combine(options.SdkDirectory, "dotnet");
         using var process = Process.Start(info) ?? throw new RunnerStartException($"{options.DotNet} was not started");
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        deadline.CancelAfter(BuildPatience);
+        deadline.CancelAfter(BuildTimeout);
         HashSet<string> errors = [];
         try
         {
@@ -209,7 +209,7 @@ internal sealed class PluginBuilds(ModuleHostOptions options) : IDisposable
         {
             process.Kill(entireProcessTree: true);
             cancellationToken.ThrowIfCancellationRequested();
-            throw new RunnerStartException($"its build took longer than {BuildPatience.TotalMinutes:0} minutes");
+            throw new RunnerStartException($"its build took longer than {BuildTimeout.TotalMinutes:0} minutes");
         }
 
         return (process.ExitCode, [.. errors]);

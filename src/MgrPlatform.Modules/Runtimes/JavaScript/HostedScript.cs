@@ -22,7 +22,7 @@ internal sealed class HostedScript(RunLaunch launch, ModuleHostOptions options, 
     public async ValueTask DisposeAsync()
     {
         Kill();
-        if (await Task.WhenAny(_run.Ended, Task.Delay(options.EndPatience)) != _run.Ended)
+        if (await Task.WhenAny(_run.Ended, Task.Delay(options.AbortTimeout)) != _run.Ended)
         {
             reportLeak($"module '{launch.Start.Plugin.Name}', run {launch.Start.Run}: its thread cannot be stopped and is still running");
         }

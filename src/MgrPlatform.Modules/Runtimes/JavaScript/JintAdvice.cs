@@ -7,7 +7,7 @@ namespace MgrPlatform.Modules.Runtimes.JavaScript;
 /// <summary>What would go wrong with a JavaScript plugin on Jint, as far as its text and its first moments show.</summary>
 public static partial class JintAdvice
 {
-    private const int MostWarnings = 10;
+    private const int MaxWarnings = 10;
 
     /// <param name="computes">It was seen computing without being asked anything.</param>
     public static IEnumerable<string> For(Plugin plugin, bool computes)
@@ -30,7 +30,7 @@ public static partial class JintAdvice
             where name is "createServer" or "child_process" or "node:child_process" || ModuleResolver.NeedsNode(name)
             select $"{path}:{line.Index + 1} needs {name}, which Jint lacks";
         var when = manifest.Engine == ScriptEngine.Jint ? "its manifest selects Jint" : "a manager without Node.js runs it on Jint";
-        return uses.Concat(addons).Take(MostWarnings)
+        return uses.Concat(addons).Take(MaxWarnings)
             .Concat(computes ? ["it uses a lot of CPU, and Jint is about a hundred times slower than Node.js"] : [])
             .Select(warning => $"{warning}; {when}. \"engine\": \"node\" prevents that");
     }

@@ -13,7 +13,7 @@ internal sealed class PythonParents(HostEnvironment env, string runDirectory) : 
 {
     private const int Refused = 0;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RetryAfter = TimeSpan.FromMinutes(1);
 
     private readonly Dictionary<string, (Launcher Launcher, DateTime Installed, TimeSpan Started)> _parents = [];
@@ -49,7 +49,7 @@ internal sealed class PythonParents(HostEnvironment env, string runDirectory) : 
         });
 
         // Must not be cancelled: the pipes' descriptor numbers must stay valid until the parent has opened them.
-        if (await Task.WhenAny(forked.Task, parent.Ended, Task.Delay(Patience)) != forked.Task)
+        if (await Task.WhenAny(forked.Task, parent.Ended, Task.Delay(WaitTimeout)) != forked.Task)
         {
             await parent.DisposeAsync();
         }

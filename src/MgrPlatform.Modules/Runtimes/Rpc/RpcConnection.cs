@@ -22,7 +22,7 @@ public sealed class RpcConnection : IAsyncDisposable
     internal const int InvalidParams = -32602;
     internal const int CallFailed = -32000;
 
-    private static readonly TimeSpan LastWordPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan FinalWriteTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Stream _stream;
     private readonly IRpcHandler _handler;
@@ -33,7 +33,7 @@ public sealed class RpcConnection : IAsyncDisposable
     private readonly CancellationTokenSource _ended = new();
     private readonly TaskCompletionSource<string> _reason = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _nextId;
-    private int _requestsUnderWay;
+    private int _requestsInFlight;
     private Task _loops = Task.CompletedTask;
     private Task _writing = Task.CompletedTask;
     private volatile string? _lastWord;
@@ -52,7 +52,7 @@ public sealed class RpcConnection : IAsyncDisposable
     public Task<string> Ended => _reason.Task;
 
     /// <summary>The number of outgoing requests that await a response.</summary>
-    public int CallsUnderWay => _calls.Count;
+    public int CallsInFlight => _calls.Count;
 
     public void Start()
     {
@@ -148,7 +148,7 @@ public sealed class RpcConnection : IAsyncDisposable
         }
         catch (Exception error) when (error is IOException or OperationCanceledException or ObjectDisposedException)
         {
-            await Task.WhenAny(Ended, Task.Delay(LastWordPatience)); // The reader first takes what the other side sent before it closed.
+            await Task.WhenAny(Ended, Task.Delay(FinalWriteTimeout)); // The reader first takes what the other side sent before it closed.
             End("");
         }
     }
@@ -220,7 +220,7 @@ public sealed class RpcConnection : IAsyncDisposable
         _lastWord = reason;
         TryEnqueueError(null, ParseError, "this is not JSON", -22, null);
         _outbox.Writer.TryComplete();
-        await Task.WhenAny(_writing, Task.Delay(LastWordPatience, _ended.Token));
+        await Task.WhenAny(_writing, Task.Delay(FinalWriteTimeout, _ended.Token));
         End(reason);
     }
 
@@ -237,7 +237,7 @@ public sealed class RpcConnection : IAsyncDisposable
             throw new JsonException("it is not UTF-8");
         }
 
-        HalfCharacters.Replace(json);
+        LoneSurrogates.Replace(json);
         JsonDocument document;
         try
         {
@@ -351,10 +351,10 @@ public sealed class RpcConnection : IAsyncDisposable
             return;
         }
 
-        if (Interlocked.Increment(ref _requestsUnderWay) > _limits.RequestsUnderWay)
+        if (Interlocked.Increment(ref _requestsInFlight) > _limits.RequestsInFlight)
         {
-            Interlocked.Decrement(ref _requestsUnderWay);
-            var refusal = $"more than {_limits.RequestsUnderWay} calls are in progress; try again later";
+            Interlocked.Decrement(ref _requestsInFlight);
+            var refusal = $"more than {_limits.RequestsInFlight} calls are in progress; try again later";
             Enqueue(RpcLines.Error(request, CallFailed, refusal, -11));
             return;
         }
@@ -423,7 +423,7 @@ public sealed class RpcConnection : IAsyncDisposable
             if (holdsSlot)
             {
                 holdsSlot = false;
-                Interlocked.Decrement(ref _requestsUnderWay);
+                Interlocked.Decrement(ref _requestsInFlight);
             }
         }
     }

@@ -62,7 +62,7 @@ internal sealed partial class SharedGroup(HostEnvironment env, string runDirecto
                     ["environment"] = launch.EnvironmentAsJson(),
                     ["python"] = launch.Plan.Program,
                 };
-                _process!.Launcher.Order(tenant.Number, order, tenant.Hear);
+                _process!.Launcher.Order(tenant.Number, order, tenant.OnEvent);
             }
 
             return tenant;

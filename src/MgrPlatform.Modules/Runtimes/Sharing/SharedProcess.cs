@@ -63,7 +63,7 @@ internal sealed class SharedProcess
     /// <summary>Waits until a tenant has ended and computes no more. If it does not, only the end of the process ends it.</summary>
     public async Task ReleaseAsync(SharedTenant tenant)
     {
-        var end = _env.Clock() + _env.Options.EndPatience;
+        var end = _env.Clock() + _env.Options.AbortTimeout;
         for (var quiet = 0; quiet < QuietLooks && !_watch.IsCompleted; await Task.Delay(Pause))
         {
             lock (_lock)

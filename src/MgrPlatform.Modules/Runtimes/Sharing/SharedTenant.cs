@@ -47,7 +47,7 @@ internal sealed class SharedTenant(SharedProcess process, RunLaunch launch) : IR
         }
     }
 
-    public void Hear(JsonElement news)
+    public void OnEvent(JsonElement news)
     {
         _admitted.TrySetResult(news.TryGetProperty("refused", out var reason) ? reason.GetString() : null);
         if (news.TryGetProperty("text", out var text))

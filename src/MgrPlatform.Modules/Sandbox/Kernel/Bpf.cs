@@ -8,7 +8,7 @@ internal static class Bpf
     private const ushort Load = 0x20, And = 0x54, Jump = 0x05, JumpIfEqual = 0x15, JumpIfAtLeast = 0x35, JumpIfAnyBit = 0x45, Return = 0x06;
     private const uint NumberOffset = 0, ArchitectureOffset = 4, ArgumentsOffset = 16;
     private const int NoSuchCall = 38;
-    private const int LongestLinearSearch = 6;
+    private const int MaxLinearSearchLength = 6;
 
     public static Instruction[] Allow => [new(Return, 0, 0, 0x7FFF0000)];
 
@@ -59,7 +59,7 @@ internal static class Bpf
     /// <summary>A binary search, because the kernel runs a new filter once for every call number, and before Linux 5.11 always.</summary>
     private static Instruction[] Search(KeyValuePair<SystemCall, Instruction[]>[] rules)
     {
-        if (rules.Length <= LongestLinearSearch)
+        if (rules.Length <= MaxLinearSearchLength)
         {
             return [.. rules.SelectMany(static rule => Match([(uint)rule.Key.Number], rule.Value)), .. Allow];
         }

@@ -14,7 +14,7 @@ internal sealed unsafe class CallSupervisor(bool mayConnect, MetadataBroker meta
     private const uint Receive = 0xC0502100, Send = 0xC0182101, AddDescriptor = 0x40182103, CheckId = 0x40082102;
     private const int NotPermitted = 1, NoSuchProcess = 3, AccessDenied = 13;
     private const int UnixFamily = 1, StreamType = 1, SetStatusFlags = 4;
-    private const int MostSockets = 32;
+    private const int MaxSockets = 32;
 
     private readonly SocketCandidates _candidates = new();
     private readonly HashSet<int> _handedOut = [];
@@ -102,7 +102,7 @@ internal sealed unsafe class CallSupervisor(bool mayConnect, MetadataBroker meta
     private Verdict HandOutSocket(ulong callId, int type)
     {
         var pair = stackalloc int[2];
-        if (Connection.IsCompleted || ++_sockets > MostSockets
+        if (Connection.IsCompleted || ++_sockets > MaxSockets
             || Libc.Call(SystemCall.SocketPair, UnixFamily, StreamType | Libc.CloseOnExec, 0, (nint)pair) < 0)
         {
             return Verdict.Fail(AccessDenied);

@@ -25,7 +25,7 @@ internal sealed record KernelSupport(int LandlockAbi, bool HasSeccomp, bool CanS
     public bool ConfinesUdpPorts => LandlockAbi >= 10;
 
     /// <summary>What is missing to keep a module from the manager's key and from other processes; null when nothing is.</summary>
-    public string? Shortcoming =>
+    public string? MissingSupport =>
         !ConfinesFiles ? "Landlock (Linux 5.13 or later, with 'landlock' among the enabled security modules)"
         : !HasSeccomp ? "seccomp filters for this architecture"
         : !CanSupervise ? "seccomp user notifications, or the container runtime already uses them"

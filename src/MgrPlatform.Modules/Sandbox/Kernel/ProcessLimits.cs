@@ -9,11 +9,11 @@ internal static unsafe class ProcessLimits
     public const uint KeptCapabilities = (1 << 1) | (1 << 10);
 
     private const int CoreFileSize = 4, OpenFiles = 7;
-    private const ulong MostOpenFiles = 65536;
+    private const ulong MaxOpenFiles = 65536;
 
     /// <summary>Each is the soft and the hard limit. Limits on memory or processes would kill node and .NET at their start.</summary>
     public static (int Resource, ulong Limit)[] Limits { get; } =
-        [(CoreFileSize, 0), (OpenFiles, Math.Min(MostOpenFiles, HardLimit(OpenFiles)))];
+        [(CoreFileSize, 0), (OpenFiles, Math.Min(MaxOpenFiles, HardLimit(OpenFiles)))];
 
     public static void Apply(int processId)
     {

@@ -153,7 +153,7 @@ internal static class AuthCommands
         }
 
         auth.Set(name, new EntityAuth(given?.Key ?? auth.NewKey(WantedType(call)), caps));
-        return CommandOutcome.AfterCommit(CommandResult.Said($"added key for {name}"));
+        return CommandOutcome.AfterCommit(CommandResult.FromStatus($"added key for {name}"));
     }
 
     private static CommandOutcome GetOrCreate(AuthService auth, CommandCall call, bool keyOnly)
@@ -189,7 +189,7 @@ internal static class AuthCommands
         var caps = Caps(call, null);
         CapsCheck.Check(caps);
         auth.Set(name, entity with { Caps = caps });
-        return CommandOutcome.AfterCommit(CommandResult.Said($"updated caps for {name}"));
+        return CommandOutcome.AfterCommit(CommandResult.FromStatus($"updated caps for {name}"));
     }
 
     private static CommandOutcome AuthorizeFs(AuthService auth, CommandCall call)
@@ -239,11 +239,11 @@ internal static class AuthCommands
         var name = Name(call);
         if (name.Type == EntityType.Monitor || auth.FindPending(name) is null)
         {
-            return CommandOutcome.Answer(CommandResult.Said($"entity {name} does not exist"));
+            return CommandOutcome.Answer(CommandResult.FromStatus($"entity {name} does not exist"));
         }
 
         auth.Remove(name);
-        return CommandOutcome.AfterCommit(CommandResult.Said("updated"));
+        return CommandOutcome.AfterCommit(CommandResult.FromStatus("updated"));
     }
 
     // Ceph says it in one way to who reads, and in another to who writes.

@@ -10,7 +10,7 @@ namespace MgrPlatform.Monitor.Services.Auth;
 /// <summary>Replaces a key without locking anybody out: both log in, until the new one has been used.</summary>
 internal sealed class PendingKeys(AuthService auth, MonitorContext monitor)
 {
-    private const string UsedWords = "auth used-pending";
+    private const string UsedPendingPrefix = "auth used-pending";
 
     // Keys are told apart by when they were made: the leader's audit log must not get one.
     private readonly Dictionary<EntityName, UTime> _used = [];
@@ -19,7 +19,7 @@ internal sealed class PendingKeys(AuthService auth, MonitorContext monitor)
         .Write("auth get-or-create-pending", Create)
         .Write("auth clear-pending", call => Change(call, static entity => entity with { PendingKey = null }))
         .Write("auth commit-pending", call => Change(call, Committed))
-        .Write(UsedWords, call => Change(call, entity =>
+        .Write(UsedPendingPrefix, call => Change(call, entity =>
             entity.PendingKey?.Created.ToNanoseconds() == call.Arguments.Integer("made") ? Committed(entity) : entity))
         .Commands;
 
@@ -47,7 +47,7 @@ internal sealed class PendingKeys(AuthService auth, MonitorContext monitor)
             }
             else if (monitor.LeaderName is { } leader)
             {
-                var command = new JsonObject { ["prefix"] = UsedWords, ["entity"] = $"{name}", ["made"] = stamp.ToNanoseconds() };
+                var command = new JsonObject { ["prefix"] = UsedPendingPrefix, ["entity"] = $"{name}", ["made"] = stamp.ToNanoseconds() };
                 monitor.SendToMonitor(leader, new MMonCommand(0, monitor.Fsid, [command.ToJsonString()]));
             }
         }

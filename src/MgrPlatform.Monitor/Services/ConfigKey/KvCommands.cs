@@ -34,7 +34,7 @@ internal static class KvCommands
         var key = call.Arguments.String("key");
         return kv.Find(key) is null
             ? CommandResult.Failure(Errno.NotFound, $"key '{key}' doesn't exist")
-            : CommandResult.Said($"key '{key}' exists");
+            : CommandResult.FromStatus($"key '{key}' exists");
     }
 
     private static CommandOutcome Set(KvService kv, CommandCall call)
@@ -56,7 +56,7 @@ internal static class KvCommands
         var key = call.Arguments.String("key");
         if (kv.Find(key) is null)
         {
-            return CommandOutcome.Answer(CommandResult.Said("key deleted")); // As Ceph says it, whether there was one or not.
+            return CommandOutcome.Answer(CommandResult.FromStatus("key deleted")); // As Ceph says it, whether there was one or not.
         }
 
         return Change(kv, call, key, null, "key deleted");
@@ -83,7 +83,7 @@ internal static class KvCommands
             kv.Set(key, value);
         }
 
-        return CommandOutcome.AfterCommit(CommandResult.Said(status));
+        return CommandOutcome.AfterCommit(CommandResult.FromStatus(status));
     }
 
     private static CommandResult List(KvService kv, CommandCall call) => call.Json(

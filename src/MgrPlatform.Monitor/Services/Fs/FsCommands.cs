@@ -272,7 +272,7 @@ internal sealed class FsCommands(FsMapService service)
         var active = map.Filesystems.Select(static filesystem => filesystem.MdsMap).Sum(mds => mds.Up.Count(rank =>
             names.Contains(mds.Daemons[rank.Value].Name) && !HasFollower(mds, rank.Key, names)));
         return active == 0 || active <= standbys
-            ? CommandResult.Said("should be safe to stop " + string.Join(',', names.Select(static name => "mds." + name)))
+            ? CommandResult.FromStatus("should be safe to stop " + string.Join(',', names.Select(static name => "mds." + name)))
             : CommandResult.Failure(Errno.Busy, "insufficient standby daemons to stop active gids");
     }
 

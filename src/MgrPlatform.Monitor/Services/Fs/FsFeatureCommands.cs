@@ -28,7 +28,7 @@ internal sealed class FsFeatureCommands(FsMapService service)
             .Commands;
     }
 
-    private static (CompatSet Changed, string Said) Edit(CompatSet set, string operation, CommandArguments arguments)
+    private static (CompatSet Changed, string Status) Edit(CompatSet set, string operation, CommandArguments arguments)
     {
         if (operation.Split('_') is not [("add" or "rm") and var verb, ("compat" or "incompat") and var kind])
         {

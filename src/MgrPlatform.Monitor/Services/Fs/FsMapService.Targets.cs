@@ -12,10 +12,10 @@ public sealed partial class FsMapService
 {
     private const int RankLimit = 256;
 
-    private bool TryAnswer(MonitorOperation operation, MMDSLoadTargets wish)
+    private bool TryAnswer(MonitorOperation operation, MMDSLoadTargets request)
     {
         if (operation.Session.May("mds", CapPermissions.Execute)
-            && (PendingFsMap.Find(Map, wish.GlobalId) is not { } info || !info.ExportTargets.SequenceEqual(Ranks(wish))))
+            && (PendingFsMap.Find(Map, request.GlobalId) is not { } info || !info.ExportTargets.SequenceEqual(Ranks(request))))
         {
             return false;
         }
@@ -24,18 +24,18 @@ public sealed partial class FsMapService
         return true;
     }
 
-    private UpdateOutcome Prepare(MonitorOperation operation, MMDSLoadTargets wish)
+    private UpdateOutcome Prepare(MonitorOperation operation, MMDSLoadTargets request)
     {
         Monitor.NoReply(operation);
-        if (Pending.FindMds(wish.GlobalId) is not { Rank: >= 0 })
+        if (Pending.FindMds(request.GlobalId) is not { Rank: >= 0 })
         {
             return UpdateOutcome.Done;
         }
 
-        Pending.ChangeMds(wish.GlobalId, info => info with { ExportTargets = Ranks(wish) });
+        Pending.ChangeMds(request.GlobalId, info => info with { ExportTargets = Ranks(request) });
         return UpdateOutcome.AfterCommit();
     }
 
-    private static int[] Ranks(MMDSLoadTargets wish) =>
-        [.. wish.Targets.Where(static rank => rank is >= 0 and < RankLimit).Distinct().Order()];
+    private static int[] Ranks(MMDSLoadTargets request) =>
+        [.. request.Targets.Where(static rank => rank is >= 0 and < RankLimit).Distinct().Order()];
 }

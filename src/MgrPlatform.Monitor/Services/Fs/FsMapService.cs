@@ -70,9 +70,9 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
 
     public override bool TryAnswer(MonitorOperation operation)
     {
-        if (operation.Message is MMDSLoadTargets wish)
+        if (operation.Message is MMDSLoadTargets request)
         {
-            return TryAnswer(operation, wish);
+            return TryAnswer(operation, request);
         }
 
         if (operation.Message is not MMDSBeacon beacon || beacon.Fsid != Monitor.Fsid || operation.Session.Type != EntityType.Mds
@@ -99,7 +99,7 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
             return true;
         }
 
-        var isChange = info.State != beacon.State && beacon.State != MdsState.Boot && IsLawful(info, beacon.State);
+        var isChange = info.State != beacon.State && beacon.State != MdsState.Boot && IsValidTransition(info, beacon.State);
         if (!info.LaggySince.IsZero || isChange || info.JoinFilesystem != Joins(Map, beacon) || !IsKnownComplaint(beacon))
         {
             return false;
@@ -122,9 +122,9 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
 
     public override UpdateOutcome Prepare(MonitorOperation operation)
     {
-        if (operation.Message is MMDSLoadTargets wish)
+        if (operation.Message is MMDSLoadTargets request)
         {
-            return Prepare(operation, wish);
+            return Prepare(operation, request);
         }
 
         var beacon = (MMDSBeacon)operation.Message;
@@ -243,7 +243,7 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
 
     // The monitor assigns a standby's state. The standby may only report that it is exiting or that what it reads is damaged. Any other
     // request was sent before it saw the map.
-    private static bool IsLawful(MdsInfo info, MdsState wanted) => info.State is MdsState.Standby or MdsState.StandbyReplay
+    private static bool IsValidTransition(MdsInfo info, MdsState wanted) => info.State is MdsState.Standby or MdsState.StandbyReplay
         ? wanted is MdsState.Absent or MdsState.Damaged || wanted == info.State
         : wanted is not (MdsState.Standby or MdsState.StandbyReplay);
 
@@ -337,7 +337,7 @@ public sealed partial class FsMapService(MonitorContext monitor) : PaxosService(
                     return false; // It has not seen yet that it is to stop.
                 }
 
-                if (IsLawful(info, beacon.State) && info.State != beacon.State)
+                if (IsValidTransition(info, beacon.State) && info.State != beacon.State)
                 {
                     Pending.ChangeMds(info.Gid, each => each with { State = beacon.State, StateSequence = beacon.Sequence });
                 }

@@ -11,15 +11,16 @@ namespace MgrPlatform.Monitor.Services.Fs;
 internal static class FsSettings
 {
     private const int RankLimit = 256;
-    private const long LeastFileSize = 64 * 1024; // A file's smallest stripe.
-    private const long LeastSeconds = 30;
+    private const long MinFileSize = 64 * 1024; // A file's smallest stripe.
+    private const long MinSeconds = 30;
     private const MdsMapFlags LaterFlags =
         MdsMapFlags.RefuseClientSession | MdsMapFlags.RefuseStandbyForAnotherFs | MdsMapFlags.BalanceAutomate;
 
     /// <param name="isMeant">Said with <c>--yes-i-really-really-mean-it</c>.</param>
     /// <param name="release">The release that the monitor reports.</param>
     /// <exception cref="CommandException">There is no such variable, or it does not take the value.</exception>
-    public static (Func<MdsMap, MdsMap> Change, string Said) Read(MdsMap now, string variable, string value, bool isMeant, Release release)
+    public static (Func<MdsMap, MdsMap> Change, string Status) Read(
+        MdsMap now, string variable, string value, bool isMeant, Release release)
     {
         // Imported state can be changed even if the cluster's upgrade was not finished.
         var isNewInReef = variable
@@ -32,11 +33,11 @@ internal static class FsSettings
         return Parse(now, variable, value, isMeant);
     }
 
-    private static (Func<MdsMap, MdsMap> Change, string Said) Parse(
+    private static (Func<MdsMap, MdsMap> Change, string Status) Parse(
         MdsMap now, string variable, string value, bool isMeant) => variable switch
     {
         "max_mds" => (SetMaxMds(value), ""),
-        "max_file_size" => (SetMaxFileSize(Whole(variable, value, LeastFileSize, $"must at least {LeastFileSize}")), ""),
+        "max_file_size" => (SetMaxFileSize(Whole(variable, value, MinFileSize, $"must at least {MinFileSize}")), ""),
         "session_timeout" => (map => map with { SessionTimeout = Seconds(variable, value) }, ""),
         "session_autoclose" => (map => map with { SessionAutoclose = Seconds(variable, value) }, ""),
         "standby_count_wanted" => (map => map with { StandbyCountWanted = Count(variable, value) }, ""),
@@ -126,7 +127,7 @@ internal static class FsSettings
         };
     }
 
-    private static (Func<MdsMap, MdsMap> Change, string Said) SetJoinable(MdsMap now, bool isJoinable) => (
+    private static (Func<MdsMap, MdsMap> Change, string Status) SetJoinable(MdsMap now, bool isJoinable) => (
         Flag(MdsMapFlags.NotJoinable, !isJoinable),
         isJoinable ? $"{now.FsName} marked joinable; MDS may join as newly active."
             : $"{now.FsName} marked not joinable; MDS cannot join as newly active.");
@@ -135,7 +136,7 @@ internal static class FsSettings
         map => map with { Flags = isSet ? map.Flags | flag : map.Flags & ~flag };
 
     private static uint Seconds(string variable, string value) =>
-        Whole(variable, value, LeastSeconds, $"must be at least {LeastSeconds}s") is <= uint.MaxValue and var seconds
+        Whole(variable, value, MinSeconds, $"must be at least {MinSeconds}s") is <= uint.MaxValue and var seconds
             ? (uint)seconds
             : throw new CommandException(Errno.OutOfRange, $"{variable} must be at most {uint.MaxValue}s");
 
@@ -144,9 +145,9 @@ internal static class FsSettings
             ? (int)count
             : throw new CommandException(Errno.OutOfRange, $"{variable} must be at most {int.MaxValue}");
 
-    private static long Whole(string variable, string value, long least, string otherwise) =>
+    private static long Whole(string variable, string value, long min, string otherwise) =>
         !long.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
             ? throw new CommandException(Errno.Invalid, $"{variable} requires an integer value")
-            : number >= least ? number
+            : number >= min ? number
             : throw new CommandException(Errno.OutOfRange, $"{variable} {otherwise}");
 }

@@ -16,7 +16,7 @@ public sealed class LogService : PaxosService
     private const string SubscriptionPrefix = "log-";
     private const byte EntriesVersion = 1;
     private const int EntriesPerVersion = 4096;
-    private const int LongestLine = 64 * 1024;
+    private const int MaxLineLength = 64 * 1024;
 
     private readonly List<LogEntry> _pending = [];
     private readonly List<LogEntry> _ours = [];
@@ -215,7 +215,7 @@ public sealed class LogService : PaxosService
         return isKnown;
     }
 
-    private static string Cut(string text) => text.Length <= LongestLine ? text : text[..LongestLine];
+    private static string Cut(string text) => text.Length <= MaxLineLength ? text : text[..MaxLineLength];
 
     private LogEntry Entry(EntityType type, string id, LogLevel level, string channel, string text) => new(
         new EntityName(type, id),

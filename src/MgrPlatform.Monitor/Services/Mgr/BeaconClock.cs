@@ -3,14 +3,14 @@ namespace MgrPlatform.Monitor.Services.Mgr;
 /// <summary>When managers were last heard of, on the leader's steady clock, and whose session has ended.</summary>
 internal sealed class BeaconClock
 {
-    private readonly SortedDictionary<ulong, TimeSpan> _heard = [];
+    private readonly SortedDictionary<ulong, TimeSpan> _lastSeen = [];
     private readonly SortedDictionary<ulong, TimeSpan> _lost = [];
     private readonly SortedDictionary<ulong, int> _open = [];
     private TimeSpan? _lastTick;
 
-    public void Heard(ulong gid, TimeSpan now)
+    public void MarkSeen(ulong gid, TimeSpan now)
     {
-        _heard[gid] = now;
+        _lastSeen[gid] = now;
         _lost.Remove(gid);
     }
 
@@ -33,8 +33,8 @@ internal sealed class BeaconClock
     /// <summary>Since the last beacon; one that was never heard of counts from now.</summary>
     public TimeSpan Since(ulong gid, TimeSpan now)
     {
-        _heard.TryAdd(gid, now);
-        return now - _heard[gid];
+        _lastSeen.TryAdd(gid, now);
+        return now - _lastSeen[gid];
     }
 
     /// <summary>Since its last session ended; zero while it has one.</summary>
@@ -53,9 +53,9 @@ internal sealed class BeaconClock
 
     public void Restart(TimeSpan now)
     {
-        foreach (var gid in _heard.Keys.ToList())
+        foreach (var gid in _lastSeen.Keys.ToList())
         {
-            _heard[gid] = now;
+            _lastSeen[gid] = now;
         }
 
         _lost.Clear();
@@ -64,13 +64,13 @@ internal sealed class BeaconClock
 
     public void Forget(ulong gid)
     {
-        _heard.Remove(gid);
+        _lastSeen.Remove(gid);
         _lost.Remove(gid);
     }
 
     public void Forget()
     {
-        _heard.Clear();
+        _lastSeen.Clear();
         _lost.Clear();
         _open.Clear();
         _lastTick = null;

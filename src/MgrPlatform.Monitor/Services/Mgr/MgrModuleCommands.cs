@@ -42,12 +42,12 @@ internal static class MgrModuleCommands
 
         if (AlwaysOnModules.Current.Contains(name))
         {
-            return CommandOutcome.Answer(CommandResult.Said($"module '{name}' is already enabled (always-on)"));
+            return CommandOutcome.Answer(CommandResult.FromStatus($"module '{name}' is already enabled (always-on)"));
         }
 
         if (mgr.Pending.Modules.Contains(name))
         {
-            return CommandOutcome.AfterCommit(CommandResult.Said($"module '{name}' is already enabled"));
+            return CommandOutcome.AfterCommit(CommandResult.FromStatus($"module '{name}' is already enabled"));
         }
 
         if (!force && !IsEverywhere(mgr.Pending, name))
@@ -77,7 +77,7 @@ internal static class MgrModuleCommands
 
         if (!mgr.Pending.Modules.Contains(name))
         {
-            return CommandOutcome.AfterCommit(CommandResult.Said($"module '{name}' is already disabled"));
+            return CommandOutcome.AfterCommit(CommandResult.FromStatus($"module '{name}' is already disabled"));
         }
 
         mgr.Change(mgr.Pending with { Modules = [.. mgr.Pending.Modules.Where(other => other != name)] });

@@ -108,7 +108,7 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
     {
         Monitor.NoReply(operation);
         var beacon = (MMgrBeacon)operation.Message;
-        _beacons.Heard(beacon.Gid, Monitor.Elapsed);
+        _beacons.MarkSeen(beacon.Gid, Monitor.Elapsed);
         var before = _pending;
         var after = MgrBeacons.Apply(_pending, beacon, Monitor.Now, out var verdict);
         if (verdict.Restarted is { } restarted)
@@ -422,7 +422,7 @@ public sealed class MgrService(MonitorContext monitor) : PaxosService(monitor, "
         }
 
         _pending = MgrBeacons.Promote(_pending, Monitor.Now);
-        _beacons.Heard(_pending.ActiveGid, Monitor.Elapsed);
+        _beacons.MarkSeen(_pending.ActiveGid, Monitor.Elapsed);
         Monitor.Log(LogLevel.Information, $"Activating manager daemon {_pending.ActiveName}");
         Propose(immediately: true);
     }

@@ -35,7 +35,7 @@ internal static class MonmapChangeCommands
         var existing = monmap.Pending.Monitors.GetValueOrDefault(name);
         if (existing is not null && existing.Addresses.Equals(addresses))
         {
-            return CommandOutcome.AfterCommit(CommandResult.Said($"mon.{name} at {addresses} already exists"));
+            return CommandOutcome.AfterCommit(CommandResult.FromStatus($"mon.{name} at {addresses} already exists"));
         }
 
         if (existing is not null || monmap.Pending.Monitors.Values.Any(monitor => monitor.Addresses.Equals(addresses)))
@@ -57,7 +57,7 @@ internal static class MonmapChangeCommands
         var location = ParseLocation(call.Arguments.Strings("location"));
         var map = MonMapEdit.Add(monmap.Pending, name, addresses, monmap.Context.Now);
         monmap.Change(MonMapEdit.Replace(map, map.Monitors[name] with { CrushLocation = location }));
-        return CommandOutcome.AfterCommit(CommandResult.Said(
+        return CommandOutcome.AfterCommit(CommandResult.FromStatus(
             $"adding mon.{name} at {addresses}" + (members == 2 ? "; there is no quorum until it is started" : "")));
     }
 
@@ -66,7 +66,7 @@ internal static class MonmapChangeCommands
         var name = call.Arguments.String("name");
         if (!monmap.Pending.Monitors.TryGetValue(name, out var monitor))
         {
-            return CommandOutcome.AfterCommit(CommandResult.Said($"mon.{name} does not exist or has already been removed"));
+            return CommandOutcome.AfterCommit(CommandResult.FromStatus($"mon.{name} does not exist or has already been removed"));
         }
 
         if (monmap.Pending.Ranks.Count == 1)
@@ -83,7 +83,7 @@ internal static class MonmapChangeCommands
         }
 
         monmap.Change(MonMapEdit.Remove(monmap.Pending, name));
-        return CommandOutcome.AfterCommit(CommandResult.Said(
+        return CommandOutcome.AfterCommit(CommandResult.FromStatus(
             $"removing mon.{name} at {monitor.Addresses}, there will be {monmap.Pending.Ranks.Count} monitors"));
     }
 
@@ -177,7 +177,7 @@ internal static class MonmapChangeCommands
 
         auth.WipeRotatingKeys();
         monmap.Change(monmap.Pending with { AuthEpoch = monmap.Map.Epoch + 1 });
-        return CommandOutcome.AfterCommit(CommandResult.Said("wiped rotating service keys!"));
+        return CommandOutcome.AfterCommit(CommandResult.FromStatus("wiped rotating service keys!"));
     }
 
     private static int Cipher(string name) => name.Trim() switch

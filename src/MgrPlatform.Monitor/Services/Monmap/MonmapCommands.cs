@@ -182,7 +182,7 @@ internal static class MonmapCommands
         var left = monmap.Context.Quorum.Select(rank => monmap.Map.Ranks[rank]).Where(name => !ids.Contains(name)).ToList();
         var needed = (monmap.Map.Ranks.Count / 2) + 1;
         return left.Count >= needed
-            ? CommandResult.Said($"quorum should be preserved ({string.Join(',', left)}) after stopping [{string.Join(',', ids)}]")
+            ? CommandResult.FromStatus($"quorum should be preserved ({string.Join(',', left)}) after stopping [{string.Join(',', ids)}]")
             : CommandResult.Failure(
                 Errno.Busy,
                 $"not enough monitors would be available ({string.Join(',', left)}) after stopping mons [{string.Join(',', ids)}]");
@@ -190,7 +190,7 @@ internal static class MonmapCommands
 
     private static CommandResult OkToAddOffline(MonmapService monmap) =>
         monmap.Context.Quorum.Count >= ((monmap.Map.Ranks.Count + 1) / 2) + 1
-            ? CommandResult.Said("adding another mon that is not yet online will not break quorum")
+            ? CommandResult.FromStatus("adding another mon that is not yet online will not break quorum")
             : CommandResult.Failure(Errno.Busy, "adding a monitor may break quorum (until that monitor starts)");
 
     private static CommandResult OkToRemove(MonmapService monmap, CommandCall call)
@@ -198,11 +198,11 @@ internal static class MonmapCommands
         var id = call.Arguments.String("id");
         if (!monmap.Map.Monitors.ContainsKey(id))
         {
-            return CommandResult.Said($"mon.{id} does not exist");
+            return CommandResult.FromStatus($"mon.{id} does not exist");
         }
 
         return monmap.HasQuorumWithout(id)
-            ? CommandResult.Said($"safe to remove mon.{id}")
+            ? CommandResult.FromStatus($"safe to remove mon.{id}")
             : CommandResult.Failure(Errno.Busy, $"removing mon.{id} would break quorum");
     }
 }

@@ -14,9 +14,9 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// </summary>
 internal sealed class BlocklistCommands(OsdMapService service)
 {
-    private const double LongestExpiry = 100d * 365 * 24 * 3600;
-    private const int LongestIPv4 = 32;
-    private const int LongestIPv6 = 128;
+    private const double MaxExpiry = 100d * 365 * 24 * 3600;
+    private const int MaxIPv4Prefix = 32;
+    private const int MaxIPv6Prefix = 128;
 
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
     {
@@ -88,17 +88,17 @@ internal sealed class BlocklistCommands(OsdMapService service)
                 Errno.Invalid, $"You specified a range command, but {address} does not parse as a CIDR range, such as 10.0.0.0/24");
         }
 
-        return address.Nonce <= Longest(address)
+        return address.Nonce <= MaxPrefixLength(address)
             ? address with { Type = EntityAddressType.Cidr }
             : throw new CommandException(Errno.Invalid, "Too many bits in range for that protocol!");
     }
 
-    private static int Longest(EntityAddress address) =>
-        address.EndPoint!.AddressFamily == AddressFamily.InterNetwork ? LongestIPv4 : LongestIPv6;
+    private static int MaxPrefixLength(EntityAddress address) =>
+        address.EndPoint!.AddressFamily == AddressFamily.InterNetwork ? MaxIPv4Prefix : MaxIPv6Prefix;
 
     // 10.0.0.0/24: without a port what follows the slash can hardly be the number of a client's start.
     private static bool IsNetwork(string text, EntityAddress address) =>
-        address.Nonce > 0 && address.Nonce <= Longest(address)
+        address.Nonce > 0 && address.Nonce <= MaxPrefixLength(address)
         && text.Split('/') is [var host, _] && IPAddress.TryParse(host, out _) && !host.Contains("]:", StringComparison.Ordinal);
 
     // Those that do not would let the whole network write.
@@ -124,7 +124,7 @@ internal sealed class BlocklistCommands(OsdMapService service)
         IReadOnlyDictionary<EntityAddress, UTime> current)
     {
         var seconds = call.Arguments.FindReal("expire") ?? service.Options.BlocklistExpiry.TotalSeconds;
-        if (seconds is < 0 or > LongestExpiry)
+        if (seconds is < 0 or > MaxExpiry)
         {
             throw new CommandException(Errno.Invalid, "bad or missing field 'expire'");
         }
@@ -135,7 +135,7 @@ internal sealed class BlocklistCommands(OsdMapService service)
             && service.BlocklistExtensions.ExpiryOf(address, inMap) is var known && known >= until)
         {
             // The caller that requested the longer expiry still relies on it. Use "rm" to unblock the client.
-            return CommandOutcome.Answer(CommandResult.Said($"{address} is already blocklisted until {known}"));
+            return CommandOutcome.Answer(CommandResult.FromStatus($"{address} is already blocklisted until {known}"));
         }
 
         added[address] = until;
@@ -155,7 +155,7 @@ internal sealed class BlocklistCommands(OsdMapService service)
         }
         else if (!isNew)
         {
-            return CommandOutcome.Answer(CommandResult.Said($"{address} isn't blocklisted"));
+            return CommandOutcome.Answer(CommandResult.FromStatus($"{address} isn't blocklisted"));
         }
 
         return CommandOutcome.AfterCommit($"un-blocklisting {address}");

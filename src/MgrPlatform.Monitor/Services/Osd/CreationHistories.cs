@@ -11,27 +11,27 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// <param name="changes">What made an epoch; null likewise.</param>
 internal sealed class CreationHistories(Func<uint, OsdMap?> find, Func<uint, OsdMapIncremental?> changes)
 {
-    private static readonly Dictionary<PgId, CreatingGroup> NoGroups = [];
+    private static readonly Dictionary<PgId, CreatingPg> NoPgs = [];
 
     private OsdMap? _map;
 
     /// <summary>The groups as of the last map that was followed.</summary>
-    public IReadOnlyDictionary<PgId, CreatingGroup> Groups { get; private set; } = NoGroups;
+    public IReadOnlyDictionary<PgId, CreatingPg> Pgs { get; private set; } = NoPgs;
 
     /// <summary>Goes on to a new map, with the groups that are ordered there.</summary>
     public void Follow(PgMapper mapper, OsdMap map, PgCreations ordered)
     {
-        if (ordered.Groups.Count == 0)
+        if (ordered.Pgs.Count == 0)
         {
-            (_map, Groups) = (map, NoGroups);
+            (_map, Pgs) = (map, NoPgs);
             return;
         }
 
         var from = _map is not null && _map.Epoch <= map.Epoch ? _map : Begin(map, ordered);
-        var known = new Dictionary<PgId, CreatingGroup>(ordered.Groups.Count);
-        foreach (var (group, order) in ordered.Groups)
+        var known = new Dictionary<PgId, CreatingPg>(ordered.Pgs.Count);
+        foreach (var (group, order) in ordered.Pgs)
         {
-            if (Groups.TryGetValue(group, out var former) && former.Order == order)
+            if (Pgs.TryGetValue(group, out var former) && former.Order == order)
             {
                 known[group] = former;
             }
@@ -43,19 +43,19 @@ internal sealed class CreationHistories(Func<uint, OsdMap?> find, Func<uint, Osd
             from = Step(known, ordered, from, map, mapper);
         }
 
-        (_map, Groups) = (map, known);
+        (_map, Pgs) = (map, known);
     }
 
     // After a start: from where the store's knowledge ends, or from the first order when it has none.
     private OsdMap Begin(OsdMap map, PgCreations ordered)
     {
-        Groups = ordered.Histories;
-        var epoch = ordered.HistoryEpoch > 0 ? ordered.HistoryEpoch : ordered.Groups.Values.Min(static order => order.Epoch);
+        Pgs = ordered.Histories;
+        var epoch = ordered.HistoryEpoch > 0 ? ordered.HistoryEpoch : ordered.Pgs.Values.Min(static order => order.Epoch);
         return epoch < map.Epoch ? find(epoch) ?? map : map;
     }
 
     private OsdMap Step(
-        Dictionary<PgId, CreatingGroup> known, PgCreations ordered, OsdMap last, OsdMap newest, PgMapper newestMapper)
+        Dictionary<PgId, CreatingPg> known, PgCreations ordered, OsdMap last, OsdMap newest, PgMapper newestMapper)
     {
         var epoch = last.Epoch + 1;
         if (changes(epoch) is not { } change)
@@ -77,7 +77,7 @@ internal sealed class CreationHistories(Func<uint, OsdMap?> find, Func<uint, Osd
         return next;
     }
 
-    private static void Move(Dictionary<PgId, CreatingGroup> known, OsdMap last, OsdMap next, PgMapper mapper)
+    private static void Move(Dictionary<PgId, CreatingPg> known, OsdMap last, OsdMap next, PgMapper mapper)
     {
         foreach (var (group, state) in known.ToList())
         {
@@ -85,13 +85,13 @@ internal sealed class CreationHistories(Func<uint, OsdMap?> find, Func<uint, Osd
         }
     }
 
-    private static void Add(Dictionary<PgId, CreatingGroup> known, PgCreations ordered, OsdMap map, PgMapper? mapper)
+    private static void Add(Dictionary<PgId, CreatingPg> known, PgCreations ordered, OsdMap map, PgMapper? mapper)
     {
-        foreach (var (group, order) in ordered.Groups)
+        foreach (var (group, order) in ordered.Pgs)
         {
             if (order.Epoch <= map.Epoch && !known.ContainsKey(group))
             {
-                known[group] = CreatingGroup.Begin(order, (mapper ??= new PgMapper(map)).Map(group));
+                known[group] = CreatingPg.Begin(order, (mapper ??= new PgMapper(map)).Map(group));
             }
         }
     }

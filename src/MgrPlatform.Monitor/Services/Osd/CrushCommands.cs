@@ -441,7 +441,7 @@ internal sealed class CrushCommands(OsdMapService service)
         return CommandOutcome.AfterCommit(Version(current + 1));
     }
 
-    private static CommandResult Version(int version) => CommandResult.Said(version.ToString(CultureInfo.InvariantCulture));
+    private static CommandResult Version(int version) => CommandResult.FromStatus(version.ToString(CultureInfo.InvariantCulture));
 
     private void RequireOsd(int osd)
     {
@@ -454,13 +454,13 @@ internal sealed class CrushCommands(OsdMapService service)
     private CommandOutcome Changed(CrushEditor editor, string status)
     {
         Pending.NewCrush = editor.Build(service.Context.Config.Get(MonitorKeys.UpdatesWeightSets));
-        return CommandOutcome.AfterCommit(CommandResult.Said(status));
+        return CommandOutcome.AfterCommit(CommandResult.FromStatus(status));
     }
 
     // What an earlier command of this epoch did is not committed yet.
     private CommandOutcome Unchanged(string status)
     {
-        var said = CommandResult.Said(status);
+        var said = CommandResult.FromStatus(status);
         return Pending.NewCrush is null ? CommandOutcome.Answer(said) : CommandOutcome.AfterCommit(said);
     }
 }

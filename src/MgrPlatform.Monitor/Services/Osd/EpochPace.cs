@@ -16,7 +16,7 @@ internal sealed class EpochPace
     public const int FewRequests = 16;
 
     // A mistyped option must not stop the cluster from reacting to failures.
-    private static readonly TimeSpan LongestInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxInterval = TimeSpan.FromSeconds(10);
 
     private TimeSpan? _lastEpoch;
     private int _lastRequests;
@@ -51,7 +51,7 @@ internal sealed class EpochPace
     /// <param name="hasBacklog">More requests have arrived and may join the epoch. They are given up to one more interval.</param>
     public TimeSpan Due(TimeSpan firstChange, int osds, bool hasBacklog, MonitorOptions options)
     {
-        var interval = options.OsdProposeInterval < LongestInterval ? options.OsdProposeInterval : LongestInterval;
+        var interval = options.OsdProposeInterval < MaxInterval ? options.OsdProposeInterval : MaxInterval;
         var minWait = options.OsdProposeDelay < interval ? options.OsdProposeDelay : interval;
 
         // The OSDs of a host start, stop and fail together, so the first one's message waits a moment for the others.

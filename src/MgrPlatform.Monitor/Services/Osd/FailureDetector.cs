@@ -62,13 +62,13 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
             return false;
         }
 
-        var patience = Options.ReportTimeout;
-        if (silence > patience / 2)
+        var timeout = Options.ReportTimeout;
+        if (silence > timeout / 2)
         {
             _beacons.Clear();
         }
 
-        return MarkFailed() | MarkSilent(patience) | MarkOutTheDown();
+        return MarkFailed() | MarkSilent(timeout) | MarkOutTheDown();
     }
 
     public void OnBoot(int osd, uint cleanThrough)
@@ -226,7 +226,7 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
         return any;
     }
 
-    private bool MarkSilent(TimeSpan patience)
+    private bool MarkSilent(TimeSpan timeout)
     {
         var any = false;
         OsdCounts? counts = null;
@@ -241,7 +241,7 @@ internal sealed class FailureDetector(OsdMapService service, MapDistributor maps
             {
                 _beacons[osd] = new OsdBeaconSeen(Monitor.Elapsed, 0);
             }
-            else if (Monitor.Elapsed - beacon.At > patience && Pending.IsUp(osd) && TryMarkDown(osd, ref counts))
+            else if (Monitor.Elapsed - beacon.At > timeout && Pending.IsUp(osd) && TryMarkDown(osd, ref counts))
             {
                 Monitor.Log(
                     LogLevel.Information,

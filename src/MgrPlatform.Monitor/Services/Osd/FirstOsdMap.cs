@@ -14,8 +14,8 @@ internal static class FirstOsdMap
     private const int RootType = 11;
     private const int BucketSlots = 8;
     private const int DefaultRoot = -1;
-    private const byte SmallestPool = 1;
-    private const byte LargestPool = 10;
+    private const byte MinPoolSize = 1;
+    private const byte MaxPoolSize = 10;
 
     private static readonly string[] Types =
         ["osd", "host", "chassis", "rack", "row", "pdu", "pod", "room", "datacenter", "zone", "region", "root"];
@@ -67,8 +67,8 @@ internal static class FirstOsdMap
                 new CrushRule(
                     0,
                     (byte)PoolType.Replicated,
-                    SmallestPool,
-                    LargestPool,
+                    MinPoolSize,
+                    MaxPoolSize,
                     [
                         new CrushStep(CrushOperation.Take, DefaultRoot, 0),
                         new CrushStep(choose, 0, chooseLeafType),

@@ -17,14 +17,14 @@ namespace MgrPlatform.Monitor.Services.Osd;
 internal sealed class MapDistributor(OsdMapService service)
 {
     private const int EpochsInOneMessage = 40;
-    private const int ToldAtOnce = 2;
+    private const int NotifiedAtOnce = 2;
     private const ulong CachedEpochs = 8;
 
     // After a commit thousands of clients want the same few epochs.
     private readonly Dictionary<ulong, byte[]> _newestIncrementals = [];
     private (ulong Epoch, byte[]? Bytes) _newestFull;
     private uint _sharedEpoch;
-    private long _lastTold;
+    private long _lastNotified;
 
     private MonitorContext Monitor => service.Context;
 
@@ -160,20 +160,20 @@ internal sealed class MapDistributor(OsdMapService service)
 
     private IEnumerable<MonitorSession> NextOf(List<MonitorSession> osds)
     {
-        var first = Math.Max(0, osds.FindIndex(session => session.Connection > _lastTold));
-        for (var i = 0; i < Math.Min(ToldAtOnce, osds.Count); i++)
+        var first = Math.Max(0, osds.FindIndex(session => session.Connection > _lastNotified));
+        for (var i = 0; i < Math.Min(NotifiedAtOnce, osds.Count); i++)
         {
             var session = osds[(first + i) % osds.Count];
-            _lastTold = session.Connection;
+            _lastNotified = session.Connection;
             yield return session;
         }
     }
 
-    private SortedDictionary<uint, byte[]> Epochs(uint first, uint last, Func<ulong, byte[]?> read, int most)
+    private SortedDictionary<uint, byte[]> Epochs(uint first, uint last, Func<ulong, byte[]?> read, int max)
     {
         var found = new SortedDictionary<uint, byte[]>();
         var end = first == 0 ? 0 : Math.Min(last, service.LastCommitted);
-        for (var epoch = Math.Max(first, service.FirstCommitted); epoch <= end && found.Count < most; epoch++)
+        for (var epoch = Math.Max(first, service.FirstCommitted); epoch <= end && found.Count < max; epoch++)
         {
             found[(uint)epoch] = read(epoch) ?? throw new MonitorStoreException($"the store has no epoch {epoch} of {service.Name}");
         }

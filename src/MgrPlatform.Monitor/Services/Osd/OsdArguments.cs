@@ -37,7 +37,7 @@ internal static class OsdArguments
     }
 
     /// <summary>The argument <c>pgid</c>, of a group that exists.</summary>
-    public static PgId Group(this PendingOsdMap map, CommandArguments arguments)
+    public static PgId Pg(this PendingOsdMap map, CommandArguments arguments)
     {
         var pg = arguments.Pg();
         return pg.Seed < map.FindPool(pg.Pool)?.PgCount ? pg : throw new CommandException(Errno.NotFound, $"pgid '{pg}' does not exist");

@@ -132,7 +132,7 @@ internal sealed class OsdChangeCommands(OsdMapService service)
 
     private CommandOutcome PgTemp(CommandCall call)
     {
-        var pg = Pending.Group(call.Arguments);
+        var pg = Pending.Pg(call.Arguments);
         var osds = call.Arguments.Strings("id").Select(OsdArguments.Id).ToArray();
         RequireOsds(osds);
         var pool = Pending.FindPool(pg.Pool)!;
@@ -156,7 +156,7 @@ internal sealed class OsdChangeCommands(OsdMapService service)
 
     private CommandOutcome PrimaryTemp(CommandCall call, int osd)
     {
-        var pg = Pending.Group(call.Arguments);
+        var pg = Pending.Pg(call.Arguments);
         if (osd != -1)
         {
             RequireOsds([osd]);

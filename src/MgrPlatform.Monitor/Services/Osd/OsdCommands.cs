@@ -221,7 +221,7 @@ internal sealed class OsdCommands(OsdMapService service)
         var (id, pool) = service.Map.Pool(poolName);
         var space = call.Arguments.String("nspace", "");
         var hash = ObjectHash.Of(space, name);
-        var group = PgMapper.GroupOf(id, pool, hash);
+        var group = PgMapper.PgOf(id, pool, hash);
         var placement = service.Mapper.Map(group);
         if (call.IsPlain)
         {
@@ -256,7 +256,7 @@ internal sealed class OsdCommands(OsdMapService service)
             throw new CommandException(Errno.NotFound, $"pg '{pg}' does not exist");
         }
 
-        var mapped = PgMapper.GroupOf(pg.Pool, pool, pg.Seed);
+        var mapped = PgMapper.PgOf(pg.Pool, pool, pg.Seed);
         var placement = service.Mapper.Map(mapped);
         return call.IsPlain
             ? CommandResult.Success(

@@ -30,9 +30,9 @@ public sealed class OsdMapService : PaxosService
     private readonly StrayOsds _strays;
     private readonly FailureDetector _liveness;
     private readonly OsdRequests _requests;
-    private readonly PgLifecycle _groups;
+    private readonly PgLifecycle _pgs;
     private readonly PoolOperations _pools;
-    private readonly MapUpkeep _upkeep;
+    private readonly MapMaintenance _maintenance;
     private readonly PurgedSnaps _purgedSnaps;
     private readonly OsdMetadataStore _metadata;
     private readonly EpochPace _pace = new();
@@ -47,9 +47,9 @@ public sealed class OsdMapService : PaxosService
         _strays = new StrayOsds(this, _maps);
         _liveness = new FailureDetector(this, _maps);
         _requests = new OsdRequests(this, _maps, _liveness, _strays);
-        _groups = new PgLifecycle(this, _maps);
+        _pgs = new PgLifecycle(this, _maps);
         _pools = new PoolOperations(this);
-        _upkeep = new MapUpkeep(this);
+        _maintenance = new MapMaintenance(this);
         _metadata = new OsdMetadataStore(monitor.Store);
         _purgedSnaps = new PurgedSnaps(monitor.Store, Name);
         BlocklistExtensions = new BlocklistExtensions(monitor.Store, Name);
@@ -88,7 +88,7 @@ public sealed class OsdMapService : PaxosService
     /// <summary>The next epoch. At the leader, while <see cref="PaxosService.IsWriteable"/>.</summary>
     internal PendingOsdMap Pending => _pending ?? throw new InvalidOperationException("the OSD map has no pending changes here");
 
-    internal PgCreations PendingCreations => _groups.PendingCreations;
+    internal PgCreations PendingCreations => _pgs.PendingCreations;
 
     internal MonitorContext Context => Monitor;
 
@@ -130,7 +130,7 @@ public sealed class OsdMapService : PaxosService
 
         if (subscription.What == CreationSubscription)
         {
-            _groups.UpdateCreations(session, subscription);
+            _pgs.UpdateCreations(session, subscription);
             return;
         }
 
@@ -151,7 +151,7 @@ public sealed class OsdMapService : PaxosService
             return true;
         }
 
-        if (_strays.TellStray(operation))
+        if (_strays.NotifyStray(operation))
         {
             return true;
         }
@@ -187,8 +187,8 @@ public sealed class OsdMapService : PaxosService
         MOSDFailure failure => _liveness.PrepareFailure(operation, failure),
         MOSDFull full => _requests.PrepareFull(operation, full),
         MOSDPGTemp temporary => _requests.PreparePgTemp(operation, temporary),
-        MOSDPGCreated created => _groups.PrepareCreated(operation, created),
-        MOSDPGReadyToMerge group => _groups.PrepareReadyToMerge(operation, group),
+        MOSDPGCreated created => _pgs.PrepareCreated(operation, created),
+        MOSDPGReadyToMerge group => _pgs.PrepareReadyToMerge(operation, group),
         MRemoveSnaps removed => Snapshots.PrepareRemoveSnaps(operation, removed),
         MPoolOp change => _pools.PreparePoolOperation(operation, change),
         _ => Monitor.Ignore(operation),
@@ -198,7 +198,7 @@ public sealed class OsdMapService : PaxosService
     {
         _liveness.OnRestart();
         _strays.OnRestart();
-        _upkeep.OnRestart();
+        _maintenance.OnRestart();
     }
 
     public override void Tick()
@@ -209,8 +209,9 @@ public sealed class OsdMapService : PaxosService
             return;
         }
 
-        changes |= _upkeep.ExpireBlocklist() | _upkeep.CheckUpmapsOnce() | Snapshots.ForgetPurgedSnaps() | _upkeep.EnforceQuotas();
-        if (changes || _groups.IsQueueStalled)
+        changes |= _maintenance.ExpireBlocklist() | _maintenance.CheckUpmapsOnce() | Snapshots.ForgetPurgedSnaps()
+            | _maintenance.EnforceQuotas();
+        if (changes || _pgs.IsQueueStalled)
         {
             Propose();
         }
@@ -292,16 +293,16 @@ public sealed class OsdMapService : PaxosService
 
         _metadata.OnCommitted(ChangedKeys(OsdMetadataStore.Prefix));
         Monitor.Release = (Release)Math.Max((int)Release.Pacific, (int)Map.Daemons.RequireOsdRelease);
-        _groups.Load();
+        _pgs.Load();
         BlocklistExtensions.Load();
         _liveness.ForgetTheDead();
     }
 
     protected override void PostRefresh()
     {
-        _groups.RememberCreationTargets();
-        Monitor.UpdateSubscribers(this, what => what == MapSubscription || _groups.IsCreating);
-        _strays.TellTheDown();
+        _pgs.RememberCreationTargets();
+        Monitor.UpdateSubscribers(this, what => what == MapSubscription || _pgs.IsCreating);
+        _strays.NotifyDownOsds();
         _liveness.AnswerReporters();
         _maps.ShareWithSome();
     }
@@ -309,7 +310,7 @@ public sealed class OsdMapService : PaxosService
     protected override void CreatePending()
     {
         _pending = new PendingOsdMap(Map);
-        _groups.CreatePending();
+        _pgs.CreatePending();
         _metadata.CreatePending();
         _pace.BeginEpoch();
     }
@@ -322,7 +323,7 @@ public sealed class OsdMapService : PaxosService
             return;
         }
 
-        _groups.FinishCreations();
+        _pgs.FinishCreations();
         PoolFullness.Apply(Pending);
         BlocklistExtensions.Encode(transaction, Pending);
         var features = OsdReleases.Encoding(Pending.OsdRelease);
@@ -330,7 +331,7 @@ public sealed class OsdMapService : PaxosService
         PutVersion(transaction, WireWriter.Encode(incremental, features));
         PutFull(transaction, full);
         _purgedSnaps.Add(transaction, Pending);
-        _groups.Encode(transaction);
+        _pgs.Encode(transaction);
         _metadata.Encode(transaction);
     }
 
@@ -348,7 +349,7 @@ public sealed class OsdMapService : PaxosService
     protected override ulong TrimTo()
     {
         var kept = Options.Config.Get(MonitorKeys.OsdMapEpochsKept);
-        return LastCommitted <= kept || _groups.IsCreating ? 0 : _liveness.OldestNeeded(LastCommitted - kept);
+        return LastCommitted <= kept || _pgs.IsCreating ? 0 : _liveness.OldestNeeded(LastCommitted - kept);
     }
 
     /// <summary>

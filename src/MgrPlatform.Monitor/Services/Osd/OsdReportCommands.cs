@@ -8,7 +8,7 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// <summary>What OSDs have told of themselves, beside the map.</summary>
 internal static class OsdReportCommands
 {
-    private const int MostProcessors = 8192;
+    private const int MaxProcessors = 8192;
 
     private static readonly string[] Nodes = ["network_numa_node", "objectstore_numa_node", "numa_node"];
     private static readonly string[] Lists = ["network_numa_nodes", "objectstore_numa_nodes", "numa_node_cpus"];
@@ -43,7 +43,7 @@ internal static class OsdReportCommands
         var row = new JsonObject { ["osd"] = OsdArguments.Id(osd.Key), ["host"] = osd.Value.GetValueOrDefault("hostname", "") };
         foreach (var key in Nodes.Concat(Lists).Where(osd.Value.ContainsKey))
         {
-            var numbers = osd.Value[key].Split(',').SelectMany(Range).Take(MostProcessors);
+            var numbers = osd.Value[key].Split(',').SelectMany(Range).Take(MaxProcessors);
             row[key] = Nodes.Contains(key) ? numbers.FirstOrDefault(-1) : new JsonArray([.. numbers]);
         }
 

@@ -184,7 +184,7 @@ internal sealed class OsdRequests(OsdMapService service, MapDistributor maps, Fa
             return maps.ReplyUnchanged(operation, temporary.Epoch); // Of a start that is over: it asked by an old map.
         }
 
-        foreach (var (group, osds) in temporary.Groups)
+        foreach (var (group, osds) in temporary.Pgs)
         {
             if (Pending.FindPool(group.Pool) is not { } pool || group.Seed >= pool.PgCount)
             {

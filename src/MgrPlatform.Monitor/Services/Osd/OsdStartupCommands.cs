@@ -18,7 +18,7 @@ internal static class OsdStartupCommands
     {
         var osd = call.Arguments.Osd();
         return map.Exists(osd) && map.Client.Crush?.IsAt(osd, call.Arguments.Location()) == true
-            ? CommandResult.Said($"create-or-move updated {DescribeMove(call)}")
+            ? CommandResult.FromStatus($"create-or-move updated {DescribeMove(call)}")
             : null;
     }
 
@@ -32,7 +32,7 @@ internal static class OsdStartupCommands
         }
 
         var status = $"{DescribeSameClass(osd, name)}set osd(s)  to class '{name}'";
-        return map.Client.Crush?.ClassOf(osd) == name ? CommandResult.Said(status) : null;
+        return map.Client.Crush?.ClassOf(osd) == name ? CommandResult.FromStatus(status) : null;
     }
 
     public static string DescribeMove(CommandCall call) =>

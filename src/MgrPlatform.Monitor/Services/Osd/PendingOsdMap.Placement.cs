@@ -17,7 +17,7 @@ internal sealed partial class PendingOsdMap
     {
         foreach (var (pg, osds) in Current.Client.PgTemp.Where(pair => !NewPgTemp.ContainsKey(pair.Key)))
         {
-            if (!HasGroup(pg) || !osds.Any(IsUp))
+            if (!HasPg(pg) || !osds.Any(IsUp))
             {
                 NewPgTemp[pg] = [];
             }
@@ -26,7 +26,7 @@ internal sealed partial class PendingOsdMap
         // Clients would wait for one that is down.
         foreach (var (pg, osd) in Current.Client.PrimaryTemp.Concat(NewPrimaryTemp).ToList())
         {
-            if (NewPrimaryTemp.GetValueOrDefault(pg, osd) == osd && osd != -1 && (!HasGroup(pg) || !IsUp(osd)))
+            if (NewPrimaryTemp.GetValueOrDefault(pg, osd) == osd && osd != -1 && (!HasPg(pg) || !IsUp(osd)))
             {
                 NewPrimaryTemp[pg] = -1;
             }
@@ -82,5 +82,5 @@ internal sealed partial class PendingOsdMap
         }
     }
 
-    private bool HasGroup(PgId pg) => FindPool(pg.Pool) is { } pool && pg.Seed < pool.PgCount;
+    private bool HasPg(PgId pg) => FindPool(pg.Pool) is { } pool && pg.Seed < pool.PgCount;
 }

@@ -21,23 +21,23 @@ internal sealed class PgCreations
     // send it, so the pool stays in the state 'creating' until a newer monitor leads.
     private const uint QueuedEpoch = uint.MaxValue;
 
-    private SortedDictionary<PgId, PgCreation> _groups = [];
+    private SortedDictionary<PgId, PgCreation> _pgs = [];
     private Dictionary<long, int> _ordersByPool = [];
 
     // By pool, its first PG that is not ordered yet. All later ones are queued too, because pg_num is fixed while a pool is created.
     private SortedDictionary<long, uint> _queues = [];
 
     /// <summary>By group the epoch and time of its order.</summary>
-    public IReadOnlyDictionary<PgId, PgCreation> Groups => _groups;
+    public IReadOnlyDictionary<PgId, PgCreation> Pgs => _pgs;
 
     /// <summary>The groups whose OSDs have changed since they were ordered; of all others the order says enough.</summary>
-    public IReadOnlyDictionary<PgId, CreatingGroup> Histories { get; private set; } = ReadOnlyDictionary<PgId, CreatingGroup>.Empty;
+    public IReadOnlyDictionary<PgId, CreatingPg> Histories { get; private set; } = ReadOnlyDictionary<PgId, CreatingPg>.Empty;
 
     /// <summary>The epoch that <see cref="Histories"/> reach to; 0 when a release wrote this that kept none.</summary>
     public uint HistoryEpoch { get; private set; }
 
     /// <summary>Asked before groups are ordered, by <see cref="PgLimits"/>: how many an OSD may have, as configured now.</summary>
-    public Func<uint> MostPerOsd { get; set; } = static () => MonitorKeys.MaxPgPerOsd.Default;
+    public Func<uint> MaxPerOsd { get; set; } = static () => MonitorKeys.MaxPgPerOsd.Default;
 
     public bool HasQueued => _queues.Count > 0;
 
@@ -49,13 +49,13 @@ internal sealed class PgCreations
 
     /// <summary>Whether the PG is ordered or queued.</summary>
     public bool Contains(PgId group) =>
-        _groups.ContainsKey(group) || (_queues.TryGetValue(group.Pool, out var first) && group.Seed >= first);
+        _pgs.ContainsKey(group) || (_queues.TryGetValue(group.Pool, out var first) && group.Seed >= first);
 
     /// <summary>Queues all PGs of a new pool.</summary>
     public void Enqueue(long pool) => _queues[pool] = 0;
 
-    /// <summary>Orders queued PGs in the next epoch until <paramref name="most"/> are ordered, those of older pools first.</summary>
-    public void OrderQueued(PendingOsdMap map, int most)
+    /// <summary>Orders queued PGs in the next epoch until <paramref name="max"/> are ordered, those of older pools first.</summary>
+    public void OrderQueued(PendingOsdMap map, int max)
     {
         foreach (var (id, first) in _queues.ToList())
         {
@@ -65,7 +65,7 @@ internal sealed class PgCreations
                 continue;
             }
 
-            var end = (uint)Math.Min(pool.PgCount, first + (long)Math.Max(0, most - _groups.Count));
+            var end = (uint)Math.Min(pool.PgCount, first + (long)Math.Max(0, max - _pgs.Count));
             Order(id, first, end, new PgCreation(map.Epoch, pool.CreateTime));
             if (end < pool.PgCount)
             {
@@ -76,19 +76,19 @@ internal sealed class PgCreations
 
     public void Order(long pool, uint first, uint end, PgCreation creation)
     {
-        var before = _groups.Count;
+        var before = _pgs.Count;
         for (var seed = first; seed < end; seed++)
         {
-            _groups[new PgId(pool, seed)] = creation;
+            _pgs[new PgId(pool, seed)] = creation;
         }
 
-        _ordersByPool[pool] = CountOrders(pool) + _groups.Count - before;
+        _ordersByPool[pool] = CountOrders(pool) + _pgs.Count - before;
     }
 
     /// <summary>False when it was not waited for.</summary>
     public bool Created(PgId group)
     {
-        if (!_groups.Remove(group))
+        if (!_pgs.Remove(group))
         {
             return false;
         }
@@ -101,14 +101,14 @@ internal sealed class PgCreations
     {
         _queues.Remove(pool);
         _ordersByPool.Remove(pool);
-        foreach (var group in _groups.Keys.Where(group => group.Pool == pool).ToList())
+        foreach (var group in _pgs.Keys.Where(group => group.Pool == pool).ToList())
         {
-            _groups.Remove(group);
+            _pgs.Remove(group);
         }
     }
 
     /// <summary>What is known of the groups by now, for the next time that this is stored.</summary>
-    public void Note(uint epoch, IReadOnlyDictionary<PgId, CreatingGroup> groups)
+    public void Note(uint epoch, IReadOnlyDictionary<PgId, CreatingPg> groups)
     {
         HistoryEpoch = epoch;
         Histories = groups.Where(static pair => !pair.Value.PastIntervals.IsEmpty).ToDictionary();
@@ -118,8 +118,8 @@ internal sealed class PgCreations
     {
         Histories = Histories,
         HistoryEpoch = HistoryEpoch,
-        MostPerOsd = MostPerOsd,
-        _groups = new(_groups),
+        MaxPerOsd = MaxPerOsd,
+        _pgs = new(_pgs),
         _ordersByPool = new(_ordersByPool),
         _queues = new(_queues),
     };
@@ -143,7 +143,7 @@ internal sealed class PgCreations
         if (scope.Version >= HistoryVersion)
         {
             creations.HistoryEpoch = reader.ReadUInt32();
-            creations.Histories = reader.ReadMap(Codecs.Of<PgId>(), Codecs.Of<CreatingGroup>());
+            creations.Histories = reader.ReadMap(Codecs.Of<PgId>(), Codecs.Of<CreatingPg>());
         }
 
         reader.EndStruct(scope);
@@ -154,7 +154,7 @@ internal sealed class PgCreations
     {
         var writer = new WireWriter();
         var scope = writer.BeginStruct(HistoryVersion, OldestReader);
-        var orders = new OrderedDictionary<PgId, PgCreation>(_groups);
+        var orders = new OrderedDictionary<PgId, PgCreation>(_pgs);
         foreach (var (pool, first) in _queues)
         {
             orders[new PgId(pool, first)] = new PgCreation(QueuedEpoch, UTime.Zero);
@@ -163,9 +163,9 @@ internal sealed class PgCreations
         writer.WriteMap(orders, Codecs.Of<PgId>(), Codecs.Of<PgCreation>());
 
         // Without groups the same bytes each time: nothing is to be stored then.
-        writer.WriteUInt32(_groups.Count > 0 ? HistoryEpoch : 0);
-        var histories = _groups.Keys.Where(Histories.ContainsKey).ToDictionary(static group => group, group => Histories[group]);
-        writer.WriteMap(histories, Codecs.Of<PgId>(), Codecs.Of<CreatingGroup>());
+        writer.WriteUInt32(_pgs.Count > 0 ? HistoryEpoch : 0);
+        var histories = _pgs.Keys.Where(Histories.ContainsKey).ToDictionary(static group => group, group => Histories[group]);
+        writer.WriteMap(histories, Codecs.Of<PgId>(), Codecs.Of<CreatingPg>());
         writer.EndStruct(scope);
         return writer.ToArray();
     }

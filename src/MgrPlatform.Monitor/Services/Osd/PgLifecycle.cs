@@ -21,19 +21,19 @@ internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
     // Reached only with a raised mon_osd_max_creating_pgs, or in the store of a release that ordered a whole pool at once.
     private const int ManyOrders = 4096;
 
-    private static readonly Comparer<ShardedPgId> ByGroup = Comparer<ShardedPgId>.Create(
+    private static readonly Comparer<ShardedPgId> ByPg = Comparer<ShardedPgId>.Create(
         static (left, right) => left.Pg != right.Pg ? left.Pg.CompareTo(right.Pg) : left.Shard.CompareTo(right.Shard));
 
     private CreationHistories? _histories;
     private PgCreations _creations = new();
-    private ILookup<int, KeyValuePair<PgId, CreatingGroup>>? _byPrimary;
+    private ILookup<int, KeyValuePair<PgId, CreatingPg>>? _byPrimary;
 
     public PgCreations PendingCreations { get; private set; } = new();
 
-    public bool IsCreating => _creations.Groups.Count > 0;
+    public bool IsCreating => _creations.Pgs.Count > 0;
 
     /// <summary>Queued PGs could be ordered, but no epoch is coming: the limit was raised, or an older release was leading.</summary>
-    public bool IsQueueStalled => _creations.HasQueued && _creations.Groups.Count < Options.MaxCreatingPgs;
+    public bool IsQueueStalled => _creations.HasQueued && _creations.Pgs.Count < Options.MaxCreatingPgs;
 
     private MonitorContext Monitor => service.Context;
 
@@ -58,8 +58,8 @@ internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
 
         _histories.Follow(service.Mapper, Map, _creations);
         _byPrimary = null;
-        _creations.Note(Map.Epoch, _histories.Groups);
-        _creations.MostPerOsd = () => Options.MaxPgPerOsd;
+        _creations.Note(Map.Epoch, _histories.Pgs);
+        _creations.MaxPerOsd = () => Options.MaxPgPerOsd;
     }
 
     public void UpdateCreations(MonitorSession session, SessionSubscription subscription)
@@ -69,7 +69,7 @@ internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
             return;
         }
 
-        _byPrimary ??= _histories.Groups.ToLookup(static group => group.Value.Placement.ActingPrimary);
+        _byPrimary ??= _histories.Pgs.ToLookup(static group => group.Value.Placement.ActingPrimary);
         if (!_byPrimary.Contains(osd))
         {
             return;
@@ -78,8 +78,8 @@ internal sealed class PgLifecycle(OsdMapService service, MapDistributor maps)
         // An OSD asks only for what is newer than its last update. That update may have come from an older monitor that omitted what 18.2
         // OSDs need, so a new subscriber is sent all its PGs again. An OSD ignores those it has already created.
         var isNew = subscription.Sent is null;
-        var groups = new SortedDictionary<ShardedPgId, PgCreation>(ByGroup);
-        var histories = new SortedDictionary<ShardedPgId, (PgHistory History, PastIntervals PastIntervals)>(ByGroup);
+        var groups = new SortedDictionary<ShardedPgId, PgCreation>(ByPg);
+        var histories = new SortedDictionary<ShardedPgId, (PgHistory History, PastIntervals PastIntervals)>(ByPg);
         foreach (var (group, state) in _byPrimary[osd])
         {
             // When a PG's primary changes, the new primary is asked to create it. Older releases made pools whose PGs crash OSDs.

@@ -14,7 +14,7 @@ internal static class PgLimits
     public const string OptionName = "mon_max_pg_per_osd";
 
     // A smaller cluster is thought to grow to this.
-    private const int LeastOsds = 3;
+    private const int MinOsds = 3;
     private const int OutOfRange = 34;
 
     /// <param name="count">The groups that the pool is to have.</param>
@@ -23,8 +23,8 @@ internal static class PgLimits
     /// <exception cref="CommandException">ERANGE: there would be too many. It says how many there may be.</exception>
     public static void Check(PendingOsdMap map, PgCreations creations, uint count, int size, long? pool = null)
     {
-        var perOsd = creations.MostPerOsd();
-        var osds = Math.Max(map.CountOsds().In, LeastOsds);
+        var perOsd = creations.MaxPerOsd();
+        var osds = Math.Max(map.CountOsds().In, MinOsds);
         var copies = (long)count * size;
         foreach (var id in map.PoolNames().Keys)
         {
@@ -34,13 +34,13 @@ internal static class PgLimits
             }
         }
 
-        var most = (long)perOsd * osds;
-        if (copies > most)
+        var max = (long)perOsd * osds;
+        if (copies > max)
         {
             throw new CommandException(OutOfRange, string.Create(
                 CultureInfo.InvariantCulture,
                 $"{(pool is null ? "" : $"pool id {pool}")} pg_num {count} size {size} would mean {copies} total pgs, "
-                + $"which exceeds max {most} ({OptionName} {perOsd} * num_in_osds {osds})"));
+                + $"which exceeds max {max} ({OptionName} {perOsd} * num_in_osds {osds})"));
         }
     }
 }

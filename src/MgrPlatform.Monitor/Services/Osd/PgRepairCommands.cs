@@ -11,7 +11,7 @@ namespace MgrPlatform.Monitor.Services.Osd;
 internal static class PgRepairCommands
 {
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service) => new CommandHandlers()
-        .Write("pg repeer", call => Repeer(service.Pending, service.Pending.Group(call.Arguments)))
+        .Write("pg repeer", call => Repeer(service.Pending, service.Pending.Pg(call.Arguments)))
         .Write("osd force-create-pg", call => Create(service, call))
         .Commands;
 
@@ -34,7 +34,7 @@ internal static class PgRepairCommands
     private static CommandOutcome Create(OsdMapService service, CommandCall call)
     {
         var map = service.Pending;
-        var pg = map.Group(call.Arguments);
+        var pg = map.Pg(call.Arguments);
         Refuse.If(
             !call.Arguments.Flag("yes_i_really_mean_it"),
             Errno.PermissionDenied,

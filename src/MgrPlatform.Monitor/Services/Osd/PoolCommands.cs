@@ -12,7 +12,7 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// <summary>Commands about pools as a whole: make, rename, remove, list, quotas, applications, snapshots.</summary>
 internal sealed class PoolCommands(OsdMapService service)
 {
-    private const int LongestApplicationName = 128;
+    private const int MaxApplicationNameLength = 128;
 
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
     {
@@ -85,20 +85,20 @@ internal sealed class PoolCommands(OsdMapService service)
     {
         var arguments = call.Arguments;
         var name = arguments.String("pool");
-        var wish = PoolCreation.Wish.Read(arguments, service.Options);
+        var request = PoolCreation.CreateRequest.Read(arguments, service.Options);
         if (Pending.FindPool(name) is { } existing)
         {
-            if ((Pending.FindPool(existing)!.Type == PoolType.Erasure) != wish.IsErasure)
+            if ((Pending.FindPool(existing)!.Type == PoolType.Erasure) != request.IsErasure)
             {
-                var type = wish.IsErasure ? "erasure" : "replicated";
+                var type = request.IsErasure ? "erasure" : "replicated";
                 throw new CommandException(Errno.Invalid, $"pool '{name}' cannot change to type {type}; choose another name");
             }
 
-            var said = CommandResult.Said($"pool '{name}' already exists");
+            var said = CommandResult.FromStatus($"pool '{name}' already exists");
             return service.Map.Client.Pools.ContainsKey(existing) ? CommandOutcome.Answer(said) : CommandOutcome.AfterCommit(said);
         }
 
-        var id = PoolCreation.Create(Pending, service.PendingCreations, wish, service.Options, service.Context.Now);
+        var id = PoolCreation.Create(Pending, service.PendingCreations, request, service.Options, service.Context.Now);
         PoolFlagSettings.SetDefaults(service, id);
         ApplyOptions(arguments, id);
         return CommandOutcome.AfterCommit($"pool '{name}' created");
@@ -132,7 +132,7 @@ internal sealed class PoolCommands(OsdMapService service)
         var name = call.Arguments.String("pool");
         if (Pending.FindPool(name) is not { } id)
         {
-            return CommandOutcome.Answer(CommandResult.Said($"pool '{name}' does not exist"));
+            return CommandOutcome.Answer(CommandResult.FromStatus($"pool '{name}' does not exist"));
         }
 
         // Either flag will do, and neither spares anybody the second name.
@@ -204,7 +204,7 @@ internal sealed class PoolCommands(OsdMapService service)
             return target is null
                 ? throw OsdArguments.NoSuchPool(from)
                 : CommandOutcome.Answer(
-                    CommandResult.Said($"pool '{from}' does not exist; pool '{to}' does -- assuming successful rename"));
+                    CommandResult.FromStatus($"pool '{from}' does not exist; pool '{to}' does -- assuming successful rename"));
         }
 
         if (target is not null)
@@ -269,9 +269,9 @@ internal sealed class PoolCommands(OsdMapService service)
         if (!pool.Applications.ContainsKey(application))
         {
             Refuse.If(
-                application.Length > LongestApplicationName,
+                application.Length > MaxApplicationNameLength,
                 Errno.Invalid,
-                $"application name '{application}' too long; max length {LongestApplicationName}");
+                $"application name '{application}' too long; max length {MaxApplicationNameLength}");
             if (pool.Applications.Count > 0 && !call.Arguments.Flag("yes_i_really_mean_it"))
             {
                 throw new CommandException(
@@ -299,7 +299,7 @@ internal sealed class PoolCommands(OsdMapService service)
 
         if (!pool.Applications.ContainsKey(application))
         {
-            return CommandOutcome.Answer(CommandResult.Said($"application '{application}' is not enabled on pool '{poolName}'"));
+            return CommandOutcome.Answer(CommandResult.FromStatus($"application '{application}' is not enabled on pool '{poolName}'"));
         }
 
         Pending.NewPools[id] = With(pool, application, null);
@@ -333,7 +333,8 @@ internal sealed class PoolCommands(OsdMapService service)
 
         if (!metadata.ContainsKey(key))
         {
-            return CommandOutcome.Answer(CommandResult.Said($"application '{application}' on pool '{poolName}' does not have key '{key}'"));
+            return CommandOutcome.Answer(
+                CommandResult.FromStatus($"application '{application}' on pool '{poolName}' does not have key '{key}'"));
         }
 
         Pending.NewPools[id] = With(pool, application, Patched(metadata, key, null));
@@ -386,7 +387,7 @@ internal sealed class PoolCommands(OsdMapService service)
         service.Snapshots.CheckNotOfFilesystem(id);
         if (pool.Snaps.Values.Any(known => known.Name == snap))
         {
-            return CommandOutcome.Answer(CommandResult.Said($"pool {poolName} snap {snap} already exists"));
+            return CommandOutcome.Answer(CommandResult.FromStatus($"pool {poolName} snap {snap} already exists"));
         }
 
         if ((pool.Flags & PoolFlags.SelfManagedSnaps) != 0)
@@ -404,7 +405,7 @@ internal sealed class PoolCommands(OsdMapService service)
         var (id, pool) = Pending.Pool(poolName);
         if (!pool.Snaps.Values.Any(known => known.Name == snap))
         {
-            return CommandOutcome.Answer(CommandResult.Said($"pool {poolName} snap {snap} does not exist"));
+            return CommandOutcome.Answer(CommandResult.FromStatus($"pool {poolName} snap {snap} does not exist"));
         }
 
         PoolSnapshots.Remove(Pending, id, pool, snap);

@@ -15,7 +15,7 @@ namespace MgrPlatform.Monitor.Services.Osd;
 internal static class PoolCreation
 {
     /// <summary>What is asked for; null for what the cluster's defaults decide.</summary>
-    public sealed record Wish(string Name)
+    public sealed record CreateRequest(string Name)
     {
         public uint? PgCount { get; init; }
 
@@ -37,7 +37,7 @@ internal static class PoolCreation
         /// What <c>osd pool create</c> asks for. Typed without names, the words after a replicated pool's type are its rule and the number
         /// of objects to expect, and arrive under the names that they have for an erasure-coded one.
         /// </summary>
-        public static Wish Read(CommandArguments arguments, OsdMapOptions options)
+        public static CreateRequest Read(CommandArguments arguments, OsdMapOptions options)
         {
             Refuse.If(arguments.Flag("crimson"), Errno.NotSupported, "mgrp monitors do not support pools for Crimson OSDs");
             var isErasure = Word("pool_type") is { } type ? type == "erasure" : options.Config.Get(MonitorKeys.PoolIsErasure);
@@ -52,7 +52,7 @@ internal static class PoolCreation
                 (profile, rule) = (null, profile);
             }
 
-            return new Wish(arguments.String("pool"))
+            return new CreateRequest(arguments.String("pool"))
             {
                 PgCount = Count("pg_num"),
                 PgpCount = Count("pgp_num"),
@@ -77,17 +77,19 @@ internal static class PoolCreation
     }
 
     /// <returns>The new pool's id.</returns>
-    public static long Create(PendingOsdMap map, PgCreations creations, Wish wish, OsdMapOptions options, UTime now)
+    public static long Create(PendingOsdMap map, PgCreations creations, CreateRequest request, OsdMapOptions options, UTime now)
     {
-        CheckName(wish.Name);
-        var profileName = wish.IsErasure ? wish.Profile ?? ErasureCodeProfile.Default : "";
-        var profile = wish.IsErasure ? FindProfile(map, profileName, options) : null;
+        CheckName(request.Name);
+        var profileName = request.IsErasure ? request.Profile ?? ErasureCodeProfile.Default : "";
+        var profile = request.IsErasure ? FindProfile(map, profileName, options) : null;
         profile = profile is null ? null : ErasureCodeProfile.Read(profile.Parameters, options.Config.Get(MonitorKeys.StripeUnit));
-        var (size, minSize) = Sizes(wish, profile, options);
-        var pgCount = wish.PgCount is > 0 and var wanted ? wanted : options.PoolDefaultPgCount;
+        var (size, minSize) = Sizes(request, profile, options);
+        var pgCount = request.PgCount is > 0 and var wanted ? wanted : options.PoolDefaultPgCount;
         CheckPgCount("pg_num", pgCount, options.MaxPoolPgCount);
-        var usualPgpCount = wish.PgCount is not > 0 && options.Config.Get(MonitorKeys.PoolPgpCount) is > 0 and var usual ? usual : pgCount;
-        var pgpCount = wish.PgpCount is > 0 and var wantedPgp ? wantedPgp : usualPgpCount;
+        var usualPgpCount = request.PgCount is not > 0 && options.Config.Get(MonitorKeys.PoolPgpCount) is > 0 and var usual
+            ? usual
+            : pgCount;
+        var pgpCount = request.PgpCount is > 0 and var wantedPgp ? wantedPgp : usualPgpCount;
         if (pgpCount > pgCount)
         {
             throw new CommandException(
@@ -95,8 +97,8 @@ internal static class PoolCreation
         }
 
         // Whatever is refused must be so before anything is changed.
-        var (crush, rule) = FindRule(map.Crush, wish, profileName, profile, options.Config);
-        CheckRule(crush.Rules[rule]!, rule, wish.IsErasure ? PoolType.Erasure : PoolType.Replicated, size);
+        var (crush, rule) = FindRule(map.Crush, request, profileName, profile, options.Config);
+        CheckRule(crush.Rules[rule]!, rule, request.IsErasure ? PoolType.Erasure : PoolType.Replicated, size);
         PgLimits.Check(map, creations, pgCount, size);
         if (!ReferenceEquals(crush, map.Crush))
         {
@@ -114,10 +116,10 @@ internal static class PoolCreation
         var initialCount = options.MaxInitialPgs > 0 ? Math.Min(pgCount, options.MaxInitialPgs) : pgCount;
         var id = Math.Max(map.NewPoolMax ?? 0, map.Current.Client.PoolMax) + 1;
         map.NewPoolMax = id;
-        map.NewPoolNames[id] = wish.Name;
+        map.NewPoolNames[id] = request.Name;
         map.NewPools[id] = new PgPool
         {
-            Type = wish.IsErasure ? PoolType.Erasure : PoolType.Replicated,
+            Type = request.IsErasure ? PoolType.Erasure : PoolType.Replicated,
             Size = size,
             MinSize = minSize,
             CrushRule = (byte)rule,
@@ -129,10 +131,10 @@ internal static class PoolCreation
             Flags = PoolFlags.Creating,
             StripeWidth = profile?.StripeWidth ?? 0,
             ErasureCodeProfile = profileName,
-            ExpectedObjects = wish.ExpectedObjects,
+            ExpectedObjects = request.ExpectedObjects,
             CreateTime = now,
-            LastForceOpResend = wish.IsErasure ? 0 : 0u,
-            AutoscaleMode = wish.AutoscaleMode
+            LastForceOpResend = request.IsErasure ? 0 : 0u,
+            AutoscaleMode = request.AutoscaleMode
                 ?? (map.Flags.HasFlag(OsdMapFlags.NoAutoscale) ? PgAutoscaleMode.Off : options.PoolDefaultAutoscaleMode),
         };
         map.NewPools[id] = PoolDefaults.Apply(map.NewPools[id], options.Config);
@@ -182,14 +184,14 @@ internal static class PoolCreation
         }
     }
 
-    private static (byte Size, byte MinSize) Sizes(Wish wish, ErasureCodeProfile? profile, OsdMapOptions options)
+    private static (byte Size, byte MinSize) Sizes(CreateRequest request, ErasureCodeProfile? profile, OsdMapOptions options)
     {
         if (profile is not null)
         {
             return ((byte)profile.Code.Chunks, (byte)profile.Code.MinSize);
         }
 
-        var size = wish.Size is > 0 and var wanted ? wanted : options.PoolDefaultSize;
+        var size = request.Size is > 0 and var wanted ? wanted : options.PoolDefaultSize;
         if (size is < 1 or > 10)
         {
             throw new CommandException(Errno.Invalid, "pool size must be between 1 and 10");
@@ -199,26 +201,26 @@ internal static class PoolCreation
     }
 
     private static (CrushMap Map, int Rule) FindRule(
-        CrushMap crush, Wish wish, string profileName, ErasureCodeProfile? profile, ConfigSnapshot config)
+        CrushMap crush, CreateRequest request, string profileName, ErasureCodeProfile? profile, ConfigSnapshot config)
     {
-        if (wish.Rule is { Length: > 0 } name && crush.FindRule(name) is { } known)
+        if (request.Rule is { Length: > 0 } name && crush.FindRule(name) is { } known)
         {
             return (crush, known);
         }
 
         if (profile is null)
         {
-            return wish.Rule is { Length: > 0 } unknown
+            return request.Rule is { Length: > 0 } unknown
                 ? throw new CommandException(Errno.NotFound, $"specified rule {unknown} doesn't exist")
                 : (crush, PoolDefaults.FindRule(crush, config) ?? FirstReplicatedRule(crush)
                     ?? throw new CommandException(Errno.NotFound, "no suitable CRUSH rule exists"));
         }
 
         // An erasure-coded pool gets a rule of its own, unless it shares the one of the default profile.
-        var ruleName = wish.Rule is { Length: > 0 } given && given != wish.Name
+        var ruleName = request.Rule is { Length: > 0 } given && given != request.Name
             ? throw new CommandException(Errno.NotFound, $"specified rule {given} doesn't exist")
-            : wish.Rule is null && profileName == ErasureCodeProfile.Default ? "erasure-code"
-            : wish.Name;
+            : request.Rule is null && profileName == ErasureCodeProfile.Default ? "erasure-code"
+            : request.Name;
         return crush.FindRule(ruleName) is { } made ? (crush, made) : ErasureRule.Add(crush, ruleName, profile);
     }
 

@@ -113,12 +113,12 @@ internal sealed class PoolOperations(OsdMapService service)
             return PoolOpOutcome.AlreadySo(Map.Client.PoolNames.GetValueOrDefault(existing) == change.Name);
         }
 
-        var wish = new PoolCreation.Wish(change.Name)
+        var createRequest = new PoolCreation.CreateRequest(change.Name)
         {
             Rule = change.CrushRule < 0 ? null
                 : Pending.Crush.RuleNames.GetValueOrDefault(change.CrushRule) ?? throw new CommandException(Errno.NotFound, ""),
         };
-        PoolFlagSettings.SetDefaults(service, PoolCreation.Create(Pending, service.PendingCreations, wish, Options, Monitor.Now));
+        PoolFlagSettings.SetDefaults(service, PoolCreation.Create(Pending, service.PendingCreations, createRequest, Options, Monitor.Now));
         return PoolOpOutcome.Changed([]);
     }
 

@@ -14,7 +14,7 @@ internal static class PoolOptionValues
     public const int PgCountMax = 23;
 
     // An OSD that died may have answered reads for so long: nobody takes over before.
-    private const double LongestLease = 3600;
+    private const double MaxLease = 3600;
     private const string Unset = "unset";
 
     /// <summary>By their numbers, and what they hold.</summary>
@@ -115,9 +115,9 @@ internal static class PoolOptionValues
                 throw Invalid($"compression_required_ratio is out of range (0-1): '{value}'"),
             "target_size_ratio" when number < 0 => throw Invalid("target_size_ratio cannot be negative"),
             "pg_autoscale_bias" when number is < 0 or > 1000 => throw Invalid("pg_autoscale_bias must be between 0 and 1000"),
-            "read_lease_interval" when number is < 0 or > LongestLease => throw Invalid(string.Create(
+            "read_lease_interval" when number is < 0 or > MaxLease => throw Invalid(string.Create(
                 CultureInfo.InvariantCulture,
-                $"read_lease_interval must be between 0 and {LongestLease} seconds, because writes pause that long after a failure")),
+                $"read_lease_interval must be between 0 and {MaxLease} seconds, because writes pause that long after a failure")),
             _ => number,
         };
     }

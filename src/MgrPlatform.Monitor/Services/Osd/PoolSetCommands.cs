@@ -63,12 +63,12 @@ internal sealed class PoolSetCommands(OsdMapService service)
         var changed = Changed(id, pool, variable, value, call.Arguments.Flag("yes_i_really_mean_it"));
         if (changed is null)
         {
-            return CommandOutcome.Answer(CommandResult.Said("")); // It is so, or will be, already.
+            return CommandOutcome.Answer(CommandResult.FromStatus("")); // It is so, or will be, already.
         }
 
         Pending.NewPools[id] = changed;
         return CommandOutcome.AfterCommit(
-            CommandResult.Said(value == "unset" ? $"unset pool {id} {variable}" : $"set pool {id} {variable} to {value}"));
+            CommandResult.FromStatus(value == "unset" ? $"unset pool {id} {variable}" : $"set pool {id} {variable} to {value}"));
     }
 
     private PgPool? Changed(long id, PgPool pool, string variable, string value, bool isConfirmed)
@@ -154,11 +154,11 @@ internal sealed class PoolSetCommands(OsdMapService service)
     {
         CheckSizeChange(pool, "min size");
         var size = PoolOptionValues.Whole(value);
-        var least = pool.Type == PoolType.Erasure ? DataChunks(pool) : 1;
-        return size >= least && size <= pool.Size
+        var minimum = pool.Type == PoolType.Erasure ? DataChunks(pool) : 1;
+        return size >= minimum && size <= pool.Size
             ? pool with { MinSize = (byte)size }
             : throw new CommandException(
-                Errno.Invalid, $"pool min_size must be between {least} and size, which is set to {pool.Size}");
+                Errno.Invalid, $"pool min_size must be between {minimum} and size, which is set to {pool.Size}");
     }
 
     private int DataChunks(PgPool pool)

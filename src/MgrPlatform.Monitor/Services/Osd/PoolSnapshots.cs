@@ -83,7 +83,7 @@ internal static class PoolSnapshots
     /// </summary>
     /// <param name="removed">What was removed from it and is not purged yet.</param>
     /// <returns>Null when all is well.</returns>
-    public static PgPool? Mend(PgPool pool, IReadOnlyList<SnapInterval> removed, bool isOfFilesystem)
+    public static PgPool? Repair(PgPool pool, IReadOnlyList<SnapInterval> removed, bool isOfFilesystem)
     {
         var flags = pool.Flags;
         var isEmpty = pool.Snaps.Count == 0;

@@ -15,7 +15,7 @@ internal sealed class PurgedSnaps(IMonitorStore store, string prefix)
 {
     private const string EpochPrefix = "purged_epoch_";
     private const string SnapPrefix = "purged_snap_";
-    private const int LargestAnswer = 1024 * 1024;
+    private const int MaxReplySize = 1024 * 1024;
 
     private static readonly Codec<SnapInterval[]> Sets = Codecs.List(Codecs.Of<SnapInterval>());
 
@@ -35,7 +35,7 @@ internal sealed class PurgedSnaps(IMonitorStore store, string prefix)
             }
 
             size += value.Length;
-            if (size > LargestAnswer && purged.Count > 0)
+            if (size > MaxReplySize && purged.Count > 0)
             {
                 return (EpochOf(key) - 1, purged);
             }

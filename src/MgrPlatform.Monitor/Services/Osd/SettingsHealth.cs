@@ -13,11 +13,11 @@ internal static class SettingsHealth
     public static IEnumerable<KeyValuePair<string, HealthCheck>> Check(OsdMap map, ConfigSnapshot config)
     {
         var crush = map.Client.Crush!;
-        var (needed, least) = (crush.MinimumClient(), config.Get(MonitorKeys.CrushMinVersion));
-        if (needed < OsdReleases.Find(least))
+        var (needed, min) = (crush.MinimumClient(), config.Get(MonitorKeys.CrushMinVersion));
+        if (needed < OsdReleases.Find(min))
         {
             yield return OsdHealth.Warning(
-                "OLD_CRUSH_TUNABLES", $"crush map has legacy tunables (require {needed.ToName()}, min is {least})",
+                "OLD_CRUSH_TUNABLES", $"crush map has legacy tunables (require {needed.ToName()}, min is {min})",
                 ["to fix this, run 'ceph osd crush tunables optimal'; it moves a lot of data"], 0);
         }
 

@@ -62,7 +62,7 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
 
     public CommandOutcome AddSelfManagedSnapshot(long id, PgPool pool)
     {
-        pool = Mended(id, pool) ?? pool;
+        pool = Repaired(id, pool) ?? pool;
         if ((pool.Flags & PoolFlags.PoolSnaps) != 0)
         {
             throw new CommandException(Errno.Invalid, "");
@@ -76,7 +76,7 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
 
     public CommandOutcome RemoveSelfManagedSnapshot(MPoolOp change, PgPool pool)
     {
-        pool = Mended(change.Pool, pool) ?? pool;
+        pool = Repaired(change.Pool, pool) ?? pool;
         if ((pool.Flags & PoolFlags.PoolSnaps) != 0)
         {
             throw new CommandException(Errno.Invalid, "");
@@ -122,7 +122,7 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
         var summary = $"snapshot IDs of pool '{name}': {string.Join(' ', ranges)}";
         if (arguments.Flag("dry_run"))
         {
-            return CommandOutcome.Answer(CommandResult.Said($"would remove {summary}"));
+            return CommandOutcome.Answer(CommandResult.FromStatus($"would remove {summary}"));
         }
 
         if (removed.Length > 0)
@@ -192,7 +192,7 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
     /// <summary>Takes snapshots out of the map whose data all groups of their pool have freed, as the manager says.</summary>
     public bool ForgetPurgedSnaps()
     {
-        var any = MendPools();
+        var any = RepairPools();
         if (Pending.NewPurgedSnaps.Count > 0)
         {
             return any;
@@ -241,16 +241,16 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
 
     private bool IsBeingRemoved(long pool, ulong snap) => SnapIntervals.Contains(Pending.NewRemovedSnaps.GetValueOrDefault(pool, []), snap);
 
-    private bool MendPools()
+    private bool RepairPools()
     {
         var any = false;
         foreach (var id in Map.Client.Pools.Keys)
         {
-            if (Pending.FindPool(id) is { } pool && Mended(id, pool) is { } mended)
+            if (Pending.FindPool(id) is { } pool && Repaired(id, pool) is { } repaired)
             {
-                Pending.NewPools[id] = mended;
+                Pending.NewPools[id] = repaired;
                 any = true;
-                if ((pool.Flags & PoolFlags.PoolSnaps) != (mended.Flags & PoolFlags.PoolSnaps))
+                if ((pool.Flags & PoolFlags.PoolSnaps) != (repaired.Flags & PoolFlags.PoolSnaps))
                 {
                     Monitor.Log(
                         LogLevel.Warning,
@@ -263,8 +263,8 @@ internal sealed class SnapshotLifecycle(OsdMapService service, PurgedSnaps purge
         return any;
     }
 
-    private PgPool? Mended(long id, PgPool pool) =>
-        PoolSnapshots.Mend(pool, Map.Daemons.RemovedSnapsQueue.GetValueOrDefault(id, []), service.IsUsedByFilesystem(id)) is { } mended
-            ? mended with { SnapEpoch = Pending.Epoch }
+    private PgPool? Repaired(long id, PgPool pool) =>
+        PoolSnapshots.Repair(pool, Map.Daemons.RemovedSnapsQueue.GetValueOrDefault(id, []), service.IsUsedByFilesystem(id)) is { } repaired
+            ? repaired with { SnapEpoch = Pending.Epoch }
             : null;
 }

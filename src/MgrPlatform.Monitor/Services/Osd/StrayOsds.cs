@@ -14,7 +14,7 @@ namespace MgrPlatform.Monitor.Services.Osd;
 internal sealed class StrayOsds(OsdMapService service, MapDistributor maps)
 {
     private readonly SortedSet<int> _stopping = [];
-    private uint _toldDownUntil;
+    private uint _notifiedDownUntil;
 
     private MonitorContext Monitor => service.Context;
 
@@ -24,7 +24,7 @@ internal sealed class StrayOsds(OsdMapService service, MapDistributor maps)
     /// Answers the messages that only an OSD sends that takes itself for up, with the maps that it lacks. False when it is up, or when this
     /// monitor's own map is the older one. How full it is an OSD says before it boots, too, and boots only when the map agrees.
     /// </summary>
-    public bool TellStray(MonitorOperation operation)
+    public bool NotifyStray(MonitorOperation operation)
     {
         if (operation.Session.Osd is not { } osd || EpochOf(operation.Message) is not { } epoch || epoch > service.LastCommitted
             || IsUpAt(osd, operation.Session) || (operation.Message is MOSDFull && !Map.IsUp(osd)))
@@ -45,10 +45,10 @@ internal sealed class StrayOsds(OsdMapService service, MapDistributor maps)
     /// Tells our own OSDs of the epoch that has them as down, for their next message may be minutes away. Those that wanted it are answered
     /// anyway.
     /// </summary>
-    public void TellTheDown()
+    public void NotifyDownOsds()
     {
-        var since = _toldDownUntil;
-        _toldDownUntil = Map.Epoch;
+        var since = _notifiedDownUntil;
+        _notifiedDownUntil = Map.Epoch;
         if (since == 0 || since >= Map.Epoch || !Monitor.IsInQuorum)
         {
             return;

@@ -32,7 +32,7 @@ internal sealed class UpmapCommands(OsdMapService service)
 
     private CommandOutcome Set(CommandCall call)
     {
-        var (pg, pool) = RequireGroup(call);
+        var (pg, pool) = RequirePg(call);
         var named = Osds(call);
         if (named.Length < pool.MinSize)
         {
@@ -65,7 +65,7 @@ internal sealed class UpmapCommands(OsdMapService service)
 
     private CommandOutcome Remove(CommandCall call)
     {
-        var (pg, _) = RequireGroup(call);
+        var (pg, _) = RequirePg(call);
         Pending.NewPgUpmap.Remove(pg);
         Pending.OldPgUpmap.Add(pg);
         return CommandOutcome.AfterCommit($"clear {pg} pg_upmap mapping");
@@ -73,7 +73,7 @@ internal sealed class UpmapCommands(OsdMapService service)
 
     private CommandOutcome SetItems(CommandCall call)
     {
-        var (pg, pool) = RequireGroup(call);
+        var (pg, pool) = RequirePg(call);
         var named = Osds(call);
         if (named.Length == 0 || named.Length % 2 != 0)
         {
@@ -128,7 +128,7 @@ internal sealed class UpmapCommands(OsdMapService service)
 
     private CommandOutcome RemoveItems(CommandCall call)
     {
-        var (pg, _) = RequireGroup(call);
+        var (pg, _) = RequirePg(call);
         Pending.NewPgUpmapItems.Remove(pg);
         Pending.OldPgUpmapItems.Add(pg);
         return CommandOutcome.AfterCommit($"clear {pg} pg_upmap_items mapping");
@@ -136,7 +136,7 @@ internal sealed class UpmapCommands(OsdMapService service)
 
     private CommandOutcome SetPrimary(CommandCall call)
     {
-        var ((pg, pool), osd) = (RequireGroup(call, Release.Reef), call.Arguments.Osd());
+        var ((pg, pool), osd) = (RequirePg(call, Release.Reef), call.Arguments.Osd());
         Refuse.If(Pending.OsdRelease < Release.Reef, Errno.PermissionDenied, "this needs 'ceph osd require-osd-release reef' first");
         Refuse.If(pool.Type != PoolType.Replicated, Errno.Invalid, "pg-upmap-primary is only supported for replicated pools");
         RequireOsds([osd]);
@@ -150,7 +150,7 @@ internal sealed class UpmapCommands(OsdMapService service)
 
     private CommandOutcome RemovePrimary(CommandCall call)
     {
-        var pg = Pending.Group(call.Arguments);
+        var pg = Pending.Pg(call.Arguments);
         Pending.DropPrimary(pg);
         return CommandOutcome.AfterCommit($"clear {pg} pg_upmap_primary mapping");
     }
@@ -171,18 +171,18 @@ internal sealed class UpmapCommands(OsdMapService service)
 
     private static int[] Osds(CommandCall call) => [.. call.Arguments.Strings("id").Select(OsdArguments.Id)];
 
-    private (PgId Pg, PgPool Pool) RequireGroup(CommandCall call, Release needed = Release.Luminous)
+    private (PgId Pg, PgPool Pool) RequirePg(CommandCall call, Release needed = Release.Luminous)
     {
-        var least = Pending.NewRequireMinCompatClient ?? Pending.Current.Daemons.RequireMinCompatClient;
-        if (least < needed)
+        var min = Pending.NewRequireMinCompatClient ?? Pending.Current.Daemons.RequireMinCompatClient;
+        if (min < needed)
         {
             throw new CommandException(
                 Errno.PermissionDenied,
-                $"min_compat_client {least.ToName()} < {needed.ToName()}, which is required for pg-upmap. "
+                $"min_compat_client {min.ToName()} < {needed.ToName()}, which is required for pg-upmap. "
                 + $"Try 'ceph osd set-require-min-compat-client {needed.ToName()}' before using the new interface");
         }
 
-        var pg = Pending.Group(call.Arguments);
+        var pg = Pending.Pg(call.Arguments);
         return (pg, Pending.FindPool(pg.Pool)!);
     }
 

@@ -11,7 +11,7 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// <summary><c>osd crush weight-set</c>. The one for all pools, "compat", is what the balancer's mode crush-compat works with.</summary>
 internal sealed class WeightSetCommands(OsdMapService service)
 {
-    private const string Words = "osd crush weight-set";
+    private const string CommandPrefix = "osd crush weight-set";
 
     private PendingOsdMap Pending => service.Pending;
 
@@ -19,13 +19,13 @@ internal sealed class WeightSetCommands(OsdMapService service)
     {
         var words = new WeightSetCommands(service);
         return new CommandHandlers()
-            .Read($"{Words} dump", call => call.Json(service.Map.Client.Crush!.DumpChooseArgs, prettyByDefault: true))
-            .Write($"{Words} create", words.CreateForPool)
-            .Write($"{Words} create-compat", _ => words.Create(CrushMap.CompatChooseArgs, 1, "compat weight-set"))
-            .Write($"{Words} rm", call => words.Remove(words.PoolOf(call).Id))
-            .Write($"{Words} rm-compat", _ => words.Remove(CrushMap.CompatChooseArgs))
-            .Write($"{Words} reweight", call => words.Reweight(call, words.PoolOf(call).Id))
-            .Write($"{Words} reweight-compat", call => words.Reweight(call, CrushMap.CompatChooseArgs))
+            .Read($"{CommandPrefix} dump", call => call.Json(service.Map.Client.Crush!.DumpChooseArgs, prettyByDefault: true))
+            .Write($"{CommandPrefix} create", words.CreateForPool)
+            .Write($"{CommandPrefix} create-compat", _ => words.Create(CrushMap.CompatChooseArgs, 1, "compat weight-set"))
+            .Write($"{CommandPrefix} rm", call => words.Remove(words.PoolOf(call).Id))
+            .Write($"{CommandPrefix} rm-compat", _ => words.Remove(CrushMap.CompatChooseArgs))
+            .Write($"{CommandPrefix} reweight", call => words.Reweight(call, words.PoolOf(call).Id))
+            .Write($"{CommandPrefix} reweight-compat", call => words.Reweight(call, CrushMap.CompatChooseArgs))
             .Commands;
     }
 
@@ -62,7 +62,7 @@ internal sealed class WeightSetCommands(OsdMapService service)
     private CommandOutcome Reweight(CommandCall call, long set)
     {
         var (map, name) = (Pending.Crush, call.Arguments.String("item"));
-        Refuse.If(!map.ChooseArgs.ContainsKey(set), Errno.NotFound, $"the weight-set does not exist; see 'ceph {Words} ls'");
+        Refuse.If(!map.ChooseArgs.ContainsKey(set), Errno.NotFound, $"the weight-set does not exist; see 'ceph {CommandPrefix} ls'");
         var item = map.FindItem(name) ?? throw new CommandException(Errno.NotFound, $"item '{name}' does not exist");
         Refuse.If(item < 0, Errno.Invalid, $"'{name}' is a bucket; its weight is the sum of its items. Reweight its devices");
         var (weights, positions) = (call.Arguments.Strings("weight"), WeightSets.Positions(map, set));

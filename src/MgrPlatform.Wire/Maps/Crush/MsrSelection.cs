@@ -13,7 +13,7 @@ internal sealed class MsrSelection(CrushSelection selection, int count, byte rul
 
     // An item serves one share of its parent's positions; shares are named by their first position.
     private readonly Dictionary<(int Level, int Parent, int Item), int> _shareOf = [];
-    private readonly List<(int Level, int Parent, int Item)> _fruitless = [];
+    private readonly List<(int Level, int Parent, int Item)> _exhausted = [];
     private int _draws;
 
     /// <returns>
@@ -70,7 +70,7 @@ internal sealed class MsrSelection(CrushSelection selection, int count, byte rul
     private void Divide(CompiledBucket parent, ReadOnlySpan<CrushStep> levels, int from, int to, int descent)
     {
         var width = Width(levels[1..]);
-        var outerFruitless = _fruitless.Count;
+        var outerExhausted = _exhausted.Count;
         for (var (index, share) = (0, from); share < to; index++, share += width)
         {
             var end = Math.Min(to, share + width);
@@ -93,7 +93,7 @@ internal sealed class MsrSelection(CrushSelection selection, int count, byte rul
                     Divide(bucket, levels[1..], share, end, descent);
                     if (_shareOf.TryAdd(claim, share) && _deviceAt.Count == before)
                     {
-                        _fruitless.Add(claim);
+                        _exhausted.Add(claim);
                     }
                 }
 
@@ -102,10 +102,10 @@ internal sealed class MsrSelection(CrushSelection selection, int count, byte rul
         }
 
         // Not sooner: the other shares must draw the same whether this one's devices are out or in.
-        while (_fruitless.Count > outerFruitless)
+        while (_exhausted.Count > outerExhausted)
         {
-            _shareOf.Remove(_fruitless[^1]);
-            _fruitless.RemoveAt(_fruitless.Count - 1);
+            _shareOf.Remove(_exhausted[^1]);
+            _exhausted.RemoveAt(_exhausted.Count - 1);
         }
     }
 

@@ -18,7 +18,7 @@ public sealed record OsdExtraInfo(
     uint DeadEpoch) : IWireType<OsdExtraInfo>
 {
     private const float Whole = 4294967296f;
-    private const uint MostLaggy = 0xffffff00;
+    private const uint MaxLaggy = 0xffffff00;
     private const byte NautilusVersion = 3;
     private const byte Version = 4;
     private const byte OldestReader = 1;
@@ -31,7 +31,7 @@ public sealed record OsdExtraInfo(
     public float LaggyShare() => LaggyProbability / Whole;
 
     /// <inheritdoc cref="LaggyShare"/>
-    public OsdExtraInfo WithLaggyShare(float share) => this with { LaggyProbability = (uint)Math.Clamp(share * Whole, 0, MostLaggy) };
+    public OsdExtraInfo WithLaggyShare(float share) => this with { LaggyProbability = (uint)Math.Clamp(share * Whole, 0, MaxLaggy) };
 
     public static OsdExtraInfo Decode(ref WireReader reader)
     {

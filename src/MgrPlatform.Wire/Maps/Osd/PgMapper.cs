@@ -87,7 +87,7 @@ public sealed class PgMapper
         Find(pg) is { } found ? (found.Crush.ToArray(), found.Upmapped.ToArray()) : ([], []);
 
     /// <summary>The group of an object by the hash of its name.</summary>
-    public static PgId GroupOf(long poolId, PgPool pool, uint nameHash) => new(poolId, StableModulo(nameHash, pool.PgCount));
+    public static PgId PgOf(long poolId, PgPool pool, uint nameHash) => new(poolId, StableModulo(nameHash, pool.PgCount));
 
     /// <summary>The number of a group among <paramref name="count"/>: when the count grows, groups split and never mix.</summary>
     public static uint StableModulo(uint number, uint count)

@@ -11,18 +11,18 @@ namespace MgrPlatform.Wire.Maps.Pg;
 [CollectionBuilder(typeof(OsdPings), nameof(Of))]
 public sealed class OsdPings
 {
-    private const int LongestPing = (2 + (2 * PingTimes.Count)) * ShortNumbers.Longest;
+    private const int MaxPingSize = (2 + (2 * PingTimes.Count)) * ShortNumbers.MaxLength;
 
     public static readonly OsdPings None = new([], 0, 0);
 
     private readonly byte[] _packed;
 
-    private OsdPings(byte[] packed, int count, uint longestAverage) => (_packed, Count, LongestAverage) = (packed, count, longestAverage);
+    private OsdPings(byte[] packed, int count, uint maxAverage) => (_packed, Count, MaxAverage) = (packed, count, maxAverage);
 
     public int Count { get; }
 
     /// <summary>Of all peers, periods and networks, in microseconds: who looks for slow ones need not read those of every OSD.</summary>
-    public uint LongestAverage { get; }
+    public uint MaxAverage { get; }
 
     public static OsdPings Of(ReadOnlySpan<OsdPing> pings)
     {
@@ -103,11 +103,11 @@ public sealed class OsdPings
     /// <summary>Each number as its difference to the one before it or above it.</summary>
     private ref struct Packer(int count)
     {
-        private readonly byte[] _buffer = ArrayPool<byte>.Shared.Rent(count * LongestPing);
+        private readonly byte[] _buffer = ArrayPool<byte>.Shared.Rent(count * MaxPingSize);
         private int _used;
         private uint _osd;
         private uint _lastUpdate;
-        private uint _longestAverage;
+        private uint _maxAverage;
 
         public void Add(in OsdPing ping)
         {
@@ -116,7 +116,7 @@ public sealed class OsdPings
             Span<uint> times = stackalloc uint[2 * PingTimes.Count];
             ping.Back.CopyTo(times);
             ping.Front.CopyTo(times[PingTimes.Count..]);
-            _longestAverage = Math.Max(_longestAverage, Math.Max(ping.Back.LongestAverage, ping.Front.LongestAverage));
+            _maxAverage = Math.Max(_maxAverage, Math.Max(ping.Back.MaxAverage, ping.Front.MaxAverage));
             var before = 0u;
             foreach (var time in times)
             {
@@ -128,7 +128,7 @@ public sealed class OsdPings
         {
             var packed = _buffer.AsSpan(0, _used).ToArray();
             ArrayPool<byte>.Shared.Return(_buffer);
-            return new OsdPings(packed, pings, _longestAverage);
+            return new OsdPings(packed, pings, _maxAverage);
         }
 
         private void Write(uint number, ref uint before)

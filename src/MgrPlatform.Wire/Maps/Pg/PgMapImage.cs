@@ -15,7 +15,7 @@ public sealed record PgMapImage : IWireType<PgMapImage>
 
     public ulong MapVersion { get; init; }
 
-    public IReadOnlyDictionary<PgId, PgStat> Groups { get; init; } = ReadOnlyDictionary<PgId, PgStat>.Empty;
+    public IReadOnlyDictionary<PgId, PgStat> Pgs { get; init; } = ReadOnlyDictionary<PgId, PgStat>.Empty;
 
     public IReadOnlyDictionary<int, OsdStat> Osds { get; init; } = ReadOnlyDictionary<int, OsdStat>.Empty;
 
@@ -36,7 +36,7 @@ public sealed record PgMapImage : IWireType<PgMapImage>
         var image = new PgMapImage
         {
             MapVersion = reader.ReadUInt64(),
-            Groups = reader.ReadMap(Codecs.Of<PgId>(), Codecs.Of<PgStat>()),
+            Pgs = reader.ReadMap(Codecs.Of<PgId>(), Codecs.Of<PgStat>()),
             Osds = reader.ReadMap(Codecs.Int32, Codecs.Of<OsdStat>()),
             LastOsdMapEpoch = reader.ReadUInt32(),
             LastScan = reader.ReadUInt32(),
@@ -51,7 +51,7 @@ public sealed record PgMapImage : IWireType<PgMapImage>
     {
         var scope = writer.BeginStruct(Version, Version);
         writer.WriteUInt64(MapVersion);
-        writer.WriteMap(Groups, Codecs.Of<PgId>(), Codecs.Of<PgStat>());
+        writer.WriteMap(Pgs, Codecs.Of<PgId>(), Codecs.Of<PgStat>());
         writer.WriteMap(Osds, Codecs.Int32, Codecs.Of<OsdStat>());
         writer.WriteUInt32(LastOsdMapEpoch);
         writer.WriteUInt32(LastScan);

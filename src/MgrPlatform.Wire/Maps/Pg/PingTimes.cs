@@ -47,7 +47,7 @@ public readonly struct PingTimes : IWireType<PingTimes>, IEquatable<PingTimes>
     public uint Last => _numbers[Newest];
 
     /// <summary>The largest of the averages.</summary>
-    public uint LongestAverage => Math.Max(_numbers[0], Math.Max(_numbers[1], _numbers[2]));
+    public uint MaxAverage => Math.Max(_numbers[0], Math.Max(_numbers[1], _numbers[2]));
 
     /// <summary>Whether the newer averages are the smaller ones.</summary>
     public bool Improves => _numbers[0] < _numbers[1] && _numbers[1] < _numbers[2];

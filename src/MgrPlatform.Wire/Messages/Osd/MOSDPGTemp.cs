@@ -5,9 +5,9 @@ namespace MgrPlatform.Wire.Messages.Osd;
 
 /// <summary>An OSD asks that others serve some placement groups while data moves.</summary>
 /// <param name="Epoch">The map by which it asks.</param>
-/// <param name="Groups">By group the OSDs that are to serve it; an empty list for those that the map says without exceptions.</param>
+/// <param name="Pgs">By group the OSDs that are to serve it; an empty list for those that the map says without exceptions.</param>
 /// <param name="Forced">Even where the map says so already.</param>
-public sealed record MOSDPGTemp(ulong PaxosVersion, uint Epoch, IReadOnlyDictionary<PgId, int[]> Groups, bool Forced)
+public sealed record MOSDPGTemp(ulong PaxosVersion, uint Epoch, IReadOnlyDictionary<PgId, int[]> Pgs, bool Forced)
     : Message, IMessage<MOSDPGTemp>
 {
     private const ushort ForcedVersion = 2;
@@ -31,7 +31,7 @@ public sealed record MOSDPGTemp(ulong PaxosVersion, uint Epoch, IReadOnlyDiction
     {
         PaxosField.Write(writer, PaxosVersion);
         writer.WriteUInt32(Epoch);
-        writer.WriteMap(Groups, Codecs.Of<PgId>(), Osds);
+        writer.WriteMap(Pgs, Codecs.Of<PgId>(), Osds);
         writer.WriteBool(Forced);
     }
 }

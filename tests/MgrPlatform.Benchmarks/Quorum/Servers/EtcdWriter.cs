@@ -9,16 +9,16 @@ internal sealed class EtcdWriter(Uri server) : IWriter
 {
     private const byte KeyField = 0x0A;   // Field 1, length-delimited.
     private const byte ValueField = 0x12; // Field 2, length-delimited.
-    private const int LongestText = 127;  // Then a length takes one byte.
+    private const int MaxTextLength = 127;  // Then a length takes one byte.
     private const int PrefixLength = 5;   // A byte for "not compressed", four for the length.
 
     private readonly HttpClient _client = new() { BaseAddress = server };
 
     public async Task PutAsync(string key, string value, CancellationToken cancellationToken)
     {
-        if (key.Length > LongestText || value.Length > LongestText)
+        if (key.Length > MaxTextLength || value.Length > MaxTextLength)
         {
-            throw new ArgumentException($"this client knows no texts of more than {LongestText} bytes", nameof(key));
+            throw new ArgumentException($"this client knows no texts of more than {MaxTextLength} bytes", nameof(key));
         }
 
         byte[] put =

@@ -9,7 +9,7 @@ internal abstract class QuorumServers : IAsyncDisposable
 {
     public const int Count = 3;
     private const double TicksPerSecond = 100; // USER_HZ, the same on every Linux.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     private readonly SortedDictionary<int, Process> _servers = [];
 
@@ -81,7 +81,7 @@ internal abstract class QuorumServers : IAsyncDisposable
     protected static async Task UntilAsync(Func<CancellationToken, Task<bool>> condition, string what, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(Patience);
+        limit.CancelAfter(WaitTimeout);
         var last = "";
         while (!limit.IsCancellationRequested)
         {
@@ -100,7 +100,7 @@ internal abstract class QuorumServers : IAsyncDisposable
             await Task.Delay(TimeSpan.FromMilliseconds(50), CancellationToken.None);
         }
 
-        throw new TimeoutException($"after {Patience.TotalSeconds:0} s still not: {what}. {last}");
+        throw new TimeoutException($"after {WaitTimeout.TotalSeconds:0} s still not: {what}. {last}");
     }
 
     protected void Run(int server, string program, IEnumerable<string> arguments)

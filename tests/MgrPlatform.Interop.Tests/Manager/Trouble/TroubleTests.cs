@@ -34,11 +34,11 @@ public sealed class TroubleTests
 
         await ours.CutOffAsync(Token);
         await ours.UntilReportedAsync(Osds, ReportsMeanwhile, Token);
-        Assert.Equal([Clean], (await ours.GroupsAsync(Token)).Keys);
+        Assert.Equal([Clean], (await ours.PgsAsync(Token)).Keys);
         ours.Network.Heal();
         await cluster.AskAsync("osd pool create more 8", Token);
 
-        await UntilGroupsAsync(cluster, 16, Clean);
+        await UntilPgsAsync(cluster, 16, Clean);
         Assert.Equal(gid, (await MapAsync(cluster)).GetProperty("active_gid").GetInt64());
         Assert.Equal(0, ours.Logged("is no longer active"));
         Assert.True(ours.Logged(LogLevel.Warning) <= 3, ours.Log);
@@ -52,24 +52,24 @@ public sealed class TroubleTests
         await cluster.AskAsync("mgr fail x", Token);
         await UntilActiveAsync(cluster, "y", ours);
         await UntilStandbyAsync(cluster, "x");
-        await UntilGroupsAsync(cluster, 8, Clean);
+        await UntilPgsAsync(cluster, 8, Clean);
 
         await ours.CutOffAsync(Token);
         await UntilActiveAsync(cluster, "x", ours);
         await cluster.KillAsync("osd.2", Token);
         await cluster.AskAsync("osd down 2", Token);
-        await UntilGroupsAsync(cluster, 8, "undersized");
+        await UntilPgsAsync(cluster, 8, "undersized");
         ours.Network.Heal();
         await UntilStandbyAsync(cluster, "y");
 
         // The other one is believed, all the while.
         Assert.Equal("x", (await MapAsync(cluster)).GetProperty("active_name").GetString());
-        await UntilGroupsAsync(cluster, 8, "undersized");
+        await UntilPgsAsync(cluster, 8, "undersized");
         await cluster.AskAsync("mgr fail x", Token);
         await UntilActiveAsync(cluster, "y", ours);
-        await UntilGroupsAsync(cluster, 8, "undersized");
+        await UntilPgsAsync(cluster, 8, "undersized");
         await cluster.StartDaemonAsync("osd.2", Token);
-        await UntilGroupsAsync(cluster, 8, Clean);
+        await UntilPgsAsync(cluster, 8, Clean);
         Assert.Equal(1, ours.Logged("is no longer active"));
     }
 
@@ -85,7 +85,7 @@ public sealed class TroubleTests
             await ours.UntilReportedAsync(Osds, times: 1, Token);
         }
 
-        await UntilGroupsAsync(cluster, 8, Clean);
+        await UntilPgsAsync(cluster, 8, Clean);
         Assert.Equal(1, ours.Logged("osd.0 opened a session"));
         Assert.Equal(1, ours.Logged("osd.1 opened a session"));
         Assert.True(ours.Logged(LogLevel.Warning) == 0, ours.Log);
@@ -107,7 +107,7 @@ public sealed class TroubleTests
         }
 
         await ours.UntilReportedAsync(Osds, 3 * ReportsMeanwhile, Token);
-        Assert.Equal([Clean], (await ours.GroupsAsync(Token)).Keys);
+        Assert.Equal([Clean], (await ours.PgsAsync(Token)).Keys);
         foreach (var monitor in lost)
         {
             await cluster.StartDaemonAsync($"mon.{monitor}", Token);
@@ -115,7 +115,7 @@ public sealed class TroubleTests
 
         await UntilActiveAsync(cluster, "y", ours);
         await cluster.AskAsync("osd pool create more 8", Token);
-        await UntilGroupsAsync(cluster, 16, Clean);
+        await UntilPgsAsync(cluster, 16, Clean);
         Assert.Equal(gid, (await MapAsync(cluster)).GetProperty("active_gid").GetInt64());
         Assert.Equal(0, ours.Logged("is no longer active"));
         Assert.True(ours.Logged(LogLevel.Warning) <= 1 + lost.Length, ours.Log);
@@ -140,7 +140,7 @@ public sealed class TroubleTests
     {
         var ours = await StandbyAsync(cluster);
         await UntilActiveAsync(cluster, "y", ours);
-        await UntilGroupsAsync(cluster, 8, Clean);
+        await UntilPgsAsync(cluster, 8, Clean);
         return ours;
     }
 
@@ -170,7 +170,7 @@ public sealed class TroubleTests
         Token);
 
     /// <summary>As the monitors tell it: the pool's groups, and all or some of them in a state.</summary>
-    private static Task<JsonElement> UntilGroupsAsync(RealCluster cluster, int atLeast, string state) => Eventually.SeeAsync(
+    private static Task<JsonElement> UntilPgsAsync(RealCluster cluster, int atLeast, string state) => Eventually.SeeAsync(
         async () => JsonElement.Parse(await cluster.AskAsync("status -f json", Token)).GetProperty("pgmap"),
         map =>
         {

@@ -101,7 +101,7 @@ internal sealed class TroubledManager : IAsyncDisposable
     }
 
     /// <summary>Groups by state, as it sees them: <c>active+clean</c>.</summary>
-    public async Task<Dictionary<string, int>> GroupsAsync(CancellationToken cancellationToken) =>
+    public async Task<Dictionary<string, int>> PgsAsync(CancellationToken cancellationToken) =>
         Summary(await ReadAsync("pg stat", cancellationToken)).GetProperty("num_pg_by_state").EnumerateArray()
             .ToDictionary(static state => state.GetProperty("name").GetString()!, static state => state.GetProperty("num").GetInt32());
 

@@ -21,16 +21,16 @@ public sealed class FsCommandTests : MdsScenario
         MakeFilesystem();
         MakeFilesystem("1", "meta2", "data2");
 
-        Assert.Equal(name is null ? [] : [name], Told(subscription).OfType<MMDSMap>().Select(static told => told.Map.FsName));
+        Assert.Equal(name is null ? [] : [name], Received(subscription).OfType<MMDSMap>().Select(static told => told.Map.FsName));
     }
 
     [Fact]
     public void The_names_of_file_systems_are_told_when_there_are_none()
     {
-        Assert.Empty(Assert.IsType<MFSMapUser>(Assert.Single(Told("fsmap.user"))).Map.Filesystems);
+        Assert.Empty(Assert.IsType<MFSMapUser>(Assert.Single(Received("fsmap.user"))).Map.Filesystems);
 
         MakeFilesystem();
-        Assert.Equal([new FilesystemName(1, "cephfs")], Assert.IsType<MFSMapUser>(Assert.Single(Told("fsmap.user"))).Map.Filesystems);
+        Assert.Equal([new FilesystemName(1, "cephfs")], Assert.IsType<MFSMapUser>(Assert.Single(Received("fsmap.user"))).Map.Filesystems);
     }
 
     [Theory]
@@ -138,7 +138,7 @@ public sealed class FsCommandTests : MdsScenario
             (checks["MDS_CLIENTS_BROKEN_ROOTSQUASH"].Severity, checks["MDS_CLIENTS_BROKEN_ROOTSQUASH"].Summary));
     }
 
-    private IEnumerable<Wire.Messages.Message> Told(string subscription)
+    private IEnumerable<Wire.Messages.Message> Received(string subscription)
     {
         var session = Leader.Connect("client.x");
         Leader.Context.Effects = [];

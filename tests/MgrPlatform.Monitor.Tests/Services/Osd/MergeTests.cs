@@ -57,7 +57,7 @@ public sealed class MergeTests
     [Fact]
     public void Exceptions_of_a_merged_group_are_not_there_for_a_later_one_of_its_number()
     {
-        MakeGroups();
+        MakePgs();
         Set("pgp_num_actual", "4");
         _cluster.Service.Pending.NewPgUpmap[new PgId(1, 7)] = [1, 0];
         Set("pg_num_actual", "7");
@@ -72,7 +72,7 @@ public sealed class MergeTests
     [InlineData("6", -22, "specified pg_num 6 < pgp_num 8")]
     public void Groups_that_lie_apart_are_not_merged(string count, int code, string refusal)
     {
-        MakeGroups();
+        MakePgs();
 
         Assert.Equal((code, refusal), Set("pg_num_actual", count));
     }
@@ -88,7 +88,7 @@ public sealed class MergeTests
     [Fact]
     public void A_merge_that_an_older_release_began_for_groups_that_lie_apart_is_given_up()
     {
-        MakeGroups();
+        MakePgs();
         _cluster.Service.Pending.NewPools[1] = Pool with { PgCountPending = 7 };
         _cluster.Service.Propose();
         _cluster.Leader.Commit();
@@ -100,13 +100,13 @@ public sealed class MergeTests
 
     private void BeginMerge()
     {
-        MakeGroups();
+        MakePgs();
         Assert.Equal(0, Set("pgp_num_actual", "4").Code);
         Assert.Equal(0, Set("pg_num_actual", "7").Code);
         Assert.Equal((8u, 7u), (Pool.PgCount, Pool.PgCountPending));
     }
 
-    private void MakeGroups()
+    private void MakePgs()
     {
         for (var seed = 0u; seed < 8; seed++)
         {

@@ -9,14 +9,14 @@ namespace MgrPlatform.Monitor.Tests.Services.Osd;
 /// <summary>Groups that lie elsewhere than CRUSH says: only as long as that is right.</summary>
 public sealed class UpmapTests
 {
-    private const int Groups = 64;
+    private const int Pgs = 64;
 
     private readonly OsdCluster _cluster = new(5);
 
     public UpmapTests()
     {
         Run("osd set-require-min-compat-client", ("version", "luminous"));
-        Run("osd pool create", ("pool", "p"), ("pg_num", Groups), ("size", 2));
+        Run("osd pool create", ("pool", "p"), ("pg_num", Pgs), ("size", 2));
     }
 
     private OsdMap Map => _cluster.Map;
@@ -111,7 +111,7 @@ public sealed class UpmapTests
         Assert.Empty(pending.Build(UTime.Zero, Features.Default).Next.Client.PgUpmapItems);
     }
 
-    private static IEnumerable<PgId> All => Enumerable.Range(0, Groups).Select(static seed => new PgId(1, (uint)seed));
+    private static IEnumerable<PgId> All => Enumerable.Range(0, Pgs).Select(static seed => new PgId(1, (uint)seed));
 
     // Moves osd.0 to the host of osd.1; of a group that lies on osd.1 first, the other OSD.
     private (PgId Pg, int From) BesideOsd1()

@@ -8,10 +8,10 @@ namespace MgrPlatform.Monitor.Services.Osd.Crush;
 /// <summary>Rules by which data is placed.</summary>
 internal sealed class CrushRuleEditor(CrushEditor tree, CrushMap map)
 {
-    private const byte SmallestPool = 1;
-    private const byte LargestPool = 10;
-    private const byte SmallestErasure = 3;
-    private const byte LargestErasure = 20;
+    private const byte MinPoolSize = 1;
+    private const byte MaxPoolSize = 10;
+    private const byte MinErasureSize = 3;
+    private const byte MaxErasureSize = 20;
     private const int ErasureLeafTries = 5;
     private const int ErasureTries = 100;
 
@@ -60,8 +60,8 @@ internal sealed class CrushRuleEditor(CrushEditor tree, CrushMap map)
         steps.Add(new CrushStep(Choose(independent, toLeaf: domain != 0), 0, domain));
         steps.Add(new CrushStep(CrushOperation.Emit, 0, 0));
         var rule = type == PoolType.Replicated
-            ? new CrushRule((byte)id, (byte)type, SmallestPool, LargestPool, steps)
-            : new CrushRule((byte)id, (byte)type, SmallestErasure, (byte)Math.Max(size, size > 0 ? 0 : LargestErasure), steps);
+            ? new CrushRule((byte)id, (byte)type, MinPoolSize, MaxPoolSize, steps)
+            : new CrushRule((byte)id, (byte)type, MinErasureSize, (byte)Math.Max(size, size > 0 ? 0 : MaxErasureSize), steps);
         if (id == _rules.Count)
         {
             _rules.Add(rule);

@@ -5,13 +5,13 @@ namespace MgrPlatform.Monitor.Services.Osd.ErasureCode;
 /// <summary><c>clay</c>: chunks of many small ones, over another plugin's code, so that less is read to restore one.</summary>
 internal sealed class ClayPlugin : ErasureCodePlugin
 {
-    private const int MostNodes = 254;
+    private const int MaxNodes = 254;
 
     public override ErasureCode Read(ErasureCodeParameters parameters)
     {
         parameters.RefuseMapping();
         var (k, m) = parameters.Counts(4, 2);
-        if (k + (long)m > ErasureCode.MostChunks)
+        if (k + (long)m > ErasureCode.MaxChunks)
         {
             return ErasureCode.Of(k, m, 1);
         }
@@ -25,14 +25,14 @@ internal sealed class ClayPlugin : ErasureCodePlugin
         // The nodes stand in rows of q; those that are missing in the last are thought of as full of zeroes.
         var q = d - k + 1;
         var missing = (q - ((k + m) % q)) % q;
-        if (k + m + missing > MostNodes)
+        if (k + m + missing > MaxNodes)
         {
             throw ErasureCodeParameters.Refused($"k={k} m={m} d={d} are too large for plugin=clay; choose smaller values");
         }
 
         Inner(parameters, k + missing, m);
         var alignment = Inner(parameters, 2, 2).Alignment;
-        for (var row = 0; row < (k + m + missing) / q && alignment <= ErasureCode.LongestStripe; row++)
+        for (var row = 0; row < (k + m + missing) / q && alignment <= ErasureCode.MaxStripeSize; row++)
         {
             alignment *= q;
         }

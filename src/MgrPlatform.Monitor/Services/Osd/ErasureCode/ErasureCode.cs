@@ -7,15 +7,15 @@ namespace MgrPlatform.Monitor.Services.Osd.ErasureCode;
 internal sealed record ErasureCode(int DataChunks, int CodingChunks, long Alignment)
 {
     /// <summary>OSDs number the chunks of a group with a signed byte.</summary>
-    public const int MostChunks = 127;
+    public const int MaxChunks = 127;
 
     /// <summary><c>osd_max_object_size</c>: no object could hold a longer stripe.</summary>
-    public const long LongestStripe = 128 << 20;
+    public const long MaxStripeSize = 128 << 20;
 
     public int Chunks => DataChunks + CodingChunks;
 
     /// <summary>OSDs abort when they are to cut a stripe into smaller chunks than this.</summary>
-    public long SmallestChunk { get; init; } = 1;
+    public long MinChunkSize { get; init; } = 1;
 
     /// <summary>Over which buckets a rule spreads the chunks; null for one place in each failure domain.</summary>
     public IReadOnlyList<PlacementStep>? Placement { get; init; }
@@ -28,10 +28,10 @@ internal sealed record ErasureCode(int DataChunks, int CodingChunks, long Alignm
 
     /// <summary>Refuses what an OSD could not number, and what a group could not tell apart.</summary>
     public static ErasureCode Of(int dataChunks, int codingChunks, long alignment) =>
-        dataChunks + codingChunks > MostChunks
+        dataChunks + codingChunks > MaxChunks
             ? throw new CommandException(
-                Errno.Invalid, $"{dataChunks} data and {codingChunks} coding chunks: a PG can have at most {MostChunks} shards")
-            : alignment is < 1 or > LongestStripe
+                Errno.Invalid, $"{dataChunks} data and {codingChunks} coding chunks: a PG can have at most {MaxChunks} shards")
+            : alignment is < 1 or > MaxStripeSize
                 ? throw new CommandException(
                     Errno.Invalid, $"chunks would be multiples of {alignment} bytes; choose a smaller packetsize, w, k or m")
                 : new ErasureCode(dataChunks, codingChunks, alignment);

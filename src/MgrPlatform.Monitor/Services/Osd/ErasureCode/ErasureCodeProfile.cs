@@ -69,17 +69,17 @@ internal sealed partial record ErasureCodeProfile(ErasureCode Code, OrderedDicti
                 $"stripe_unit={unit} must be a multiple of {code.Alignment} with this profile, for example {chunk}");
         }
 
-        if ((unit ?? usualUnit) < code.SmallestChunk)
+        if ((unit ?? usualUnit) < code.MinChunkSize)
         {
             throw ErasureCodeParameters.Refused(
-                $"chunks must have at least {code.SmallestChunk} bytes with this profile; add stripe_unit={code.SmallestChunk}, "
+                $"chunks must have at least {code.MinChunkSize} bytes with this profile; add stripe_unit={code.MinChunkSize}, "
                 + "or choose a smaller packetsize");
         }
 
-        return chunk * code.DataChunks <= ErasureCode.LongestStripe
+        return chunk * code.DataChunks <= ErasureCode.MaxStripeSize
             ? new ErasureCodeProfile(code, new OrderedDictionary<string, string>(parameters.Values), chunk)
             : throw ErasureCodeParameters.Refused(
-                $"a stripe of {code.DataChunks} chunks of {chunk} bytes is longer than an object may be ({ErasureCode.LongestStripe}); "
+                $"a stripe of {code.DataChunks} chunks of {chunk} bytes is longer than an object may be ({ErasureCode.MaxStripeSize}); "
                 + "choose a smaller stripe_unit or packetsize");
     }
 

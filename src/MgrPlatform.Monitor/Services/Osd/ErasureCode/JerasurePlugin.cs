@@ -5,7 +5,7 @@ internal sealed class JerasurePlugin : ErasureCodePlugin
 {
     private const int Vector = 16;
     private const int Word = sizeof(int);
-    private const int LargestPrime = 257;
+    private const int MaxPrime = 257;
     private const int PacketSize = 2048;
 
     public override ErasureCode Read(ErasureCodeParameters parameters)
@@ -67,7 +67,7 @@ internal sealed class JerasurePlugin : ErasureCodePlugin
         return IsPrime(w) && w > 2
             ? Packets(parameters, k, m, w, "liberation")
             : throw ErasureCodeParameters.Refused(
-                $"w={w} must be a prime number from 3 to {LargestPrime} for technique=liberation; try w=7");
+                $"w={w} must be a prime number from 3 to {MaxPrime} for technique=liberation; try w=7");
     }
 
     private static ErasureCode BlaumRoth(ErasureCodeParameters parameters)
@@ -79,7 +79,7 @@ internal sealed class JerasurePlugin : ErasureCodePlugin
         return w > 2 && IsPrime(w + 1L)
             ? Packets(parameters, k, m, w, "blaum_roth")
             : throw ErasureCodeParameters.Refused(
-                $"w={w} must be greater than 2 for technique=blaum_roth, and w+1 a prime number up to {LargestPrime}; try w=6");
+                $"w={w} must be greater than 2 for technique=blaum_roth, and w+1 a prime number up to {MaxPrime}; try w=6");
     }
 
     private static ErasureCode Liber8tion(ErasureCodeParameters parameters)
@@ -124,7 +124,7 @@ internal sealed class JerasurePlugin : ErasureCodePlugin
         parameters.Text("jerasure-per-chunk-alignment", "false") is "true" or "yes";
 
     private static ErasureCode PerChunk(int k, int m, long alignment) =>
-        ErasureCode.Of(k, m, alignment) with { SmallestChunk = alignment };
+        ErasureCode.Of(k, m, alignment) with { MinChunkSize = alignment };
 
     private static long Aligned(long packets) => packets * Word % Vector == 0 ? packets * Word : packets * Vector;
 
@@ -138,7 +138,7 @@ internal sealed class JerasurePlugin : ErasureCodePlugin
 
     private static bool IsPrime(long number)
     {
-        if (number is < 2 or > LargestPrime)
+        if (number is < 2 or > MaxPrime)
         {
             return false;
         }

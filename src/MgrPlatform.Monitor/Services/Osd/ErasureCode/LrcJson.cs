@@ -28,7 +28,7 @@ internal static class LrcJson
     public static int Count(IReadOnlyList<JsonElement> list, int place, string name) =>
         place >= list.Count ? 0
         : list[place].ValueKind == JsonValueKind.Number
-            && list[place].TryGetInt32(out var count) && count is >= 0 and <= ErasureCode.MostChunks
+            && list[place].TryGetInt32(out var count) && count is >= 0 and <= ErasureCode.MaxChunks
             ? count
             : throw ErasureCodeParameters.Refused($"{name}: element {place + 1} of each list must be a whole number; 0 means all chunks");
 

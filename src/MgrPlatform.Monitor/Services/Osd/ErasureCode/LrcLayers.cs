@@ -18,10 +18,10 @@ internal static class LrcLayers
         var layers = LrcJson.Lists(parameters, "layers");
         var mapping = parameters.Find("mapping")
             ?? throw ErasureCodeParameters.Refused("plugin=lrc requires a mapping with its layers: mapping=DD_");
-        if (mapping.Length > ErasureCode.MostChunks || layers.Count == 0)
+        if (mapping.Length > ErasureCode.MaxChunks || layers.Count == 0)
         {
             throw ErasureCodeParameters.Refused(
-                $"plugin=lrc requires at least one layer, and at most {ErasureCode.MostChunks} chunks in its mapping");
+                $"plugin=lrc requires at least one layer, and at most {ErasureCode.MaxChunks} chunks in its mapping");
         }
 
         var known = mapping.Select(static place => place == Data).ToArray();
@@ -49,7 +49,7 @@ internal static class LrcLayers
 
         return ErasureCode.Of(whole!.DataChunks, mapping.Length - whole.DataChunks, whole.Alignment) with
         {
-            SmallestChunk = whole.SmallestChunk,
+            MinChunkSize = whole.MinChunkSize,
         };
     }
 

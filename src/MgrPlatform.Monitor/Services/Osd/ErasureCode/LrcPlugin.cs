@@ -32,7 +32,7 @@ internal sealed class LrcPlugin : ErasureCodePlugin
 
     private static ErasureCode ReadGroups(ErasureCodeParameters parameters, int k, int m, int l)
     {
-        var groups = l > 1 && k > 1 && m > 0 && k + (long)m <= ErasureCode.MostChunks && (k + m) % l == 0 ? (k + m) / l : 0;
+        var groups = l > 1 && k > 1 && m > 0 && k + (long)m <= ErasureCode.MaxChunks && (k + m) % l == 0 ? (k + m) / l : 0;
         if (groups == 0 || k % groups != 0 || m % groups != 0)
         {
             throw ErasureCodeParameters.Refused(

@@ -26,9 +26,9 @@ internal static class StripeUnit
         };
         return shift >= 0
             && long.TryParse(digits, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
-            && number > 0 && number <= ErasureCode.LongestStripe >> shift
+            && number > 0 && number <= ErasureCode.MaxStripeSize >> shift
                 ? number << shift
                 : throw ErasureCodeParameters.Refused(
-                    $"stripe_unit={text} must be a number of bytes like 4096, 16K or 1M, from 1 to {ErasureCode.LongestStripe}");
+                    $"stripe_unit={text} must be a number of bytes like 4096, 16K or 1M, from 1 to {ErasureCode.MaxStripeSize}");
     }
 }

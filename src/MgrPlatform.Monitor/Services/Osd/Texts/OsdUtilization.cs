@@ -20,7 +20,7 @@ internal static class OsdUtilization
     }
 
     /// <summary>Null when no OSD is up and in.</summary>
-    internal static Figures? Of(OsdMap map, PgMapper mapper)
+    internal static Statistics? Of(OsdMap map, PgMapper mapper)
     {
         var counts = new OrderedDictionary<int, int>();
         for (var osd = 0; osd < map.Client.MaxOsd; osd++)
@@ -59,28 +59,28 @@ internal static class OsdUtilization
         var mean = (float)copies / counts.Count;
         var deviation = MathF.Sqrt(counts.Values.Sum(count => (count - mean) * (count - mean)) / counts.Count);
         var expected = MathF.Sqrt(mean * (1f - (1f / counts.Count)));
-        var least = counts.MinBy(static pair => pair.Value);
-        var most = counts.MaxBy(static pair => pair.Value);
-        return new Figures(mean, deviation, expected, least, most);
+        var min = counts.MinBy(static pair => pair.Value);
+        var max = counts.MaxBy(static pair => pair.Value);
+        return new Statistics(mean, deviation, expected, min, max);
     }
 
-    internal sealed record Figures(float Mean, float Deviation, float Expected, KeyValuePair<int, int> Least, KeyValuePair<int, int> Most)
+    internal sealed record Statistics(float Mean, float Deviation, float Expected, KeyValuePair<int, int> Min, KeyValuePair<int, int> Max)
     {
         public string ToText() =>
             $"avg {NumberFormat.Number(Mean)}\n"
             + $"stddev {NumberFormat.Number(Deviation)} (expected baseline {NumberFormat.Number(Expected)})\n"
-            + $"min osd.{Least.Key} with {Least.Value} pgs ({NumberFormat.Number(Least.Value / Mean)} * mean)\n"
-            + $"max osd.{Most.Key} with {Most.Value} pgs ({NumberFormat.Number(Most.Value / Mean)} * mean)\n";
+            + $"min osd.{Min.Key} with {Min.Value} pgs ({NumberFormat.Number(Min.Value / Mean)} * mean)\n"
+            + $"max osd.{Max.Key} with {Max.Value} pgs ({NumberFormat.Number(Max.Value / Mean)} * mean)\n";
 
         public void Write(Utf8JsonWriter json)
         {
             json.WriteNumber("avg_pgs", Mean);
             json.WriteNumber("std_dev", Deviation);
             json.WriteNumber("expected_baseline_std_dev", Expected);
-            json.WriteNumber("min_osd", Least.Key);
-            json.WriteNumber("min_osd_pgs", Least.Value);
-            json.WriteNumber("max_osd", Most.Key);
-            json.WriteNumber("max_osd_pgs", Most.Value);
+            json.WriteNumber("min_osd", Min.Key);
+            json.WriteNumber("min_osd_pgs", Min.Value);
+            json.WriteNumber("max_osd", Max.Key);
+            json.WriteNumber("max_osd_pgs", Max.Value);
         }
     }
 }

@@ -13,14 +13,14 @@ internal static class TierSettings
     private const uint UsualFalsePositives = 50_000;
 
     // OSDs make a table of this length when they read the map.
-    private const uint MostHitSets = 10_000;
+    private const uint MaxHitSets = 10_000;
 
     private static readonly OrderedDictionary<string, (Func<PgPool, object?> Get, Func<PgPool, string, PgPool> Set)> Variables = new()
     {
         ["hit_set_type"] = (static pool => pool.HitSet.Kind.ToName(), static (pool, text) => pool with { HitSet = HitSet(text) }),
         ["hit_set_period"] = (static pool => (long)pool.HitSetPeriod, static (pool, text) => pool with { HitSetPeriod = Count(text) }),
         ["hit_set_count"] =
-            (static pool => (long)pool.HitSetCount, static (pool, text) => pool with { HitSetCount = Count(text, MostHitSets) }),
+            (static pool => (long)pool.HitSetCount, static (pool, text) => pool with { HitSetCount = Count(text, MaxHitSets) }),
         ["hit_set_fpp"] = (static pool => pool.HitSet.Kind == HitSetKind.Bloom ? pool.HitSet.FalsePositiveMicro / Micro : null, SetBloom),
         ["target_max_objects"] = (
             static pool => (long)pool.TargetMaxObjects,
@@ -91,9 +91,9 @@ internal static class TierSettings
         ? pool with { HitSet = pool.HitSet with { FalsePositiveMicro = Share(text) } }
         : throw new CommandException(Errno.Invalid, "hit set is not of type Bloom; invalid to set a false positive rate!");
 
-    private static uint Count(string text, uint most = int.MaxValue) => PoolOptionValues.Whole(text) is >= 0 and var count && count <= most
+    private static uint Count(string text, uint max = int.MaxValue) => PoolOptionValues.Whole(text) is >= 0 and var count && count <= max
         ? (uint)count
-        : throw new CommandException(Errno.Invalid, $"value out of range,valid range is 0 - {most}");
+        : throw new CommandException(Errno.Invalid, $"value out of range,valid range is 0 - {max}");
 
     private static uint Share(string text) =>
         !double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var share)

@@ -1,0 +1,76 @@
+using System.Diagnostics;
+using System.Text.Json;
+
+namespace MgrPlatform.Cli.Dev.Cluster;
+
+/// <summary>Waits until every placement group is clean, and the monitors say so too.</summary>
+/// <param name="knownPgs">For a replica, whose PGs need not be clean: waits only until this many have a known state.</param>
+internal sealed class CleanPgs(DevAdmin admin, StartupWaiter waiter, Func<long>? knownPgs = null)
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(25);
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(20);
+
+    /// <summary>Goes on for as long as something changes: a cluster that somebody broke on purpose starts all the same.</summary>
+    /// <param name="stallTimeout">So long without a change, and it is taken for broken.</param>
+    /// <returns>Whether they are clean.</returns>
+    public Task<bool> WaitAsync(TimeSpan stallTimeout, CancellationToken cancellationToken)
+    {
+        var states = "no PG statistics yet";
+        return waiter.AwaitAsync(
+            async token =>
+            {
+                using var timer = new PeriodicTimer(PollInterval);
+                var changedAt = Stopwatch.GetTimestamp();
+                while (true)
+                {
+                    var (isClean, now) = await LookAsync(token);
+                    if (isClean || Stopwatch.GetElapsedTime(changedAt) > stallTimeout)
+                    {
+                        return isClean;
+                    }
+
+                    if (now != states)
+                    {
+                        (states, changedAt) = (now, Stopwatch.GetTimestamp());
+                    }
+
+                    await timer.WaitForNextTickAsync(token);
+                }
+            },
+            () => $"all PGs to be {(knownPgs is null ? "active+clean" : "reported")}: {states}",
+            cancellationToken);
+    }
+
+    /// <summary>The manager hears the OSDs; the monitors may still tell what they were told before the last stop.</summary>
+    private async Task<(bool IsClean, string States)> LookAsync(CancellationToken cancellationToken)
+    {
+        var answer = await admin.AskManagerAsync("""{"prefix":"pg stat","format":"json"}""", ReplyTimeout, cancellationToken);
+        if (!answer.IsSuccess)
+        {
+            return (false, answer.Status); // Another manager takes over.
+        }
+
+        using var seen = JsonDocument.Parse(answer.Output);
+        var summary = seen.RootElement.GetProperty("pg_summary").GetProperty("num_pg_by_state");
+        if (!seen.RootElement.GetProperty("pg_ready").GetBoolean() || !IsClean(summary, "name", "num"))
+        {
+            return (false, string.Join(", ", summary.EnumerateArray().Select(static state =>
+                $"{state.GetProperty("num")} {state.GetProperty("name")}")));
+        }
+
+        using var told = await admin.ReadAsync("status", cancellationToken);
+        var isKnown = IsClean(told.RootElement.GetProperty("pgmap").GetProperty("pgs_by_state"), "state_name", "count");
+        return (isKnown, "the monitors have no PG statistics yet");
+    }
+
+    private bool IsClean(JsonElement states, string name, string count)
+    {
+        if (knownPgs is null)
+        {
+            return states.GetArrayLength() == 1 && states[0].GetProperty(name).GetString() == "active+clean";
+        }
+
+        var known = states.EnumerateArray().Where(state => state.GetProperty(name).GetString() != "unknown");
+        return known.Sum(state => state.GetProperty(count).GetInt64()) >= knownPgs();
+    }
+}

@@ -1,0 +1,57 @@
+using System.Globalization;
+
+namespace MgrPlatform.Cli.Dev.Cluster;
+
+/// <summary>
+/// Every wait of a start: on a busy machine each may take minutes, and is no reason to give up. What takes longer than some seconds says
+/// what it is, so that nobody sits before a silent terminal.
+/// </summary>
+internal sealed class StartupWaiter(Action<string> report, TimeProvider time)
+{
+    /// <summary>Longer than any machine needs that still gets anywhere.</summary>
+    public static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
+
+    public static readonly TimeSpan Silence = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Repetition = TimeSpan.FromSeconds(30);
+
+    /// <summary>Does the work, and says what it waits for: after some seconds, when that changes, and every half minute.</summary>
+    /// <param name="what">Called again and again while the work goes on: <c>osd.1 to be up</c>.</param>
+    /// <exception cref="CommandLineException">The time is over.</exception>
+    public async Task<T> AwaitAsync<T>(Func<CancellationToken, Task<T>> work, Func<string> what, CancellationToken cancellationToken)
+    {
+        using var limit = new CancellationTokenSource(Limit, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
+        var began = time.GetTimestamp();
+        var doing = work(either.Token);
+        var (told, reportedAt) = ("", TimeSpan.Zero);
+        while (await Task.WhenAny(doing, Task.Delay(Silence, time, CancellationToken.None)) != doing)
+        {
+            var now = time.GetElapsedTime(began);
+            if (what() is var text && (text != told || now - reportedAt >= Repetition))
+            {
+                (told, reportedAt) = (text, now);
+                report(string.Create(CultureInfo.InvariantCulture, $"waiting for {text} ({now.TotalSeconds:0} s)"));
+            }
+        }
+
+        try
+        {
+            return await doing;
+        }
+        catch (OperationCanceledException) when (limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        {
+            throw new CommandLineException(
+                $"timed out after {Limit.TotalMinutes:0} minutes waiting for {what()}; "
+                    + "see the daemons' logs, then run the same command to continue",
+                ExitCode.Failure);
+        }
+    }
+
+    public Task AwaitAsync(Func<CancellationToken, Task> work, Func<string> what, CancellationToken cancellationToken) => AwaitAsync(
+        async token =>
+        {
+            await work(token);
+            return true;
+        },
+        what, cancellationToken);
+}

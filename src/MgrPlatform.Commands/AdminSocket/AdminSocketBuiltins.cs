@@ -1,0 +1,66 @@
+using System.Text;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace MgrPlatform.Commands.AdminSocket;
+
+/// <summary>The words that every daemon of Ceph answers by itself, at its admin socket and when it is told something by name.</summary>
+/// <param name="cephVersion">As Ceph prints it: <c>ceph version 16.2.15 (618f…) pacific (stable)</c>.</param>
+/// <param name="table">What else there is to call.</param>
+public sealed class AdminSocketBuiltins(Func<string> cephVersion, Func<CommandTable> table)
+{
+    private const string ProtocolVersion = "2";
+
+    private CephBuild? Build => CephBuild.Parse(cephVersion());
+
+    private string Commit => cephVersion().Split('(', ')').ElementAtOrDefault(1) ?? "";
+
+    /// <returns>The reply, or null when the command is not built in.</returns>
+    public CommandResult? TryAnswer(CommandRequest request) => request.Prefix switch
+    {
+        "0" => CommandResult.Success(ProtocolVersion),
+        "version" => Write(request, new JsonObject
+        {
+            ["version"] = Build?.ShortVersion, ["release"] = Build?.ReleaseName, ["release_type"] = Build?.ReleaseType,
+        }),
+        "git_version" => Write(request, new JsonObject { ["git_version"] = Commit }),
+        "help" => Write(request, Help()),
+        CommandDescriptions.Prefix => Write(request, CommandDescriptions.ToJson(All())),
+        _ => null,
+    };
+
+    /// <summary>Replaces the old names under which collectd and Telegraf ask for counters.</summary>
+    internal static CommandRequest ResolveAlias(CommandRequest request)
+    {
+        var prefix = request.Prefix switch
+        {
+            "1" or "perfcounters_dump" => "perf dump",
+            "2" or "perfcounters_schema" => "perf schema",
+            _ => null,
+        };
+        if (prefix is null)
+        {
+            return request;
+        }
+
+        var command = request.Command.DeepClone().AsObject();
+        command["prefix"] = prefix;
+        return request with { Command = command };
+    }
+
+    // A built-in command that the daemon also declares is listed once, with the daemon's declaration, but is handled here.
+    private CommandTable All() => table().Or(CommandCatalog.Socket.Table);
+
+    private JsonObject Help() => new(All().Entries
+        .Where(static entry => entry.IsShown && entry.Declaration.Description.Length > 0)
+        .DistinctBy(static entry => entry.Prefix)
+        .Select(static entry => KeyValuePair.Create(entry.Prefix, (JsonNode?)entry.Declaration.Description)));
+
+    // As Ceph: indented and ended by a newline, unless plain JSON is asked for.
+    private static CommandResult Write(CommandRequest request, JsonObject answer)
+    {
+        var isPretty = request.Format != "json";
+        return new CommandResult(0, JsonBytes.Write(json => answer.WriteTo(json), isPretty, endsLine: isPretty), "");
+    }
+}

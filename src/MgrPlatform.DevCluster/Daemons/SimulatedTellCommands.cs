@@ -1,0 +1,59 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using MgrPlatform.Messenger;
+using MgrPlatform.Messenger.Protocol;
+using MgrPlatform.Wire.Messages;
+using MgrPlatform.Wire.Messages.Commands;
+
+namespace MgrPlatform.DevCluster.Daemons;
+
+/// <summary>Answers <c>ceph tell osd.0 …</c>: the few words that a recorded daemon has something to say to.</summary>
+/// <param name="words">By prefix: what it is for, and the answer.</param>
+internal sealed class SimulatedTellCommands(IReadOnlyDictionary<string, (string Help, Func<JsonNode> Answer)> words) : IPeerHandler
+{
+    public ValueTask OnReadyAsync(PeerConnection connection) => ValueTask.CompletedTask;
+
+    public ValueTask OnMessageAsync(PeerConnection connection, IncomingMessage message)
+    {
+        if (MessageCodec.Decode(message.Header, message.Front, message.Middle, message.Data) is MCommand command)
+        {
+            connection.Send(Answer(command), message.Header.TransactionId);
+        }
+
+        return ValueTask.CompletedTask;
+    }
+
+    public ValueTask OnInterruptedAsync(PeerConnection connection, CloseReason reason) => ValueTask.CompletedTask;
+
+    public ValueTask OnSessionLostAsync(PeerConnection connection) => ValueTask.CompletedTask;
+
+    public ValueTask OnClosedAsync(PeerConnection connection, CloseReason reason) => ValueTask.CompletedTask;
+
+    internal MCommandReply Answer(MCommand command)
+    {
+        try
+        {
+            return new MCommandReply(0, "") { Data = Output(CommandArguments.Parse(string.Concat(command.Command)).Prefix) };
+        }
+        catch (CommandException refused)
+        {
+            return new MCommandReply(-refused.Errno, refused.Message);
+        }
+    }
+
+    private ReadOnlyMemory<byte> Output(string prefix)
+    {
+        var known = words.Keys.Order(StringComparer.Ordinal);
+        if (prefix == CommandDescriptions.Prefix)
+        {
+            var declared = known.Select(word => new CommandDeclaration(word, words[word].Help, "") { Service = "" });
+            return JsonBytes.Write(json => CommandDescriptions.WriteVerbatim(json, declared, isFull: true));
+        }
+
+        return words.TryGetValue(prefix, out var found)
+            ? JsonBytes.Write(json => found.Answer().WriteTo(json), isPretty: true, endsLine: true)
+            : throw new CommandException(Errno.Invalid, $"a simulated daemon supports only these commands: {string.Join(", ", known)}");
+    }
+}

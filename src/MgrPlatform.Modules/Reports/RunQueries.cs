@@ -1,0 +1,55 @@
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.PluginSdk;
+
+namespace MgrPlatform.Modules.Reports;
+
+/// <summary>Whose each performance query is: only that run reads it, and it ends with that run. For any thread.</summary>
+internal sealed class RunQueries(IModuleBackend backend)
+{
+    // Every operation of every OSD is matched against each of them.
+    private const int MaxPerRun = 128;
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<long, (string Module, int Run)> _owners = [];
+
+    private IPerfQueries Queries =>
+        backend.PerfQueries ?? throw new ModuleCallException(-Errno.NotSupported, "performance queries need a cluster");
+
+    public long Add(string module, int run, PerfQuery query)
+    {
+        lock (_lock)
+        {
+            if (_owners.Values.Count(owner => owner == (module, run)) >= MaxPerRun)
+            {
+                throw new ModuleCallException(-Errno.TryAgain, $"module '{module}' has {MaxPerRun} queries already; remove some");
+            }
+
+            var id = Queries.Add(query);
+            _owners[id] = (module, run);
+            return id;
+        }
+    }
+
+    public PerfQueryResult Take(string module, int run, long id)
+    {
+        lock (_lock)
+        {
+            return (_owners.GetValueOrDefault(id) == (module, run) ? Queries.Take(id) : null)
+                ?? throw new ModuleCallException(-Errno.NotFound, $"module '{module}' has no query {id}");
+        }
+    }
+
+    /// <param name="id">Null for all that the run has.</param>
+    public void Remove(string module, int run, long? id)
+    {
+        lock (_lock)
+        {
+            foreach (var (own, _) in _owners.Where(query => query.Value == (module, run) && (id is null || query.Key == id)).ToList())
+            {
+                _owners.Remove(own);
+                Queries.Remove(own);
+            }
+        }
+    }
+}

@@ -1,0 +1,69 @@
+using MgrPlatform.Consensus.Messages;
+using MgrPlatform.Wire.Encoding;
+using MgrPlatform.Wire.Maps.Mon;
+using MgrPlatform.Wire.Messages;
+using MgrPlatform.Wire.Messages.Quorum;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Monitor.Daemon;
+
+/// <summary>
+/// Distinguishes mgrp monitors from Ceph's. Both use the same messages, some with different meanings, and a ceph-mon aborts when an mgrp
+/// monitor is in its quorum. An unidentified peer is therefore sent only probes and the sync data it requests, and a ceph-mon is sent
+/// nothing.
+/// </summary>
+internal sealed class MgrpPeers
+{
+    /// <summary>
+    /// The required-features value in mgrp probes ("MgrPlatf"). Ceph's monitors and those of the first mgrp release send zero and ignore
+    /// the field.
+    /// </summary>
+    public const Features Mark = (Features)0x4d6772506c617466;
+
+    // A peer with the monitors' key may connect from any address.
+    private const int MaxAddresses = 1024;
+
+    private readonly Dictionary<string, bool> _isOurs = [];
+
+    /// <summary>False when it comes from a monitor of Ceph's own, whose words must not reach the quorum's machine.</summary>
+    public bool Accepts(string address, Message message)
+    {
+        var isKnown = _isOurs.TryGetValue(address, out var wasOurs);
+        var isOurs = message is MMonProbe probe ? Judge(probe) : isKnown ? null : Judge(message);
+        if (isOurs is { } judged && (isKnown || _isOurs.Count < MaxAddresses))
+        {
+            _isOurs[address] = judged;
+        }
+
+        return isOurs ?? (!isKnown || wasOurs);
+    }
+
+    public bool IsMgrp(string address) => _isOurs.GetValueOrDefault(address);
+
+    public bool MaySend(string address, QuorumMessage message) =>
+        _isOurs.TryGetValue(address, out var isOurs) ? isOurs : message is ProbeMessage or SyncMessage;
+
+    /// <summary>Whether it says that it has a cluster, or speaks for one.</summary>
+    public static bool HasCluster(Message message) =>
+        message is MMonProbe { Quorum.Count: > 0 } or MMonProbe { PaxosLast: > 0 } or MMonProbe { HasEverJoined: true }
+            or MMonProbe { Operation: MonProbeOperation.MissingFeatures };
+
+    /// <summary>Null when it could be either: one that begins, and asks.</summary>
+    private static bool? Judge(MMonProbe probe) =>
+        probe.RequiredFeatures == Mark ? true
+        // The rest detects the first mgrp release: always Pacific, a Tentacle-format map, and versions even in a request.
+        : probe.Release != Release.Pacific ? false
+        : probe.MonMap is { } map ? IsOurs(map)
+        : probe.PaxosLast > 0 ? true
+        : probe.HasEverJoined ? false
+        : null;
+
+    private static bool? Judge(Message message) => message switch
+    {
+        MMonElection { MonMap: { } map } election => election.Release == Release.Pacific && IsOurs(map),
+        MMonPing ping => ping.Scores is null, // Ceph's always have them.
+        _ => null,
+    };
+
+    private static bool IsOurs(MonMap map) => map.StructVersion >= MonMap.TentacleVersion;
+}

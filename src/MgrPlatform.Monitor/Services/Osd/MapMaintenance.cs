@@ -1,0 +1,83 @@
+using System.Collections.ObjectModel;
+using System.Globalization;
+using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Messages.Mon;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Monitor.Services.Osd;
+
+/// <summary>What time brings to the map besides failures: locks expire, quotas are reached, exceptions turn out wrong.</summary>
+internal sealed class MapMaintenance(OsdMapService service)
+{
+    private bool _areUpmapsChecked;
+
+    private MonitorContext Monitor => service.Context;
+
+    private OsdMap Map => service.Map;
+
+    private PendingOsdMap Pending => service.Pending;
+
+    public void OnRestart() => _areUpmapsChecked = false;
+
+    // Later epochs keep right what they touch; what an older release left in the map is looked through once.
+    public bool CheckUpmapsOnce()
+    {
+        var isFirst = !_areUpmapsChecked;
+        _areUpmapsChecked = true;
+        return isFirst && Pending.DropWrongUpmaps(all: true);
+    }
+
+    public bool ExpireBlocklist()
+    {
+        var addresses = Expired(Map.Daemons.Blocklist, Pending.NewBlocklist);
+        var ranges = Expired(Map.Daemons.RangeBlocklist, Pending.NewRangeBlocklist);
+        Pending.OldBlocklist.UnionWith(addresses);
+        Pending.OldRangeBlocklist.UnionWith(ranges);
+        return addresses.Count > 0 || ranges.Count > 0;
+    }
+
+    // Clients are stopped, and let go on, by the pool's flags; PoolFullness makes them agree with each other.
+    public bool EnforceQuotas()
+    {
+        if (service.Digest() is not { } digest)
+        {
+            return false;
+        }
+
+        var any = false;
+        foreach (var (id, name) in Map.Client.PoolNames)
+        {
+            if (Pending.FindPool(id) is not { } pool || !digest.Pools.TryGetValue((int)id, out var contents))
+            {
+                continue;
+            }
+
+            var reached = PoolFullness.QuotaReached(pool, contents.Stats);
+            if (PoolFullness.IsFullByQuota(pool) == reached is not null)
+            {
+                continue;
+            }
+
+            Pending.NewPools[id] = PoolFullness.WithQuotaReached(pool, reached is not null);
+            any = true;
+            if (reached is null)
+            {
+                Monitor.Log(LogLevel.Information, $"pool '{name}' no longer out of quota; removing NO_QUOTA flag");
+            }
+            else
+            {
+                Monitor.Log(LogLevel.Warning, $"pool '{name}' is full (reached quota's {reached})");
+            }
+        }
+
+        return any;
+    }
+
+    // What is removed is so although the same epoch gives it more time.
+    private List<EntityAddress> Expired(IReadOnlyDictionary<EntityAddress, UTime> locks, SortedDictionary<EntityAddress, UTime> renewed) =>
+    [
+        .. from entry in locks
+           where service.BlocklistExtensions.ExpiryOf(entry.Key, entry.Value) < Monitor.Now && !renewed.ContainsKey(entry.Key)
+           select entry.Key,
+    ];
+}

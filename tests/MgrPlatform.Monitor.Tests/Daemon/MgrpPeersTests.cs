@@ -1,0 +1,220 @@
+using MgrPlatform.Monitor.Events;
+using MgrPlatform.Monitor.Tests.Harness;
+using MgrPlatform.Wire.Encoding;
+using MgrPlatform.Wire.Maps.Mon;
+using MgrPlatform.Wire.Messages;
+using MgrPlatform.Wire.Messages.Quorum;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Monitor.Tests.Daemon;
+
+/// <summary>Ceph's monitors abort on the quorum messages of mgrp monitors, so they are never sent any.</summary>
+public sealed class MgrpPeersTests
+{
+    private const string Stranger = "v2:127.0.0.1:3301/0";
+
+    // In the form of 16.2.15; later releases name themselves.
+    private static readonly MonMap Theirs = new() { Fsid = TestCluster.Fsid, Epoch = 7, Ranks = ["x"] };
+
+    private static readonly MMonProbe Reply = new()
+    {
+        Fsid = TestCluster.Fsid,
+        Operation = MonProbeOperation.Reply,
+        Name = "x",
+        Quorum = [0],
+        Leader = 0,
+        MonMap = Theirs,
+        HasEverJoined = true,
+        PaxosFirst = 1,
+        PaxosLast = 750,
+        Release = Release.Pacific,
+    };
+
+    [Fact]
+    public void Who_has_not_shown_what_it_is_is_sent_nothing_but_probes()
+    {
+        var cluster = new TestCluster(2);
+        var sent = Run(cluster, "a", TimeSpan.FromSeconds(5)).OfType<MonitorEffect.SendToMonitor>().ToList();
+
+        Assert.NotEmpty(sent);
+        Assert.All(sent, static send => Assert.IsType<MMonProbe>(send.Message));
+    }
+
+    [Fact]
+    public void Who_finds_no_quorum_names_those_it_misses_and_the_way_out_once()
+    {
+        var cluster = new TestCluster(3);
+
+        var warning = Assert.Single(
+            Run(cluster, "a", TimeSpan.FromMinutes(2)).OfType<MonitorEffect.Report>(),
+            static report => report.Level == Microsoft.Extensions.Logging.LogLevel.Warning).Text;
+
+        Assert.Contains("2 of 3 monitors are required", warning, StringComparison.Ordinal);
+        Assert.Contains("mon.b (v2:127.0.0.1:3301/0), mon.c (v2:127.0.0.1:3302/0)", warning, StringComparison.Ordinal);
+        Assert.Contains("'mgrp mon map --data DIR --keep a'", warning, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(Release.Pacific, MonProbeOperation.Reply)]
+    [InlineData(Release.Reef, MonProbeOperation.Reply)]
+    [InlineData(Release.Reef, MonProbeOperation.MissingFeatures)]
+    public void A_new_monitor_that_finds_a_cluster_of_Cephs_own_monitors_ends_and_says_so(Release release, MonProbeOperation operation)
+    {
+        var cluster = new TestCluster(2);
+        Run(cluster, "a", TimeSpan.FromSeconds(1));
+
+        var reply = Reply with { Release = release, Operation = operation };
+        var effects = Step(cluster, "a", new MonitorInput.MonitorMessage(Stranger, reply));
+
+        Assert.Contains(
+            "one of Ceph's own monitors", Assert.Single(effects.OfType<MonitorEffect.Exit>()).Reason, StringComparison.Ordinal);
+        Assert.Empty(effects.OfType<MonitorEffect.SendToMonitor>());
+    }
+
+    [Fact]
+    public void A_quorum_of_ours_neither_answers_one_of_Cephs_nor_ends()
+    {
+        var cluster = new TestCluster(3).Start();
+        cluster.Until(() => cluster.Monitors.Values.All(static monitor => monitor.Context.IsReadable));
+        var epoch = cluster.Leader.Context.ElectionEpoch;
+        Message[] words =
+        [
+            Reply with { Operation = MonProbeOperation.Probe, MonMap = null, PaxosFirst = 0, PaxosLast = 0, Quorum = [], Leader = -1 },
+            Reply,
+            new MMonElection
+            {
+                Fsid = TestCluster.Fsid,
+                Operation = MonElectionOperation.Propose,
+                Epoch = epoch + 1,
+                MonMap = Theirs,
+                Release = Release.Pacific,
+            },
+        ];
+
+        var effects = words.SelectMany(word => Step(cluster, "a", new MonitorInput.MonitorMessage("v2:127.0.0.1:3999/0", word))).ToList();
+
+        Assert.Empty(effects.OfType<MonitorEffect.SendToMonitor>());
+        Assert.Empty(effects.OfType<MonitorEffect.Exit>());
+        Assert.Single(effects.OfType<MonitorEffect.Report>(), static report => report.Text.Contains("ceph-mon", StringComparison.Ordinal));
+        cluster.Pass(TimeSpan.FromSeconds(3));
+        Assert.Equal(epoch, cluster.Leader.Context.ElectionEpoch);
+    }
+
+    /// <summary>Monitors of the first mgrp release have no mark.</summary>
+    [Theory]
+    [InlineData("a")]
+    [InlineData("b")]
+    [InlineData("a,b")]
+    [InlineData("b,c")]
+    public void Monitors_of_the_first_release_and_of_this_one_form_a_quorum_and_take_in_who_lost_its_store(string first)
+    {
+        var cluster = new TestCluster(3);
+        var unmarked = first.Split(',').Select(name => cluster.Monitors[name].Address).ToHashSet();
+        foreach (var monitor in cluster.Monitors.Values)
+        {
+            Deliver(cluster, unmarked, monitor, new MonitorInput.Started([]));
+        }
+
+        Until(3);
+        cluster.Monitors["b"].IsRunning = false;
+        foreach (var other in new[] { "a", "c" })
+        {
+            Deliver(cluster, unmarked, cluster.Monitors[other], new MonitorInput.MonitorLost(cluster.Monitors["b"].Address));
+        }
+
+        Until(2);
+        var fresh = cluster.Add("b", cluster.Monitors["a"].Context.MonMap with { Epoch = 0 }, TestCluster.Address(1));
+        Deliver(cluster, unmarked, fresh, new MonitorInput.Started([]));
+        Until(3);
+
+        void Until(int members)
+        {
+            for (var i = 0; i < 3000; i++)
+            {
+                var running = cluster.Monitors.Values.Where(static monitor => monitor.IsRunning).ToList();
+                if (running.TrueForAll(monitor => monitor.Context.IsReadable && monitor.Context.Quorum.Count == members))
+                {
+                    return;
+                }
+
+                cluster.Sleep(TimeSpan.FromMilliseconds(10));
+                foreach (var monitor in running)
+                {
+                    while (monitor.Timers.Take(cluster.Elapsed) is { } due)
+                    {
+                        Deliver(cluster, unmarked, monitor, due);
+                    }
+                }
+            }
+
+            Assert.Fail($"no quorum of {members}");
+        }
+    }
+
+    /// <summary>One input and all that follows from it at once.</summary>
+    private static void Deliver(TestCluster cluster, HashSet<string> unmarked, TestMonitor to, MonitorInput input)
+    {
+        Queue<(TestMonitor To, MonitorInput Input)> queue = new([(to, input)]);
+        while (queue.TryDequeue(out var next))
+        {
+            if (!next.To.IsRunning)
+            {
+                continue;
+            }
+
+            foreach (var effect in next.To.Step(next.Input, cluster.Wall, cluster.Elapsed))
+            {
+                switch (effect)
+                {
+                    case MonitorEffect.SendToMonitor send
+                        when cluster.Monitors.Values.FirstOrDefault(monitor => monitor.Address == send.Address) is { } target:
+                        var message = send.Message is MMonProbe probe && unmarked.Contains(next.To.Address)
+                            ? probe with { RequiredFeatures = 0 }
+                            : send.Message;
+                        queue.Enqueue((target, new MonitorInput.MonitorMessage(next.To.Address, Copy(message))));
+                        break;
+                    case MonitorEffect.Sync sync:
+                        queue.Enqueue((next.To, new MonitorInput.Stored(sync.Number)));
+                        break;
+                    case MonitorEffect.Exit exit:
+                        Assert.Fail(exit.Reason);
+                        break;
+                    default:
+                        next.To.Keep(effect);
+                        break;
+                }
+            }
+        }
+    }
+
+    private static Message Copy(Message message) => MessageCodec.Decode(
+        message.Kind.Type, message.Kind.Version, message.Kind.OldestReader, MessageCodec.EncodeFront(message, Features.Default), default,
+        message.EncodeData(Features.Default));
+
+    /// <summary>A monitor that nobody answers.</summary>
+    private static List<MonitorEffect> Run(TestCluster cluster, string name, TimeSpan time)
+    {
+        var effects = Step(cluster, name, new MonitorInput.Started([]));
+        for (var end = cluster.Elapsed + time; cluster.Elapsed < end; cluster.Sleep(TimeSpan.FromMilliseconds(10)))
+        {
+            while (cluster.Monitors[name].Timers.Take(cluster.Elapsed) is { } due)
+            {
+                effects.AddRange(Step(cluster, name, due));
+            }
+        }
+
+        return effects;
+    }
+
+    private static List<MonitorEffect> Step(TestCluster cluster, string name, MonitorInput input)
+    {
+        var monitor = cluster.Monitors[name];
+        List<MonitorEffect> effects = [.. monitor.Step(input, cluster.Wall, cluster.Elapsed)];
+        foreach (var effect in effects)
+        {
+            monitor.Keep(effect);
+        }
+
+        return effects;
+    }
+}
