@@ -121,7 +121,7 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
     {
         _listening = _monitors.Listen(OnEvent);
         _changing = PrepareAsync();
-        _loop = Log.OnFailureAsync(_logger, _identity.ManagerId, Task.Run(RunAsync));
+        _loop = Log.OnFailureAsync(_logger, _identity.ManagerId, Task.Run(RunAsync, CancellationToken.None));
         var version = Assembly.GetEntryAssembly()?.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "";
         Post(new RoleInput.Described(_login.Facts.Describe(version, _login.Place.Address.ToString())));
         Post(new RoleInput.MonitorsKnown(_login.Facts.TakesTables));
