@@ -74,5 +74,8 @@ public sealed record ManagerOptions
     /// </summary>
     public Func<PgMapImage?>? EarlierStatistics { get; init; }
 
+    /// <summary>Changes the options of the module host, for the tools of module authors.</summary>
+    public Func<ModuleHostOptions, ModuleHostOptions> AdjustHost { get; init; } = static options => options;
+
     public TimeProvider Time { get; init; } = TimeProvider.System;
 }

@@ -11,7 +11,7 @@ namespace MgrPlatform.Manager.Term;
 /// <summary>The options of a term's parts, most of them derived from Ceph options.</summary>
 internal static class TermOptions
 {
-    public static ModuleHostOptions Host(ManagerOptions options) => new()
+    public static ModuleHostOptions Host(ManagerOptions options) => options.AdjustHost(new()
     {
         PluginPaths = options.PluginPaths,
         StateDirectory = options.StateDirectory,
@@ -27,7 +27,7 @@ internal static class TermOptions
         CephModulesAdvice = options.CephModulesAdvice,
         Dispensable = UsualModules.NotAlwaysShipped,
         DescribesDisabled = true,
-    };
+    });
 
     /// <summary>What daemons are asked to report.</summary>
     public static DaemonServerOptions Server(ConfigSnapshot config, DaemonServerOptions usual) => usual with

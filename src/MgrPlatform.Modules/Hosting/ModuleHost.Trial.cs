@@ -25,6 +25,10 @@ public sealed partial class ModuleHost
         };
     }
 
+    /// <summary>Starts the work that is due at <see cref="Settings.ModuleHostOptions.WorkClock"/>.</summary>
+    /// <returns>The next due time: a past time while work is in progress, and null if none is planned.</returns>
+    public async Task<DateTimeOffset?> FindNextDueAsync() => (await Task.WhenAll(_features.TimedWork.Select(static find => find()))).Min();
+
     /// <inheritdoc cref="IdleWatch.WaitAsync"/>
     public Task WhenIdleAsync(string module, CancellationToken cancellationToken) =>
         FindAgent(module) is { } agent ? IdleWatch.WaitAsync(agent, _env.Time, cancellationToken) : Task.CompletedTask;

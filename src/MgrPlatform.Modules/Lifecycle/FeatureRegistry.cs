@@ -60,6 +60,11 @@ internal sealed class FeatureRegistry
 
     public List<IBackgroundWork> BackgroundWork { get; } = [];
 
+    /// <summary>
+    /// Each starts what is due at <c>WorkNow</c>, and returns its next due time: a past time while work is in progress, null for none.
+    /// </summary>
+    public List<Func<Task<DateTimeOffset?>>> TimedWork { get; } = [];
+
     public List<(CheckKind Kind, Func<IEnumerable<string>> FindDetails)> Checks { get; } = [];
 
     public List<(string Name, Action Run)> Steps { get; } = [];

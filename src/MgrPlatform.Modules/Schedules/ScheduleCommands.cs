@@ -133,7 +133,7 @@ internal sealed class ScheduleCommands(
 
         try
         {
-            await store.SetPausedAsync(isPaused, env.Time.GetUtcNow(), cancellationToken);
+            await store.SetPausedAsync(isPaused, env.WorkNow(), cancellationToken);
         }
         catch (ModuleCallException error)
         {

@@ -68,13 +68,14 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
     }
 
     /// <summary>Whole milliseconds, so that a module gets the same time as <c>due</c> and later as <c>previous</c>.</summary>
-    private DateTimeOffset Now => DateTimeOffset.FromUnixTimeMilliseconds(_env.Time.GetUtcNow().ToUnixTimeMilliseconds());
+    private DateTimeOffset Now => DateTimeOffset.FromUnixTimeMilliseconds(_env.WorkNow().ToUnixTimeMilliseconds());
 
     public void Register(FeatureRegistry registry)
     {
         registry.Sections.Add(ScheduleDeclaration.Section);
         registry.Records.AddRange(ScheduleStore.Runs, ScheduleStore.Pauses);
         registry.BackgroundWork.Add(this);
+        registry.TimedWork.Add(FindNextDueAsync);
         registry.AfterDrain.Add(FlushAsync);
         registry.AddCheck(new("MGR_MODULE_SCHEDULE", "have a failing schedule"), () => Stall is { } stall ? [stall] : _failing.Select(
             static failing => $"Module '{failing.Module}' has a failing schedule '{failing.Declaration.Name}': {failing.Error}"));
@@ -138,6 +139,13 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
         entry.Request = null;
         Step(entry, new ScheduleInput.Withdrawn());
         return entry.Current is not { IsManual: true };
+    });
+
+    private Task<DateTimeOffset?> FindNextDueAsync() => AskAsync(() =>
+    {
+        TickAll();
+        var isBusy = _entries.Values.Any(entry => !entry.Machine.IsSettled || _statistics.IsCollecting());
+        return isBusy ? DateTimeOffset.MinValue : _entries.Values.Min(static entry => entry.Machine.WakeAt);
     });
 
     private async Task FlushAsync()

@@ -12,4 +12,7 @@ internal sealed record HostEnvironment(ModuleHostOptions Options, IModuleBackend
 
     /// <summary>The state machines' clock: the time since the host was created.</summary>
     public TimeSpan Clock() => Time.GetElapsedTime(_started);
+
+    /// <summary>The time by which modules' work is due. In a module's test it stands still, so never use it for a timeout.</summary>
+    public DateTimeOffset WorkNow() => Options.WorkClock?.Invoke() ?? Time.GetUtcNow();
 }

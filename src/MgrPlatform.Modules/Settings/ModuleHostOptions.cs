@@ -99,6 +99,9 @@ public sealed record ModuleHostOptions
     /// <summary>Longest wait for commands in progress when a module is stopped. A reload waits until their deadline.</summary>
     public TimeSpan DrainTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>Replaces the time at which modules' work is due, for the tests of a module. Timeouts do not follow it.</summary>
+    public Func<DateTimeOffset>? WorkClock { get; init; }
+
     internal string PackageDirectory => Path.GetFullPath(Path.Combine(StateDirectory, "packages"));
 
     internal string DataFolderOf(string module) => Path.Combine(StateDirectory, "data", module);
