@@ -1,11 +1,15 @@
 """Performance counters as the tables need them: the newest value, and the rate between the last two samples."""
 
+import errno
 from typing import Any, List
+
+from mgr_module import HostError
 
 
 class Counters:
     def __init__(self, module: Any):
         self._module = module
+        self.available = True  # False once a read has shown that the host is a sidecar, which gets no counters.
 
     def latest(self, service: str, daemon: str, path: str) -> int:
         samples = self._samples(service, daemon, path)
@@ -21,4 +25,10 @@ class Counters:
         return max(0, (last - first) // seconds) if seconds > 0 else 0
 
     def _samples(self, service: str, daemon: str, path: str) -> List[Any]:
-        return self._module.get_counter(service, daemon, path)[path]
+        try:
+            return self._module.get_counter(service, daemon, path)[path] if self.available else []
+        except HostError as error:
+            if error.errno != errno.EOPNOTSUPP:
+                raise
+            self.available = False
+            return []

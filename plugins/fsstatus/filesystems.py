@@ -86,6 +86,10 @@ class FileSystems:
     def as_json(self) -> Dict[str, Any]:
         versions: Any = [{"version": version, "daemons": daemons} for version, daemons in self._versions.items()]
         daemons = [daemon for fs in self._filesystems for daemon in fs["daemons"]]
+        clients = {"clients": [{"fs": fs["name"], "clients": fs["clients"]} for fs in self._filesystems]}
+        if not self._counters.available:
+            clients = {}
+            daemons = [{key: value for key, value in each.items() if key in ("rank", "name", "state")} for each in daemons]
         if self._release == "pacific":
             versions = versions[0]["version"] if len(versions) == 1 else versions
         else:
@@ -93,7 +97,7 @@ class FileSystems:
             if len(versions) == 1:
                 versions[0]["daemon"] = versions[0].pop("daemons")  # Ceph's own slip, which scripts rely on
         return {
-            "clients": [{"fs": fs["name"], "clients": fs["clients"]} for fs in self._filesystems],
+            **clients,
             "mdsmap": daemons + [{"name": name, "state": "standby"} for name in self._standbys],
             "pools": [pool for fs in self._filesystems for pool in fs["pools"]],
             "mds_version": versions,
@@ -101,10 +105,11 @@ class FileSystems:
 
     def as_lines(self) -> List[str]:
         lines: List[str] = []
+        columns = None if self._counters.available else 3
         for fs in self._filesystems:
-            lines += ["%s - %d clients" % (fs["name"], fs["clients"]), "=" * len(fs["name"])]
-            lines += render(("RANK", "STATE", "MDS", "ACTIVITY", "DNS", "INOS", "DIRS", "CAPS"),
-                            [_daemon_row(daemon) for daemon in fs["daemons"]])
+            lines += ["%s - %d clients" % (fs["name"], fs["clients"]) if self._counters.available else fs["name"], "=" * len(fs["name"])]
+            lines += render(("RANK", "STATE", "MDS", "ACTIVITY", "DNS", "INOS", "DIRS", "CAPS")[:columns],
+                            [_daemon_row(daemon)[:columns] for daemon in fs["daemons"]])
             lines += render(("POOL", "TYPE", "USED", "AVAIL"),
                             [(pool["name"], pool["type"], format_bytes(pool["used"], 5), format_bytes(pool["avail"], 5))
                              for pool in fs["pools"]])

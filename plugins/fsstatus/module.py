@@ -21,9 +21,10 @@ class Module(MgrModule):
         filesystems = [entry for entry in fs_map["filesystems"] if fs in (None, entry["mdsmap"]["fs_name"])]
         if fs is not None and not filesystems:
             return HandleCommandResult(-errno.EINVAL, "", "Invalid filesystem: %s" % fs)
+        counters = Counters(self)
         report = FileSystems(filesystems, fs_map["standbys"], self.get("df"), self.get("osd_map"),
-                             Counters(self), self._mds_version, self.release_name)
-        return _answer(report, format)
+                             counters, self._mds_version, self.release_name)
+        return _answer(report, counters, format)
 
     @CLIReadCommand("osd status")
     def osd_status(self, bucket: Optional[str] = None, *, format: str = "plain") -> HandleCommandResult:
@@ -33,8 +34,9 @@ class Module(MgrModule):
             chosen = _osds_below(self.get("osd_map_crush"), bucket)
             if chosen is None:
                 return HandleCommandResult(-errno.ENOENT, "", "Bucket '%s' not found" % bucket)
-        report = Osds(self.get("osd_map"), self.get("osd_stats"), chosen, Counters(self), self._hostname)
-        return _answer(report, format)
+        counters = Counters(self)
+        report = Osds(self.get("osd_map"), self.get("osd_stats"), chosen, counters, self._hostname)
+        return _answer(report, counters, format)
 
     def _mds_version(self, name: str) -> str:
         return (self.get_metadata("mds", name) or {}).get("ceph_version", "unknown")
@@ -43,12 +45,13 @@ class Module(MgrModule):
         return (self.get_metadata("osd", str(osd)) or {}).get("hostname", "")
 
 
-def _answer(report: Any, format: str) -> HandleCommandResult:
+def _answer(report: Any, counters: Counters, format: str) -> HandleCommandResult:
+    note = "" if counters.available else "The activity columns are left out: only the active manager has performance counters."
     if format == "json":
-        return HandleCommandResult(0, json.dumps(report.as_json(), sort_keys=True), "")
+        return HandleCommandResult(0, json.dumps(report.as_json(), sort_keys=True), note)
     if format == "json-pretty":
-        return HandleCommandResult(0, json.dumps(report.as_json(), sort_keys=True, indent=4), "")
-    return HandleCommandResult(0, "\n".join(report.as_lines()) + "\n", "")
+        return HandleCommandResult(0, json.dumps(report.as_json(), sort_keys=True, indent=4), note)
+    return HandleCommandResult(0, "\n".join(report.as_lines()) + "\n", note)
 
 
 def _osds_below(crush: Dict[str, Any], pattern: str) -> "Optional[set[int]]":

@@ -8,6 +8,7 @@ from .counters import Counters
 from .table import render
 
 _HEADERS = ("ID", "HOST", "USED", "AVAIL", "WR OPS", "WR DATA", "RD OPS", "RD DATA", "STATE")
+_RATES = slice(4, 8)
 
 
 class Osds:
@@ -38,10 +39,16 @@ class Osds:
         }
 
     def as_json(self) -> Dict[str, Any]:
+        if not self._counters.available:
+            return {"OSDs": [{key: value for key, value in osd.items() if not key.endswith(" rate")} for osd in self._osds]}
         return {"OSDs": self._osds}
 
     def as_lines(self) -> List[str]:
-        return render(_HEADERS, [_row(osd) for osd in self._osds], "rlrrrrrrl")
+        headers, align, rows = list(_HEADERS), list("rlrrrrrrl"), [_row(osd) for osd in self._osds]
+        if not self._counters.available:
+            for cells in (headers, align, *rows):
+                del cells[_RATES]
+        return render(headers, rows, "".join(align))
 
 
 def _row(osd: Dict[str, Any]) -> List[str]:

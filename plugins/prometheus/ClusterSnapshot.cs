@@ -14,11 +14,17 @@ internal sealed record ClusterSnapshot(
     IReadOnlyDictionary<string, (string Host, JsonElement Service)> Services,
     IReadOnlyDictionary<string, JsonElement> Mirrors)
 {
+    private const string HealthMetrics = "daemon_health_metrics";
+    private const int NotSupported = 95; // EOPNOTSUPP
+
     private static readonly string[] Names =
     [
         "health", "mon_status", "df", "osd_pool_stats", "pool_stats", "pg_summary", "fs_map", "mgr_map", "osd_map", "osd_map_crush",
-        "osd_metadata", "osd_usage", "daemon_health_metrics",
+        "osd_metadata", "osd_usage",
     ];
+
+    /// <summary>False in a sidecar, which has no counters and no health metrics.</summary>
+    public bool HasDaemonReports => Documents.ContainsKey(HealthMetrics);
 
     public JsonElement this[string name] => Documents.GetValueOrDefault(name);
 
@@ -40,6 +46,15 @@ internal sealed record ClusterSnapshot(
             {
                 return null;
             }
+        }
+
+        try
+        {
+            documents[HealthMetrics] = await ReadAsync(host, HealthMetrics, cancellationToken);
+        }
+        catch (ModuleCallException error) when (Math.Abs(error.Errno) == NotSupported)
+        {
+            // See HasDaemonReports.
         }
 
         Dictionary<string, (string, JsonElement)> services = [];

@@ -70,12 +70,17 @@ internal sealed class Exporter(ModuleHost host, ImageStats images, ILogger log) 
         var modules = await host.SendCommandAsync(
             CephTarget.Mgr, new JsonObject { ["prefix"] = "module ls", ["format"] = "json" }, cancellationToken);
         var declared = await ClusterSnapshot.ReadAsync(host, "module_metrics", cancellationToken);
-        using var table = await host.GetCounterTableAsync(cancellationToken);
-        var counters = new CounterMetrics(table);
-        counters.AddManager(host.Identity.MgrId);
+        using var table = cluster.HasDaemonReports ? await host.GetCounterTableAsync(cancellationToken) : null;
+        if (table is null && Interlocked.Read(ref _scrapes) == 0)
+        {
+            log.LogWarning("Performance counters and daemon health metrics are not exported: only the active manager has them");
+        }
+
+        var counters = table is null ? null : new CounterMetrics(table);
+        counters?.AddManager(host.Identity.MgrId);
         if (withCounters)
         {
-            counters.AddDaemons(cluster.Major);
+            counters?.AddDaemons(cluster.Major);
         }
 
         var asked = context.Request.GetTypedHeaders();
@@ -95,7 +100,11 @@ internal sealed class Exporter(ModuleHost host, ImageStats images, ILogger log) 
         PoolMetrics.Write(writer, cluster);
         ModuleMetrics.Write(writer, modules.IsSuccess ? JsonElement.Parse(modules.Output) : default);
         LogSkipped(await DeclaredMetrics.WriteAsync(writer, declared, cancellationToken));
-        await counters.WriteAsync(writer, cancellationToken);
+        if (counters is not null)
+        {
+            await counters.WriteAsync(writer, cancellationToken);
+        }
+
         await images.WriteAsync(writer, cancellationToken);
         WriteOwnTime(writer, host.Time.GetElapsedTime(begun));
         await writer.EndAsync(cancellationToken);

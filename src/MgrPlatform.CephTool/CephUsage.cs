@@ -23,7 +23,7 @@ internal static class CephUsage
           -m, --mon-host <addr>    Monitor addresses
           --connect-timeout <s>    Seconds to wait for a monitor [default: client_mount_timeout, 300]
           --NAME <value>           Any other ceph.conf option, such as --keyfile or --rados-mon-op-timeout
-          --dir <dir>              Use the dev cluster in this directory
+          --dir <dir>              Use the dev cluster or the sidecar in this directory
           --admin-daemon <path>    Send the command to this admin socket; also --admin-socket
           -f, --format <format>    json, json-pretty, yaml, xml, xml-pretty, plain, scriban=TEXT|@FILE
                                    or template=TEXT|@FILE (Handlebars)

@@ -73,8 +73,8 @@ public static class CephVerb
     }
 
     /// <summary>Over an admin socket there are only commands: of the dev cluster's manager, or of one daemon.</summary>
-    internal static async Task<int> AskSocketAsync(
-        CephArguments arguments, ClusterConnection connection, CancellationToken cancellationToken)
+    public static async Task<int> AskSocketAsync(
+        CephArguments arguments, ICommandEndpoint connection, CancellationToken cancellationToken)
     {
         if (arguments.Watch is not null)
         {
@@ -116,7 +116,7 @@ public static class CephVerb
     /// Repeats a command such as <c>iostat</c>, which wants to know the terminal's width and when to print its header again.
     /// </summary>
     private static async Task<int> PollAsync(
-        ClusterConnection connection,
+        ICommandEndpoint connection,
         JsonObject command,
         ReadOnlyMemory<byte> input,
         TimeSpan period,

@@ -7,7 +7,7 @@ using MgrPlatform.Commands.AdminSocket;
 namespace MgrPlatform.CephTool;
 
 /// <summary>The way to the cluster that an operator means: the socket that was named, or the dev cluster of this folder.</summary>
-internal sealed class ClusterConnection
+internal sealed class ClusterConnection : ICommandEndpoint
 {
     private readonly AdminSocketClient _client;
     private readonly string? _leftOver;
@@ -37,6 +37,12 @@ internal sealed class ClusterConnection
         if (!directory.IsReadable())
         {
             throw new CommandLineException($"the cluster in {shown} belongs to another user; run mgrp as that user", ExitCode.Failure);
+        }
+
+        if (path == directory.SidecarSocket)
+        {
+            var stopped = $"the sidecar in {shown} is not running; start it with 'mgrp sidecar --dir {shown}'";
+            return File.Exists(path) ? new ClusterConnection(path, stopped) : throw new CommandLineException(stopped, ExitCode.Failure);
         }
 
         return File.Exists(path)

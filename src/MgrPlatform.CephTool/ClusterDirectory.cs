@@ -1,6 +1,6 @@
 namespace MgrPlatform.CephTool;
 
-/// <summary>The directory of a dev cluster: where its socket, its log and its state are.</summary>
+/// <summary>The directory of a dev cluster or a sidecar: where its socket, its log and its state are.</summary>
 public sealed record ClusterDirectory(string FullPath)
 {
     public const string DefaultName = ".mgrp";
@@ -8,10 +8,17 @@ public sealed record ClusterDirectory(string FullPath)
     /// <summary>The socket's place, unless the path is too long for one: then <see cref="ClusterFile"/> says where it is.</summary>
     public string AdminSocket => Path.Combine(FullPath, "mgr.x.asok");
 
+    public string SidecarSocket => Path.Combine(FullPath, "sidecar.asok");
+
+    public string SidecarStore => Path.Combine(FullPath, "sidecar.store");
+
     public string ClusterFile => Path.Combine(FullPath, "cluster.json");
 
     /// <summary>Where the socket is, or would be when there is none.</summary>
-    public string FindAdminSocket() => File.Exists(AdminSocket) ? AdminSocket : CephTool.ClusterFile.TryRead(this)?.Socket ?? AdminSocket;
+    public string FindAdminSocket() =>
+        File.Exists(AdminSocket) ? AdminSocket
+        : Directory.Exists(SidecarStore) ? SidecarSocket
+        : CephTool.ClusterFile.TryRead(this)?.Socket ?? AdminSocket;
 
     /// <summary>False when it is there and closed to this user: then nothing can be said of what runs in it.</summary>
     public bool IsReadable()

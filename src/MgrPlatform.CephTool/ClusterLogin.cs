@@ -10,6 +10,15 @@ namespace MgrPlatform.CephTool;
 /// <summary>Connects another subcommand to the cluster that <c>mgrp ceph</c> would use.</summary>
 public static class ClusterLogin
 {
+    /// <exception cref="ClientException">There is no usable ceph.conf.</exception>
+    public static CephConfiguration FindConfiguration(CephArguments arguments)
+    {
+        var connection = ClusterChoice.Find(arguments);
+        return connection is null && (arguments.Directory ?? arguments.AdminSocket) is { } path
+            ? throw new CommandLineException($"{path} is not a running dev cluster; name a cluster's configuration file with -c")
+            : CephConfiguration.Load(ClusterConfiguration.Source(connection ?? arguments.Connection));
+    }
+
     /// <param name="options">Connection options of <c>mgrp ceph</c>, such as <c>--conf FILE</c>.</param>
     /// <exception cref="CommandLineException">An option is invalid, or no cluster is configured.</exception>
     /// <exception cref="ClientException">The configuration is incomplete, or the monitors refuse the key or do not respond.</exception>

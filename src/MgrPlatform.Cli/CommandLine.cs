@@ -2,6 +2,7 @@ using MgrPlatform.CephTool.Clusters;
 using MgrPlatform.Cli.AsCeph;
 using MgrPlatform.Cli.Completion;
 using MgrPlatform.Cli.Daemons;
+using MgrPlatform.Cli.Sidecar;
 
 namespace MgrPlatform.Cli;
 
@@ -17,7 +18,7 @@ internal static class CommandLine
 
         return ToolProcess.RunAsync(
             token => RunAsync(args, token),
-            isDaemon: args is ["mon" or "mgr", "run", ..] or [ProgramName.Manager or ProgramName.Monitor, ..]);
+            isDaemon: args is ["mon" or "mgr", "run", ..] or ["sidecar" or ProgramName.Manager or ProgramName.Monitor, ..]);
     }
 
     private static Task<int> RunAsync(string[] args, CancellationToken token) => args switch
@@ -26,8 +27,9 @@ internal static class CommandLine
         [ProgramName.Monitor, .. var words] => new CephMonitor().RunAsync(words, token),
         _ when ProgramName.AsksCephsVersion(args) => CephVersion.PrintOfClusterAsync(null, token),
 
-        // These two parse their own arguments and must start quickly, so the subcommand parser is not loaded.
+        // These parse their own arguments and must start quickly, so the subcommand parser is not loaded.
         ["ceph", .. var words] => CephVerb.RunAsync(words, TemplateAnswer.Render, token),
+        _ when RunVerb.Handles(args) => RunVerb.RunAsync(args, TemplateAnswer.Render, token),
         [CephCompletion.Hidden, .. var words] => CompletionVerb.CompleteAsync(words, Console.Out, token),
         ["help", "ceph", ..] => RunAsync(["ceph", "--help", .. args[2..]], token),
         ["help", .. var subcommand] => Verbs.RunAsync([.. subcommand, "--help"], token),

@@ -8,6 +8,7 @@ using MgrPlatform.Cli.Dev;
 using MgrPlatform.Cli.Monitors;
 using MgrPlatform.Cli.Packages;
 using MgrPlatform.Cli.Plugins;
+using MgrPlatform.Cli.Sidecar;
 using MgrPlatform.Cli.Snapshots;
 
 namespace MgrPlatform.Cli;
@@ -32,6 +33,8 @@ internal static partial class Verbs
                 ShowVerb.Create(),
                 PackageVerbs.Index(),
             },
+            RunVerb.Create(),
+            SidecarVerb.Create(),
             SnapshotVerb.Create(),
             MonVerb.Create(),
             MgrVerb.Create(),

@@ -12,7 +12,7 @@ public sealed class LayerTests
         ],
         ["Manager"] =
         [
-            "Hosting", "Term", "Settings", "Role",
+            "Hosting", "Sidecar", "Term", "Settings", "Role",
             "Server", "Tell", "Backend", "Commands", "Placement", "State", "Daemons", "Pg", "Caps", "Basics",
         ],
         ["Modules"] =

@@ -71,13 +71,20 @@ public sealed record CephArguments
 
     internal TrailingOptions Trailing { get; private init; } = TrailingOptions.None;
 
+    private IReadOnlyList<CommandLineArgument> Given { get; init; } = [];
+
+    /// <summary>One value for each use of a flag on the command line.</summary>
+    public IEnumerable<string> ValuesOf(string flag) =>
+        Given.Where(given => given.Kind == ArgumentKind.Flag && given.Name == flag).Select(static given => given.Value);
+
     /// <summary>A person at a terminal gets a summary from <c>module info</c>. Its default output is JSON, which scripts rely on.</summary>
     public CephArguments WithFormatFor(bool isTerminal) =>
         isTerminal && Format is null && OutputFile is null && Words is ["module", "info", ..] ? this with { Format = "plain" } : this;
 
     /// <param name="variable">The value of <c>CEPH_ARGS</c>, which <paramref name="args"/> override.</param>
+    /// <param name="more">The flags of another subcommand. They are recognized only before the command.</param>
     /// <exception cref="CommandLineException">An option before the command is unknown, or a value is missing or invalid.</exception>
-    public static CephArguments Parse(IReadOnlyList<string> args, string? variable = null)
+    public static CephArguments Parse(IReadOnlyList<string> args, string? variable = null, CommandLineFlag[]? more = null)
     {
         var parsed = new CephArguments();
         if (!string.IsNullOrEmpty(variable))
@@ -86,7 +93,8 @@ public sealed record CephArguments
             parsed = parsed with { Connection = parsed.Connection.AsInherited() };
         }
 
-        return parsed.With(ParseLine(args), "");
+        var line = ParseLine(args, more);
+        return parsed.With(line, "") with { Given = [.. line.Arguments] };
     }
 
     /// <summary>The arguments for one command that was read from stdin. It uses the connection that is already open.</summary>
@@ -118,9 +126,10 @@ public sealed record CephArguments
         return renamed;
     }
 
-    private static CephCommandLine ParseLine(IReadOnlyList<string> args)
+    private static CephCommandLine ParseLine(IReadOnlyList<string> args, CommandLineFlag[]? more = null)
     {
-        var line = CephCommandLine.ParseWithCommand(RenameUpgradeWatch(args), Flags);
+        CommandLineFlag[] flags = [.. Flags, .. (more ?? []).Select(static flag => flag with { IsOnlyBeforeCommand = true })];
+        var line = CephCommandLine.ParseWithCommand(RenameUpgradeWatch(args), flags);
         if (line.Words is [['-', < '0' or > '9', ..] unknown, ..] && !args.TakeWhile(arg => arg != unknown).Contains("--"))
         {
             throw new CommandLineException(

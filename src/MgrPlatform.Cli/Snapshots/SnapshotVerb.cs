@@ -24,23 +24,13 @@ internal static class SnapshotVerb
             HelpName = "seconds",
             DefaultValueFactory = static _ => 60,
         };
-        Option<string>[] connection =
-        [
-            new("--conf", "-c") { Description = "The cluster's ceph.conf; by default, the cluster of 'mgrp ceph'", HelpName = "file" },
-            new("--id") { Description = "The client ID to authenticate as; admin by default", HelpName = "id" },
-            new("--name", "-n") { Description = "The same as a full name, such as client.snapshot", HelpName = "name" },
-            new("--keyring", "-k") { Description = "The keyring with the client's key", HelpName = "file" },
-            new("--mon-host", "-m") { Description = "Monitor addresses, instead of those in ceph.conf", HelpName = "addresses" },
-        ];
+        var connection = new ConnectionOptions();
         var command = new Command("snapshot", "Save a cluster's maps and statistics, without secrets, for a replica or a unit test")
         {
             output, anonymize,
         };
-        foreach (var option in connection.Append<Option>(timeout))
-        {
-            command.Add(option);
-        }
-
+        connection.AddTo(command);
+        command.Add(timeout);
         command.SetAction(async (parsed, cancellationToken) =>
         {
             var seconds = parsed.GetValue(timeout);
@@ -51,7 +41,7 @@ internal static class SnapshotVerb
 
             var request = new Request(
                 parsed.GetRequiredValue(output),
-                [.. connection.SelectMany(option => parsed.GetValue(option) is { } value ? [option.Name, value] : Array.Empty<string>())],
+                connection.ToArguments(parsed),
                 TimeSpan.FromSeconds(seconds),
                 parsed.GetValue(anonymize));
             try

@@ -35,6 +35,12 @@ public sealed class ManagerBackend(
     /// <summary>Implements <see cref="ConfirmActiveAsync"/>. Without it, this manager is never confirmed.</summary>
     public Func<CancellationToken, Task<uint?>> ActiveCheck { get; init; } = static _ => Task.FromResult<uint?>(null);
 
+    /// <summary>Implements <see cref="PrepareAsync"/>. A manager has all data already.</summary>
+    public Func<string, CancellationToken, Task> Preparation { get; init; } = static (_, _) => Task.CompletedTask;
+
+    /// <summary>Stores keys and options in place of the monitors.</summary>
+    public ICommandSender? KeySender { get; init; }
+
     public HealthRegister Health { get; } = new();
 
     public ProgressRegister Progress { get; } = new();
@@ -43,24 +49,26 @@ public sealed class ManagerBackend(
 
     public long CountersVersion => daemons.Version;
 
-    public IPerfQueries PerfQueries => daemons.Queries;
+    public IPerfQueries? PerfQueries { get; init; } = daemons.Queries;
 
     public IPlacement Placement { get; } = new ClusterPlacement(state.OsdMaps);
 
     public ImmutableSortedSet<string> EnabledModules => Volatile.Read(ref _enabled);
 
     public MonitorKeyStore Keys =>
-        field ?? LazyInitializer.EnsureInitialized(ref field, () => new MonitorKeyStore(sender, Identity.ManagerId, Announce, time));
+        field ?? LazyInitializer.EnsureInitialized(ref field, () => new(KeySender ?? sender, Identity.ManagerId, Announce, time));
 
     public KeySnapshot Options => Keys.Options.Current;
 
     public KeySnapshot Store => Keys.Store.Current;
 
+    public Task PrepareAsync(string name, CancellationToken cancellationToken) => Preparation(name, cancellationToken);
+
     public Document? FindDocument(string name) =>
         Volatile.Read(ref _pinned).GetValueOrDefault(name)
         ?? (name == DaemonStateIndex.HealthMetricsName ? daemons.HealthMetricsDocument() : state.FindDocument(name));
 
-    /// <summary>Overrides a cluster document for modules, so that authors can test them on a dev cluster.</summary>
+    /// <summary>Overrides a cluster document for modules: for tests on a dev cluster, and for a sidecar's health.</summary>
     /// <param name="replacedVersion">The version that modules get now, which may be that of a document of the module host.</param>
     public void PinDocument(string name, ReadOnlyMemory<byte> json, long replacedVersion) => Change(events =>
     {

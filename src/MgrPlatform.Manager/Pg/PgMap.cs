@@ -56,29 +56,23 @@ public sealed class PgMap
     /// </summary>
     public bool IsReady { get; private set; }
 
-    /// <summary>The reverse of <see cref="PgMapSnapshot.ToImage"/>. An image has no history, so all rates are zero.</summary>
-    /// <param name="image">Must describe only pools and PGs of <paramref name="map"/>.</param>
-    public static PgMapSnapshot Restore(OsdMap map, PgMapImage image)
+    /// <summary>The reverse of <see cref="PgMapSnapshot.ToImage"/>. Pools, PGs and OSDs that the map lacks are left out.</summary>
+    /// <param name="previous">The rates cover the time since this image. Without it they are zero.</param>
+    public static PgMapSnapshot Restore(OsdMap map, PgMapImage image, PgMapImage? previous = null)
     {
-        var options = new PgMapOptions { CollectionTimeout = TimeSpan.Zero };
-        var restored = new PgMap(options, image.Stamp) { IsReady = true, _version = (long)image.MapVersion - 1 };
+        var options = new PgMapOptions
+        {
+            CollectionTimeout = TimeSpan.Zero, SmoothIntervals = 1, DeltaResetInterval = TimeSpan.FromDays(1),
+        };
+        var restored = new PgMap(options, image.Stamp) { IsReady = true };
         restored.FollowPools(map);
-        foreach (var (id, stat) in image.Pgs)
+        if (previous is not null)
         {
-            restored._pools[id.Pool].Set(id.Seed, stat);
+            restored.Load(map, previous);
+            restored.Advance(previous.Stamp); // A pool's rate has no start time before its second step.
         }
 
-        foreach (var (key, statfs) in image.PoolStatfs)
-        {
-            restored._newStatfs[key] = statfs;
-        }
-
-        foreach (var (osd, stat) in image.Osds)
-        {
-            restored._newOsds[osd] = stat;
-        }
-
-        return restored.Follow(map, image.Stamp);
+        return restored.Load(map, image);
     }
 
     /// <summary>Records the report of an OSD whose session identifies it as <paramref name="osd"/>.</summary>
@@ -127,6 +121,31 @@ public sealed class PgMap
         // A new cluster has no OSD whose report could end the wait, and its modules' health checks should not wait for the limit.
         IsReady = IsReady || !Enumerable.Range(0, map.Client.MaxOsd).Any(map.Exists);
         return Step(now, map, isNewMap: false);
+    }
+
+    private PgMapSnapshot Load(OsdMap map, PgMapImage image)
+    {
+        foreach (var (id, stat) in image.Pgs)
+        {
+            if (_pools.TryGetValue(id.Pool, out var pool) && id.Seed < pool.Pgs.Length)
+            {
+                pool.Set(id.Seed, stat);
+            }
+        }
+
+        foreach (var (key, statfs) in image.PoolStatfs)
+        {
+            _newStatfs[key] = statfs;
+        }
+
+        _osds.Clear();
+        foreach (var (osd, stat) in image.Osds)
+        {
+            _newOsds[osd] = stat;
+        }
+
+        _version = (long)image.MapVersion - 1;
+        return Follow(map, image.Stamp);
     }
 
     private void NoteOsd(int osd, OsdStat stat, OsdMap map)

@@ -47,6 +47,24 @@ internal sealed class ClusterCommands(MonitorClient monitors, DaemonClient daemo
     public Task<CommandResult> SendOwnAsync(string command, CancellationToken cancellationToken) =>
         SendToMonitorsAsync(JsonNode.Parse(command)!.AsObject(), default, monitors.Options.CommandLimitTime, cancellationToken);
 
+    /// <summary>Waits after a command for the monitors' current OSD map, so that a module sees a pool that it just created.</summary>
+    public static async Task WaitForOsdMapAsync(
+        JsonObject command, MonitorClient monitors, ClusterState state, CancellationToken cancellationToken)
+    {
+        if (command["prefix"]?.ToString().Split(' ')[0] is "osd" or "fs" or "mds" or "pg")
+        {
+            try
+            {
+                var (newest, _) = await monitors.GetVersionAsync("osdmap", MapTimeout, cancellationToken);
+                await state.WhenOsdMapAsync(newest).WaitAsync(MapTimeout, cancellationToken);
+            }
+            catch (Exception error) when (error is TimeoutException or ClientException)
+            {
+                // The command has still been executed, and its sender must get the result.
+            }
+        }
+    }
+
     public void Log(ClusterLogEntry entry)
     {
         var level = entry.Level switch
@@ -68,21 +86,12 @@ internal sealed class ClusterCommands(MonitorClient monitors, DaemonClient daemo
         JsonObject command, ReadOnlyMemory<byte> input, TimeSpan timeout, CancellationToken cancellationToken) =>
         fence.SendAsync(Monitors, command, timeout, (text, token) => monitors.CommandAsync(text, input, timeout, token), cancellationToken);
 
-    /// <summary>Delays the reply until the monitors' current OSD map has arrived, so that a module sees a pool it just created.</summary>
     private async Task<CommandResult> AskMonitorsAsync(JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
     {
         var result = await SendToMonitorsAsync(command, input, Limit, cancellationToken);
-        if (result.IsSuccess && command["prefix"]?.ToString().Split(' ')[0] is "osd" or "fs" or "mds" or "pg")
+        if (result.IsSuccess)
         {
-            try
-            {
-                var (newest, _) = await monitors.GetVersionAsync("osdmap", MapTimeout, cancellationToken);
-                await state.WhenOsdMapAsync(newest).WaitAsync(MapTimeout, cancellationToken);
-            }
-            catch (Exception error) when (error is TimeoutException or ClientException)
-            {
-                // The command has still been executed, and its sender must get the result.
-            }
+            await WaitForOsdMapAsync(command, monitors, state, cancellationToken);
         }
 
         return result;

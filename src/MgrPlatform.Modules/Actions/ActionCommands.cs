@@ -23,7 +23,7 @@ internal sealed class ActionCommands(HostEnvironment env, ModuleDirectory module
         registry.AddCommands("module mode", (request, token) => SetModeAsync(modules.NamedBy(request), request, token));
         registry.AddCommands("module actions", (request, _) => ListAsync(request));
         registry.CommandFilters.Add((agent, execute) => modes.IsObserved(agent.Name) ? NoteObservedAsync(agent, execute) : execute());
-        registry.Records.AddRange(ActionPage.Records, ModuleModes.Records);
+        registry.Records.AddRange(ActionPage.Records, ModuleModes.Records, ModuleModes.Acting);
         registry.AfterDrain.Add(actionLog.FlushAsync);
     }
 

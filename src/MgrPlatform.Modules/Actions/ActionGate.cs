@@ -20,7 +20,8 @@ internal sealed class ActionGate(
     public bool IsObserved(ModuleCalls caller) => modes.IsObserved(caller.Agent.Name);
 
     public bool IsChange(CommandTarget target, CommandRequest request) =>
-        ChangeRules.IsChange(commands, modules, modes, target, request);
+        ChangeRules.IsChange(commands, modules, modes, target, request)
+        && !(env.Options.IsSidecar && ChangeRules.IsForwardedRead(commands, target, request));
 
     /// <param name="parameters">The parameters of the runner's call, which identify its trigger.</param>
     /// <returns>The result of <paramref name="send"/>, or an empty success in observe mode.</returns>

@@ -58,6 +58,10 @@ internal static class ChangeRules
         return entry.Declaration.Permission != "r" || (target.Type == "mon" && modes.IsObserved(owner.Name));
     }
 
+    /// <summary>A command that only reads, and that a sidecar passes on to one of ceph-mgr's modules.</summary>
+    public static bool IsForwardedRead(ModuleCommandTable commands, CommandTarget target, CommandRequest request) =>
+        !IsForDaemon(target) && commands.Table.Find(request.Prefix) is null && CephModuleReads.Contains(request.Prefix);
+
     /// <summary>Null for a command that only a module can have declared.</summary>
     public static bool? IsBuiltInChange(CommandTarget target, CommandRequest request)
     {

@@ -11,7 +11,7 @@ namespace MgrPlatform.Modules.Actions;
 /// Which modules are in observe mode. The mode is a key that every manager follows, under a name that no module can have, so it outlives
 /// a failover, an upgrade and the removal of the module. Safe from any thread.
 /// </summary>
-internal sealed class ModuleModes(IModuleBackend backend, RunReports told)
+internal sealed class ModuleModes(IModuleBackend backend, RunReports told, bool observesByDefault)
 {
     public const string Prefix = "mgr/.modes/";
     public const string Observe = "observe";
@@ -25,8 +25,17 @@ internal sealed class ModuleModes(IModuleBackend backend, RunReports told)
         IsPurged = true,
     };
 
+    /// <summary>The exceptions where observe mode is the default. Format 1 is the plain word <c>act</c>.</summary>
+    public static readonly RecordSet<string> Acting = new("mgr/.acting/", static text => new(text), static mode => mode)
+    {
+        IsValid = static (_, mode) => mode == Act,
+        Fallback = Records.Fallback,
+        IsPurged = true,
+    };
+
     /// <summary>Any value counts, so that a damaged key cannot let a module act.</summary>
-    public bool IsObserved(string module) => Records.Find(backend.Store, module).Exists;
+    public bool IsObserved(string module) =>
+        Records.Find(backend.Store, module).Exists || (observesByDefault && Acting.Find(backend.Store, module).Value is null);
 
     public string NameOf(string module) => IsObserved(module) ? Observe : Act;
 
@@ -59,8 +68,18 @@ internal sealed class ModuleModes(IModuleBackend backend, RunReports told)
         }
     }
 
-    public Task ActAsync(string module, CancellationToken cancellationToken) =>
-        IsObserved(module) ? Records.RemoveAsync(backend, module, cancellationToken) : Task.CompletedTask;
+    public async Task ActAsync(string module, CancellationToken cancellationToken)
+    {
+        if (observesByDefault)
+        {
+            await Acting.PutAsync(backend, module, Act, cancellationToken);
+        }
+
+        if (IsObserved(module))
+        {
+            await Records.RemoveAsync(backend, module, cancellationToken);
+        }
+    }
 
     private static string Obstacle(string module, string evidence) =>
         $"module '{module}' cannot be observed: it uses its own librados connection ({evidence}), "

@@ -13,6 +13,11 @@ public interface IModuleBackend : IClusterStore
 {
     ClusterIdentity Identity { get; }
 
+    /// <summary>Await it before reading data for a module. A sidecar fetches statistics and metadata only on demand.</summary>
+    /// <param name="name">A document, or <c>counters</c>, <c>metadata</c>, <c>servers</c> or <c>daemon_status</c>.</param>
+    /// <exception cref="PluginSdk.ModuleCallException">This backend cannot get the data.</exception>
+    Task PrepareAsync(string name, CancellationToken cancellationToken) => Task.CompletedTask;
+
     /// <summary>The current version of a document (<c>osd_map</c>, <c>health</c> …), or null when there is none of that name.</summary>
     Document? FindDocument(string name);
 

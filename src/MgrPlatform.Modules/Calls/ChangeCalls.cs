@@ -12,6 +12,7 @@ using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Secrets;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
+using Microsoft.Extensions.Logging;
 using static MgrPlatform.Modules.Basics.CallParameters;
 
 namespace MgrPlatform.Modules.Calls;
@@ -70,6 +71,13 @@ internal sealed class ChangeCalls(
             ? router.ExecuteForModuleAsync(request, cancellationToken)
             : env.Backend.SendCommandAsync(target, request.Command, request.Input, cancellationToken);
         var result = isChange ? await gate.PassAsync(caller, Describe(), parameters, SendAsync) : await SendAsync();
+        if (result.Code == -Errno.AccessDenied && entry is null && !ChangeRules.IsForDaemon(target)
+            && env.Options.AdviseOnDenial is { } advise)
+        {
+            result = result with { Status = $"{result.Status.TrimEnd()}\n{advise(plugin)}" };
+            agent.Log.Write(LogLevel.Warning, "host", result.Status); // The module may not pass the error on.
+        }
+
         result = ProtectedState.HideSecrets(request, result);
         if (owner is not null)
         {

@@ -57,9 +57,10 @@ internal sealed class CommandRouter(HostEnvironment env, FeatureRegistry feature
         return await execute();
     }
 
-    /// <summary>The manager's own commands (<c>pg stat</c>, <c>service dump</c>) are run by the backend.</summary>
+    /// <summary>The backend runs the manager's own commands, such as <c>pg stat</c>, and those that a sidecar does not have.</summary>
     public Task<CommandResult> ExecuteForModuleAsync(CommandRequest request, CancellationToken cancellationToken) =>
         CommandCatalog.Manager.Table.Find(request.Prefix) is null
+        && (!env.Options.IsSidecar || commands.Table.Find(request.Prefix) is not null)
             ? ExecuteAsync(commands.Table.Find(request.Prefix), request, cancellationToken)
             : env.Backend.SendCommandAsync(new CommandTarget("mgr", ""), request.Command, request.Input, cancellationToken);
 

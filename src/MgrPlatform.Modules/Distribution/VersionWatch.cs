@@ -92,7 +92,7 @@ internal sealed class VersionWatch(
 
     private Dictionary<string, string[]> Standbys()
     {
-        if (env.Backend.FindDocument("mgr_map") is { } map && map.Version != _standbys.Version)
+        if (!env.Options.IsSidecar && env.Backend.FindDocument("mgr_map") is { } map && map.Version != _standbys.Version)
         {
             using var json = JsonDocument.Parse(map.Json);
             _standbys = (map.Version, json.RootElement.GetProperty("standbys").EnumerateArray().DistinctBy(NameOf).ToDictionary(

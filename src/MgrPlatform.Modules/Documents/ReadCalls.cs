@@ -29,20 +29,33 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
     public void Register(FeatureRegistry registry)
     {
         registry.AddCall("get", GetAsync, onStandby: true);
-        registry.AddCall("get_counters", GetCounters, onStandby: true);
-        registry.AddCall("get_counter_table", (caller, _) => GetCounterTable(caller), onStandby: true);
-        registry.AddCall("get_counter", GetCounter, onStandby: true);
-        registry.AddCall("get_perf_schema", GetPerfSchema, onStandby: true);
-        registry.AddCall("get_server", (caller, parameters, _) => ValueTask.FromResult(GetServer(caller, parameters)), onStandby: true);
-        registry.AddCall("get_metadata", GetMetadata, onStandby: true);
-        registry.AddCall("get_daemon_status", GetDaemonStatus, onStandby: true);
+        Add("get_counters", CountersDocument, parameters => GetCounters(parameters));
+        Add("get_counter_table", CountersDocument, _ => GetCounterTable());
+        Add("get_counter", CountersDocument, parameters => GetCounter(parameters));
+        Add("get_perf_schema", CountersDocument, parameters => GetPerfSchema(parameters));
+        Add("get_server", "servers", GetServer);
+        Add("get_metadata", "metadata", parameters => GetMetadata(parameters));
+        Add("get_daemon_status", "metadata", parameters => GetDaemonStatus(parameters), data: "daemon_status");
         registry.AddStep("documents", files.RemoveOld);
+
+        void Add(string method, string capability, Func<JsonElement, RpcAnswer> read, string? data = null)
+        {
+            registry.AddCall(method, ReadAsync, onStandby: true);
+
+            async ValueTask<RpcAnswer> ReadAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
+            {
+                caller.RequireDocument(capability);
+                await Backend.PrepareAsync(data ?? capability, cancellationToken);
+                return read(parameters);
+            }
+        }
     }
 
     private async Task<Action<Utf8JsonWriter>?> GetAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {
         var name = Text(parameters, "name");
         caller.RequireDocument(name);
+        await Backend.PrepareAsync(name, cancellationToken);
         var (have, changes) = (Number(parameters, "have"), Flag(parameters, "changes"));
 
         // These take seconds in a large cluster. Meanwhile the connection must go on reading, or the module seems to ignore pings.
@@ -54,9 +67,8 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
             : WriteNothing;
     }
 
-    private Action<Utf8JsonWriter> GetCounters(ModuleCalls caller, JsonElement parameters)
+    private Action<Utf8JsonWriter> GetCounters(JsonElement parameters)
     {
-        caller.RequireDocument(CountersDocument);
         var priority = parameters.TryGetProperty("prio_limit", out var limit) && limit.ValueKind == JsonValueKind.Number
             ? limit.GetInt32()
             : 5;
@@ -68,16 +80,14 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
             CachedCounters(filter, () => SerializeCounters(priority, services)), Number(parameters, "have"), changes: false);
     }
 
-    private Action<Utf8JsonWriter> GetCounterTable(ModuleCalls caller)
+    private Action<Utf8JsonWriter> GetCounterTable()
     {
-        caller.RequireDocument(CountersDocument);
         var path = _counterTable.Write();
         return writer => writer.WriteString("path", path);
     }
 
-    private Action<Utf8JsonWriter> GetCounter(ModuleCalls caller, JsonElement parameters)
+    private Action<Utf8JsonWriter> GetCounter(JsonElement parameters)
     {
-        caller.RequireDocument(CountersDocument);
         if (Flag(parameters, "all"))
         {
             return WriteBatch(DaemonBatches.Samples(OfType(parameters), Text(parameters, "path")));
@@ -105,9 +115,8 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
         };
     }
 
-    private Action<Utf8JsonWriter> GetPerfSchema(ModuleCalls caller, JsonElement parameters)
+    private Action<Utf8JsonWriter> GetPerfSchema(JsonElement parameters)
     {
-        caller.RequireDocument(CountersDocument);
         var key = Key(parameters);
         IEnumerable<DaemonState> daemons = key.Type.Length > 0 && key.Id.Length > 0
             ? (Backend.FindDaemon(key) is { } one ? [one] : [])
@@ -130,9 +139,8 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
         };
     }
 
-    private RpcAnswer GetServer(ModuleCalls caller, JsonElement parameters)
+    private RpcAnswer GetServer(JsonElement parameters)
     {
-        caller.RequireDocument("servers");
         var hostname = OptionalText(parameters, "hostname");
         var hosts = Backend.Daemons.Where(daemon => hostname is null || daemon.Hostname == hostname)
             .GroupBy(daemon => daemon.Hostname, StringComparer.Ordinal)
@@ -160,9 +168,8 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
             IsWhole: true);
     }
 
-    private Action<Utf8JsonWriter> GetMetadata(ModuleCalls caller, JsonElement parameters)
+    private Action<Utf8JsonWriter> GetMetadata(JsonElement parameters)
     {
-        caller.RequireDocument("metadata");
         if (Flag(parameters, "all"))
         {
             return WriteBatch(DaemonBatches.Texts(OfType(parameters), static daemon => daemon.Metadata));
@@ -172,9 +179,8 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
         return writer => WriteTexts(writer, "metadata", daemon?.Metadata);
     }
 
-    private Action<Utf8JsonWriter> GetDaemonStatus(ModuleCalls caller, JsonElement parameters)
+    private Action<Utf8JsonWriter> GetDaemonStatus(JsonElement parameters)
     {
-        caller.RequireDocument("metadata");
         if (Flag(parameters, "all"))
         {
             return WriteBatch(DaemonBatches.Texts(OfType(parameters), static daemon => daemon.Status));

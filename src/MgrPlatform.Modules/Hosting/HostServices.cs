@@ -84,7 +84,7 @@ public static class HostServices
         .AddFeature(static _ => new TemplateCall());
 
     private static IServiceCollection AddActions(this IServiceCollection services) => services
-        .AddScoped(static s => new ModuleModes(s.Get<IModuleBackend>(), s.Get<RunReports>()))
+        .AddScoped(static s => new ModuleModes(s.Get<IModuleBackend>(), s.Get<RunReports>(), s.Get<ModuleHostOptions>().ObservesByDefault))
         .AddScoped(static s => new ActionLog(s.Get<IModuleBackend>(), s.Get<TimeProvider>(), s.Get<HostEnvironment>().Logger))
         .AddScoped(static s => new ActionTriggers(s.Get<CallerSessions>(), s.Get<ModuleCommandTable>()))
         .AddScoped(static s => new ActionGate(

@@ -1,3 +1,4 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Lifecycle;
 
 namespace MgrPlatform.Modules.Hosting;
@@ -11,6 +12,25 @@ public sealed partial class ModuleHost
     public Task WhenDescribedAsync(CancellationToken cancellationToken) => _signals.WhenAsync(
         () => !_env.Options.DescribesDisabled || (_describing.IsCompleted && !_modules.All.Any(static agent => agent.IsUnknown)),
         cancellationToken);
+
+    /// <summary>Loads a module without starting it.</summary>
+    /// <returns>Its commands, and why it would not run.</returns>
+    public async Task<(IReadOnlyList<CommandDeclaration> Commands, string? Problem)> DescribeAsync(
+        string module, CancellationToken cancellationToken)
+    {
+        if (_modules.Find(module) is null)
+        {
+            _registry.Scan(isFirst: false, atOnce: module);
+        }
+
+        if (_modules.Find(module) is not { } agent)
+        {
+            return ([], "its directory does not have a valid module name");
+        }
+
+        var problem = agent.Plugin?.Problem ?? await agent.Runs.DescribeAsync(isUrgent: true, cancellationToken);
+        return (agent.Declarations.Commands, problem);
+    }
 
     /// <summary>Begins when no module is coming up: they go first.</summary>
     private void DescribeDisabled()

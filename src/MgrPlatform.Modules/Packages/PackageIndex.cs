@@ -27,7 +27,7 @@ public sealed record PackageIndex(int Format, IReadOnlyList<IndexEntry> Modules)
     public ReadOnlyMemory<byte> ToJson() =>
         JsonBytes.Write(json => JsonSerializer.Serialize(json, this, PackageJson.Default.PackageIndex), isPretty: true, endsLine: true);
 
-    internal static PackageIndex Parse(ReadOnlyMemory<byte> file)
+    public static PackageIndex Parse(ReadOnlyMemory<byte> file)
     {
         var json = Encoding.UTF8.GetBytes(SavedText.Of(file));
         var index = PackageJson.Read(json, PackageJson.Default.PackageIndex, CurrentFormat, "the index");
@@ -39,7 +39,7 @@ public sealed record PackageIndex(int Format, IReadOnlyList<IndexEntry> Modules)
     }
 
     /// <summary>Without a version the newest release; a pre-release only when there is nothing else.</summary>
-    internal IndexEntry? Find(string name, string? version)
+    public IndexEntry? Find(string name, string? version)
     {
         var entries = Modules.Where(entry => entry.Name == name).ToList();
         if (version is not null)

@@ -14,7 +14,7 @@ internal sealed class RunQueries(IModuleBackend backend)
     private readonly Dictionary<long, (string Module, int Run)> _owners = [];
 
     private IPerfQueries Queries =>
-        backend.PerfQueries ?? throw new ModuleCallException(-Errno.NotSupported, "performance queries need a cluster");
+        backend.PerfQueries ?? throw new ModuleCallException(-Errno.NotSupported, "performance queries need the active manager");
 
     public long Add(string module, int run, PerfQuery query)
     {

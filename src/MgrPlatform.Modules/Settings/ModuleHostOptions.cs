@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using MgrPlatform.Modules.Catalog;
 
 namespace MgrPlatform.Modules.Settings;
 
@@ -63,6 +64,15 @@ public sealed record ModuleHostOptions
     /// first.
     /// </summary>
     public bool DescribesDisabled { get; init; }
+
+    /// <summary>The cluster's managers are separate from this host: they have their own modules, and never take over from it.</summary>
+    public bool IsSidecar { get; init; }
+
+    /// <summary>A module is in observe mode until an operator sets it to act.</summary>
+    public bool ObservesByDefault { get; init; }
+
+    /// <summary>Returns the advice for a module whose command the cluster denied.</summary>
+    public Func<Plugin, string>? AdviseOnDenial { get; init; }
 
     /// <summary>Look for changed plugin folders this often; zero: only on <c>module reload</c>.</summary>
     public TimeSpan ScanInterval { get; init; } = TimeSpan.FromMilliseconds(500);

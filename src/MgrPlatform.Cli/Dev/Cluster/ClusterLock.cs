@@ -8,7 +8,7 @@ internal static class ClusterLock
 
     /// <summary>Makes the folder (0700) when it is not there, and takes it until the result is disposed of.</summary>
     /// <exception cref="IOException">Another process has it, or it cannot be used; the message says what to do.</exception>
-    public static FileStream Take(string directory)
+    public static FileStream Take(string directory, string what = "cluster")
     {
         try
         {
@@ -24,12 +24,12 @@ internal static class ClusterLock
         catch (IOException error) when (error.HResult == Held)
         {
             throw new IOException(
-                $"a cluster is already running in {directory}; use it with 'mgrp ceph', or start another one with --dir", error);
+                $"a {what} is already running in {directory}; use it with 'mgrp ceph', or start another one with --dir", error);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             throw new IOException(
-                $"cannot create a cluster in {directory} ({error.Message.TrimEnd('.')}); choose a writable --dir", error);
+                $"cannot create a {what} in {directory} ({error.Message.TrimEnd('.')}); choose a writable --dir", error);
         }
     }
 }

@@ -1,0 +1,30 @@
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using MgrPlatform.Manager.Hosting;
+
+namespace MgrPlatform.Cli.Sidecar;
+
+/// <summary>The module of <c>mgrp run</c>. Its action log ends with the process, so the reply lists what was held back.</summary>
+internal sealed class SingleModule(SidecarHost sidecar, string module) : ICommandEndpoint
+{
+    private const int MaxActions = 500;
+
+    public Task<CommandTable> DescribeAsync(CancellationToken cancellationToken) =>
+        Task.FromResult(new CommandTable(sidecar.Modules.Commands.Entries.Where(entry => entry.Owner == module)));
+
+    public async Task<CommandResult> SendAsync(JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
+    {
+        var result = await sidecar.ExecuteAsync(new CommandRequest(command, input, CommandCaller.Local), cancellationToken);
+        var pointer = $"see 'ceph module actions {module}'";
+        if (!result.Status.Contains(pointer, StringComparison.Ordinal))
+        {
+            return result;
+        }
+
+        var list = new JsonObject { ["prefix"] = "module actions", ["module"] = module, ["count"] = MaxActions, ["format"] = "json" };
+        var actions = await sidecar.ExecuteAsync(new CommandRequest(list, default, CommandCaller.Local), cancellationToken);
+        var held = JsonNode.Parse(actions.Output.Span)!.AsArray().Where(static action => $"{action!["result"]}" == "observed");
+        var lines = string.Concat(held.Select(static action => $"\n  {action!["command"]}"));
+        return result with { Status = result.Status.Replace(pointer, $"'mgrp run --act' sends them:{lines}", StringComparison.Ordinal) };
+    }
+}

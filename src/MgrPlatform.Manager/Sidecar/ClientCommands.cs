@@ -1,0 +1,70 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using MgrPlatform.Client;
+using MgrPlatform.Commands;
+using MgrPlatform.Manager.State;
+using MgrPlatform.Manager.Term;
+
+namespace MgrPlatform.Manager.Sidecar;
+
+/// <summary>Sends a sidecar's commands to the cluster with the client's key.</summary>
+internal sealed class ClientCommands(ClusterClient client, ClusterState state)
+{
+    public const string NeededCaps = "the key needs the capabilities mon 'allow r' mgr 'allow r'";
+    public const string NoManager = "no manager is active";
+
+    private static readonly TimeSpan CommandTimeout = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(15); // Below the default deadline of a module's command.
+
+    public async Task<CommandResult> SendAsync(
+        CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
+    {
+        var result = await RouteAsync(target, command, input, CommandTimeout, cancellationToken);
+        if (result.IsSuccess && target.Type == "mon")
+        {
+            await ClusterCommands.WaitForOsdMapAsync(command, client.Monitors, state, cancellationToken);
+        }
+
+        return result;
+    }
+
+    /// <summary>Sends one of the sidecar's own commands, which only read.</summary>
+    /// <exception cref="CommandException">It failed.</exception>
+    public async Task<ReadOnlyMemory<byte>> QueryAsync(JsonObject command)
+    {
+        if (IsForManager(command) && state.MgrMap is { Available: false })
+        {
+            throw new CommandException(Errno.TryAgain, NoManager);
+        }
+
+        var result = await RouteAsync(new CommandTarget("mon", ""), command, default, QueryTimeout, CancellationToken.None);
+        var reason = -result.Code is Errno.AccessDenied or Errno.PermissionDenied ? $"access denied; {NeededCaps}" : result.Status;
+        return result.IsSuccess ? result.Output : throw new CommandException(-result.Code, $"'{command["prefix"]}' failed: {reason}");
+    }
+
+    private static bool IsForManager(JsonObject command) =>
+        $"{command["prefix"]}" is not CommandDescriptions.Prefix and var prefix && CommandCatalog.Manager.Table.Find(prefix) is not null;
+
+    private async Task<CommandResult> RouteAsync(
+        CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var text = command.ToJsonString();
+        try
+        {
+            return target switch
+            {
+                ("mon", "") when !IsForManager(command) => await client.Monitors.CommandAsync(text, input, timeout, cancellationToken),
+                ("mon", "") or ("mgr", _) => await client.Manager.CommandAsync(text, input, timeout, cancellationToken),
+                ("mon", var id) => await client.Daemons.TellMonitorAsync(id, text, input, timeout, cancellationToken),
+                ("mds", var id) => await client.Daemons.TellMdsAsync(id, text, input, timeout, cancellationToken),
+                ("osd", var id) when int.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out var osd) =>
+                    await client.Daemons.TellOsdAsync(osd, text, input, timeout, cancellationToken),
+                _ => CommandResult.Failure(Errno.Invalid, $"cannot send a command to '{target.Type}.{target.Id}': no such daemon"),
+            };
+        }
+        catch (ClientException error)
+        {
+            return CommandResult.Failure(error.Errno, error.Message);
+        }
+    }
+}

@@ -1,0 +1,194 @@
+using System.Text.Json.Nodes;
+using MgrPlatform.Client;
+using MgrPlatform.Client.Monitors;
+using MgrPlatform.Commands;
+using MgrPlatform.Manager.Backend;
+using MgrPlatform.Manager.Basics;
+using MgrPlatform.Manager.Pg.Documents;
+using MgrPlatform.Manager.State;
+using MgrPlatform.Manager.Term;
+using MgrPlatform.Modules.Backend;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Manager.Sidecar;
+
+/// <summary>
+/// Follows a cluster as an ordinary client. It never subscribes to config-keys: Ceph 16.2 would send it the secrets of ceph-mgr's modules.
+/// </summary>
+/// <param name="isLongRunning">It also follows the health and the cluster log.</param>
+internal sealed class ClientSource(
+    ClusterClient client, ClusterIdentity identity, ClusterView view, bool isLongRunning, TimeProvider time, ILogger logger)
+    : IClusterSource
+{
+    private const string Digest = "mgrdigest";
+
+    private static readonly TimeSpan TickPeriod = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MapTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MetadataInterval = TimeSpan.FromSeconds(30);
+    private static readonly string[] Maps = ["osdmap", "mgrmap", "fsmap", "servicemap"];
+
+    private readonly InputQueue<TermInput> _inputs = TermQueue.Create();
+    private readonly ClientCommands _commands = new(client, view.State);
+    private readonly TaskCompletionSource _hasMaps = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _hasDigest = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private FetchedStatistics _statistics = null!;
+    private PacedFetch _metadata = null!;
+    private PacedFetch _devices = null!;
+    private SidecarHealth _health = null!;
+    private IDisposable? _listening;
+    private ITimer? _timer;
+    private volatile bool _areMonitorsLost;
+    private TimeSpan _sinceNotified;
+
+    public ClusterIdentity Identity => identity;
+
+    public ClusterView View => view;
+
+    public Task Running { get; private set; } = Task.CompletedTask;
+
+    public string? StaleReason =>
+        _areMonitorsLost ? "the monitors are unreachable"
+        : view.State.MgrMap is { Available: false } ? ClientCommands.NoManager
+        : client.Monitors.Maps.Problem ?? _statistics.Fetch.Problem ?? _metadata.Problem ?? _devices.Problem;
+
+    public async Task StartAsync(ManagerBackend backend, CancellationToken cancellationToken)
+    {
+        var daemons = new FetchedDaemons(view, backend, _commands.QueryAsync);
+        _statistics = new FetchedStatistics(view, () => _commands.QueryAsync(new JsonObject { ["prefix"] = "pg getmap" }), time);
+        _metadata = new PacedFetch("the daemons' metadata", daemons.FetchMetadataAsync, time);
+        _devices = new PacedFetch("the devices", daemons.FetchDevicesAsync, time);
+        _health = new SidecarHealth(view.State, backend, () => StaleReason);
+        view.State.AddSource(name => _statistics.Find(name, StaleReason is not null));
+
+        _listening = client.Monitors.Listen(happened => _inputs.Post(new TermInput.FromMonitor(happened)));
+        TermQueue.Replay(client.Monitors.Maps, _inputs);
+        Running = Task.Run(() => RunAsync(backend), CancellationToken.None);
+        foreach (var subscription in isLongRunning ? [.. Maps, Digest, "log-info"] : Maps)
+        {
+            await client.Monitors.SubscribeAsync(subscription);
+        }
+
+        if (!await ArrivesAsync(_hasMaps.Task, cancellationToken))
+        {
+            throw new CommandException(
+                Errno.TimedOut, client.Monitors.Maps.Problem ?? $"the monitors did not send their maps; {ClientCommands.NeededCaps}");
+        }
+
+        _timer = time.CreateTimer(_ => _inputs.Post(new TermInput.Tick()), null, TickPeriod, TickPeriod);
+    }
+
+    public async Task PrepareAsync(string name, CancellationToken cancellationToken)
+    {
+        var isDevice = name == "devices" || DeviceList.IsOne(name);
+        if (name is "health" or "mon_status")
+        {
+            await WaitForDigestAsync(cancellationToken);
+            _health.Publish();
+        }
+        else if (PgDocuments.Names.Contains(name))
+        {
+            await _statistics.PrepareAsync(name, cancellationToken);
+        }
+        else if (isDevice || name is "metadata" or "servers" or "osd_metadata" or "mds_metadata")
+        {
+            await _metadata.RefreshAsync(MetadataInterval, cancellationToken);
+            await (isDevice ? _devices.RefreshAsync(MetadataInterval, cancellationToken) : Task.CompletedTask);
+        }
+    }
+
+    public Task<CommandResult> SendAsync(
+        CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken) =>
+        _commands.SendAsync(target, command, input, cancellationToken);
+
+    public async ValueTask DisposeAsync()
+    {
+        await (_timer?.DisposeAsync() ?? ValueTask.CompletedTask);
+        _listening?.Dispose();
+        _inputs.Complete();
+        await Running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async Task<bool> ArrivesAsync(Task arrival, CancellationToken cancellationToken)
+    {
+        await Task.WhenAny(arrival.WaitAsync(MapTimeout, time, cancellationToken));
+        cancellationToken.ThrowIfCancellationRequested();
+        return arrival.IsCompleted;
+    }
+
+    private async Task WaitForDigestAsync(CancellationToken cancellationToken)
+    {
+        if (!isLongRunning && !_hasDigest.Task.IsCompleted)
+        {
+            await client.Monitors.SubscribeAsync(Digest);
+        }
+
+        if (!await ArrivesAsync(_hasDigest.Task, cancellationToken))
+        {
+            throw new PluginSdk.ModuleCallException(-Errno.TimedOut, "the monitors have not sent the cluster's health");
+        }
+    }
+
+    private async Task RunAsync(ManagerBackend backend)
+    {
+        var watch = new MonitorWatch(view.State, OnOutage, logger);
+        await foreach (var input in _inputs.ReadAllAsync())
+        {
+            if (input is TermInput.FromMonitor { What: var happened })
+            {
+                backend.Apply(happened);
+                Follow(happened, watch);
+            }
+            else
+            {
+                Tick(backend, watch);
+            }
+        }
+
+        void OnOutage(MonitorEvent digest)
+        {
+            _areMonitorsLost = true;
+            backend.Apply(digest);
+        }
+    }
+
+    private void Follow(MonitorEvent happened, MonitorWatch watch)
+    {
+        if (happened is MonitorEvent.DigestArrived)
+        {
+            _areMonitorsLost = false;
+            watch.OnDigest();
+            _health.Publish();
+            _hasDigest.TrySetResult();
+        }
+        else if (happened is MonitorEvent.SessionOpened or MonitorEvent.SessionLost { IsPlanned: false })
+        {
+            _areMonitorsLost = happened is MonitorEvent.SessionLost;
+        }
+        else if (view.State is { OsdMap: not null, MgrMap: not null, FsMap: not null, ServiceMap: not null })
+        {
+            _hasMaps.TrySetResult();
+        }
+    }
+
+    private void Tick(ManagerBackend backend, MonitorWatch watch)
+    {
+        if (_hasDigest.Task.IsCompleted)
+        {
+            watch.OnTick(TickPeriod);
+            _health.Publish();
+        }
+
+        _statistics.Fetch.Retry(_statistics.Interval);
+        _metadata.Retry(MetadataInterval);
+        _devices.Retry(MetadataInterval);
+        view.Pgs.DropUnused();
+
+        // Nothing is fetched for this, but a module that reads the statistics only when it is notified must get its turn.
+        _sinceNotified += TickPeriod;
+        if (_sinceNotified > _statistics.Interval + TickPeriod)
+        {
+            _sinceNotified = TimeSpan.Zero;
+            backend.Announce(new BackendEvent.Notified(NotifyTypes.PgSummary, JsonValue.Create(""), 0));
+        }
+    }
+}

@@ -1,0 +1,90 @@
+using System.Text.Json.Nodes;
+using MgrPlatform.Client.Monitors;
+using MgrPlatform.Commands;
+using MgrPlatform.Configuration;
+using MgrPlatform.Manager.Backend;
+using MgrPlatform.Manager.Commands;
+using MgrPlatform.Manager.Pg;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.PluginSdk;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Manager.Sidecar;
+
+/// <summary>Serves a saved cluster exactly as it was saved. Unlike a replica, it simulates nothing.</summary>
+internal sealed class FileSource(SavedCluster cluster, TimeProvider time) : IClusterSource
+{
+    public ClusterIdentity Identity { get; } = IdentityOf(cluster);
+
+    public ClusterView View { get; } = new(new ConfigSnapshot(ManagerKeys.All), time);
+
+    public string? StaleReason => null;
+
+    public Task Running => Task.CompletedTask;
+
+    public Task StartAsync(ManagerBackend backend, CancellationToken cancellationToken)
+    {
+        backend.Apply(new MonitorEvent.MonMapChanged(cluster.MonMap));
+        backend.Apply(new MonitorEvent.ConfigChanged(ManagerOptions()));
+        backend.Apply(new MonitorEvent.FsMapChanged(cluster.FsMap));
+        backend.Apply(new MonitorEvent.OsdMapChanged(cluster.OsdMap, IsWhole: true));
+        foreach (var (name, metadata) in cluster.Metadata)
+        {
+            var parts = name.Split('.', 2);
+            View.Daemons.SetMetadata(new DaemonKey(parts[0], parts[^1]), metadata);
+        }
+
+        backend.RefreshDaemons();
+        View.Pgs.Map = PgMap.Restore(cluster.OsdMap, cluster.Statistics);
+        View.State.AddSource(View.Pgs.Find);
+        return Task.CompletedTask;
+    }
+
+    public Task PrepareAsync(string name, CancellationToken cancellationToken) =>
+        name is "health" or "mon_status" or "mgr_map" or "service_map" or "io_rate" or "osd_pool_stats"
+            ? throw new ModuleCallException(-Errno.NotSupported, Unavailable(name))
+            : Task.CompletedTask;
+
+    public Task<CommandResult> SendAsync(
+        CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
+    {
+        var prefix = $"{command["prefix"]}";
+        var isJson = $"{command["format"]}".StartsWith("json", StringComparison.Ordinal);
+        var result = prefix switch
+        {
+            "config dump" when isJson && cluster.Options.Count > 0 => CommandResult.Success(cluster.Options.ToJsonString()),
+            "osd df" or "pg stat" or "pg dump" or "pg ls" or "pg ls-by-pool" or "pg ls-by-osd" =>
+                OwnCommands.Answer(command, new OwnContext(View.Pgs.Map, View.Pgs.Map.Stamp) { Release = View.State.Release })?.Result,
+            _ => null,
+        };
+        return Task.FromResult(result ?? CommandResult.Failure(Errno.NotSupported, Unavailable(prefix)));
+    }
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    private static string Unavailable(string name) =>
+        $"'{name}' is not available with --from; use a cluster, or start a replica with 'mgrp dev --from'";
+
+    private static ClusterIdentity IdentityOf(SavedCluster cluster)
+    {
+        var builds = cluster.Metadata.Values.Select(static daemon => CephBuild.Parse(daemon.GetValueOrDefault("ceph_version")));
+        var oldest = builds.OfType<CephBuild>().MinBy(static build => build.Number);
+        var release = cluster.OsdMap.Daemons.RequireOsdRelease;
+        var version = oldest?.Text ?? $"ceph version {(int)release}.0.0 (unknown) {release.ToName()} (stable)";
+        return new ClusterIdentity(SidecarOptions.ManagerId, cluster.OsdMap.Client.Fsid, version, oldest?.ReleaseName ?? release.ToName());
+    }
+
+    private Dictionary<string, string> ManagerOptions()
+    {
+        Dictionary<string, string> options = [];
+        foreach (var section in (string[])["global", "mgr"])
+        {
+            foreach (var row in cluster.Options.Where(row => $"{row!["section"]}{row["mask"]}" == section))
+            {
+                options[$"{row!["name"]}"] = $"{row["value"]}";
+            }
+        }
+
+        return options;
+    }
+}

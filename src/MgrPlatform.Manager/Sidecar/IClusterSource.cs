@@ -1,0 +1,29 @@
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using MgrPlatform.Manager.Backend;
+using MgrPlatform.Modules.Backend;
+
+namespace MgrPlatform.Manager.Sidecar;
+
+/// <summary>Where a sidecar gets its cluster from: a client connection, or a file.</summary>
+internal interface IClusterSource : IAsyncDisposable
+{
+    ClusterIdentity Identity { get; }
+
+    ClusterView View { get; }
+
+    /// <summary>Why the data is out of date; null when it is current.</summary>
+    string? StaleReason { get; }
+
+    /// <summary>Faults when the source no longer follows the cluster.</summary>
+    Task Running { get; }
+
+    /// <summary>Completes when the backend has the maps.</summary>
+    Task StartAsync(ManagerBackend backend, CancellationToken cancellationToken);
+
+    /// <inheritdoc cref="IModuleBackend.PrepareAsync"/>
+    Task PrepareAsync(string name, CancellationToken cancellationToken);
+
+    Task<CommandResult> SendAsync(
+        CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken);
+}

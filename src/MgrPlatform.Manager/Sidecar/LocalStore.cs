@@ -1,0 +1,159 @@
+using System.Collections.Immutable;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using Microsoft.Win32.SafeHandles;
+
+namespace MgrPlatform.Manager.Sidecar;
+
+/// <summary>
+/// A sidecar's keys. Format 1 is a directory with <c>format.json</c> and one JSON file per key, named after the key's SHA-256. A file is
+/// replaced by a rename, so a crash leaves its old or its new value. One thread writes at a time, and any may read.
+/// </summary>
+internal sealed partial class LocalStore
+{
+    private const int Format = 1;
+    private const int MaxValueBytes = 64 * 1024; // As in the monitors, so that a module that works here also works in the manager.
+    private const int MaxKeys = 100_000;
+    private const string FormatFile = "format.json";
+    private const string Extension = ".entry";
+    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+    private const int CloseOnExec = 0x80000;
+
+    private readonly string? _directory;
+    private volatile ImmutableDictionary<string, byte[]> _values = [];
+
+    /// <param name="directory">Null keeps the keys only in memory.</param>
+    /// <exception cref="IOException">The store is damaged, is of a later format, or belongs to another cluster.</exception>
+    public LocalStore(string? directory, Guid fsid)
+    {
+        _directory = directory;
+        if (directory is null)
+        {
+            return;
+        }
+
+        var header = Path.Combine(directory, FormatFile);
+        if (!File.Exists(header))
+        {
+            Directory.CreateDirectory(directory, OwnerOnly | UnixFileMode.UserExecute);
+            Replace(header, new JsonObject { ["format"] = Format, ["fsid"] = fsid });
+            Sync(directory);
+            Sync(Path.GetDirectoryName(directory)!);
+        }
+
+        if (Read(header, static json => json.GetProperty("format").GetInt32()) is not Format and var format)
+        {
+            throw new IOException($"{directory} has format {format}, but this mgrp reads format {Format}; upgrade mgrp");
+        }
+
+        if (Read(header, static json => json.GetProperty("fsid").GetGuid()) is var owner && owner != fsid)
+        {
+            throw new IOException($"{directory} belongs to cluster {owner}, not to {fsid}; use another --dir");
+        }
+
+        _values = _values.SetItems(Directory.GetFiles(directory, "*" + Extension).Select(static file => Read(file, ReadEntry)));
+    }
+
+    public byte[]? Find(string key) => _values.GetValueOrDefault(key);
+
+    /// <summary>The entries whose keys begin with a prefix, without that prefix.</summary>
+    public IEnumerable<KeyValuePair<string, byte[]>> Below(string prefix) => _values
+        .Where(entry => entry.Key.StartsWith(prefix, StringComparison.Ordinal))
+        .OrderBy(static entry => entry.Key, StringComparer.Ordinal)
+        .Select(entry => KeyValuePair.Create(entry.Key[prefix.Length..], entry.Value));
+
+    /// <summary>Stores or (null) removes a key. The change is on disk when this returns.</summary>
+    /// <exception cref="CommandException">A limit is exceeded, or the disk failed.</exception>
+    public void Set(string key, byte[]? value)
+    {
+        if (value?.Length > MaxValueBytes)
+        {
+            throw new CommandException(Errno.FileTooBig, $"the value has {value.Length} bytes; the limit is {MaxValueBytes}");
+        }
+
+        if (value is not null && _values.Count >= MaxKeys && !_values.ContainsKey(key))
+        {
+            throw new CommandException(Errno.NoSpace, $"the sidecar's store is full, with {MaxKeys} keys; see 'module purge'");
+        }
+
+        if (_directory is not null)
+        {
+            Write(_directory, key, value);
+        }
+
+        _values = value is null ? _values.Remove(key) : _values.SetItem(key, value);
+    }
+
+    private static void Write(string directory, string key, byte[]? value)
+    {
+        var file = Path.Combine(directory, Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key))) + Extension);
+        try
+        {
+            if (value is null)
+            {
+                File.Delete(file);
+            }
+            else
+            {
+                Replace(file, new JsonObject { ["key"] = key, ["value"] = Convert.ToBase64String(value) });
+            }
+
+            Sync(directory);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new CommandException(Errno.InputOutput, $"cannot write to the sidecar's store: {error.Message}");
+        }
+    }
+
+    private static KeyValuePair<string, byte[]> ReadEntry(JsonElement json) =>
+        new(json.GetProperty("key").ToString(), json.GetProperty("value").GetBytesFromBase64());
+
+    private static T Read<T>(string file, Func<JsonElement, T> decode)
+    {
+        try
+        {
+            return new FileInfo(file).Length <= 16 * MaxValueBytes
+                ? decode(JsonElement.Parse(File.ReadAllBytes(file)))
+                : throw new FormatException("the file is too large");
+        }
+        catch (Exception error) when (error is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
+        {
+            // Skipping it could drop a module's observe mode or the requirement for signatures.
+            throw new IOException($"{file} is damaged; restore it from a backup, or delete it to start without its value", error);
+        }
+    }
+
+    private static void Replace(string file, JsonObject content)
+    {
+        var pending = Path.Combine(Path.GetDirectoryName(file)!, "pending");
+        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, UnixCreateMode = OwnerOnly };
+        using (var stream = new FileStream(pending, options))
+        {
+            stream.Write(JsonBytes.Write(json => content.WriteTo(json), endsLine: true).Span);
+            stream.Flush(flushToDisk: true);
+        }
+
+        File.Move(pending, file, overwrite: true);
+    }
+
+    /// <summary>A rename is durable only when its directory is, and .NET cannot open a directory.</summary>
+    private static void Sync(string directory)
+    {
+        var descriptor = Open(directory, CloseOnExec);
+        if (descriptor < 0)
+        {
+            throw new IOException($"cannot open {directory}: {Marshal.GetLastPInvokeErrorMessage()}");
+        }
+
+        using var handle = new SafeFileHandle(descriptor, ownsHandle: true);
+        RandomAccess.FlushToDisk(handle);
+    }
+
+    [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Open(string path, int flags);
+}

@@ -1,0 +1,73 @@
+using MgrPlatform.Commands;
+
+namespace MgrPlatform.Manager.Sidecar;
+
+/// <summary>Fetches data when it is read, at most once per interval however many modules read it. Thread-safe.</summary>
+/// <param name="fetch">Stores the data, or throws <see cref="CommandException"/>. It must have a timeout.</param>
+internal sealed class PacedFetch(string what, Func<Task> fetch, TimeProvider time)
+{
+    private readonly Lock _lock = new();
+    private Task? _fetching;
+    private long _finished;
+    private volatile CommandException? _failure;
+    private volatile bool _hasData;
+
+    /// <summary>Why the last fetch failed, or null.</summary>
+    public string? Problem => _failure is { } failure ? $"cannot fetch {what}: {failure.Message}" : null;
+
+    /// <summary>After a failure, readers get the earlier data.</summary>
+    /// <exception cref="PluginSdk.ModuleCallException">There is no data at all.</exception>
+    public async Task RefreshAsync(TimeSpan interval, CancellationToken cancellationToken)
+    {
+        var fetching = Start(interval);
+        if (!_hasData || _failure is null) // Otherwise every read during an outage would wait for a timeout.
+        {
+            await fetching.WaitAsync(cancellationToken);
+        }
+
+        if (_failure is { } failure && !_hasData)
+        {
+            throw new PluginSdk.ModuleCallException(-Math.Abs(failure.Errno), $"cannot fetch {what}: {failure.Message}");
+        }
+    }
+
+    /// <summary>Repeats a failed fetch, so that the problem clears even if nothing reads the data again.</summary>
+    public void Retry(TimeSpan interval)
+    {
+        if (_failure is not null)
+        {
+            _ = Start(interval);
+        }
+    }
+
+    private Task Start(TimeSpan interval)
+    {
+        lock (_lock)
+        {
+            if (_fetching is null || (_fetching.IsCompleted && time.GetElapsedTime(_finished) >= interval))
+            {
+                _fetching = Task.Run(FetchAsync);
+            }
+
+            return _fetching;
+        }
+    }
+
+    private async Task FetchAsync()
+    {
+        try
+        {
+            await fetch();
+            _hasData = true;
+            _failure = null;
+        }
+        catch (CommandException error)
+        {
+            _failure = error;
+        }
+        finally
+        {
+            _finished = time.GetTimestamp();
+        }
+    }
+}

@@ -1,0 +1,14 @@
+using System.Text.Json.Nodes;
+using MgrPlatform.Wire.Maps.Fs;
+using MgrPlatform.Wire.Maps.Mon;
+using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Maps.Pg;
+
+namespace MgrPlatform.Manager.Sidecar;
+
+/// <summary>A cluster that was read from a snapshot or a report.</summary>
+/// <param name="Metadata">By daemon name, such as <c>osd.3</c>.</param>
+/// <param name="Options">The rows of <c>config dump</c>.</param>
+public sealed record SavedCluster(
+    MonMap MonMap, OsdMap OsdMap, FsMap FsMap, PgMapImage Statistics,
+    IReadOnlyDictionary<string, IReadOnlyDictionary<string, string>> Metadata, JsonArray Options);

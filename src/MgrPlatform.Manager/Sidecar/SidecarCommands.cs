@@ -1,0 +1,112 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MgrPlatform.Commands;
+using MgrPlatform.Manager.Backend;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Hosting;
+
+namespace MgrPlatform.Manager.Sidecar;
+
+/// <summary>Decides whether the sidecar or the cluster handles a command. An operator's commands never go to the cluster.</summary>
+internal sealed class SidecarCommands(IClusterSource source, LocalSettings settings) : ICommandSender
+{
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(20);
+    private static readonly string[] StatusCommands = ["status", "health", "mgr services"];
+    private static readonly string[] SettingCommands = ["config set", "config get", "config rm", "mgr module enable", "mgr module disable"];
+
+    // In a manager, such a command would come back through a monitor, which cannot relay administrative commands.
+    private static readonly CommandCaller Relayed = new("mon.", static asked => asked.Permission != CommandPermission.Everything);
+
+    /// <summary>This and <see cref="Status"/> depend on the backend, which depends on this class.</summary>
+    public ModuleHost Host { get; set; } = null!;
+
+    public SidecarStatus Status { get; set; } = null!;
+
+    public CommandTable Table => BuiltIn.Or(Host.Commands);
+
+    private static CommandTable BuiltIn => field ??= CommandTable.Empty
+        .With(CommandTable.ClusterOwner, StatusCommands.Concat(SettingCommands).Select(static prefix => CommandCatalog.Monitor[prefix]))
+        .Table;
+
+    /// <summary>Handles an operator's command.</summary>
+    public async Task<CommandResult> ExecuteAsync(CommandRequest request, CancellationToken cancellationToken)
+    {
+        if (StatusCommands.Contains(request.Prefix))
+        {
+            return await Status.ExecuteAsync(request, cancellationToken);
+        }
+
+        if (SettingCommands.Contains(request.Prefix))
+        {
+            return CommandAdmission.Refuse(BuiltIn.Find(request.Prefix)!, request, out var admitted)
+                ?? await ChangeSettingAsync(admitted, cancellationToken);
+        }
+
+        if (Host.Commands.Find(request.Prefix) is { } entry && Host.IsStarting(entry))
+        {
+            await WaitAsync(limit => Host.WhenArrivedAsync(entry, limit), cancellationToken);
+        }
+
+        var result = await Host.ExecuteAsync(request, cancellationToken);
+        return result.IsSuccess && source.StaleReason is { } reason
+            ? result with { Status = $"{result.Status.TrimEnd()}\nwarning: {SidecarHealth.StaleMessage(reason)}".TrimStart() }
+            : result;
+    }
+
+    /// <summary>Handles a command of the module host, or one of a module that has passed the host's checks.</summary>
+    public async Task<CommandResult> SendAsync(
+        CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
+    {
+        var request = new CommandRequest(command, input, Relayed);
+        if (target is not (("mon", "") or ("mgr", _)))
+        {
+            return await source.SendAsync(target, command, input, cancellationToken);
+        }
+
+        return request.Prefix switch
+        {
+            CommandDescriptions.Prefix => await DescribeAsync(target, command, cancellationToken),
+            "health" => await Status.ExecuteAsync(request, cancellationToken),
+            _ when settings.Owns(command) => await settings.SendAsync(target, command, input, cancellationToken),
+            var prefix when IsOfHost(prefix) => await Host.ExecuteAsync(request, cancellationToken),
+            _ => await source.SendAsync(target, command, input, cancellationToken),
+        };
+    }
+
+    public void Log(ClusterLogEntry entry) => settings.Log(entry);
+
+    /// <summary>After the timeout, the host replies from its current state.</summary>
+    private static async Task WaitAsync(Func<CancellationToken, Task> wait, CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(StartTimeout);
+        await wait(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    // A module must not be able to intercept the monitor commands of other modules by declaring them.
+    private bool IsOfHost(string prefix) => Host.Commands.Find(prefix) is not null && CommandCatalog.Monitor.Table.Find(prefix) is null;
+
+    /// <summary>The next line of a script may use the module that this one enables.</summary>
+    private async Task<CommandResult> ChangeSettingAsync(CommandRequest request, CancellationToken cancellationToken)
+    {
+        var result = await settings.SendAsync(new CommandTarget("mon", ""), request.Command, request.Input, cancellationToken);
+        if (result.IsSuccess && request.Prefix == "mgr module enable")
+        {
+            await WaitAsync(Host.WhenSettledAsync, cancellationToken);
+        }
+
+        return result;
+    }
+
+    private async Task<CommandResult> DescribeAsync(CommandTarget target, JsonObject command, CancellationToken cancellationToken)
+    {
+        var table = CommandCatalog.Manager.Table.Or(Host.Commands);
+        if (target.Type == "mon" && source.StaleReason is null
+            && await source.SendAsync(target, command, default, cancellationToken) is { IsSuccess: true } reply)
+        {
+            return CommandDescriptions.Answer(CommandDescriptions.FromJson(JsonElement.Parse(reply.Output.Span)).Table.Or(table));
+        }
+
+        return CommandDescriptions.Answer(target.Type == "mon" ? CommandCatalog.Monitor.Table.Or(table) : table);
+    }
+}

@@ -1,0 +1,18 @@
+using System.Collections.Immutable;
+using MgrPlatform.Modules.Settings;
+
+namespace MgrPlatform.Manager.Sidecar;
+
+/// <summary>The options of a module host that runs as a client of the cluster.</summary>
+/// <param name="StoreDirectory">Null for a single command: nothing is stored, and no schedule runs.</param>
+public sealed record SidecarOptions(ModuleHostOptions Host, string? StoreDirectory)
+{
+    /// <summary>What modules get as the manager's name.</summary>
+    public const string ManagerId = "sidecar";
+
+    /// <summary>The modules that a new store enables.</summary>
+    public ImmutableList<string> InitialModules { get; init; } = [];
+
+    /// <summary>Modules without a stored mode send their changes.</summary>
+    public bool Acts { get; init; }
+}
