@@ -40,7 +40,7 @@ configure_mgrp() {
     if [ -L "$link" ]; then systemctl --quiet enable "${link##*/}" || true; fi
   done
   # A daemon loads parts of its code on demand, and the files of its version are gone.
-  for unit in $(units_in active mgrp-mon) $(units_in active mgrp-mgr) $(units_in active ceph-mgr); do
+  for unit in $(units_in active mgrp-mon) $(units_in active mgrp-mgr) $(units_in active mgrp-sidecar) $(units_in active ceph-mgr); do
     if runs_mgrp "$unit"; then
       clear_start_limit "$unit"
       control try-restart "$unit"
@@ -64,6 +64,7 @@ restore_ceph_mgr() {
 
 # Before mgrp is removed: Ceph's manager takes the place of each mgrp-mgr@, whose ID, key and directory it shares.
 stop_mgrp() {
+  for unit in $(units_in active,activating mgrp-sidecar); do control stop "$unit"; done
   for unit in $(units_in active,activating mgrp-mgr); do
     successor=ceph-mgr@${unit#*@}
     control stop "$unit"
@@ -84,4 +85,4 @@ stop_mgrp() {
   done
 }
 
-disable_mgrp() { rm -f /etc/systemd/system/*.target.wants/mgrp-m??@*.service; }
+disable_mgrp() { rm -f /etc/systemd/system/*.target.wants/mgrp-m??@*.service /etc/systemd/system/*.target.wants/mgrp-sidecar@*; }

@@ -7,7 +7,7 @@ namespace MgrPlatform.Cli.Tests.Completion;
 public sealed class CompletionVerbTests
 {
     [Theory]
-    [InlineData("", "ceph completion dev help mgr module mon snapshot")]
+    [InlineData("", "ceph completion dev help mgr module mon run sidecar snapshot")]
     [InlineData("mod", "module")]
     [InlineData("module ", "check dev index new pack sdk show sign")]
     [InlineData("module new x --lang ", "csharp dotnet javascript python typescript")]
