@@ -38,11 +38,14 @@ export async function get<T>(path: string): Promise<T> {
   return (await request(path, { signal: AbortSignal.timeout(PATIENCE_MS) })).json();
 }
 
+export function queryOf(values: Values): string {
+  return String(new URLSearchParams(Object.entries(values).flatMap(([name, value]) => [value].flat().map((one) => [name, String(one)]))));
+}
+
 export async function run(prefix: string, values: Values, onlyReads = false): Promise<Answer> {
   const command = { ...values, prefix };
   if (onlyReads) {
-    const query = Object.entries(command).flatMap(([name, value]) => [value].flat().map((one) => [name, String(one)]));
-    return (await request(`cluster/command?${new URLSearchParams(query)}`, {})).json();
+    return (await request(`cluster/command?${queryOf(command)}`, {})).json();
   }
   return (await request('cluster/command', { method: 'POST', body: JSON.stringify(command) })).json();
 }

@@ -1,12 +1,14 @@
 import { render } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { events, get, listen, setKey, type Session } from './api';
-import { SessionContext } from './hooks';
+import { SessionContext, useLive } from './hooks';
+import { linkToPage, type PagesByModule } from './pageModel';
 import { Cluster } from './pages/Cluster';
 import { Commands } from './pages/Commands';
 import { Login } from './pages/Login';
 import { Logs } from './pages/Logs';
 import { Module } from './pages/Module';
+import { ModulePages } from './pages/ModulePages';
 import { Modules } from './pages/Modules';
 import { Osds } from './pages/Osds';
 import { Pools } from './pages/Pools';
@@ -24,8 +26,10 @@ function Shell({ session, onLeave }: { session: Session; onLeave: () => void }) 
   const [hash, setHash] = useState(location.hash);
   const range = useState(Number(sessionStorage.getItem('range')) || DEFAULT_RANGE);
   useEffect(() => sessionStorage.setItem('range', String(range[0])), [range[0]]);
-  const [, asked, name] = /^#(\w+)(?:\/([\w+.-]+))?$/.exec(hash) ?? [];
-  const page = (Object.hasOwn(PAGES, asked) ? asked : 'cluster') as keyof typeof PAGES;
+  const [modulePages] = useLive<PagesByModule>('page', 3, ['changed']);
+  const [, asked, name, tab, query = ''] = /^#(\w+)(?:\/([\w+.-]+))?(?:\/([\w-]+))?(?:\?(.*))?$/.exec(hash) ?? [];
+  const module = asked === 'pages' ? name : undefined;
+  const page = module ? undefined : (Object.hasOwn(PAGES, asked) ? asked : 'cluster') as keyof typeof PAGES;
   useEffect(() => {
     const ending = new AbortController();
     addEventListener('hashchange', () => setHash(location.hash), ending);
@@ -33,12 +37,18 @@ function Shell({ session, onLeave }: { session: Session; onLeave: () => void }) 
     void listen(ending.signal);
     return () => ending.abort();
   }, []);
-  useEffect(() => void (document.title = `${PAGES[page]} · MgrPlatform`), [page]);
+  useEffect(() => void (page && (document.title = `${PAGES[page]} · MgrPlatform`)), [page]);
   return (
     <SessionContext.Provider value={session}>
       <header>
         <b class="brand"><img src="icon.svg" alt="" />MgrPlatform</b>
-        <nav>{Object.entries(PAGES).map(([id, title]) => <a href={`#${id}`} aria-current={id === page && 'page'}>{title}</a>)}</nav>
+        <nav>
+          {Object.entries(PAGES).map(([id, title]) => <a href={`#${id}`} aria-current={id === page && 'page'}>{title}</a>)}
+          {Object.entries(modulePages ?? {}).map(([owner, pages]) => (
+            <a key={owner} class="added" href={linkToPage(owner, pages, 0)} title={`Module ${owner}`}
+              aria-current={owner === module && 'page'}>{pages[0].title}</a>
+          ))}
+        </nav>
         <span class="faint who">{session.name}{session.read_only && ' (read-only)'}</span>
         <button onClick={switchTheme} aria-label="Switch between light and dark theme">◐</button>
         {session.name && <button onClick={onLeave}>Log out</button>}
@@ -51,6 +61,7 @@ function Shell({ session, onLeave }: { session: Session; onLeave: () => void }) 
           {page === 'modules' && (name ? <Module key={name} name={name} /> : <Modules />)}
           {page === 'commands' && <Commands chosen={name?.replaceAll('+', ' ')} />}
           {page === 'logs' && <Logs />}
+          {module && <ModulePages key={module} module={module} id={tab} query={query} all={modulePages} />}
         </RangeContext.Provider>
       </main>
     </SessionContext.Provider>

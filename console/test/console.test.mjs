@@ -147,7 +147,7 @@ test('what users write stays text, in the page and in the line for the shell', a
 });
 
 test("a module's page plots its metrics, shows its table live and runs its schedule", async () => {
-  await go(page, 'modules/greeter');
+  await page.getByRole('navigation').getByRole('link', { name: 'Guest book' }).click();
   const table = page.getByRole('table', { name: 'Guest book' });
   await see(table, MARKUP);
   await dev.ceph('greet', 'ada');
@@ -156,6 +156,8 @@ test("a module's page plots its metrics, shows its table live and runs its sched
   await press(page, 'TIMES');
   await press(page, 'TIMES ▲');
   assert.deepEqual(await table.getByRole('row').nth(1).getByRole('cell').allInnerTexts(), ['ada', '2', '3 KiB', '66.7 %']);
+  assert.equal(await page.locator('main img').count(), 0);
+  await page.getByRole('link', { name: 'Manage module greeter' }).click();
   const plot = page.getByLabel('Metric greetings_total');
   await plot.locator('canvas').waitFor();
   await see(plot, '3 in total');
@@ -163,14 +165,17 @@ test("a module's page plots its metrics, shows its table live and runs its sched
   assert.equal(await page.locator('main img').count(), 0);
   await see(page.getByLabel('Interfaces'), 'GET /api/v2/module/greeter/routes/files/{name}');
   await see(page.getByLabel('Schedules'), 'every 1h');
-  for (const [action, sign] of [['Run', 'The table has no rows.'], ['Pause', /^paused$/], ['Resume', /^waiting$/]]) {
+  for (const [action, sign] of [['Run', /\([\d.]+ m?s\)/], ['Pause', /^paused$/], ['Resume', /^waiting$/]]) {
     await press(page, `${action} tidy`);
     await press(page, `Run module schedule ${action.toLowerCase()}`);
     await see(page, sign);
   }
+  await page.getByLabel('Interfaces').getByRole('link', { name: 'Guest book' }).click();
+  await see(page, 'The table has no rows.');
 });
 
 test("a secret is never shown, and a module's check comes first, with its own advice", async () => {
+  await go(page, 'modules/greeter');
   const seen = [];
   const note = (request) => seen.push(request.url());
   page.on('request', note);
@@ -281,7 +286,7 @@ test('a read-only key sees all pages, on a phone and in the dark, until it is de
   await logIn(page, `guest:${await dev.ceph('auth_key_create', 'guest', '--read-only')}`);
   for (const [hash, sign] of Object.entries({
     cluster: 'placement groups', osds: /^2$/, pools: 'fsdata', modules: 'greeter',
-    logs: 'The logs require a full API key.',
+    logs: 'The logs require a full API key.', 'pages/greeter': 'The table has no rows.',
     'commands/osd+out': 'This command requires a full API key.', 'modules/greeter': 'How often to greet',
   })) {
     await go(page, hash);

@@ -1,10 +1,12 @@
 // 'mgrp dev' and a browser, as a newcomer has them. MGRP is the program; CHROMIUM another browser than Debian's.
+import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
+import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { chromium } from 'playwright-core';
 
@@ -153,3 +155,45 @@ export async function logIn(page, key) {
 export const go = (page, hash) => page.evaluate((to) => void (location.hash = to), hash);
 export const press = (page, name) => page.getByRole('button', { name, exact: true }).click();
 export const see = (place, text) => place.getByText(text).first().waitFor();
+export const section = (page, name) => page.getByRole('region', { name, exact: true });
+
+/** The cells of a table's visible rows, once it has a row. */
+export async function rowsOf(page, name) {
+  const rows = page.getByRole('table', { name, exact: true }).locator('.rows > *');
+  await rows.first().waitFor();
+  return rows.evaluateAll((all) => all.map((row) => [...row.children].map((cell) => cell.textContent)));
+}
+
+/** Fills in a command's form, runs and confirms it, and returns its output. */
+export async function submit(page, prefix, values = {}) {
+  const form = page.getByRole('form', { name: prefix, exact: true });
+  for (const [name, value] of Object.entries(values)) {
+    const field = form.locator(`[name=${name}]`);
+    const type = await field.evaluate((element) => element.type);
+    await (type === 'checkbox' ? field.setChecked(value) : type === 'select-one' ? field.selectOption(value) : field.fill(`${value}`));
+  }
+  await press(form, 'Run');
+  if (await form.locator('.badge').innerText() === 'write') await press(page, `Run ${prefix}`);
+  return form.locator('xpath=following-sibling::*[not(self::dialog)]').innerText();
+}
+
+/** Tests a module's page in a cluster of its own. SCREENSHOT names a file for a picture of the page at the end. */
+export function testPage(module, { dev: options = [], plugins }, check) {
+  test(`the page of ${module}`, async (context) => {
+    const dev = await startDev(...options, ...(plugins ? ['--plugin-path', resolve(import.meta.dirname, '../..', plugins)] : []));
+    context.after(() => dev.stop());
+    await dev.ceph('mgr', 'module', 'enable', module);
+    const browser = await launch();
+    context.after(() => browser.close());
+    const page = await open(browser, dev.address);
+    try {
+      await logIn(page, dev.key);
+      await page.locator(`nav [href="#pages/${module}"]`).click();
+      await check(page, dev, context);
+      await page.getByText('Loading…').or(page.getByRole('alert')).first().waitFor({ state: 'detached' });
+    } finally {
+      if (process.env.SCREENSHOT) await page.screenshot({ path: process.env.SCREENSHOT, fullPage: true });
+      assert.deepEqual(page.troubles, []);
+    }
+  });
+}

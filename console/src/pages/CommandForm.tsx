@@ -1,5 +1,5 @@
 import { useContext, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { run, sentence, type Answer, type Values } from '../api';
+import { events, run, sentence, type Answer, type Values } from '../api';
 import { shellLine } from '../format';
 import { SessionContext } from '../hooks';
 import { AnswerView, VIEWS, type View } from '../parts/AnswerView';
@@ -9,8 +9,11 @@ import { Problem, ShellLine } from '../parts/Notes';
 interface Schema { type: string; format?: string; enum?: string[]; minimum?: number; maximum?: number; items?: Schema }
 interface Argument { name: string; type: string; required: boolean; schema: Schema }
 export interface Command {
-  prefix: string; help: string; perm: string; shell_only: boolean; needs_full_key: boolean; arguments: Argument[]
+  prefix: string; help: string; perm: string; shell_only?: boolean; needs_full_key: boolean; arguments: Argument[]
 }
+
+/** How a module's page shows a form. A fixed argument has no field. */
+interface Embedding { title: string; fixed: Values; initial: Values }
 
 const HIDDEN = '***';
 
@@ -22,28 +25,33 @@ function withoutSecrets(command: Command, values: Values): Values {
   return { ...values, ...Object.fromEntries(secrets.map(({ name }) => [name, HIDDEN])) };
 }
 
-function Field({ argument }: { argument: Argument }) {
+interface FieldProps { argument: Argument; initial?: Values[string]; marksOptional?: boolean }
+
+export function Field({ argument, initial = '', marksOptional = true }: FieldProps) {
+  const text = [initial].flat().join(' ');
   const { name, type, required, schema } = argument;
   if (schema.type === 'boolean') {
-    return <label class="tick"><input type="checkbox" name={name} />{name}</label>;
+    return <label class="tick"><input type="checkbox" name={name} defaultChecked={text === 'true'} />{name}</label>;
   }
   const hint = schema.items ? `${schema.items.enum?.join(' ') ?? 'values separated by spaces'}` : type.replace('Ceph', '').toLowerCase();
   const kind = isSecret(argument) ? 'password' : ['integer', 'number'].includes(schema.type) ? 'number' : 'text';
   return (
     <label>
-      <span>{name}{required || <small class="faint"> optional</small>}</span>
+      <span>{name}{!required && marksOptional && <small class="faint"> optional</small>}</span>
       {schema.enum
-        ? <select name={name} required={required}>{['', ...schema.enum].map((choice) => <option>{choice}</option>)}</select>
-        : <input name={name} required={required} placeholder={hint} type={kind}
+        ? <select name={name} required={required}>
+          {['', ...schema.enum].map((choice) => <option selected={choice === text}>{choice}</option>)}
+        </select>
+        : <input name={name} required={required} placeholder={hint} type={kind} defaultValue={text}
           min={schema.minimum} max={schema.maximum} step={schema.type === 'number' ? 'any' : 1} autocomplete="off" />}
     </label>
   );
 }
 
-function valuesOf(form: HTMLFormElement, command: Command): Values {
+export function valuesOf(form: HTMLFormElement, fields: Argument[]): Values {
   const typed = new FormData(form);
   const values: Values = typed.get('inbuf') ? { inbuf: String(typed.get('inbuf')) } : {};
-  for (const { name, required, schema } of command.arguments) {
+  for (const { name, required, schema } of fields) {
     const text = String(typed.get(name) ?? '');
     if (text || (required && schema.type === 'boolean')) {
       values[name] = schema.type === 'boolean' ? text !== '' : schema.items ? text.trim().split(/\s+/) : text;
@@ -53,17 +61,18 @@ function valuesOf(form: HTMLFormElement, command: Command): Values {
 }
 
 /** What is required goes by position; the rest by name, for one before it may be left out. */
-function lineOf(command: Command, values: Values): string {
+export function lineOf(command: Command, values: Values): string {
   const words = command.arguments.flatMap(({ name, required, schema }) => {
     const value = values[name] ?? (required ? name.toUpperCase() : []);
     const option = `--${name.replaceAll('_', '-')}`;
     const isPlain = required || schema.items || schema.enum;
-    return value === true && !required ? [option] : [value].flat().map((one) => (isPlain ? `${one}` : `${option}=${one}`));
+    const isFlag = schema.type === 'boolean' && !required && String(value) === 'true';
+    return isFlag ? [option] : [value].flat().map((one) => (isPlain ? `${one}` : `${option}=${one}`));
   });
   return shellLine(['ceph', ...command.prefix.split(' '), ...words, ...(values.inbuf ? ['-i', 'FILE'] : [])]);
 }
 
-export function CommandForm({ command }: { command: Command }) {
+export function CommandForm({ command, embedding }: { command: Command; embedding?: Embedding }) {
   const form = useRef<HTMLFormElement>(null);
   const [values, setValues] = useState<Values>({});
   const [view, setView] = useState<View>('Text');
@@ -75,17 +84,24 @@ export function CommandForm({ command }: { command: Command }) {
     : isReadOnly && command.needs_full_key ? 'This command requires a full API key.' : '';
   const shown = withoutSecrets(command, values);
   const line = lineOf(command, shown);
-  const read = (fields: HTMLFormElement) => setValues(valuesOf(fields, command));
+  const { title, fixed = {}, initial = {} }: Partial<Embedding> = embedding ?? {};
+  const fields = command.arguments.filter(({ name }) => name !== 'format' && !Object.hasOwn(fixed, name));
+  const read = (element: HTMLFormElement) => setValues({ ...valuesOf(element, fields), ...fixed });
   useLayoutEffect(() => {
     read(form.current!);
-    form.current!.querySelector<HTMLElement>('input, select, .main')?.focus();
-  }, []);
+    if (!embedding) {
+      form.current!.querySelector<HTMLElement>('input, select, .main')?.focus();
+    }
+  }, [JSON.stringify(fields)]);
 
   async function send(wanted: View) {
     setOutcome({ isRunning: true });
     const fitsInUrl = onlyReads && !command.arguments.some(isSecret);
     setOutcome(await run(command.prefix, { ...values, format: wanted === 'Text' ? 'plain' : 'json' }, fitsInUrl)
       .then((answer) => ({ answer }), (error) => ({ failure: sentence(error) })));
+    if (!onlyReads) {
+      events.dispatchEvent(new Event('changed'));
+    }
   }
   function show(wanted: View) {
     setView(wanted);
@@ -99,16 +115,20 @@ export function CommandForm({ command }: { command: Command }) {
   }
   return (
     <div class="stack">
-      <form ref={form} class="card" onInput={(event) => read(event.currentTarget)} onSubmit={submit}>
-        <h2>{command.prefix} <span class={`badge ${onlyReads ? 'good' : 'warn'}`}>{onlyReads ? 'read' : 'write'}</span></h2>
+      <form ref={form} class="card" aria-label={command.prefix} onInput={(event) => read(event.currentTarget)} onSubmit={submit}>
+        <h2>{title || command.prefix} <span class={`badge ${onlyReads ? 'good' : 'warn'}`}>{onlyReads ? 'read' : 'write'}</span></h2>
         <p class="faint">{command.help}</p>
-        <div class="fields">{command.arguments.filter(({ name }) => name !== 'format').map((one) => <Field argument={one} />)}</div>
-        {onlyReads || <details><summary>Input data (ceph -i)</summary><textarea name="inbuf" aria-label="Input" rows={5} /></details>}
+        <div class="fields">{fields.map((one) => <Field key={one.name} argument={one} initial={initial[one.name]} />)}</div>
+        {!onlyReads && !embedding && (
+          <details><summary>Input data (ceph -i)</summary><textarea name="inbuf" aria-label="Input" rows={5} /></details>
+        )}
         <ShellLine line={line} />
         <div class="bar">
           <button class="main" disabled={obstacle !== ''}>{outcome.isRunning ? 'Running…' : 'Run'}</button>
           <span class="faint grow">{obstacle}</span>
-          {VIEWS.map((name) => <button type="button" aria-pressed={name === view} onClick={() => show(name)}>{name}</button>)}
+          {!embedding && VIEWS.map((name) => (
+            <button type="button" aria-pressed={name === view} onClick={() => show(name)}>{name}</button>
+          ))}
         </div>
       </form>
       <Problem text={outcome.failure} />

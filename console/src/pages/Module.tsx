@@ -1,16 +1,15 @@
 import { useContext, useRef, useState } from 'preact/hooks';
-import { events, get, run, sentence, type History } from '../api';
-import { shellLine } from '../format';
+import { get, type History } from '../api';
 import { SessionContext, useLive, useRepeat } from '../hooks';
-import { Confirm, type Change } from '../parts/Confirm';
+import { useChange } from '../parts/Confirm';
 import { LogLines, type LogLine } from '../parts/LogLines';
 import { Problem } from '../parts/Notes';
 import { Spark } from '../parts/Plot';
 import { TimeRange, useHistory } from '../parts/TimeRange';
 import { ModuleActions } from './ModuleActions';
 import { ModuleInterfaces, type Interfaces } from './ModuleInterfaces';
+import { ModuleJobs } from './ModuleJobs';
 import { ModuleMetrics } from './ModuleMetrics';
-import { ModulePage, type Page } from './ModulePages';
 import { FIGURES, State, valueOf, type ModuleStatus } from './Modules';
 import { ModuleSchedules } from './ModuleSchedules';
 import { ModuleTrust, type ModuleInfo } from './ModuleTrust';
@@ -40,28 +39,15 @@ function Log({ module }: { module: string }) {
 
 export function Module({ name }: { name: string }) {
   const [modules, problem] = useLive<ModuleStatus[]>('module', 2, ['changed']);
-  const [info] = useLive<ModuleInfo & Interfaces & { pages: Page[] }>(`module/${name}`, 5, ['changed']);
+  const [info] = useLive<ModuleInfo & Interfaces>(`module/${name}`, 5, ['changed']);
   const [history, range] = useHistory<History>(`module/${name}/history`);
-  const [change, setChange] = useState<Change>();
-  const [outcome, setOutcome] = useState<{ said?: string; failure?: string }>({});
+  const [ask, dialog] = useChange();
   const { read_only: isReadOnly } = useContext(SessionContext);
   const module = modules?.find((one) => one.name === name);
   if (!module) {
     return <Problem text={problem || (modules && `Module ${name} was not found.`)} />;
   }
 
-  function ask(prefix: string, values: Record<string, string> = { module: name }) {
-    setChange({ prefix, values, line: shellLine(['ceph', ...prefix.split(' '), ...Object.values(values)]) });
-  }
-  async function carryOut(isMeant: boolean) {
-    setChange(undefined);
-    if (isMeant && change) {
-      setOutcome({ said: `${change.prefix}…` });
-      setOutcome(await run(change.prefix, change.values).then(
-        ({ stdout, stderr }) => ({ said: stdout || stderr || `Done: ${change.line}` }), (error) => ({ failure: sentence(error) })));
-      events.dispatchEvent(new Event('changed'));
-    }
-  }
   const previous = info?.package?.previous_version;
   const rollback = previous ? { [`Roll back to ${previous}`]: 'module rollback' } : {};
   const actions = module.state === 'disabled'
@@ -72,7 +58,9 @@ export function Module({ name }: { name: string }) {
       <div class="bar">
         <h1>{name}</h1><State module={module} /><span class="faint grow">{module.language} {module.version}</span>
         <TimeRange />
-        {Object.entries(actions).map(([title, prefix]) => <button disabled={isReadOnly} onClick={() => ask(prefix)}>{title}</button>)}
+        {Object.entries(actions).map(([title, prefix]) => (
+          <button disabled={isReadOnly} onClick={() => ask(prefix, { module: name })}>{title}</button>
+        ))}
       </div>
       {info?.description && <p>{info.description}</p>}
       <Problem text={problem || module.reload_problem || module.reason} />
@@ -87,7 +75,7 @@ export function Module({ name }: { name: string }) {
           </section>
         ))}
       </div>
-      {module.state !== 'disabled' && info?.pages.map((page) => <ModulePage key={page.command} page={page} />)}
+      <ModuleJobs module={name} />
       <ModuleMetrics module={name} />
       <ModuleSchedules module={name} onChange={ask} />
       {info && <ModuleInterfaces module={name} info={info} />}
@@ -97,8 +85,7 @@ export function Module({ name }: { name: string }) {
       <ModuleActions module={name} isReadOnly={isReadOnly} />
       <section class="card"><h2>Log</h2><Log module={name} /></section>
       <Options module={name} onChange={ask} />
-      <div class="toast"><Problem text={outcome.failure} />{outcome.said && <p class="note good" role="status">{outcome.said}</p>}</div>
-      {change && <Confirm change={change} onAnswer={carryOut} />}
+      {dialog}
     </div>
   );
 }

@@ -1,9 +1,11 @@
 import type { ComponentChildren } from 'preact';
+import { linkToPage, type Page } from '../pageModel';
 import { linkTo } from './Commands';
 
 /** The parts of a module's details that tell how it is used. */
 export interface Interfaces {
   address?: string;
+  pages?: Page[];
   commands?: { cmd: string; desc: string }[];
   routes?: { method: string; path: string; desc: string; perm: string }[];
 }
@@ -21,15 +23,17 @@ function List({ title, children }: { title: string; children: ComponentChildren[
   );
 }
 
-export function ModuleInterfaces({ module, info: { address, commands = [], routes = [] } }: { module: string; info: Interfaces }) {
+export function ModuleInterfaces({ module, info }: { module: string; info: Interfaces }) {
+  const { address, pages = [], commands = [], routes = [] } = info;
   const root = new URL(`../api/v2/module/${module}/routes`, location.href).pathname;
   // A module chooses its address, which could be a javascript: URL.
   const link = address && /^https?:\/\//.test(address) ? <a href={address} target="_blank" rel="noreferrer">{address}</a> : address;
-  return !address && commands.length + routes.length === 0 ? null : (
+  return !address && pages.length + commands.length + routes.length === 0 ? null : (
     <section class="card" aria-label="Interfaces">
       <h2>Interfaces</h2>
       <dl class="facts">
         {address && <><dt>Address</dt><dd><p>{link}</p></dd></>}
+        <List title="Pages">{pages.map(({ title }, index) => <p><a href={linkToPage(module, pages, index)}>{title}</a></p>)}</List>
         <List title="Commands">
           {commands.map(({ cmd, desc }) => <p><a href={linkTo(prefixOf(cmd))}>{prefixOf(cmd)}</a> <span class="faint">{desc}</span></p>)}
         </List>

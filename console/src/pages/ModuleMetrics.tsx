@@ -1,4 +1,5 @@
 import { bytes, count, duration, number, percent, type Format } from '../format';
+import { Problem } from '../parts/Notes';
 import { Plot, type Line } from '../parts/Plot';
 import { useHistory } from '../parts/TimeRange';
 
@@ -72,5 +73,17 @@ export function ModuleMetrics({ module }: { module: string }) {
   const [metrics = [], range] = useHistory<Metric[]>(`module/${module}/metric`, 5);
   return metrics.length === 0 ? null : (
     <div class="plots">{metrics.map((metric) => <MetricPlot key={metric.name} metric={metric} range={range} />)}</div>
+  );
+}
+
+export function NamedMetric({ module, name, title }: { module: string; name: string; title: string }) {
+  const [metrics, range, problem] = useHistory<Metric[]>(`module/${module}/metric`, 5);
+  const metric = metrics?.find((one) => one.name === name);
+  return metric && !problem ? <MetricPlot metric={{ ...metric, help: title || metric.help }} range={range} /> : (
+    <section class="card">
+      <h2>{title || name}</h2>
+      <Problem text={problem} />
+      {!problem && <p class="faint">{metrics ? `The module reports no metric named '${name}'.` : 'Loading…'}</p>}
+    </section>
   );
 }

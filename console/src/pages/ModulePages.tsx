@@ -1,32 +1,103 @@
-import { useState } from 'preact/hooks';
-import { run, type Answer } from '../api';
-import { useRepeat } from '../hooks';
-import { HintedTable, isTable } from '../parts/HintedTable';
+import { useEffect } from 'preact/hooks';
+import { queryOf, type Values } from '../api';
+import { useLive } from '../hooks';
+import { inputsOf, linkToPage, pageId, type Page, type PagesByModule, type Section } from '../pageModel';
 import { Problem } from '../parts/Notes';
-import { linkTo } from './Commands';
+import { TimeRange } from '../parts/TimeRange';
+import { CommandForm, Field, valuesOf, type Command } from './CommandForm';
+import { ModuleJobs } from './ModuleJobs';
+import { NamedMetric } from './ModuleMetrics';
+import { State, type ModuleStatus } from './Modules';
+import { callOf, OutputSection, useOutputs } from './PageOutput';
 
-/** An entry of "pages" in a module's manifest. */
-export interface Page { title: string; command: string; refresh_s?: number }
+interface Props { module: string; page: Page; commands: Command[]; inputs: Values }
 
-const DEFAULT_REFRESH_SECONDS = 10;
-const LONGEST_TEXT = 100_000;
-
-export function ModulePage({ page: { title, command, refresh_s: refresh } }: { page: Page }) {
-  const [answer, setAnswer] = useState<Answer>();
-  const seconds = Math.max(1, refresh ?? DEFAULT_REFRESH_SECONDS);
-  const read = async () => setAnswer(await run(command, { format: 'table-json' }, true));
-  const problem = useRepeat(command, read, seconds, ['changed']);
+function Inputs({ page, commands, inputs }: Props) {
+  const declared = commands.flatMap((command) => command.arguments);
+  // The sections that require an input say so. The others are shown without it.
+  const fields = page.inputs.flatMap((input) => declared.find(({ name }) => name === input) ?? [])
+    .map((argument) => ({ ...argument, required: false }));
+  function apply(event: SubmitEvent) {
+    event.preventDefault();
+    const query = queryOf(valuesOf(event.currentTarget as HTMLFormElement, fields));
+    location.hash = location.hash.split('?')[0] + (query && `?${query}`);
+  }
   return (
-    <section class="card">
-      <h2>{title} <small class="faint"><a href={linkTo(command)}>ceph {command}</a>, every {seconds} s</small></h2>
-      <Problem text={problem} />
-      {answer && (
-        <div class={problem && 'stale'}>
-          {isTable(answer.output)
-            ? <HintedTable label={title} table={answer.output} />
-            : <pre>{(answer.stdout || answer.stderr).slice(0, LONGEST_TEXT)}</pre>}
+    <form class="card inputs" aria-label="Inputs" onSubmit={apply}>
+      {fields.map((argument) => <Field argument={argument} initial={inputs[argument.name]} marksOptional={false} />)}
+      <button class="main">Show</button>
+    </form>
+  );
+}
+
+function Sections(props: Props) {
+  const { module, page, commands, inputs } = props;
+  const commandOf = (section: Section) => commands.find(({ prefix }) => prefix === section.command);
+  const calls = page.sections.map((section) => {
+    const command = commandOf(section);
+    return command && section.view !== 'form' ? callOf(command, { ...inputs, ...section.args }) : undefined;
+  });
+  const outputs = useOutputs(calls.flatMap((call) => (call?.missing.length === 0 ? call : [])), page.refresh_s);
+
+  function show(section: Section, index: number) {
+    const [command, call] = [commandOf(section), calls[index]];
+    if (section.view === 'jobs') {
+      return <ModuleJobs module={module} title={section.title} showsEmpty />;
+    }
+    if (section.view === 'metric') {
+      return <NamedMetric module={module} name={section.metric} title={section.title} />;
+    }
+    if (!command) {
+      return <Problem text={`The command '${section.command}' is not available.`} />;
+    }
+    return section.view === 'form'
+      ? <CommandForm command={command} embedding={{ title: section.title, fixed: section.args, initial: inputs }} />
+      : <OutputSection section={section} view={section.view} call={call!} output={outputs.get(call!.line)} />;
+  }
+  return (
+    <>
+      {page.inputs.length > 0 && <Inputs {...props} />}
+      <div class="sections">{page.sections.map((section, index) => <div data-view={section.view}>{show(section, index)}</div>)}</div>
+    </>
+  );
+}
+
+function PageBody({ module, page, query }: { module: string; page: Page; query: string }) {
+  const [all, problem] = useLive<Command[]>('command', 10);
+  const commands = all?.filter(({ prefix }) => page.sections.some(({ command }) => command === prefix));
+  // The key discards the output and the form values of other inputs.
+  return commands
+    ? <Sections key={query} module={module} page={page} commands={commands} inputs={inputsOf(page, query)} />
+    : <Problem text={problem} />;
+}
+
+/** The pages that a module declares, as tabs. */
+export function ModulePages({ module, id, query, all }: { module: string; id?: string; query: string; all?: PagesByModule }) {
+  const [modules, problem] = useLive<ModuleStatus[]>('module', 2, ['changed']);
+  const status = modules?.find(({ name }) => name === module);
+  const pages = all && Object.hasOwn(all, module) ? all[module] : [];
+  const page = pages.find((_page, index) => !id || pageId(pages, index) === id);
+  const title = page?.title ?? module;
+  useEffect(() => void (document.title = `${title} · MgrPlatform`), [title]);
+  return (
+    <div class="stack">
+      <div class="bar">
+        <h1>{title}</h1>
+        {status && status.state !== 'running' && <State module={status} />}
+        <span class="grow" />
+        <a href={`#modules/${module}`}>Manage module {module}</a>
+        {page?.sections.some(({ view }) => view === 'metric') && <TimeRange />}
+      </div>
+      {pages.length > 1 && (
+        <div class="tabs">
+          {pages.map((one, index) => <a href={linkToPage(module, pages, index)} aria-current={one === page && 'page'}>{one.title}</a>)}
         </div>
       )}
-    </section>
+      <Problem text={problem || status?.reason} />
+      {status?.mode === 'observe' && <p class="note warn">The module is in observe mode. Its changes are recorded and not sent.</p>}
+      {page
+        ? <PageBody key={JSON.stringify(page)} module={module} page={page} query={query} />
+        : all && <p class="note">Module {module} is not running, or has no such page.</p>}
+    </div>
   );
 }

@@ -1,13 +1,12 @@
 import { useContext } from 'preact/hooks';
 import { dateTime, duration } from '../format';
 import { SessionContext, useLive } from '../hooks';
+import type { Ask } from '../parts/Confirm';
 
 interface Schedule {
   name: string; desc: string; schedule: string; state: string;
   last_run: string | null; last_duration_s: number | null; last_error: string | null; next_run: string | null;
 }
-
-type Ask = (prefix: string, values: Record<string, string>) => void;
 
 const MOODS: Record<string, string> = { waiting: 'good', running: 'info', paused: 'warn', failing: 'bad' };
 

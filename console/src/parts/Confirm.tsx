@@ -1,9 +1,11 @@
-import { useLayoutEffect, useRef } from 'preact/hooks';
-import type { Values } from '../api';
+import type { ComponentChildren } from 'preact';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { events, run, sentence, type Values } from '../api';
 import { consequenceOf } from '../consequences';
-import { ShellLine } from './Notes';
+import { shellLine } from '../format';
+import { Problem, ShellLine } from './Notes';
 
-export interface Change { prefix: string; values: Values; line: string; help?: string }
+interface Change { prefix: string; values: Values; line: string; help?: string }
 
 /** Asks before a change. The focus is on Cancel: Enter, pressed twice, changes nothing. */
 export function Confirm({ change, onAnswer }: { change: Change; onAnswer: (isMeant: boolean) => void }) {
@@ -26,4 +28,32 @@ export function Confirm({ change, onAnswer }: { change: Change; onAnswer: (isMea
       </div>
     </dialog>
   );
+}
+
+export type Ask = (prefix: string, values: Record<string, string>) => void;
+
+/** Returns a function that runs a command once it is confirmed, and the elements that show the question and the result. */
+export function useChange(): [Ask, ComponentChildren] {
+  const [change, setChange] = useState<Change>();
+  const [outcome, setOutcome] = useState<{ said?: string; failure?: string }>();
+  function ask(prefix: string, values: Record<string, string>) {
+    setChange({ prefix, values, line: shellLine(['ceph', ...prefix.split(' '), ...Object.values(values)]) });
+  }
+  async function carryOut(isMeant: boolean) {
+    setChange(undefined);
+    if (isMeant && change) {
+      setOutcome({ said: `${change.prefix}…` });
+      setOutcome(await run(change.prefix, change.values).then(
+        ({ stdout, stderr }) => ({ said: stdout || stderr || `Done: ${change.line}` }), (error) => ({ failure: sentence(error) })));
+      events.dispatchEvent(new Event('changed'));
+    }
+  }
+  return [ask, (
+    <>
+      {outcome && (
+        <div class="toast"><Problem text={outcome.failure} />{outcome.said && <p class="note good" role="status">{outcome.said}</p>}</div>
+      )}
+      {change && <Confirm change={change} onAnswer={carryOut} />}
+    </>
+  )];
 }

@@ -19,17 +19,32 @@ const BY_NAME = new Intl.Collator('en', { numeric: true }).compare;
 
 export function isTable(output: unknown): output is Table {
   const { columns, rows } = (output ?? {}) as Partial<Table>;
-  return Array.isArray(columns) && columns.every((column) => typeof column?.key === 'string')
+  return Array.isArray(columns) && columns.length > 0 && columns.every((column) => typeof column?.key === 'string')
     && Array.isArray(rows) && rows.every(Array.isArray);
 }
 
-function textOf(cell: Cell | undefined, { kind = 'text' }: Column): string {
-  const format = Object.hasOwn(FORMATS, kind) ? FORMATS[kind] : undefined;
+export const formatOf = (kind = 'text'): Format | undefined => (Object.hasOwn(FORMATS, kind) ? FORMATS[kind] : undefined);
+export const isNumeric = ({ kind }: Column): boolean => kind !== 'time' && formatOf(kind) !== undefined;
+export const titleOf = ({ key, title }: Column): string => String(title ?? key.toUpperCase());
+
+export interface Series { name: string; column: number; values: (number | null)[] }
+
+/** The numeric columns after the first. They are grouped, because only values of one kind can share an axis. */
+export function seriesByKind({ columns, rows }: Table): { kind: string; series: Series[] }[] {
+  const numeric = [...columns.keys()].filter((index) => index > 0 && isNumeric(columns[index]));
+  const seriesOf = (column: number): Series => (
+    { name: titleOf(columns[column]), column, values: rows.map((row) => (typeof row[column] === 'number' ? row[column] : null)) });
+  const kinds = new Set(numeric.map((index) => columns[index].kind!));
+  return [...kinds].map((kind) => ({ kind, series: numeric.filter((index) => columns[index].kind === kind).map(seriesOf) }));
+}
+
+export function textOf(cell: Cell | undefined, { kind }: Column): string {
+  const format = formatOf(kind);
   return typeof cell === 'number' && format ? format(cell) : String(cell ?? '–');
 }
 
 /** An empty cell is the smallest. */
-function compare(one: Cell, other: Cell): number {
+export function compare(one: Cell, other: Cell): number {
   if (one === null || other === null) {
     return Number(other === null) - Number(one === null);
   }
@@ -41,12 +56,12 @@ export function HintedTable({ label, table: { columns, rows } }: { label: string
   const [order, setOrder] = useState<{ column: number; sign: number }>();
   const sorted = useMemo(
     () => (order ? rows.toSorted((one, other) => order.sign * compare(one[order.column], other[order.column])) : rows), [rows, order]);
-  const titles = columns.map(({ key, title }) => String(title ?? key.toUpperCase()));
+  const titles = columns.map(titleOf);
   const widths = columns.map((column, index) => {
     const longest = Math.max(titles[index].length + 3, ...rows.slice(0, 200).map((row) => textOf(row[index], column).length));
     return `minmax(${8.5 * Math.min(40, longest)}px, 1fr)`;
   });
-  const alignment = (column: Column) => (['text', 'time', undefined].includes(column.kind) ? '' : 'right');
+  const alignment = (column: Column) => (isNumeric(column) ? 'right' : '');
   const sortBy = (column: number) => setOrder({ column, sign: order?.column === column ? -order.sign : 1 });
   const heads = columns.map((column, index) => (
     <button class={`sort ${alignment(column)}`} onClick={() => sortBy(index)}>

@@ -3,7 +3,7 @@ import uPlot from 'uplot';
 import type { Format } from '../format';
 import { useWidth } from '../hooks';
 
-const COLOURS = ['#2f7de1', '#e08a1e', '#a259d9', '#17a2b8', '#d9534f', '#8a8f2a', '#d65fa6', '#7d8794'];
+export const COLOURS = ['#2f7de1', '#e08a1e', '#a259d9', '#17a2b8', '#d9534f', '#8a8f2a', '#d65fa6', '#7d8794'];
 
 /** Shades of the badges' colours, for series that have a badge next to the plot. */
 const SHADES = {

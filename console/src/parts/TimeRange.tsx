@@ -9,10 +9,11 @@ export const DEFAULT_RANGE = RANGES['15 minutes'];
 /** The length in seconds of the time axis that all plots share. */
 export const RangeContext = createContext<[number, (seconds: number) => void]>([DEFAULT_RANGE, () => {}]);
 
-/** The samples of a history route for the selected range, and that range. */
-export function useHistory<T>(path: string, refreshSeconds = 10): [T | undefined, number] {
+/** The samples of a history route for the selected range, that range, and the last failure. */
+export function useHistory<T>(path: string, refreshSeconds = 10): [T | undefined, number, string] {
   const [range] = useContext(RangeContext);
-  return [useLive<T>(`${path}?seconds=${range}`, refreshSeconds)[0], range];
+  const [samples, problem] = useLive<T>(`${path}?seconds=${range}`, refreshSeconds);
+  return [samples, range, problem];
 }
 
 export function TimeRange() {

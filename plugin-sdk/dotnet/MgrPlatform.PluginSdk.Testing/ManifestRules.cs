@@ -25,7 +25,7 @@ internal sealed class ManifestRules
             _ => throw new InvalidDataException($"{path}: limits.metric_series must be a whole number, without quotes"),
         };
         PageCommands = Answers.Member(manifest, "pages") is { ValueKind: JsonValueKind.Array } pages
-            ? [.. pages.EnumerateArray().Select(static page => Answers.Text(page, "command") ?? "")]
+            ? [.. pages.EnumerateArray().Where(IsSingleTable).Select(static page => Answers.Text(page, "command") ?? "")]
             : [];
     }
 
@@ -127,6 +127,9 @@ internal sealed class ManifestRules
         var named = key.StartsWith(own, StringComparison.Ordinal) ? key[own.Length..] : key;
         RequireEntry("store", named, $"write the key '{key}'", listed => named.StartsWith(listed, StringComparison.Ordinal));
     }
+
+    private static bool IsSingleTable(JsonElement page) =>
+        Answers.Member(page, "sections") is null && Answers.Member(page, "inputs") is null;
 
     private void RequireEntry(string capability, string entry, string action, Func<string, bool> covers)
     {

@@ -18,6 +18,9 @@ internal sealed class ModuleFeatures(JsonElement document)
         from route in module.Value.Items("routes")
         select new Route(module.Name, route.Text("method"), route.Text("path"), route.Text("desc"), route.Text("perm"));
 
+    public IEnumerable<string> ModulesWithPages =>
+        document.Members().Select(static module => module.Name).Where(module => PagesOf(module).Any()).Order(StringComparer.Ordinal);
+
     public static async Task<ModuleFeatures> ReadAsync(ClusterView cluster, CancellationToken cancellationToken) =>
         new(await cluster.FindAsync(DocumentName, cancellationToken) ?? default);
 

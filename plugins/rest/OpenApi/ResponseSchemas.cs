@@ -50,7 +50,8 @@ internal static class ResponseSchemas
         ["ModuleDetails"] = "name:string version:string description:string state:string mode:string capabilities:object|string "
             + "sandbox:object package:object? limits:object commands:object[] routes:ModuleRoute[] pages:ModulePage[] address:string",
         ["ModuleRoute"] = "method:string path:string desc:string perm:string",
-        ["ModulePage"] = "title:string command:string refresh_s:number",
+        ["ModulePage"] = "title:string command:string refresh_s:number inputs:string[] sections:PageSection[]",
+        ["PageSection"] = "view:string title:string command:string args:string{} columns:string[] metric:string",
         ["ModuleSchedule"] = "module:string name:string desc:string schedule:string state:string last_run:string? "
             + "last_duration_s:number? last_error:string? next_run:string? waiting_for:string?",
         ["ModuleMetric"] = "name:string type:string help:string unit:string series_count:integer time:integer[] series:number?[]{} "
@@ -96,6 +97,7 @@ internal static class ResponseSchemas
         ["/command"] = "Command[]|CommandResult",
         ["/events"] = "string",
         ["/session"] = "Session",
+        ["/page"] = "ModulePage[]{}",
         ["/module"] = "Module[]",
         ["/module/{name}"] = "ModuleDetails",
         ["/module/{name}/action"] = "ModuleAction[]",

@@ -19,6 +19,12 @@ internal static class ModuleRoutes
     {
         yield return new RestRoute("GET", Root, "List the modules, as 'module ls' does", async context =>
             await Responses.WriteAsync(context, await cluster.ModulesAsync(context.RequestAborted)));
+        yield return new RestRoute("GET", RouteScope.Root + "/page", "The console pages of the loaded modules, by module", async context =>
+        {
+            var features = await ModuleFeatures.ReadAsync(cluster, context.RequestAborted);
+            var pages = features.ModulesWithPages.Select(module => KeyValuePair.Create(module, (JsonNode?)PagesOf(features, module)));
+            await Responses.WriteAsync(context, new JsonObject(pages));
+        });
         yield return new RestRoute("GET", Root + "/{name}", "A module's 'module info', routes, pages and address", async context =>
         {
             var info = JsonObject.Create(await AskAsync(context, new JsonObject { ["prefix"] = "module info" }))!;
@@ -67,6 +73,9 @@ internal static class ModuleRoutes
         }
     }
 
+    private static JsonArray PagesOf(ModuleFeatures features, string module) =>
+        new([.. features.PagesOf(module).Select(static page => JsonObject.Create(page))]);
+
     private static async Task AddFeaturesAsync(ClusterView cluster, string module, JsonObject info, CancellationToken cancellationToken)
     {
         var features = await ModuleFeatures.ReadAsync(cluster, cancellationToken);
@@ -74,7 +83,7 @@ internal static class ModuleRoutes
         {
             ["method"] = route.Method, ["path"] = route.Path, ["desc"] = route.Description, ["perm"] = route.Permission,
         })]);
-        info["pages"] = new JsonArray([.. features.PagesOf(module).Select(static page => JsonObject.Create(page))]);
+        info["pages"] = PagesOf(features, module);
         info["address"] = (await cluster.FindAsync("mgr_map", cancellationToken) ?? default).At("services").Text(module);
     }
 }

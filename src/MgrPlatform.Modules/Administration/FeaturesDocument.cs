@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Reports;
 using MgrPlatform.Modules.Routes;
@@ -41,6 +42,7 @@ internal sealed class FeaturesDocument(HostEnvironment env, ModuleDirectory modu
         var pages = (manifest?.Pages ?? []).Select(static JsonNode (page) => new JsonObject
         {
             ["title"] = page.Title, ["command"] = page.Command, ["refresh_s"] = page.RefreshSeconds,
+            ["inputs"] = List(page.Inputs), ["sections"] = new JsonArray([.. page.Sections.Select(Describe)]),
         });
         var secrets = declarations.Commands.Where(static command => !command.SecretNames.IsEmpty)
             .DistinctBy(static command => command.Prefix)
@@ -51,11 +53,21 @@ internal sealed class FeaturesDocument(HostEnvironment env, ModuleDirectory modu
         {
             ["description"] = manifest?.Description ?? "",
             ["routes"] = isEnabled ? new JsonArray([.. routes]) : [],
-            ["pages"] = isEnabled && agent.Loaded is not null ? new JsonArray([.. pages]) : [],
+            ["pages"] = isEnabled && agent.Loaded is not null && declarations.CanRun ? new JsonArray([.. pages]) : [],
             ["secret_args"] = new JsonObject(secrets),
             ["health"] = new JsonObject(health),
         };
     }
+
+    private static JsonObject Describe(PageSection section) => new()
+    {
+        ["view"] = section.View,
+        ["title"] = section.Title,
+        ["command"] = section.Command,
+        ["args"] = new JsonObject(section.Arguments.Select(static argument => Member(argument.Key, argument.Value))),
+        ["columns"] = List(section.Columns),
+        ["metric"] = section.Metric,
+    };
 
     private static JsonArray List(IEnumerable<string> names) => new([.. names.Select(static name => (JsonNode)name)]);
 

@@ -8,12 +8,25 @@ namespace MgrPlatform.Integration.Tests.Bundled;
 /// <summary><c>console/test</c>, in a real browser.</summary>
 public sealed class ConsoleTests
 {
+    private const string MainFile = "console.test.mjs";
+
+    public static TheoryData<string> PageFiles => new(
+        new DirectoryInfo(RepositoryFolder.File("console/test")).GetFiles("*.test.mjs").Select(static file => file.Name)
+            .Where(static name => name != MainFile));
+
     [Fact]
-    public async Task A_newcomer_works_with_the_console()
+    public Task A_newcomer_works_with_the_console() => RunAsync(MainFile);
+
+    [Theory]
+    [Trait("matrix", "full")]
+    [MemberData(nameof(PageFiles))]
+    public Task The_page_of_a_module_works(string file) => RunAsync(file);
+
+    private static async Task RunAsync(string file)
     {
         OfficialCeph.Need(Environment.GetEnvironmentVariable("CHROMIUM") ?? "/usr/bin/chromium", "chromium");
         OfficialCeph.Need(RepositoryFolder.File("console/node_modules"), "npm and node 20.19");
-        var node = new ProcessStartInfo("node", ["--test-reporter=tap", RepositoryFolder.File("console/test/console.test.mjs")]);
+        var node = new ProcessStartInfo("node", ["--test-reporter=tap", RepositoryFolder.File($"console/test/{file}")]);
         node.Environment["MGRP"] = Mgrp.Program;
 
         var run = await ToolRun.RunAsync(node, TimeSpan.FromMinutes(9), TestContext.Current.CancellationToken);

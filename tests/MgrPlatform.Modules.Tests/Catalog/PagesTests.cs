@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Catalog;
 
@@ -11,6 +12,15 @@ public sealed class PagesTests
     [InlineData("""[{"command": "a"}]""", "pages[0].title: must be a string")]
     [InlineData("""[{"title": "A", "command": "a", "refresh_s": 0}]""", "pages[0].refresh_s: must be a whole number from 1")]
     [InlineData("""[{"title": "A", "command": "a", "refresh": 5}]""", "pages[0].refresh: unknown field")]
+    [InlineData("""[{"title": "A", "command": "a", "sections": [{"view": "jobs"}]}]""", "pages[0].command: cannot be combined")]
+    [InlineData("""[{"title": "A", "command": "a", "inputs": "host"}]""", "pages[0].inputs: must be a list")]
+    [InlineData("""[{"title": "A", "sections": []}]""", "pages[0].sections: must be a list of 1 to 16")]
+    [InlineData("""[{"title": "A", "sections": [{"view": "pie"}]}]""", "pages[0].sections[0].view: must be one of table, list")]
+    [InlineData("""[{"title": "A", "sections": [{"view": "bars"}]}]""", "pages[0].sections[0].command: must be a string")]
+    [InlineData("""[{"title": "A", "sections": [{"view": "metric"}]}]""", "pages[0].sections[0].metric: must be a string")]
+    [InlineData("""[{"title": "A", "sections": [{"view": "jobs", "command": "a"}]}]""", "pages[0].sections[0].command: unknown field")]
+    [InlineData("""[{"title": "A", "sections": [{"command": "a", "args": []}]}]""", "pages[0].sections[0].args: must be an object")]
+    [InlineData("""[{"title": "A", "sections": [{"command": "a", "args": {"n": null}}]}]""", "pages[0].sections[0].args.n: must be")]
     public void A_bad_page_is_named(string pages, string problem)
     {
         var (_, problems) = ManifestReader.Read(Encoding.UTF8.GetBytes($$"""{"name": "a", "language": "python", "pages": {{pages}}}"""));
@@ -22,11 +32,33 @@ public sealed class PagesTests
     [InlineData("a show name=n,type=CephInt,req=false", "r", null)]
     [InlineData("a list", "r", "which the module does not declare")]
     [InlineData("a show", "rw", "a page can show only a command with 'r'")]
-    [InlineData("a show name=n,type=CephInt", "r", "requires the argument 'n'; make it optional")]
+    [InlineData("a show name=n,type=CephInt", "r", "requires the argument 'n'; make it optional, or add it to 'inputs' or 'args'")]
     public void A_page_shows_a_read_only_command_of_its_own_module(string signature, string permission, string? problem)
     {
         var mismatch = PagesReader.FindMismatch([new PluginPage("A", "a show", 10)], [new CommandDeclaration(signature, "", permission)]);
 
+        Assert.Equal(problem, mismatch?[^(problem?.Length ?? 0)..]);
+    }
+
+    [Theory]
+    [InlineData("[]", """{"view": "form", "command": "a start"}""", null)]
+    [InlineData("[]", """{"view": "bars", "command": "a plan", "args": {"n": 3}}""", null)]
+    [InlineData("""["n"]""", """{"command": "a plan"}""", null)]
+    [InlineData("[]", """{"view": "form", "command": "osd purge"}""", "which the module does not declare")]
+    [InlineData("[]", """{"view": "tiles", "command": "a start"}""", "a page can show only a command with 'r'")]
+    [InlineData("[]", """{"view": "form", "command": "a start", "args": {"prefix": "osd purge"}}""", "has no argument 'prefix'")]
+    [InlineData("""["pin"]""", """{"view": "form", "command": "a start"}""", "appear in URLs, so ask for it in a form")]
+    [InlineData("""["n"]""", """{"view": "jobs"}""", "the input 'n', which is not an argument of any of its commands")]
+    public void Sections_and_inputs_must_fit_the_declared_commands(string inputs, string section, string? problem)
+    {
+        var problems = new List<string>();
+        var json = JsonElement.Parse($$"""[{"title": "A", "inputs": {{inputs}}, "sections": [{{section}}]}]""");
+        var plan = new CommandDeclaration("a plan name=n,type=CephInt", "", "r");
+        var start = new CommandDeclaration("a start name=pin,type=CephString", "", "rw") { SecretNames = ["pin"] };
+
+        var mismatch = PagesReader.FindMismatch(new PagesReader(problems).Read(json), [plan, start]);
+
+        Assert.Empty(problems);
         Assert.Equal(problem, mismatch?[^(problem?.Length ?? 0)..]);
     }
 }

@@ -1,0 +1,136 @@
+import { useMemo, useState } from 'preact/hooks';
+import { count, type Format } from '../format';
+import { useWidth } from '../hooks';
+import { compare, formatOf, isNumeric, seriesByKind, textOf, titleOf, type Series, type Table } from './HintedTable';
+import { COLOURS } from './Plot';
+
+// In pixels.
+const LEFT = 64, TOP = 8, BOTTOM = 22, HEIGHT = 140, MIN_GROUPED_BAR = 5, MAX_BAR = 48, CHARACTER = 7;
+const MAX_LABEL_LENGTH = 20;
+
+interface PanelProps {
+  labels: string[];
+  series: Series[];
+  marks: number[];
+  format: Format;
+  width: number;
+  selected?: number;
+  onSelect: (row?: number) => void;
+}
+
+const knownOf = ({ values }: Series) => values.filter((value) => value !== null);
+const least = (values: number[]) => values.reduce((one, other) => Math.min(one, other));
+const most = (values: number[]) => values.reduce((one, other) => Math.max(one, other));
+const colourOf = ({ column }: Series) => COLOURS[(column - 1) % COLOURS.length];
+
+/** Round values for the axis, which include zero and enclose all bars. */
+function marksOf(series: Series[], kind: string): number[] {
+  const values = [0, ...series.flatMap(knownOf)];
+  const [low, high] = [least(values), most(values)];
+  const wanted = high / 5 - low / 5 || 1;
+  const unit = kind === 'bytes' ? 1024 ** Math.max(0, Math.floor(Math.log2(wanted) / 10)) : 1;
+  const power = unit * 10 ** Math.floor(Math.log10(wanted / unit));
+  const step = power * ([1, 2, 5].find((factor) => factor * power >= wanted) ?? 10);
+  const first = Math.floor(low / step);
+  return Array.from({ length: Math.max(1, Math.ceil(high / step) - first) + 1 }, (_, index) => (first + index) * step);
+}
+
+function summaryOf(series: Series, format: Format): string {
+  const known = knownOf(series);
+  const unknown = series.values.length - known.length;
+  const range = known.length > 0 ? [`${format(least(known))} to ${format(most(known))}`] : [];
+  return [...range, ...(unknown > 0 ? [`${count(unknown)} unknown (grey)`] : [])].join(', ');
+}
+
+function Panel({ labels, series, marks, format, width, selected, onSelect }: PanelProps) {
+  const slot = (width - LEFT) / labels.length;
+  // At least a pixel, so that one outlier among thousands of bars stays visible.
+  const bar = slot < 3 ? Math.max(1, slot) : Math.min(MAX_BAR, 0.8 * slot / series.length);
+  const middleOf = (row: number) => LEFT + (row + 0.5) * slot;
+  const y = (value: number) => TOP + HEIGHT * (marks.at(-1)! - value) / (marks.at(-1)! - marks[0]);
+  const paths = useMemo(() => series.map(({ values }, position) => {
+    const offset = (position - series.length / 2) * bar;
+    const box = (row: number, from: number, to: number) => `M${middleOf(row) + offset} ${from}V${to}h${bar}V${from}z`;
+    return {
+      known: values.map((value, row) => (value === null ? '' : box(row, y(0), y(value)))).join(''),
+      unknown: values.map((value, row) => (value === null ? box(row, TOP, TOP + HEIGHT) : '')).join(''),
+    };
+  }), [labels, width]);
+  const labelLength = Math.min(MAX_LABEL_LENGTH, most(labels.map(({ length }) => length)));
+  const stride = Math.ceil((labelLength + 3) * CHARACTER / slot);
+  function point(event: PointerEvent) {
+    const row = Math.floor((event.clientX - (event.currentTarget as Element).getBoundingClientRect().left - LEFT) / slot);
+    onSelect(row >= 0 ? row : undefined);
+  }
+  return (
+    <div>
+      <p class="legend">
+        {series.map((one) => (
+          <span><i style={{ background: colourOf(one) }} /><b>{one.name}</b> <span class="faint">{summaryOf(one, format)}</span></span>
+        ))}
+      </p>
+      <svg height={TOP + HEIGHT + BOTTOM} aria-hidden="true" onPointerMove={point} onPointerLeave={() => onSelect()}>
+        {marks.map((mark) => (
+          <g transform={`translate(${LEFT} ${y(mark)})`}>
+            <line x2={width - LEFT} /><text x={-8} y={4} text-anchor="end">{format(mark)}</text>
+          </g>
+        ))}
+        {paths.map(({ known, unknown }, index) => (
+          <><path class="unknown" d={unknown} /><path fill={colourOf(series[index])} d={known} /></>
+        ))}
+        {labels.flatMap((label, row) => (row % stride !== 0 || middleOf(row) + labelLength * CHARACTER / 2 > width ? [] : (
+          <text x={middleOf(row)} y={TOP + HEIGHT + 16} text-anchor="middle">{label.slice(0, MAX_LABEL_LENGTH)}</text>
+        )))}
+        {selected !== undefined && <rect x={LEFT + selected * slot} y={TOP} width={Math.max(1, slot)} height={HEIGHT} />}
+      </svg>
+    </div>
+  );
+}
+
+/** A bar for each row and numeric column. Series that do not fit side by side get a panel each, with the same scale. */
+export function Bars({ label, table }: { label: string; table: Table }) {
+  const { columns } = table;
+  const [box, width] = useWidth();
+  const [order, setOrder] = useState(0);
+  const [pointed, setPointed] = useState<number>();
+  const { rows, labels, groups } = useMemo(() => {
+    const sorted = order > 0 ? table.rows.toSorted((one, other) => compare(other[order], one[order])) : table.rows;
+    return {
+      rows: sorted,
+      labels: sorted.map(([cell]) => textOf(cell, columns[0])),
+      groups: seriesByKind({ columns, rows: sorted }).map((group) => ({ ...group, marks: marksOf(group.series, group.kind) })),
+    };
+  }, [table, order]);
+  const selected = pointed !== undefined && pointed < rows.length ? pointed : undefined;
+  const details = selected === undefined
+    ? `${count(rows.length)} ${rows.length === 1 ? 'bar' : 'bars'}. Point at one or use the arrow keys to see its values.`
+    : columns.map((column, index) => `${titleOf(column)} ${textOf(rows[selected][index] ?? 'unknown', column)}`).join(' · ');
+  function move(event: KeyboardEvent) {
+    const from = selected ?? -1;
+    const to = { ArrowLeft: from - 1, ArrowRight: from + 1, Home: 0, End: rows.length }[event.key];
+    if (to !== undefined) {
+      event.preventDefault();
+      setPointed(Math.max(0, Math.min(rows.length - 1, to)));
+    }
+  }
+  return (
+    <>
+      <div ref={box} class="bars" role="figure" aria-label={label} tabIndex={0} onKeyDown={move}>
+        {width > LEFT && groups.flatMap(({ kind, series, marks }) => {
+          const fit = rows.length * series.length * MIN_GROUPED_BAR <= width - LEFT;
+          return (fit ? [series] : series.map((one) => [one])).map((shown) => (
+            <Panel labels={labels} series={shown} marks={marks} format={formatOf(kind)!} width={width}
+              selected={selected} onSelect={setPointed} />
+          ));
+        })}
+      </div>
+      <div class="bar">
+        <p class={selected === undefined ? 'grow faint' : 'grow'} aria-live="polite">{details}</p>
+        <select aria-label="Order" onChange={(event) => setOrder(Number(event.currentTarget.value))}>
+          <option value={0}>Default order</option>
+          {columns.map((column, index) => index > 0 && isNumeric(column) && <option value={index}>Sort by {titleOf(column)}</option>)}
+        </select>
+      </div>
+    </>
+  );
+}

@@ -1,0 +1,91 @@
+import { useState } from 'preact/hooks';
+import { count } from '../format';
+import type { TableView } from '../pageModel';
+import { formatOf, isNumeric, seriesByKind, textOf, titleOf, type Table } from './HintedTable';
+import { ShellLine } from './Notes';
+import { Plot } from './Plot';
+
+const BATCH_ROWS = 50;
+const SEVERITIES = { bad: /^(critical|error|high)$/i, warn: /^(warning|medium)$/i, info: /^(info|low)$/i, good: /^ok$/i };
+
+/** The table with those of the named columns that it has, or with all if none is named. */
+export function withColumns(table: Table, keys: string[]): Table {
+  const indexes = keys.map((wanted) => table.columns.findIndex(({ key }) => key === wanted)).filter((index) => index >= 0);
+  const pick = <T,>(items: T[]) => indexes.map((index) => items[index]);
+  return keys.length === 0 ? table : { columns: pick(table.columns), rows: table.rows.map(pick) };
+}
+
+/** Why the view cannot show the table, or nothing. */
+export function problemOf(view: TableView, { columns }: Table, keys: string[]): string {
+  const missing = keys.find((wanted) => !columns.some(({ key }) => key === wanted));
+  if (missing) {
+    return `The page names the column '${missing}', which the command did not return.`;
+  }
+  if (view === 'lines' && columns[0].kind !== 'time') {
+    return `The first column of a time series must have the kind 'time', and '${columns[0].key}' does not.`;
+  }
+  const isChart = view === 'lines' || view === 'bars';
+  return isChart && !columns.slice(1).some(isNumeric) ? 'A chart needs a numeric column after the first column.' : '';
+}
+
+/** The first rows, and a button for more. Rows of different heights do not fit a LongList. */
+function useFirstRows({ rows }: Table) {
+  const [limit, setLimit] = useState(BATCH_ROWS);
+  const more = rows.length > limit && <button onClick={() => setLimit(2 * limit)}>Show more ({count(rows.length - limit)} left)</button>;
+  return [rows.slice(0, limit), more] as const;
+}
+
+export function Tiles({ table }: { table: Table }) {
+  const [rows, more] = useFirstRows(table);
+  return (
+    <div class="stack">
+      {rows.map((row) => (
+        <div class="tiles fitted">
+          {table.columns.map((column, index) => (
+            <div class="card tile">
+              <h3>{titleOf(column)}</h3><b class={isNumeric(column) ? '' : 'prose'}>{textOf(row[index], column)}</b>
+            </div>
+          ))}
+        </div>
+      ))}
+      {more}
+    </div>
+  );
+}
+
+export function List({ label, table }: { label: string; table: Table }) {
+  const [rows, more] = useFirstRows(table);
+  return (
+    <div class="checks" role="list" aria-label={label}>
+      {rows.map((row) => {
+        const cells = table.columns.map((column, index) => ({ column, text: textOf(row[index], column), isKnown: row[index] !== null }));
+        const severity = cells.find(({ column }) => column.key === 'severity');
+        const [heading, ...details] = cells.filter((cell) => cell !== severity);
+        const [mood = ''] = Object.entries(SEVERITIES).find(([, pattern]) => pattern.test(severity?.text ?? '')) ?? [];
+        return (
+          <div class={`entry ${mood}`} role="listitem">
+            <p><b>{heading?.text}</b> {severity && <span class="badge">{severity.text}</span>}</p>
+            <dl class="facts">
+              {details.filter(({ text }) => text).map(({ column, text, isKnown }) => (
+                <><dt>{titleOf(column)}</dt><dd>{column.key === 'fix' && isKnown ? <ShellLine line={text} /> : text}</dd></>
+              ))}
+            </dl>
+          </div>
+        );
+      })}
+      {more}
+    </div>
+  );
+}
+
+export function Lines({ table }: { table: Table }) {
+  const rows = table.rows.filter(([time]) => typeof time === 'number').sort(([one], [other]) => Number(one) - Number(other));
+  const time = rows.map(([seconds]) => Number(seconds));
+  return (
+    <>
+      {seriesByKind({ ...table, rows }).map(({ kind, series }) => (
+        <Plot key={kind} time={time} lines={series} format={formatOf(kind)!} ticks={kind === 'bytes' ? 'bytes' : 'decimal'} />
+      ))}
+    </>
+  );
+}

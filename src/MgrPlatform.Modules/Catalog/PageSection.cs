@@ -1,0 +1,26 @@
+using System.Collections.Immutable;
+
+namespace MgrPlatform.Modules.Catalog;
+
+/// <summary>A table, chart, form or job list on a module's page. Members that the view does not use are empty.</summary>
+public sealed record PageSection(string View)
+{
+    internal const string TableView = "table";
+    internal const string FormView = "form";
+
+    public string Title { get; init; } = "";
+
+    /// <summary>The command's prefix.</summary>
+    public string Command { get; init; } = "";
+
+    /// <summary>Fixed arguments, which are converted by the command's declaration.</summary>
+    public ImmutableSortedDictionary<string, string> Arguments { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
+
+    /// <summary>The keys of the columns to show, or empty for all.</summary>
+    public ImmutableArray<string> Columns { get; init; } = [];
+
+    public string Metric { get; init; } = "";
+
+    /// <summary>The console runs the command without asking the user.</summary>
+    public bool IsPolled => Command.Length > 0 && View != FormView;
+}
