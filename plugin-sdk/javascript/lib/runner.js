@@ -73,7 +73,7 @@ class Runner {
       // Also a cancelled run gets a response, so that the host knows when it has ended.
       case 'schedule': return this.#afterMetrics(this.#cancellable(id, (signal) => this.#schedule(params, signal)).then(() => ({})));
       case 'route': return this.#afterMetrics(this.#cancellable(id, (signal) => this.#route(params, signal)));
-      case 'notify': return this.#notify(params);
+      case 'notify': return this.#afterMetrics(this.#notify(params));
       case 'remote': return this.#cancellable(id, (signal) => this.#remote(params, signal));
       case 'ping': return {};
       case 'shutdown': return this.#afterMetrics(this.#shutdown(params));
@@ -87,6 +87,8 @@ class Runner {
       this.#optionsPushed(params);
     } else if (method === 'store') {
       this.#store?.apply(params);
+    } else if (method === 'clock') {
+      this.#clock = () => params.now_ms;
     } else if (method === 'cancel') {
       this.#running.get(params.id)?.abort();
     }
@@ -125,7 +127,7 @@ class Runner {
       const warn = (message) => log.warning('%s', message);
       this.#metrics = new MetricRegistry(this.#declared.metrics, { host: this.#host, limit: this.#limits.metric_series, warn });
       const { metrics } = this.#metrics;
-      const parts = { initialize: params, documents, options: this.#options, store: this.#store, log, metrics, clock: this.#clock };
+      const parts = { initialize: params, documents, options: this.#options, store: this.#store, log, metrics, clock: () => this.#clock() };
       this.#mgr = new Mgr({ ...parts, call });
       this.#mgrFor = (cause) => new Mgr({
         ...parts, call: (method, args, settings) => call(method, LOGGED_CALLS.has(method) ? { ...args, ...cause } : args, settings),

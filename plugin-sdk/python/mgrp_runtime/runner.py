@@ -101,7 +101,7 @@ class Runner:
         if params is None:
             params = {}
         if number is None:
-            handler = {"options": self._on_options, "store": self._on_store, "cancel": self._on_cancel}.get(method)
+            handler = {"options": self._on_options, "store": self._on_store, "cancel": self._on_cancel, "clock": self._on_clock}.get(method)
             if handler is not None and isinstance(params, dict):
                 try:
                     handler(params)
@@ -179,6 +179,10 @@ class Runner:
         self._follow_log_level()
         if self._module is not None:
             self._notifies.submit(self._config_notify)
+
+    def _on_clock(self, params: "Any") -> None:
+        if self._host is not None:
+            self._host.clock = lambda: params["now_ms"] / 1000
 
     def _on_store(self, params: "Any") -> None:
         if self._host is not None:

@@ -29,7 +29,7 @@ class ScheduleRun(NamedTuple):
 
 
 def now() -> datetime:
-    """The current time in UTC. In a test, this is the clock of the `FakeCluster`."""
+    """The current time in UTC. In a test, this is the clock that the test advances."""
     return _moment(current().clock())
 
 

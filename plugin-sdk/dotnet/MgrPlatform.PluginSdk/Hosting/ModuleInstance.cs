@@ -49,7 +49,7 @@ public sealed class ModuleInstance : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(assembly);
         ArgumentNullException.ThrowIfNull(channel);
-        return new ModuleInstance(ModuleDiscovery.Find(assembly), channel, TimeProvider.System);
+        return new ModuleInstance(ModuleDiscovery.Find(assembly), channel, new HostClock());
     }
 
     /// <summary>Creates an instance for a class that is known already.</summary>
@@ -105,7 +105,7 @@ public sealed class ModuleInstance : IAsyncDisposable
         }
         finally
         {
-            if (method is "command" or "schedule" or "route" or "shutdown")
+            if (method is "command" or "schedule" or "route" or "notify" or "shutdown")
             {
                 FlushMetrics();
             }
@@ -116,7 +116,7 @@ public sealed class ModuleInstance : IAsyncDisposable
 
     internal void FlushLog() => _log.Flush();
 
-    /// <summary>Takes a notification of the host: <c>options</c> or <c>store</c>; others are ignored. Never waits for the module.</summary>
+    /// <summary>Takes a notification of the host: <c>options</c>, <c>store</c> or <c>clock</c>; others are ignored. Never waits.</summary>
     /// <param name="method">Its method.</param>
     /// <param name="parameters">Its params.</param>
     public void HandleNotification(string method, JsonElement parameters)
@@ -143,6 +143,9 @@ public sealed class ModuleInstance : IAsyncDisposable
                 loaded.Host.Options.Apply(StoredOption.Read(parameters, "set"), removed);
                 _log.Minimum = LogBatch.Level(loaded.Host.Options.Find("log_level"));
                 loaded.OptionsChanged(_stopping.Token);
+                break;
+            case "clock":
+                (_time as HostClock)?.Set(parameters.GetProperty("now_ms").GetInt64());
                 break;
             case "store":
                 loaded.Host.Store.Apply(Answers.Pairs(parameters, "set"), removed);
