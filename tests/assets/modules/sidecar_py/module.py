@@ -1,0 +1,29 @@
+"""Uses the parts of the host that a sidecar implements differently from a manager."""
+import json
+
+from mgr_module import CLIReadCommand, CLIWriteCommand, HandleCommandResult, MgrModule
+
+
+class Module(MgrModule):
+    @CLIReadCommand("side get")
+    def document(self, name: str) -> HandleCommandResult:
+        """Show a document"""
+        return HandleCommandResult(stdout=json.dumps(self.get(name), sort_keys=True))
+
+    @CLIWriteCommand("side noout")
+    def noout(self) -> HandleCommandResult:
+        """Change the cluster"""
+        return HandleCommandResult(*self.mon_command({"prefix": "osd set", "key": "noout"}))
+
+    @CLIReadCommand("side balancer")
+    def balancer(self) -> HandleCommandResult:
+        """Ask one of ceph-mgr's modules"""
+        return HandleCommandResult(*self.mon_command({"prefix": "balancer status"}))
+
+    @CLIWriteCommand("side count")
+    def count(self) -> HandleCommandResult:
+        """Increment a stored number, and raise a health check"""
+        count = str(int(self.get_store("count") or 0) + 1)
+        self.set_health_checks({"SIDE_COUNTED": {"severity": "warning", "summary": "counted", "count": 1, "detail": []}})
+        self.set_store("count", count)
+        return HandleCommandResult(stdout=count)
