@@ -6,12 +6,14 @@ import type { Documents } from './documents.js';
 import type { MetricTable, Metrics } from './types/metrics.js';
 import type { Route, RouteCall, RouteCallResult } from './types/routes.js';
 import type { Schedule, ScheduleTiming } from './types/schedules.js';
+import type { JobDefinition, Jobs } from './types/jobs.js';
 import type { Table } from './types/tables.js';
 
 export * from './documents.js';
 export * from './types/metrics.js';
 export * from './types/routes.js';
 export * from './types/schedules.js';
+export * from './types/jobs.js';
 export * from './types/tables.js';
 
 /** Types of options, as Ceph names them. */
@@ -252,6 +254,7 @@ export interface Mgr<O extends OptionTable = any, X extends MetricTable = any> {
   readonly log: Logger;
   readonly store: Store;
   readonly progress: Progress;
+  readonly jobs: Jobs;
   /** The declared metrics by name. An update makes no call to the manager. */
   readonly metrics: Metrics<X>;
 
@@ -376,6 +379,8 @@ export interface ModuleDefinition<O extends OptionTable, S extends string, X ext
   metrics?: X;
   /** Work that the manager starts at intervals or at fixed times, by name. */
   schedules?: Record<string, Schedule<Mgr<O, X>, NoInfer<keyof O & string>>>;
+  /** Long work in steps, by name. `mgr.jobs.start` starts it. */
+  jobs?: Record<string, JobDefinition<Mgr<O, X>>>;
   /** HTTP handlers by method and path, such as `'GET /osds/{id}'`. The `rest` module serves them. */
   routes?: { [K in R]: Route<NoInfer<K>, Mgr<O, X>> };
   /** By Ceph's declaration: `'hello name=person,type=CephString,req=false'`. */
@@ -406,6 +411,7 @@ export abstract class MgrModule<O extends OptionTable = any, X extends MetricTab
   static options?: OptionTable;
   static metrics?: MetricTable;
   static schedules?: Record<string, ScheduleTiming & { handler: string | Schedule<Mgr>['handler'] }>;
+  static jobs?: Record<string, JobDefinition<Mgr, string>>;
   static routes?: Record<string, Omit<Route<string, Mgr>, 'handler'> & { handler: string | Route<string, Mgr>['handler'] }>;
   static commands?: Record<string, Omit<Command<any, any>, 'handler'> & { handler: string | Command<any, any>['handler'] }>;
   static notify?: Record<string, string | ((event: NotifyEvent<any>, mgr: Mgr) => void | Promise<void>)>;

@@ -2,7 +2,8 @@
 
 const { defineModule, MgrModule } = require('./lib/define.js');
 const { CommandError, HostError } = require('./lib/errors.js');
+const { JobStep } = require('./lib/jobs.js');
 const { RouteError, RouteResponse } = require('./lib/routes.js');
 const { Table } = require('./lib/table.js');
 
-module.exports = { defineModule, MgrModule, CommandError, HostError, RouteError, RouteResponse, Table };
+module.exports = { defineModule, MgrModule, CommandError, HostError, JobStep, RouteError, RouteResponse, Table };

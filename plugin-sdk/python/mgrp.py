@@ -1,4 +1,4 @@
-"""What mgrp offers a module beyond the interface of ceph-mgr: schedules, metrics, HTTP routes, tables and document types.
+"""What mgrp offers a module beyond the interface of ceph-mgr: schedules, jobs, metrics, HTTP routes, tables and document types.
 
     from mgr_module import MgrModule
     from mgrp import Gauge, every
@@ -15,6 +15,7 @@ These names are not in `mgr_module` or on `MgrModule`, so they cannot collide wi
 
 from mgrp_runtime.document_types import Df, FsMap, Health, OsdMap, OsdStats, PgSummary
 from mgrp_runtime.durations import parse_duration
+from mgrp_runtime.jobs import Job, JobStep, job, list_jobs, start_job
 from mgrp_runtime.metrics import Counter, Gauge, Histogram
 from mgrp_runtime.routes import Request, Response, call_route, route
 from mgrp_runtime.schedules import ScheduleRun, cron, every, now
@@ -24,4 +25,5 @@ __all__ = [
     "Column", "Counter", "Gauge", "Histogram", "Request", "Response", "ScheduleRun", "Table",
     "Df", "FsMap", "Health", "OsdMap", "OsdStats", "PgSummary",
     "call_route", "cron", "every", "now", "parse_duration", "route",
+    "Job", "JobStep", "job", "list_jobs", "start_job",
 ]

@@ -18,7 +18,8 @@ public sealed class LayerTests
         ["Modules"] =
         [
             "Hosting",
-            "Administration", "Distribution", "Schedules", "Routes", "Metrics", "Supervision", "Calls", "Placement", "Documents",
+            "Administration", "Distribution", "Jobs", "Schedules", "Background",
+            "Routes", "Metrics", "Supervision", "Calls", "Placement", "Documents",
             "Actions", "Reports",
             "Dispatch", "Lifecycle",
             "Secrets", "Declarations", "Runtimes", "Sandbox", "Processes", "Packages", "Logs", "Settings", "Backend", "Catalog", "Storage",

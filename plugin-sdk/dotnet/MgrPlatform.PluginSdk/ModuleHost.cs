@@ -24,6 +24,7 @@ public sealed class ModuleHost
         Time = time;
         Health = new ModuleHealth(channel);
         Progress = new ModuleProgress(channel);
+        Jobs = new ModuleJobs(channel);
     }
 
     /// <summary>Who the module is, and in which cluster.</summary>
@@ -43,6 +44,9 @@ public sealed class ModuleHost
 
     /// <summary>The module's progress events.</summary>
     public ModuleProgress Progress { get; }
+
+    /// <summary>The module's jobs.</summary>
+    public ModuleJobs Jobs { get; }
 
     internal TaggedCommands TaggedCommands { get; } = new();
 

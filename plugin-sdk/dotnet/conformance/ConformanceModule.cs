@@ -224,6 +224,27 @@ public sealed class ConformanceModule : MgrModule
     [Schedule(Cron = "0 2 * * SAT", TimeZone = "Europe/Berlin", TimeoutSeconds = 90)]
     public void Nightly() => throw new InvalidOperationException("schedule broke");
 
+    [ModuleCommand("conformance job", Description = "Start a job and list the jobs")]
+    public async Task<string> StartJobAsync(CancellationToken cancellationToken)
+    {
+        await Host.Jobs.StartAsync("walk", "a", "Walking", new { Left = 2 }, cancellationToken);
+        var job = (await Host.Jobs.ListAsync(cancellationToken))[0];
+        return string.Create(
+            CultureInfo.InvariantCulture, $"{job.Title}|{job.Status}|{job.Progress}|{job.Remaining?.TotalSeconds}|{job.WaitingFor}");
+    }
+
+    [Job(Description = "Count down", Cleanup = nameof(UndoWalkAsync))]
+    public JobStep Walk(Job job) => job.GetState<Dictionary<string, int>>()["left"] switch
+    {
+        2 => JobStep.Next(new { Left = 1 }, 0.5, job.Key, TimeSpan.FromSeconds(30)),
+        1 => JobStep.Blocked("stuck"),
+        0 => JobStep.Done("arrived"),
+        _ => throw new InvalidOperationException("job broke"),
+    };
+
+    public async Task UndoWalkAsync(Job job, CancellationToken cancellationToken) =>
+        await Host.SendCommandAsync(CephTarget.Mon, new JsonObject { ["prefix"] = "undo", ["key"] = job.Key }, cancellationToken);
+
     [ModuleRoute("GET", "/things/{id}", Description = "Describe a thing")]
     public object GetThing(string id, string q, RouteRequest request) => new { id, q, Trace = request.Headers["X-Trace"], request.Caller };
 

@@ -1,5 +1,5 @@
 // What plugin-sdk/protocol/transcripts/README.md asks of the conformance module, in JavaScript.
-import { CommandError, RouteResponse, Table, defineModule } from 'mgrp';
+import { CommandError, JobStep, RouteResponse, Table, defineModule } from 'mgrp';
 
 const NONE = '(none)';
 const seen = [];
@@ -37,6 +37,22 @@ export default defineModule({
     },
   },
 
+  jobs: {
+    walk: {
+      desc: 'Count down',
+      step(mgr, { key, state }) {
+        if (state.left < 0) {
+          throw new Error('job broke');
+        }
+        if (state.left === 2) {
+          return JobStep.next({ state: { left: 1 }, progress: 0.5, message: key, afterSeconds: 30 });
+        }
+        return state.left ? JobStep.blocked('stuck') : JobStep.done('arrived');
+      },
+      cleanup: (mgr, { key }) => mgr.sendCommand({ prefix: 'undo', key }),
+    },
+  },
+
   metrics: {
     events_total: { type: 'counter', help: 'Events by kind', labels: ['kind'] },
     level: { type: 'gauge', help: 'A level', unit: 'ratio' },
@@ -63,6 +79,14 @@ export default defineModule({
   commands: {
     'conformance echo name=text,type=CephString': {
       desc: 'Answer with the text', perm: 'r', handler: ({ text }) => text,
+    },
+    'conformance job': {
+      desc: 'Start a job and list the jobs',
+      async handler(args, mgr) {
+        await mgr.jobs.start('walk', { key: 'a', title: 'Walking', state: { left: 2 } });
+        const [job] = await mgr.jobs.list();
+        return [job.title, job.status, job.progress, job.remainingSeconds, job.waitingFor].join('|');
+      },
     },
     'conformance add name=a,type=CephInt name=b,type=CephInt,req=false': {
       desc: 'Answer with the sum; b is 100 when it is not given', perm: 'r', handler: ({ a, b = 100 }) => String(a + b),

@@ -3,6 +3,7 @@
 const { Buffer } = require('node:buffer');
 const { readFile } = require('node:fs/promises');
 const { HostError } = require('./errors.js');
+const { jobCalls } = require('./jobs.js');
 
 /** What a module sees of its manager and of the cluster. One per module; see `index.d.ts` for each member. */
 class Mgr {
@@ -26,6 +27,7 @@ class Mgr {
     this.log = log;
     this.store = store;
     this.metrics = metrics;
+    this.jobs = jobCalls(call);
     this.progress = Object.freeze({
       update: (id, { message, fraction, addToCephS = true }) =>
         this.#do('progress_update', { id, message, fraction, add_to_ceph_s: addToCephS }),

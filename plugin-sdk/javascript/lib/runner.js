@@ -5,6 +5,7 @@ const { answerOf, answerOfThrown, argumentsOf, declareCommands, fault, withinLim
 const { KNOWN } = require('./define.js');
 const { Documents, readJson } = require('./documents.js');
 const { RpcError, moduleFault, sentence, traceback } = require('./errors.js');
+const { callJob, declareJobs } = require('./jobs.js');
 const { loadDefinition, placeOf, sourceAt } = require('./load.js');
 const { ModuleLog } = require('./log.js');
 const { MetricRegistry } = require('./metrics.js');
@@ -15,7 +16,7 @@ const { declareSchedules, runOf } = require('./schedules.js');
 const { Store } = require('./store.js');
 
 const SERVE_GRACE_MS = 1000;
-const LOGGED_CALLS = new Set(['send_command', 'remote', 'set_module_option']);
+const LOGGED_CALLS = new Set(['send_command', 'remote', 'set_module_option', 'start_job']);
 
 /**
  * One module and its life: answers the host's requests, and nothing else. It knows no socket and no process, so
@@ -36,6 +37,7 @@ class Runner {
   #declared; // The definition, or the class: what has the declarations.
   #commands = new Map();
   #schedules = new Map();
+  #jobs = new Map();
   #routes = new Map();
   #running = new Map(); // Requests in progress that can be cancelled.
   #stop = new AbortController();
@@ -72,6 +74,7 @@ class Runner {
       case 'command': return this.#afterMetrics(this.#cancellable(id, (signal) => this.#command(params, signal)));
       // Also a cancelled run gets a response, so that the host knows when it has ended.
       case 'schedule': return this.#afterMetrics(this.#cancellable(id, (signal) => this.#schedule(params, signal)).then(() => ({})));
+      case 'job': return this.#afterMetrics(this.#cancellable(id, (signal) => this.#job(params, signal)).then((step) => step ?? {}));
       case 'route': return this.#afterMetrics(this.#cancellable(id, (signal) => this.#route(params, signal)));
       case 'notify': return this.#afterMetrics(this.#notify(params));
       case 'remote': return this.#cancellable(id, (signal) => this.#remote(params, signal));
@@ -136,6 +139,7 @@ class Runner {
       const handlerOf = (entry, what) => this.#handlerOf(entry?.handler ?? entry, what);
       this.#commands = declareCommands(this.#declared.commands, handlerOf);
       this.#schedules = declareSchedules(this.#declared.schedules, handlerOf);
+      this.#jobs = declareJobs(this.#declared.jobs, handlerOf);
       this.#routes = declareRoutes(this.#declared.routes, handlerOf);
       this.#warnOfUnknown(warnings);
       await this.#target.load?.(this.#mgr);
@@ -144,6 +148,7 @@ class Runner {
         commands: [...this.#commands.values()].map((command) => command.declaration),
         options,
         schedules: [...this.#schedules.values()].map((schedule) => schedule.declaration),
+        jobs: [...this.#jobs.values()].map((job) => job.declaration),
         metrics: this.#metrics.declarations,
         routes: [...this.#routes.values()].map((route) => route.declaration),
         notify_types: Object.keys(this.#declared.notify ?? {}),
@@ -239,6 +244,14 @@ class Runner {
       throw new RpcError(-32000, `this module has no schedule "${params.name}"`, { errno: -2 });
     }
     await this.#inModule(() => schedule.handler(this.#mgrFor({ trigger: 'schedule', schedule: params.name }), runOf(params, signal)));
+  }
+
+  async #job(params, signal) {
+    const job = this.#jobs.get(params.job.name);
+    if (job === undefined) {
+      throw new RpcError(-32000, `this module has no job "${params.job.name}"`, { errno: -2 });
+    }
+    return this.#inModule(() => callJob(job, params, this.#mgrFor({ trigger: 'job' }), signal));
   }
 
   async #route(params, signal) {

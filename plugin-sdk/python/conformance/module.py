@@ -6,6 +6,7 @@ from typing import Any, List, Optional, Union
 
 from mgr_module import CLICommand, CLIReadCommand, HandleCommandResult, MgrModule, NotifyType, Option, OSDMap
 from mgrp import Column, Counter, Gauge, Histogram, Request, Response, ScheduleRun, Table, call_route, cron, every, route
+from mgrp import Job, JobStep, job, list_jobs, start_job
 
 NONE = "(none)"
 
@@ -199,6 +200,26 @@ class Module(MgrModule):
     def nightly(self) -> None:
         """Fail"""
         raise ValueError("schedule broke")
+
+    @CLICommand("conformance job")
+    def start_walk(self) -> HandleCommandResult:
+        """Start a job and list the jobs"""
+        start_job("walk", key="a", title="Walking", state={"left": 2})
+        first = list_jobs()[0]
+        fields = (first.title, first.status, first.progress, first.remaining_s, first.waiting_for)
+        return HandleCommandResult(0, "|".join(map(str, fields)), "")
+
+    @job(cleanup="undo_walk")
+    def walk(self, job: Job) -> JobStep:
+        """Count down"""
+        if job.state["left"] < 0:
+            raise ValueError("job broke")
+        if job.state["left"] == 2:
+            return JobStep.next(state={"left": 1}, progress=0.5, message=job.key, after_s=30)
+        return JobStep.blocked("stuck") if job.state["left"] else JobStep.done("arrived")
+
+    def undo_walk(self, job: Job) -> None:
+        self.mon_command({"prefix": "undo", "key": job.key})
 
     @route("GET", "/things/{id}")
     def thing(self, request: Request) -> Any:

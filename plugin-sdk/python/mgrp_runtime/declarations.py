@@ -45,6 +45,7 @@ class Declarations:
             "options": self.options,
             "notify_types": self._notify_types(),
             "schedules": self.handlers.declarations("schedule"),
+            "jobs": self.handlers.declarations("job"),
             "routes": self.handlers.declarations("route"),
             "metrics": list(metrics),
             "can_run": can_run,

@@ -29,6 +29,10 @@ class HostError(RuntimeError):
                          error.get("code", CALL_FAILED))
 
 
+class CallRefused(HostError):
+    """If a command does not catch it, the caller gets its errno and message, and no traceback."""
+
+
 class NoClusterAccess(RuntimeError):
     """Something that a module cannot have here: it exists only inside ceph-mgr, or a package or a real cluster is missing."""
 

@@ -1,4 +1,4 @@
-"""Finds the schedules and routes of a module class. Their decorators mark the methods, so there is no global registry."""
+"""Finds the schedules, jobs and routes of a module class. Their decorators mark the methods, so there is no global registry."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _MARK = "__mgrp_handlers__"
 
 
 class Handler:
-    """One schedule or route. `key` identifies it among those of its `kind`, which is the name of the host's request."""
+    """One schedule, job or route. `key` identifies it among those of its `kind`, which is the name of the host's request."""
 
     kind = ""
 
@@ -26,6 +26,9 @@ class Handler:
     def call(self, method: Callable[..., Any], params: dict[str, Any]) -> dict[str, Any]:
         """Call the module's bound method for a request of the host, and return the result for the wire."""
         raise NotImplementedError
+
+    def check(self, cls: type, method: str) -> None:
+        """Raise an exception if the module's class does not fit this handler."""
 
     def mark(self, function: Any) -> None:
         setattr(function, _MARK, (*getattr(function, _MARK, ()), self))
@@ -49,6 +52,7 @@ class Handlers:
             for handler in handlers:
                 if (handler.kind, handler.key) in self._found:
                     raise ValueError("%s declares the %s '%s' twice" % (cls.__name__, handler.kind, handler.key))
+                handler.check(cls, name)
                 self._found[handler.kind, handler.key] = handler, name
 
     def declarations(self, kind: str) -> list[dict[str, Any]]:

@@ -322,6 +322,12 @@ class Host:
             "target": "mon", "id": "", "cmd": dict(arguments, prefix=prefix), "tag": None, "inbuf": inbuf})
         return answer.get("retval", 0), _output(answer), answer.get("stderr") or ""
 
+    def start_job(self, job: "Mapping[str, Any]") -> None:
+        self._channel.request("start_job", job)
+
+    def list_jobs(self) -> "Any":
+        return self._channel.request("list_jobs", {})["jobs"]
+
     def call_route(self, call: "Mapping[str, Any]") -> "Dict[str, Any]":
         return self._channel.request("call_route", call)
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import errno
 
+from .errors import CallRefused
 from .tables import Table
 from .wire import encode
 
@@ -52,6 +53,10 @@ def _describe(value: Any) -> str:
 def _wrong(what: str) -> dict[str, Any]:
     return {"retval": -errno.EINVAL, "stdout": "",
             "stderr": "The module %s. A command must return (int, str, str): retval, stdout, stderr; or a Table." % what}
+
+
+def refused_reply(error: BaseException) -> bytes | None:
+    return encode(to_reply((-error.errno, "", str(error)))) if isinstance(error, CallRefused) else None
 
 
 def failed_reply(text: str) -> bytes:

@@ -15,7 +15,7 @@ from .declarations import Declarations
 from .errors import BAD_PARAMS, METHOD_NOT_FOUND, HostError, NoClusterAccess, ProtocolFailure, describe
 from .handlers import Handlers
 from .loader import Plugin, trimmed_traceback
-from .replies import failed_reply, to_reply
+from .replies import failed_reply, refused_reply, to_reply
 from .schedule_runs import ScheduleRuns
 from .settings import stored_texts
 from .wire import Connection, encode, triggered_by
@@ -60,7 +60,8 @@ class Runner:
             "command": self._on_command,
             "notify": self._on_notify,
             "remote": self._on_remote,
-            "schedule": self._on_schedule,
+            "schedule": lambda number, params: self._on_work("schedule", params["name"], number, params),
+            "job": lambda number, params: self._on_work("job", params["job"]["name"], number, params),
             "route": self._on_route,
             "initialize": self._on_initialize,
             "import_state": self._on_import_state,
@@ -302,7 +303,7 @@ class Runner:
             result = _call_command(module, params["cmd"], _input(params))
             reply = encode(to_reply(result))
         except BaseException as e:
-            reply = failed_reply(trimmed_traceback(e))
+            reply = refused_reply(e) or failed_reply(trimmed_traceback(e))
         finally:
             host.session = None
         if len(reply) > self._reply_bytes:
@@ -310,13 +311,12 @@ class Runner:
                                  "return less data." % (params["cmd"].get("prefix"), len(reply), self._reply_bytes))
         return reply
 
-    def _on_schedule(self, number: int, params: "Any") -> None:
-        name = params["name"]
-        if not self._handlers.has("schedule", name):
-            self.connection.fail(number, "the module has no schedule '%s'" % name, data={"errno": -errno.ENOENT})
+    def _on_work(self, kind: str, name: str, number: int, params: "Any") -> None:
+        if not self._handlers.has(kind, name):
+            self.connection.fail(number, "the module has no %s '%s'" % (kind, name), data={"errno": -errno.ENOENT})
             return
-        job = self._schedules.job(number, lambda cancelled: self._handle("schedule", name, dict(params, cancelled=cancelled)))
-        self._work(self._schedules.workers(name), number, job)
+        job = self._schedules.job(number, lambda cancelled: self._handle(kind, name, dict(params, cancelled=cancelled)))
+        self._work(self._schedules.workers("%s %s" % (kind, name)), number, job)
 
     def _on_route(self, number: int, params: "Any") -> None:
         key = "%s %s" % (params["method"], params["route"])

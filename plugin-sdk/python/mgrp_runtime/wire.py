@@ -20,7 +20,7 @@ MESSAGE_BYTES = 16 * 1024 * 1024
 CALL_TIMEOUT = 120.0
 
 # For the action log. Each kind of request has its own threads; the module's own threads count as `serve`.
-_TRIGGERED_CALLS = ("send_command", "remote", "set_module_option")
+_TRIGGERED_CALLS = ("send_command", "remote", "set_module_option", "start_job")
 _TRIGGERS = {"mgr.command": "command", "mgr.notify": "notify", "mgr.remote": "remote", "mgr.shutdown": "shutdown"}
 _handling = threading.local()
 

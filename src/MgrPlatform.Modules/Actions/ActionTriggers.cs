@@ -16,7 +16,7 @@ internal sealed class ActionTriggers(CallerSessions sessions, ModuleCommandTable
     private readonly List<(string Caller, string Callee)> _remoteCalls = [];
     private readonly List<Activity> _activities = [];
 
-    /// <summary>Notes that a module is handling a schedule or a route, until the result is disposed.</summary>
+    /// <summary>Notes that a module is handling a schedule, a job or a route, until the result is disposed.</summary>
     /// <param name="kind">As the runner reports it in <c>trigger</c>.</param>
     public IDisposable Begin(string module, string kind, string name, string suffix)
     {
@@ -58,11 +58,12 @@ internal sealed class ActionTriggers(CallerSessions sessions, ModuleCommandTable
             "notify" => Notification(run) ?? "notification",
             "remote" => RemoteCall(agent) ?? "remote call",
             "schedule" => ActivityOf(agent, "schedule", TextOrNull(parameters, "schedule")) ?? "schedule",
+            "job" => ActivityOf(agent, "job") ?? "job",
             "route" => ActivityOf(agent, "route") ?? "route",
             "shutdown" => "shutdown",
             "serve" => "serve",
             _ => Command(agent, 0) ?? ActivityOf(agent, "route") ?? RemoteCall(agent) ?? Notification(run)
-                ?? ActivityOf(agent, "schedule") ?? (run == agent.Current ? "serve" : "shutdown"),
+                ?? ActivityOf(agent, "schedule") ?? ActivityOf(agent, "job") ?? (run == agent.Current ? "serve" : "shutdown"),
         };
         return ModuleText.Cut(trigger, MaxTriggerLength);
     }

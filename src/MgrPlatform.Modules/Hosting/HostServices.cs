@@ -1,11 +1,13 @@
 using MgrPlatform.Modules.Actions;
 using MgrPlatform.Modules.Administration;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Background;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Calls;
 using MgrPlatform.Modules.Dispatch;
 using MgrPlatform.Modules.Distribution;
 using MgrPlatform.Modules.Documents;
+using MgrPlatform.Modules.Jobs;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Metrics;
 using MgrPlatform.Modules.Placement;
@@ -32,7 +34,8 @@ public static class HostServices
     /// <see cref="TimeProvider"/> and <see cref="ILoggerFactory"/>, and can replace a feature's options afterwards.
     /// </summary>
     public static IServiceCollection AddModuleHost(this IServiceCollection services) =>
-        services.AddCore().AddCalls().AddActions().AddSchedules().AddMetricsAndRoutes().AddPackages().AddSupervision().AddAdministration();
+        services.AddCore().AddCalls().AddActions().AddSchedules().AddJobs()
+            .AddMetricsAndRoutes().AddPackages().AddSupervision().AddAdministration();
 
     private static IServiceCollection AddCore(this IServiceCollection services) => services
         .AddScoped(static s => new RunFolder(Path.Combine(PrivateFolder.Ensure(s.Get<ModuleHostOptions>().StateDirectory), "run")))
@@ -94,11 +97,22 @@ public static class HostServices
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleModes>(), s.Get<ActionLog>()));
 
     private static IServiceCollection AddSchedules(this IServiceCollection services) => services
-        .AddSingleton(new ScheduleOptions())
+        .AddSingleton(new WorkOptions())
         .AddFeature(static s => new Scheduler(
-            s.Get<HostEnvironment>(), s.Get<ScheduleOptions>(), s.Get<ModuleDirectory>(), s.Get<ActionTriggers>(), s.Get<HostSignals>()))
+            s.Get<HostEnvironment>(), s.Get<WorkOptions>(), s.Get<ModuleDirectory>(), s.Get<ActionTriggers>(), s.Get<HostSignals>()))
         .AddFeature(static s => new ScheduleCommands(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<Scheduler>(), s.Get<ActionCommands>()));
+
+    private static IServiceCollection AddJobs(this IServiceCollection services) => services
+        .AddScoped(static s => new JobCaller(
+            s.Get<HostEnvironment>(), s.Get<WorkOptions>(), s.Get<ModuleDirectory>(), s.Get<ActionTriggers>()))
+        .AddFeature(static s => new JobDriver(
+            s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleRegistry>(), s.Get<JobCaller>(), s.Get<ActionLog>(),
+            s.Get<HostSignals>()))
+        .AddFeature(static s => new JobCalls(s.Get<JobDriver>(), s.Get<ActionLog>(), s.Get<ActionTriggers>()))
+        .AddFeature(static s => new JobCommands(s.Get<ModuleDirectory>(), s.Get<JobDriver>(), s.Get<ActionLog>()))
+        .AddFeature(static s => new JobReports(s.Get<IModuleBackend>(), s.Get<JobDriver>(), s.Get<ModuleMetrics>()))
+        .AddFeature(static s => new CephProgressFeed(s.Get<ModuleDirectory>(), s.Get<JobDriver>(), s.Get<HostSignals>()));
 
     private static IServiceCollection AddMetricsAndRoutes(this IServiceCollection services) => services
         .AddFeature(static s => new ModuleMetrics(s.Get<ModuleDirectory>()))

@@ -16,6 +16,7 @@ internal sealed class ModuleMetrics(ModuleDirectory modules) : IHostFeature
     private readonly Lock _lock = new();
     private readonly DocumentSet _documents = new();
     private readonly ConditionalWeakTable<ModuleCalls, RunMetrics> _runs = [];
+    private Dictionary<string, RunMetrics> _ofHost = [];
     private long[]? _metricVersions;
 
     public void Register(FeatureRegistry registry)
@@ -32,6 +33,16 @@ internal sealed class ModuleMetrics(ModuleDirectory modules) : IHostFeature
                 + "new series are dropped");
     }
 
+    /// <summary>Replaces the metrics that the host adds to those of each running module.</summary>
+    public void SetHostMetrics(Dictionary<string, RunMetrics> byModule)
+    {
+        lock (_lock)
+        {
+            _ofHost = byModule;
+            _metricVersions = null;
+        }
+    }
+
     private RunMetrics Of(ModuleCalls run) => _runs.GetValue(run, static run =>
         new RunMetrics(run.Plugin.Limits.MetricSeries, warning => run.Agent.Log.Write(LogLevel.Warning, ModuleLog.HostSource, warning)));
 
@@ -42,7 +53,8 @@ internal sealed class ModuleMetrics(ModuleDirectory modules) : IHostFeature
             List<(string Module, RunMetrics Metrics)> sources = [];
             foreach (var agent in modules.All)
             {
-                if (agent.Current is { Calls: { } calls } run && run.Declarations.All<MetricDeclaration>().Any())
+                if (agent.Current is { Calls: { } calls } run
+                    && (run.Declarations.All<MetricDeclaration>().Any() || _ofHost.ContainsKey(agent.Name)))
                 {
                     sources.Add((agent.Name, Of(calls)));
                 }
@@ -59,13 +71,13 @@ internal sealed class ModuleMetrics(ModuleDirectory modules) : IHostFeature
         }
     }
 
-    private static void WriteMetrics(Utf8JsonWriter writer, List<(string Module, RunMetrics Metrics)> sources)
+    private void WriteMetrics(Utf8JsonWriter writer, List<(string Module, RunMetrics Metrics)> sources)
     {
         writer.WriteStartObject();
         foreach (var (module, metrics) in sources)
         {
             writer.WritePropertyName(module);
-            metrics.Write(writer);
+            metrics.Write(writer, _ofHost.GetValueOrDefault(module));
         }
 
         writer.WriteEndObject();

@@ -27,6 +27,19 @@ internal sealed class RunMetrics(int limit, Action<string> warn)
     /// <summary>A series was dropped, and none has been removed since.</summary>
     public bool IsOverLimit { get; private set; }
 
+    /// <summary>Fixed values that the host reports for a module.</summary>
+    public static RunMetrics FromGauges(IEnumerable<(MetricDeclaration Metric, string[] Labels, double Value)> gauges)
+    {
+        var metrics = new RunMetrics(0, static _ => { }) { Version = Interlocked.Increment(ref _lastVersion) };
+        foreach (var (metric, labels, value) in gauges)
+        {
+            metrics._families.TryAdd(metric.Name, new Family(metric));
+            metrics._families[metric.Name].Series[MetricSeries.KeyOf(labels)] = new MetricSeries(labels, value, []);
+        }
+
+        return metrics;
+    }
+
     public void Declare(ImmutableArray<MetricDeclaration> metrics)
     {
         lock (_lock)
@@ -65,12 +78,13 @@ internal sealed class RunMetrics(int limit, Action<string> warn)
     }
 
     /// <summary>Writes the module's member of the document <c>module_metrics</c>.</summary>
-    public void Write(Utf8JsonWriter writer)
+    /// <param name="ofHost">From <see cref="FromGauges"/>. A metric of the module hides one of these with the same name.</param>
+    public void Write(Utf8JsonWriter writer, RunMetrics? ofHost = null)
     {
         lock (_lock)
         {
             writer.WriteStartArray();
-            foreach (var family in _families.Values)
+            foreach (var (_, family) in _families.UnionBy(ofHost?._families ?? [], static pair => pair.Key))
             {
                 family.Write(writer);
             }

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using System.Text.RegularExpressions;
+using MgrPlatform.Modules.Background;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Options;
@@ -9,7 +9,7 @@ using static MgrPlatform.Modules.Basics.DeclarationFields;
 namespace MgrPlatform.Modules.Schedules;
 
 /// <summary>A schedule as its module declares it. It has either a fixed timing, or an option that holds its interval.</summary>
-internal sealed partial record ScheduleDeclaration(
+internal sealed record ScheduleDeclaration(
     string Name, string Description, ScheduleTiming? Timing, OptionDeclaration? IntervalOption, TimeSpan Timeout) : IDeclaredItem
 {
     private const int MaxSchedules = 64;
@@ -65,13 +65,7 @@ internal sealed partial record ScheduleDeclaration(
 
     private static ScheduleDeclaration Read(JsonElement schedule, int index, ImmutableArray<OptionDeclaration> options)
     {
-        var name = Text(schedule, "name", $"schedules[{index}].");
-        if (!NamePattern().IsMatch(name))
-        {
-            throw new FormatException(
-                $"'schedules[{index}].name' is '{name}'; use up to 64 letters, digits and _.- and begin with a letter or an underscore");
-        }
-
+        var name = WorkName.Read(schedule, $"schedules[{index}].");
         try
         {
             if (Timings.Where(member => TryGet(schedule, member, out _)).ToList() is not [var kind])
@@ -112,7 +106,4 @@ internal sealed partial record ScheduleDeclaration(
             ? TimeSpan.FromSeconds(seconds.Value)
             : throw new FormatException($"'timeout_s' must be a number above 0 and at most {MaxTimeoutSeconds}");
     }
-
-    [GeneratedRegex(@"^[A-Za-z_][A-Za-z0-9_.-]{0,63}\z")]
-    private static partial Regex NamePattern();
 }

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using System.Threading.Channels;
 using MgrPlatform.Modules.Actions;
+using MgrPlatform.Modules.Background;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Lifecycle;
@@ -12,58 +12,37 @@ namespace MgrPlatform.Modules.Schedules;
 /// <summary>Drives the schedules of all modules. One loop owns their machines; the methods are safe from any thread.</summary>
 internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncDisposable
 {
-    /// <summary>A step never waits, so one that takes this long is stuck.</summary>
-    public static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(30);
-
-    /// <summary>Timers do not follow a step of the wall clock.</summary>
-    private static readonly TimeSpan MaxSleep = TimeSpan.FromSeconds(30);
-
-    /// <summary>How long a stopping manager waits for the monitors to store the last results.</summary>
-    private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(5);
-
     private static readonly ScheduleSettings Inactive = new(null, IsReady: false);
 
-    // Bounded by its writers: one wake-up, one input for each schedule, and the commands that the manager has admitted.
-    private readonly Channel<Action> _inbox = Channel.CreateUnbounded<Action>(new UnboundedChannelOptions { SingleReader = true });
     private readonly Dictionary<(string Module, string Name), Entry> _entries = [];
-    private readonly TaskCompletionSource _flushed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly CancellationTokenSource _disposed = new();
     private readonly HostEnvironment _env;
     private readonly ModuleDirectory _modules;
-    private readonly ScheduleOptions _options;
+    private readonly WorkOptions _options;
     private readonly ActionTriggers _triggers;
     private readonly CancellationToken _stopping;
-    private readonly RunningTasks _work;
     private readonly StatisticsGate _statistics;
-    private readonly ITimer _timer;
-    private readonly Task _loop;
+    private readonly WorkLoop _loop;
     private volatile ImmutableList<ScheduleStatus> _failing = [];
-    private volatile Activity? _activity;
-    private bool _isWaking;
 
-    public Scheduler(HostEnvironment env, ScheduleOptions options, ModuleDirectory modules, ActionTriggers triggers, HostSignals signals)
+    public Scheduler(HostEnvironment env, WorkOptions options, ModuleDirectory modules, ActionTriggers triggers, HostSignals signals)
     {
         (_env, _options, _modules, _triggers, _stopping) = (env, options, modules, triggers, signals.Stopping);
         _statistics = new StatisticsGate(env.Backend);
-        _work = new RunningTasks(error => Failed(env.Logger, error));
-        _timer = env.Time.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        _loop = Task.Run(RunAsync);
+        _loop = new WorkLoop(env, TickAll, error => Failed(env.Logger, error));
     }
 
-    /// <summary>Null unless the loop is stuck. The module is empty if the loop is not working on a schedule.</summary>
+    /// <summary>Null unless the loop is stuck.</summary>
     public string? Stall
     {
         get
         {
-            if (_activity is not { } activity || _env.Clock() - activity.Since < StallTimeout)
+            if (_loop.StalledOn is not { } subject)
             {
                 return null;
             }
 
-            var text = $"No schedule runs, because the scheduler has been stalled for more than {StallTimeout.TotalSeconds:0} s";
-            return activity.Entry is { } entry
-                ? $"{text} on the schedule '{entry.Name}' of module '{entry.Module}'; pause it and restart the manager"
-                : $"{text}; restart the manager";
+            var text = $"No schedule runs, because the scheduler has been stalled for more than {WorkLoop.StallTimeout.TotalSeconds:0} s";
+            return subject.Length > 0 ? $"{text} on {subject}; pause it and restart the manager" : $"{text}; restart the manager";
         }
     }
 
@@ -76,7 +55,7 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
         registry.Records.AddRange(ScheduleStore.Runs, ScheduleStore.Pauses);
         registry.BackgroundWork.Add(this);
         registry.TimedWork.Add(FindNextDueAsync);
-        registry.AfterDrain.Add(FlushAsync);
+        registry.AfterDrain.Add(_loop.FlushAsync);
         registry.AddCheck(new("MGR_MODULE_SCHEDULE", "have a failing schedule"), () => Stall is { } stall ? [stall] : _failing.Select(
             static failing => $"Module '{failing.Module}' has a failing schedule '{failing.Declaration.Name}': {failing.Error}"));
         registry.ModuleChanged += _ => Wake();
@@ -94,27 +73,23 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
     public IEnumerable<string> FindFailing(ModuleAgent agent) =>
         from schedule in agent.Declarations.All<ScheduleDeclaration>()
         let record = new ScheduleStore(_env.Backend, agent.Name, schedule.Name).Peek()
-        where record is { Error: not ("" or ScheduleCall.Stopped or ScheduleMachine.Interrupted) }
+        where record is { Error: not ("" or WorkCall.Stopped or ScheduleMachine.Interrupted) }
         select schedule.Name;
 
     public bool IsHeldBack(ModuleAgent agent) =>
         agent.Declarations.All<ScheduleDeclaration>().Any() && new StatisticsGate(_env.Backend).IsCollecting();
 
     /// <summary>A module, an option or a pause has changed.</summary>
-    public void Wake()
+    public void Wake() => _loop.Wake();
+
+    public Task<List<ScheduleStatus>> ListAsync(IEnumerable<ModuleAgent> agents, CancellationToken cancellationToken)
     {
-        if (!Interlocked.Exchange(ref _isWaking, true))
-        {
-            _inbox.Writer.TryWrite(() => Volatile.Write(ref _isWaking, false));
-        }
+        var listed = agents.SelectMany(agent => agent.Declarations.All<ScheduleDeclaration>().Select(one => Listed(agent, one)));
+        return _loop.AskAsync(() => listed.ToList()).WaitAsync(cancellationToken);
     }
 
-    public Task<List<ScheduleStatus>> ListAsync(IEnumerable<ModuleAgent> agents, CancellationToken cancellationToken) =>
-        AskAsync(() => agents.SelectMany(agent => agent.Declarations.All<ScheduleDeclaration>().Select(one => Listed(agent, one))).ToList())
-            .WaitAsync(cancellationToken);
-
     /// <returns>The run's error when it has ended, empty for a success. Null if a run is already requested or in progress.</returns>
-    public Task<Task<string>?> RequestAsync(string module, string name) => AskAsync(() =>
+    public Task<Task<string>?> RequestAsync(string module, string name) => _loop.AskAsync(() =>
     {
         var entry = EntryFor(module, name);
         if (entry.Machine.IsBusy)
@@ -128,7 +103,7 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
     });
 
     /// <returns>False when it is too late, because the run has started.</returns>
-    public Task<bool> WithdrawAsync(string module, string name, Task<string> request) => AskAsync(() =>
+    public Task<bool> WithdrawAsync(string module, string name, Task<string> request) => _loop.AskAsync(() =>
     {
         var entry = EntryFor(module, name);
         if (entry.Request?.Task != request)
@@ -141,63 +116,14 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
         return entry.Current is not { IsManual: true };
     });
 
-    private Task<DateTimeOffset?> FindNextDueAsync() => AskAsync(() =>
+    private Task<DateTimeOffset?> FindNextDueAsync() => _loop.AskAsync(() =>
     {
         TickAll();
         var isBusy = _entries.Values.Any(entry => !entry.Machine.IsSettled || _statistics.IsCollecting());
         return isBusy ? DateTimeOffset.MinValue : _entries.Values.Min(static entry => entry.Machine.WakeAt);
     });
 
-    private async Task FlushAsync()
-    {
-        _inbox.Writer.TryWrite(static () => { });
-        await _flushed.Task.WaitAsync(FlushTimeout, _env.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        _inbox.Writer.TryComplete();
-
-        // A stalled loop must not keep the manager from stopping.
-        await _loop.WaitAsync(FlushTimeout, _env.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await _timer.DisposeAsync();
-        await _disposed.CancelAsync();
-        _disposed.Dispose();
-    }
-
-    private Task<T> AskAsync<T>(Func<T> question)
-    {
-        var task = new Task<T>(question, TaskCreationOptions.RunContinuationsAsynchronously);
-        return _inbox.Writer.TryWrite(() => task.RunSynchronously(TaskScheduler.Default))
-            ? task
-            : Task.FromCanceled<T>(new CancellationToken(canceled: true));
-    }
-
-    private async Task RunAsync()
-    {
-        await foreach (var action in _inbox.Reader.ReadAllAsync())
-        {
-            RunGuarded(action);
-            RunGuarded(TickAll);
-        }
-    }
-
-    private void RunGuarded(Action action)
-    {
-        _activity = new Activity(_env.Clock(), null);
-        try
-        {
-            action();
-        }
-#pragma warning disable CA1031 // An internal error must not stop all schedules.
-        catch (Exception error)
-#pragma warning restore CA1031
-        {
-            Failed(_env.Logger, error);
-        }
-
-        _activity = null;
-    }
+    public ValueTask DisposeAsync() => _loop.DisposeAsync();
 
     private void TickAll()
     {
@@ -224,13 +150,10 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
         }
 
         _failing = [.. failing.OrderBy(static status => $"{status.Module} {status.Declaration.Name}", StringComparer.Ordinal)];
-        var wait = _entries.Values.Min(entry => entry.Fault is null ? entry.Machine.WakeAt : Now + MaxSleep) - Now;
-        var sleep = wait is { } time ? TimeSpan.FromTicks(Math.Clamp(time.Ticks, TimeSpan.TicksPerMillisecond, MaxSleep.Ticks))
-            : Timeout.InfiniteTimeSpan;
-        _timer.Change(sleep, Timeout.InfiniteTimeSpan);
+        _loop.WakeAfter(_entries.Values.Min(entry => entry.Fault is null ? entry.Machine.WakeAt : Now + WorkLoop.MaxSleep) - Now);
         if (_stopping.IsCancellationRequested && _entries.Values.All(static entry => entry.Machine.IsSettled))
         {
-            _flushed.TrySetResult();
+            _loop.MarkFlushed();
         }
     }
 
@@ -268,7 +191,7 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
     /// <returns>Null when the module no longer declares the schedule.</returns>
     private ScheduleStatus? Step(Entry entry, ScheduleInput input)
     {
-        _activity = new Activity(_env.Clock(), entry);
+        _loop.WorkOn($"the schedule '{entry.Name}' of module '{entry.Module}'");
         var agent = _modules.Find(entry.Module);
         var declared = Find(agent?.Declarations, entry.Name);
         ScheduleStatus? status = null;
@@ -303,10 +226,10 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
         foreach (var effect in effects)
         {
             entry.Current = effect as ScheduleEffect.Start;
-            _work.Add(ExecuteAsync(entry, effect, _disposed.Token));
+            _loop.Start(token => ExecuteAsync(entry, effect, token));
         }
 
-        _activity = new Activity(_env.Clock(), null);
+        _loop.WorkOn("");
         return status;
     }
 
@@ -336,7 +259,7 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
             }
         }
 
-        _inbox.Writer.TryWrite(() => Complete(entry, result));
+        _loop.Post(() => Complete(entry, result));
     }
 
     private async Task<ScheduleInput> StartAsync(Entry entry, ScheduleEffect.Start start) =>
@@ -361,8 +284,6 @@ internal sealed partial class Scheduler : IHostFeature, IBackgroundWork, IAsyncD
 
     [LoggerMessage(EventId = 4081, Level = LogLevel.Warning, Message = "Module {Module}: schedule {Schedule} is delayed: {Reason}")]
     private static partial void Delayed(ILogger logger, string module, string schedule, string reason);
-
-    private sealed record Activity(TimeSpan Since, Entry? Entry);
 
     private sealed record Entry(string Module, string Name, ScheduleStore Store)
     {

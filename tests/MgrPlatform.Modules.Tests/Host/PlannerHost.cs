@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using MgrPlatform.Modules.Schedules;
+using MgrPlatform.Modules.Background;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -28,7 +28,7 @@ internal sealed class PlannerHost(TestModuleHost test) : IAsyncDisposable
             options => options with { ScanInterval = TimeSpan.Zero, StuckGrace = brief },
             time: time,
             configure: services =>
-                services.AddSingleton(new ScheduleOptions { ScheduleDrain = brief, ScheduleCancelGrace = Eventually.Limit }));
+                services.AddSingleton(new WorkOptions { DrainTimeout = brief, CancelGrace = Eventually.Limit }));
         await test.UntilRunningAsync(PlannerModule.Name);
         return new PlannerHost(test);
     }

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Background;
 using MgrPlatform.Modules.Schedules;
 using MgrPlatform.TestKit;
 
@@ -51,7 +52,7 @@ public sealed class SchedulerFaultTests
 
         await ReplaceTimingAsync(host, () =>
         {
-            clock.Jump(Scheduler.StallTimeout);
+            clock.Jump(WorkLoop.StallTimeout);
             release.Wait(Eventually.Limit, Token);
         });
 

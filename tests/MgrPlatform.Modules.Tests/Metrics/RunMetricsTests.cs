@@ -82,5 +82,6 @@ public sealed class RunMetricsTests
     private void Update(string list, params string[] updates) =>
         _metrics.Update(JsonElement.Parse($$"""{"{{list}}": [{{string.Join(',', updates)}}]}"""));
 
-    private string Series(int metric) => JsonNode.Parse(JsonBytes.Text(_metrics.Write))![metric]!["series"]!.ToJsonString();
+    private string Series(int metric) =>
+        JsonNode.Parse(JsonBytes.Text(writer => _metrics.Write(writer)))![metric]!["series"]!.ToJsonString();
 }

@@ -40,6 +40,9 @@ public sealed class MemoryBackend : IModuleBackend
     /// <summary>The epoch of the manager map; null when another manager has become active.</summary>
     public uint? ActiveEpoch { get; set; } = 1;
 
+    /// <summary>Writes to the store fail, as they do while the monitors have no quorum.</summary>
+    public bool IsStoreDown { get; set; }
+
     public Dictionary<DaemonKey, DaemonState> DaemonStates { get; } = [];
 
     public ClusterIdentity Identity { get; } = new(
@@ -127,6 +130,11 @@ public sealed class MemoryBackend : IModuleBackend
 
     public Task SetStoreAsync(string key, string? value, CancellationToken cancellationToken)
     {
+        if (IsStoreDown)
+        {
+            return Task.FromException(new CommandException(Errno.TimedOut, "the monitors did not respond"));
+        }
+
         SetStore([key], value);
         return Task.CompletedTask;
     }

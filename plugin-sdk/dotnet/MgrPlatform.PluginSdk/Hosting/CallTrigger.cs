@@ -14,7 +14,7 @@ internal sealed record CallTrigger(string Kind, long? Session, string? Schedule)
         var session = method == "command" && parameters.TryGetProperty("session", out var given) && given.ValueKind == JsonValueKind.Number
             ? given.GetInt64()
             : (long?)null;
-        var isTrigger = method is "command" or "notify" or "remote" or "schedule" or "route" or "shutdown";
+        var isTrigger = method is "command" or "notify" or "remote" or "schedule" or "job" or "route" or "shutdown";
         var schedule = method == "schedule" ? Answers.Text(parameters, "name") : null;
         Current.Value = isTrigger ? new CallTrigger(method, session, schedule) : null;
     }

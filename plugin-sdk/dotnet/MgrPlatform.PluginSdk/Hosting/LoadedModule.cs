@@ -12,6 +12,7 @@ internal sealed class LoadedModule
     private readonly CommandTable _commands;
     private readonly OptionTable _options;
     private readonly ScheduleTable _schedules;
+    private readonly JobTable _jobs;
     private readonly RouteTable _routes;
     private readonly ILogger _log;
     private readonly CoalescedWork _apply;
@@ -28,6 +29,7 @@ internal sealed class LoadedModule
         _commands = new CommandTable(type);
         _options = new OptionTable(Module);
         _schedules = new ScheduleTable(type, _options);
+        _jobs = new JobTable(type);
         _routes = new RouteTable(type);
         HasServe = Overrides("ServeAsync", typeof(CancellationToken));
         ApplyOptions();
@@ -53,6 +55,7 @@ internal sealed class LoadedModule
             ["commands"] = _commands.Declarations(Module.ListCommands()),
             ["options"] = _options.Declarations(),
             ["schedules"] = _schedules.Declarations(),
+            ["jobs"] = _jobs.Declarations(),
             ["metrics"] = metrics.Declare(Module),
             ["routes"] = _routes.Declarations(),
             ["notify_types"] = new JsonArray([.. NotifyTypes().Select(static type => (JsonNode)type)]),
@@ -106,6 +109,12 @@ internal sealed class LoadedModule
     {
         await OptionsApplied.WaitAsync(cancellationToken).ConfigureAwait(false);
         await _schedules.RunAsync(Module, parameters, cancellationToken).ConfigureAwait(false);
+    }
+
+    public async Task<JsonObject> RunJobAsync(JsonElement parameters, CancellationToken cancellationToken)
+    {
+        await OptionsApplied.WaitAsync(cancellationToken).ConfigureAwait(false);
+        return await _jobs.RunAsync(Module, parameters, cancellationToken).ConfigureAwait(false);
     }
 
     public async Task<JsonObject> HandleRouteAsync(JsonElement parameters, CancellationToken cancellationToken)

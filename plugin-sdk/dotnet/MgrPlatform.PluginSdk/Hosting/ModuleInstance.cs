@@ -21,7 +21,7 @@ public sealed class ModuleInstance : IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly Lock _gate = new();
     private readonly List<(string Method, JsonElement Parameters)> _whileLoading = []; // Bounded by the host's start timeout.
-    private readonly List<Task> _scheduleRuns = []; // At most one for each schedule.
+    private readonly List<Task> _workRuns = []; // At most one for each schedule, and one step of a job.
     private ReplyLimit _replyLimit = new();
     private MetricBatch? _metrics;
     private LoadedModule? _loaded;
@@ -90,7 +90,7 @@ public sealed class ModuleInstance : IAsyncDisposable
                 "import_state" => await ImportStateAsync(parameters, cancellationToken).ConfigureAwait(false),
                 "start" => Start(),
                 "command" => _replyLimit.Apply(await CommandAsync(parameters, cancellationToken).ConfigureAwait(false)),
-                "schedule" => await ScheduleAsync(parameters, cancellationToken).ConfigureAwait(false),
+                "schedule" or "job" => await RunWorkAsync(method, parameters, cancellationToken).ConfigureAwait(false),
                 "route" => _replyLimit.ApplyToRoute(await Loaded().HandleRouteAsync(parameters, cancellationToken).ConfigureAwait(false)),
                 "notify" => await NotifyAsync(parameters, cancellationToken).ConfigureAwait(false),
                 "remote" => await RemoteAsync(parameters, cancellationToken).ConfigureAwait(false),
@@ -105,7 +105,7 @@ public sealed class ModuleInstance : IAsyncDisposable
         }
         finally
         {
-            if (method is "command" or "schedule" or "route" or "notify" or "shutdown")
+            if (method is "command" or "schedule" or "job" or "route" or "notify" or "shutdown")
             {
                 FlushMetrics();
             }
@@ -292,8 +292,8 @@ public sealed class ModuleInstance : IAsyncDisposable
         return result;
     }
 
-    /// <summary>A run is background work like ServeAsync: a shutdown cancels it and waits for it.</summary>
-    private async ValueTask<JsonObject> ScheduleAsync(JsonElement parameters, CancellationToken cancellationToken)
+    /// <summary>A schedule's run or a job's step is background work like ServeAsync: a shutdown cancels it and waits for it.</summary>
+    private async ValueTask<JsonObject> RunWorkAsync(string method, JsonElement parameters, CancellationToken cancellationToken)
     {
         var loaded = Loaded();
         var finished = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -304,12 +304,17 @@ public sealed class ModuleInstance : IAsyncDisposable
                 throw new ModuleCallException(-ErrorCode.Canceled, "the module is shutting down");
             }
 
-            _scheduleRuns.Add(finished.Task);
+            _workRuns.Add(finished.Task);
         }
 
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stopping.Token);
         try
         {
+            if (method == "job")
+            {
+                return await loaded.RunJobAsync(parameters, cancellation.Token).ConfigureAwait(false);
+            }
+
             await loaded.RunScheduleAsync(parameters, cancellation.Token).ConfigureAwait(false);
             return [];
         }
@@ -321,7 +326,7 @@ public sealed class ModuleInstance : IAsyncDisposable
         {
             lock (_gate)
             {
-                _scheduleRuns.Remove(finished.Task);
+                _workRuns.Remove(finished.Task);
             }
 
             finished.SetResult();
@@ -332,7 +337,7 @@ public sealed class ModuleInstance : IAsyncDisposable
     {
         lock (_gate)
         {
-            return Task.WhenAll([_serve, loaded.ConfigChanges, .. _scheduleRuns]);
+            return Task.WhenAll([_serve, loaded.ConfigChanges, .. _workRuns]);
         }
     }
 

@@ -98,7 +98,7 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
         return launch.Start.Plugin.Language switch
         {
             PluginLanguage.DotNet => call, // Answers what was cancelled, too.
-            _ when method == "schedule" => call, // Every runner responds when the handler has ended, and the next run waits for that.
+            _ when method is "schedule" or "job" => call, // Every runner responds when the handler has ended; the next call waits.
             // A command in Python cannot be stopped. Only its reply, however late, shows that the module is free again.
             PluginLanguage.Python when method is "command" or "route" => call with { Cancel = static () => { } },
             _ => call with { Cancel = () => _ = CancelAsync(call) },

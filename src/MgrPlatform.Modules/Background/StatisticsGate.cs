@@ -2,7 +2,7 @@ using System.Text.Json;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Basics;
 
-namespace MgrPlatform.Modules.Schedules;
+namespace MgrPlatform.Modules.Background;
 
 /// <summary>Holds runs back while a new active manager collects statistics. The manager bounds that time. For one thread.</summary>
 internal sealed class StatisticsGate(IModuleBackend backend)

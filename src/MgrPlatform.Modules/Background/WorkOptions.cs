@@ -1,0 +1,10 @@
+namespace MgrPlatform.Modules.Background;
+
+public sealed record WorkOptions
+{
+    /// <summary>How long a reload or a stop waits for a schedule's run or a job's step before it cancels it.</summary>
+    public TimeSpan DrainTimeout { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>A handler that notices its cancellation may clean up for this long, before its process is told to exit.</summary>
+    public TimeSpan CancelGrace { get; init; } = TimeSpan.FromSeconds(3);
+}

@@ -1,0 +1,75 @@
+using System.Collections.Immutable;
+using System.Text.Json.Nodes;
+using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Logs;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Modules.Jobs;
+
+/// <summary>Copies jobs to Ceph's <c>progress</c> module, because <c>ceph progress</c> lists only that module's events.</summary>
+internal sealed class CephProgressFeed(ModuleDirectory modules, JobDriver driver, HostSignals signals) : IHostFeature
+{
+    private ImmutableList<JobStatus> _sent = [];
+    private int _run;
+    private Task _sending = Task.CompletedTask;
+
+    public void Register(FeatureRegistry registry) => registry.AddStep("ceph progress", Feed);
+
+    private static string EventId(JobStatus status) => $"{status.Module}/{status.Job.Id}/{status.Job.Number}";
+
+    private static bool IsShown(JobStatus status) => status.Job is { IsFinished: false, Progress: not null };
+
+    private static async Task SendAsync(
+        ModuleAgent progress, ImmutableList<JobStatus> before, ImmutableList<JobStatus> jobs, CancellationToken stopping)
+    {
+        foreach (var status in jobs.Where(IsShown).Except(before))
+        {
+            await CallAsync(progress, "update", [EventId(status), ModuleText.OneLine(status.Job.Title), status.Job.Progress], stopping);
+        }
+
+        foreach (var id in before.Where(IsShown).Select(EventId).Except(jobs.Where(IsShown).Select(EventId)))
+        {
+            var phase = jobs.Find(status => EventId(status) == id)?.Job.Phase;
+            await (phase == JobRecord.Done
+                ? CallAsync(progress, "complete", [id], stopping)
+                : CallAsync(progress, "fail", [id, phase ?? "stopped"], stopping));
+        }
+    }
+
+    private static async Task CallAsync(ModuleAgent progress, string method, JsonNode?[] arguments, CancellationToken stopping)
+    {
+        try
+        {
+            await progress.RemoteAsync(
+                writer =>
+                {
+                    writer.WriteString("caller", "mgr");
+                    writer.WriteString("method", method);
+                    writer.WritePropertyName("args");
+                    new JsonArray(arguments).WriteTo(writer);
+                },
+                stopping);
+        }
+        catch (PluginSdk.ModuleCallException error)
+        {
+            progress.Log.Write(LogLevel.Warning, ModuleLog.HostSource, $"the progress of a job was not delivered: {error.Message}");
+        }
+    }
+
+    private void Feed()
+    {
+        if (!_sending.IsCompleted || modules.Find("progress") is not { Current: { HasStarted: true, Plugin.IsCephPlugin: true } run } agent)
+        {
+            return;
+        }
+
+        // A new run of that module knows no events.
+        var before = run.Number == _run ? _sent : [];
+        (_sent, _run) = (driver.Current, run.Number);
+        if (_sent != before)
+        {
+            _sending = SendAsync(agent, before, _sent, signals.Stopping);
+        }
+    }
+}

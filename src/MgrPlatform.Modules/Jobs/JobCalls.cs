@@ -1,0 +1,76 @@
+using System.Text.Json;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Actions;
+using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Lifecycle;
+using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
+
+namespace MgrPlatform.Modules.Jobs;
+
+/// <summary>The runner's calls <c>start_job</c> and <c>list_jobs</c>. A module reaches only its own jobs.</summary>
+internal sealed class JobCalls(JobDriver driver, ActionLog actions, ActionTriggers triggers) : IHostFeature
+{
+    private const int MaxTitleLength = 200;
+
+    public void Register(FeatureRegistry registry)
+    {
+        registry.AddCall("start_job", StartAsync);
+        registry.AddCall("list_jobs", ListAsync, onStandby: true);
+    }
+
+    private static JobRequest.Start ReadStart(ModuleCalls caller, JsonElement parameters)
+    {
+        var name = CallParameters.Text(parameters, "name");
+        if (!caller.Agent.Runs.TryFind(caller.Run, out var run))
+        {
+            throw new ModuleCallException(-Errno.TryAgain, "a job cannot be started while the module is loading");
+        }
+
+        if (!JobDeclaration.IsIn(run.Declarations, name))
+        {
+            throw new ModuleCallException(-Errno.NotFound, $"the module declares no job '{ModuleText.Printable(name)}'");
+        }
+
+        var key = CallParameters.OptionalText(parameters, "key") ?? "";
+        if (!JobRecord.IsValidKey(key))
+        {
+            throw new ModuleCallException(
+                -Errno.Invalid, $"the job's key is '{ModuleText.Printable(key)}'; use up to 128 letters, digits and _.,:=+@-");
+        }
+
+        var title = caller.Agent.Secrets.Apply(CallParameters.OptionalText(parameters, "title") ?? "");
+        try
+        {
+            return new JobRequest.Start(name, key, ModuleText.Cut(title, MaxTitleLength), JobStep.ReadState(parameters));
+        }
+        catch (FormatException error)
+        {
+            throw new ModuleCallException(-Errno.Invalid, error.Message);
+        }
+    }
+
+    private async Task<Action<Utf8JsonWriter>?> StartAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
+    {
+        var start = ReadStart(caller, parameters);
+        var trigger = triggers.Describe(caller.Agent, caller.Run, parameters);
+        var result = await driver.RequestAsync(caller.Agent.Name, start, cancellationToken);
+        if (!result.IsSuccess)
+        {
+            throw new ModuleCallException(result.Code, result.Status);
+        }
+
+        actions.Add(caller.Agent.Name, trigger, $"job start {start.Name}/{start.Key}".TrimEnd('/'), ModuleAction.Succeeded);
+        return null;
+    }
+
+    private async Task<Action<Utf8JsonWriter>?> ListAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
+    {
+        var jobs = await driver.ListAsync([caller.Agent], cancellationToken);
+        return writer =>
+        {
+            writer.WriteStartArray("jobs");
+            jobs.ForEach(job => job.WriteWithState(writer));
+            writer.WriteEndArray();
+        };
+    }
+}

@@ -1,0 +1,104 @@
+using System.Text.Json;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Actions;
+using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Tables;
+
+namespace MgrPlatform.Modules.Jobs;
+
+/// <summary>The commands <c>module job ls</c>, <c>show</c>, <c>pause</c>, <c>resume</c> and <c>cancel</c>.</summary>
+internal sealed class JobCommands(ModuleDirectory modules, JobDriver driver, ActionLog actions) : IHostFeature
+{
+    private const int MaxListedNoteLength = 100;
+
+    public void Register(FeatureRegistry registry)
+    {
+        registry.AddCommands("module job ls", ListAsync);
+        registry.AddCommands("module job show", ShowAsync);
+        registry.AddCommands(
+            "module job pause", (request, token) => ChangeAsync(request, new JobRequest.Pause(IdIn(request)), "paused", token));
+        registry.AddCommands(
+            "module job resume", (request, token) => ChangeAsync(request, new JobRequest.Resume(IdIn(request)), "resumed", token));
+        registry.AddCommands("module job cancel", CancelAsync);
+    }
+
+    private static string IdIn(CommandRequest request) => $"{request.Command["job"]}";
+
+    private static string[] Row(JobStatus status) =>
+    [
+        status.Module,
+        status.Job.Id,
+        status.Status,
+        status.Percent ?? "-",
+        status.RemainingSeconds is { } seconds ? CellText.Duration(seconds) : "-",
+        CellText.Time(status.Job.Started),
+        status.Note.Length > 0 ? ModuleText.Cut(status.Note, MaxListedNoteLength) : "-",
+    ];
+
+    private static void WriteList(Utf8JsonWriter writer, List<JobStatus> jobs)
+    {
+        writer.WriteStartArray();
+        foreach (var job in jobs)
+        {
+            writer.WriteStartObject();
+            job.Write(writer);
+            writer.WriteEndObject();
+        }
+
+        writer.WriteEndArray();
+    }
+
+    private static IEnumerable<string> TextsIn(JsonElement json) => json.ValueKind switch
+    {
+        JsonValueKind.Object => json.EnumerateObject().SelectMany(static member => TextsIn(member.Value).Append(member.Name)),
+        JsonValueKind.Array => json.EnumerateArray().SelectMany(TextsIn),
+        _ => [json.ToString()],
+    };
+
+    private async Task<CommandResult> ListAsync(CommandRequest request, CancellationToken cancellationToken)
+    {
+        var jobs = await driver.ListAsync(modules.NamedOrAll(request), cancellationToken);
+        return StructuredOutput.IsStructured(request.Format)
+            ? new CommandResult(0, StructuredOutput.Render(writer => WriteList(writer, jobs), request.Format), "")
+            : CommandResult.Success(CommandOutput.Table([
+                ["MODULE", "JOB", "STATUS", "PROGRESS", "REMAINING", "STARTED", "MESSAGE"], .. jobs.Select(Row),
+            ]));
+    }
+
+    private async Task<CommandResult> ShowAsync(CommandRequest request, CancellationToken cancellationToken)
+    {
+        var (agent, id) = (modules.NamedBy(request), IdIn(request));
+        var jobs = await driver.ListAsync([agent], cancellationToken);
+        var status = jobs.Find(status => status.Job.Id == id) ?? throw JobRules.NotFound(id);
+        if (status.Job.State is { } state && TextsIn(state).Any(text => agent.Secrets.Apply(text) != text))
+        {
+            status = status with { Job = status.Job with { State = JsonElement.Parse("\"(hidden, because it contains a secret)\"") } };
+        }
+
+        var format = StructuredOutput.IsStructured(request.Format) ? request.Format : "json-pretty";
+        return new CommandResult(0, StructuredOutput.Render(status.WriteWithState, format), "");
+    }
+
+    private Task<CommandResult> CancelAsync(CommandRequest request, CancellationToken cancellationToken)
+    {
+        var isForced = request.Command["force"]?.GetValueKind() == JsonValueKind.True;
+        var cancel = new JobRequest.Cancel(IdIn(request), isForced);
+        return ChangeAsync(request, cancel, isForced ? "cancelled" : "cancelling", cancellationToken);
+    }
+
+    private async Task<CommandResult> ChangeAsync(
+        CommandRequest request, JobRequest change, string outcome, CancellationToken cancellationToken)
+    {
+        var (module, id) = (modules.NamedBy(request).Name, IdIn(request));
+        var result = await driver.RequestAsync(module, change, cancellationToken);
+        if (!result.IsSuccess)
+        {
+            return result;
+        }
+
+        var verb = request.Prefix.Split(' ')[^1];
+        actions.Add(module, $"command '{request.Prefix}' by {request.Caller.Entity}", $"job {verb} {id}", ModuleAction.Succeeded);
+        return CommandResult.FromStatus($"{outcome} the job '{id}' of module '{module}'");
+    }
+}

@@ -1,0 +1,238 @@
+using System.Collections.Immutable;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Actions;
+using MgrPlatform.Modules.Background;
+using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Dispatch;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Settings;
+using Microsoft.Extensions.Logging;
+
+namespace MgrPlatform.Modules.Jobs;
+
+/// <summary>Drives one <see cref="JobMachine"/> for each module that has jobs. Thread-safe.</summary>
+internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IAsyncDisposable
+{
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
+
+    private readonly SortedDictionary<string, Entry> _entries = new(StringComparer.Ordinal);
+    private readonly Dictionary<JobRequest, TaskCompletionSource<CommandResult>> _replies = new(ReferenceEqualityComparer.Instance);
+    private readonly HostEnvironment _env;
+    private readonly ModuleDirectory _modules;
+    private readonly ModuleRegistry _registry;
+    private readonly JobCaller _caller;
+    private readonly ActionLog _actions;
+    private readonly HostSignals _signals;
+    private readonly CancellationToken _stopping;
+    private readonly StatisticsGate _statistics;
+    private readonly WorkLoop _loop;
+    private volatile ImmutableList<JobStatus> _current = [];
+    private volatile ImmutableList<string> _storeErrors = [];
+
+    public JobDriver(
+        HostEnvironment env, ModuleDirectory modules, ModuleRegistry registry, JobCaller caller, ActionLog actions, HostSignals signals)
+    {
+        (_env, _modules, _registry, _caller, _actions, _signals) = (env, modules, registry, caller, actions, signals);
+        _stopping = signals.Stopping;
+        _statistics = new StatisticsGate(env.Backend);
+        _loop = new WorkLoop(env, TickAll, error => Failed(env.Logger, error));
+    }
+
+    /// <summary>The jobs of the enabled modules. It is the same instance until one of them changes.</summary>
+    public ImmutableList<JobStatus> Current => _current;
+
+    /// <summary>What holds jobs up outside their modules, for the health check.</summary>
+    public IEnumerable<string> Problems => _loop.StalledOn is null ? _storeErrors : ["All jobs are stalled; restart the manager"];
+
+    public void Register(FeatureRegistry registry)
+    {
+        registry.Sections.Add(JobDeclaration.Section);
+        registry.Records.Add(JobStore.Records);
+        registry.BackgroundWork.Add(this);
+        registry.TimedWork.Add(() => _loop.AskAsync(FindNextDue));
+        registry.AfterDrain.Add(_loop.FlushAsync);
+        registry.ModuleChanged += _ => _loop.Wake();
+        registry.RunStarted += _loop.Wake;
+        registry.StoreChanged += keys =>
+        {
+            if (keys.Any(static key => key.StartsWith(JobStore.Prefix, StringComparison.Ordinal)))
+            {
+                _loop.Wake();
+            }
+        };
+    }
+
+    public IEnumerable<string> FindFailing(ModuleAgent agent) =>
+        Peek(agent.Name).Where(static job => !job.IsFinished && job.Error is not ("" or WorkCall.Exited)).Select(JobCaller.FailureKey);
+
+    public bool IsHeldBack(ModuleAgent agent) =>
+        new StatisticsGate(_env.Backend).IsCollecting() && Peek(agent.Name).Exists(static job => job.IsActive);
+
+    public Task<List<JobStatus>> ListAsync(IEnumerable<ModuleAgent> agents, CancellationToken cancellationToken) =>
+        _loop.AskAsync(() => agents.SelectMany(agent => StatusOf(agent.Name)).ToList()).WaitAsync(cancellationToken);
+
+    /// <summary>Succeeds when the change is durable.</summary>
+    public async Task<CommandResult> RequestAsync(string module, JobRequest request, CancellationToken cancellationToken)
+    {
+        var reply = new TaskCompletionSource<CommandResult>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _loop.Post(() =>
+        {
+            _replies.Add(request, reply);
+            Step(EntryFor(module), new JobInput.Requested(request));
+        });
+        try
+        {
+            return await reply.Task.WaitAsync(RequestTimeout, _env.Time, cancellationToken);
+        }
+        catch (TimeoutException)
+        {
+            return CommandResult.Failure(Errno.TimedOut, "the monitors have not confirmed the change yet; check 'ceph module job ls'");
+        }
+    }
+
+    public ValueTask DisposeAsync() => _loop.DisposeAsync();
+
+    private List<JobRecord> Peek(string module) => new JobStore(_env.Backend, module).Peek();
+
+    private Entry EntryFor(string module) =>
+        _entries.GetValueOrDefault(module) ?? (_entries[module] = new Entry(module, new JobStore(_env.Backend, module), new JobMachine()));
+
+    private bool IsEnabled(string module) =>
+        !_registry.IsStandby && !_stopping.IsCancellationRequested && _env.Backend.EnabledModules.Contains(module);
+
+    private bool IsRunning(string module) => IsEnabled(module) && _modules.Find(module)?.Current is { HasStarted: true };
+
+    private string? FindObstacle(string module) => !IsRunning(module) ? "the module" : _statistics.IsCollecting() ? "OSD statistics" : null;
+
+    private IEnumerable<JobStatus> StatusOf(string module)
+    {
+        var machine = _entries.GetValueOrDefault(module)?.Machine;
+        IEnumerable<JobRecord> jobs = machine is { IsLoaded: true } ? machine.Jobs : Peek(module);
+        var obstacle = machine?.StoreError is null ? FindObstacle(module) : "the monitors";
+        return jobs.Select(job => new JobStatus(module, job, job.IsActive ? obstacle : null));
+    }
+
+    private DateTimeOffset? FindNextDue()
+    {
+        TickAll();
+        return _entries.Values.All(static entry => entry.Machine is { IsSettled: true, IsLoaded: true })
+            ? _entries.Values.Where(entry => IsRunning(entry.Module)).Min(static entry => entry.Machine.NextDue)
+            : DateTimeOffset.MinValue;
+    }
+
+    private void TickAll()
+    {
+        foreach (var agent in _modules.All.Where(agent => IsEnabled(agent.Name) && new JobStore(_env.Backend, agent.Name).HasUnknownJobs))
+        {
+            _ = EntryFor(agent.Name);
+        }
+
+        foreach (var entry in _entries.Values.ToList())
+        {
+            if (entry.Machine.IsSettled && !IsEnabled(entry.Module))
+            {
+                _entries.Remove(entry.Module); // 'module purge' may now delete its records.
+                continue;
+            }
+
+            Step(entry, entry.Machine.IsSettled && entry.Store.HasUnknownJobs ? new JobInput.Outdated() : new JobInput.Tick());
+        }
+
+        _loop.WakeAfter(_entries.Values.Min(entry => FindWait(entry.Machine)));
+        Publish();
+        if (_stopping.IsCancellationRequested && _entries.Count == 0)
+        {
+            _loop.MarkFlushed();
+        }
+    }
+
+    /// <summary>Work that is overdue is polled, because no event announces that the statistics or the monitors are back.</summary>
+    private TimeSpan? FindWait(JobMachine machine)
+    {
+        var wait = machine.NextDue - _env.WorkNow();
+        return machine is { IsLoaded: false } or { IsSettled: false } || wait <= TimeSpan.Zero ? JobMachine.RetryDelay : wait;
+    }
+
+    private void Publish()
+    {
+        _storeErrors = [.. _entries.Values
+            .Where(static entry => entry.Machine.StoreError is not null)
+            .Select(static entry => $"Module '{entry.Module}' cannot run its jobs: {entry.Machine.StoreError}")];
+        var jobs = _entries.Keys.Where(IsEnabled).SelectMany(StatusOf).ToImmutableList();
+        if (!jobs.SequenceEqual(_current))
+        {
+            _current = jobs;
+            _signals.Wake();
+        }
+    }
+
+    private void Step(Entry entry, JobInput input)
+    {
+        List<JobEffect> effects = [];
+        entry.Machine.Step(input, new JobContext(_env.WorkNow(), _env.Clock(), CanRun: FindObstacle(entry.Module) is null), effects);
+        foreach (var effect in effects)
+        {
+            if (effect is JobEffect.Reply reply)
+            {
+                _replies[reply.Request].SetResult(reply.Result);
+                _replies.Remove(reply.Request);
+            }
+            else
+            {
+                _loop.Start(token => CompleteAsync(entry, effect, token));
+            }
+        }
+    }
+
+    private async Task CompleteAsync(Entry entry, JobEffect effect, CancellationToken cancellationToken)
+    {
+        JobInput result;
+        try
+        {
+            result = await ExecuteAsync(entry, effect, cancellationToken);
+        }
+#pragma warning disable CA1031 // Whatever has failed, the machine needs its input.
+        catch (Exception error)
+#pragma warning restore CA1031
+        {
+            var reason = ModuleText.Printable(error.Message);
+            result = effect is JobEffect.Call
+                ? new JobInput.CallEnded(new JobStep(JobStep.Failed, reason))
+                : new JobInput.StoreFailed(CommandResult.Failure(Errno.InputOutput, $"reading or storing the jobs failed: {reason}"));
+        }
+
+        _loop.Post(() => Step(entry, result));
+    }
+
+    private async Task<JobInput> ExecuteAsync(Entry entry, JobEffect effect, CancellationToken cancellationToken)
+    {
+        switch (effect)
+        {
+            case JobEffect.Call call:
+                return new JobInput.CallEnded(await _caller.CallAsync(entry.Module, call.Job));
+            case JobEffect.Load:
+                return new JobInput.Loaded(await entry.Store.LoadAsync(cancellationToken));
+            case JobEffect.Save { Job: var job }:
+                await entry.Store.SaveAsync(job, cancellationToken);
+                if (job.IsFinished)
+                {
+                    _actions.Add(entry.Module, $"job '{job.Id}'", $"job {job.Phase} {job.Id}", ModuleAction.Succeeded);
+                }
+
+                break;
+            case JobEffect.Remove remove:
+                await entry.Store.RemoveAsync(remove.Job.Id, cancellationToken);
+                break;
+            default:
+                await TermRecord.RequireActiveAsync(_env.Backend, cancellationToken);
+                break;
+        }
+
+        return new JobInput.StoreSucceeded();
+    }
+
+    [LoggerMessage(EventId = 4085, Level = LogLevel.Error, Message = "Internal error while running the jobs of modules")]
+    private static partial void Failed(ILogger logger, Exception error);
+
+    private sealed record Entry(string Module, JobStore Store, JobMachine Machine);
+}

@@ -1,0 +1,21 @@
+using MgrPlatform.Commands;
+
+namespace MgrPlatform.Modules.Jobs;
+
+internal abstract record JobEffect
+{
+    public sealed record Load : JobEffect;
+
+    /// <summary>Succeeds only if the next manager will see the record.</summary>
+    public sealed record Save(JobRecord Job) : JobEffect;
+
+    public sealed record Remove(JobRecord Job) : JobEffect;
+
+    /// <summary>Asks the monitors whether this manager is still active.</summary>
+    public sealed record Confirm : JobEffect;
+
+    /// <summary>Calls the job's step, or its clean-up if it is being cancelled.</summary>
+    public sealed record Call(JobRecord Job) : JobEffect;
+
+    public sealed record Reply(JobRequest Request, CommandResult Result) : JobEffect;
+}

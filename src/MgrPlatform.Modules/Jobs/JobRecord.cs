@@ -1,0 +1,61 @@
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using MgrPlatform.Modules.Background;
+
+namespace MgrPlatform.Modules.Jobs;
+
+/// <summary>What the cluster stores about one job.</summary>
+/// <param name="Number">Counts the module's starts, and so distinguishes a job from an earlier one with the same ID.</param>
+/// <param name="Phase">One of the constants of this type.</param>
+/// <param name="State">The module's own data.</param>
+/// <param name="Steps">The calls that have ended, including failed ones.</param>
+/// <param name="Failures">The calls that have failed in a row. <paramref name="Error"/> is that of the last one.</param>
+/// <param name="Baseline">Where the estimate of the remaining time starts.</param>
+internal sealed partial record JobRecord(
+    int Format,
+    string Name,
+    string Key,
+    string Title,
+    DateTimeOffset Started,
+    DateTimeOffset Updated,
+    DateTimeOffset NextStep,
+    string Phase,
+    JsonElement? State,
+    long Number = 0,
+    long Steps = 0,
+    double? Progress = null,
+    string Message = "",
+    int Failures = 0,
+    string Error = "",
+    JobBaseline? Baseline = null)
+{
+    public const int CurrentFormat = 1;
+
+    public const string Running = "running";
+    public const string Blocked = "blocked";
+    public const string Paused = "paused";
+    public const string Cancelling = "cancelling";
+    public const string Cancelled = "cancelled";
+    public const string Done = "done";
+
+    public string Id => Key.Length == 0 ? Name : $"{Name}/{Key}";
+
+    public bool IsFinished => Phase is Done or Cancelled;
+
+    /// <summary>The module gets further calls for it.</summary>
+    public bool IsActive => Phase is Running or Blocked or Cancelling;
+
+    public static bool IsValidKey(string key) => KeyPattern().IsMatch(key);
+
+    public bool IsValid() =>
+        WorkName.IsValid(Name) && IsValidKey(Key) && (IsActive || IsFinished || Phase == Paused)
+        && Progress is null or (>= 0 and <= 1) && Baseline?.Progress is null or (>= 0 and <= 1)
+        && TermRecord.IsPlausible(Updated) && TermRecord.IsPlausible(NextStep)
+        && (State is not { } state || JobStep.FindStateProblem(state) is null);
+
+    [GeneratedRegex(@"^[A-Za-z0-9_.,:=+@-]{0,128}\z")]
+    private static partial Regex KeyPattern();
+}
+
+/// <summary>The first progress that a job has reported since it last stood still or lost progress.</summary>
+internal sealed record JobBaseline(DateTimeOffset Time, double Progress);

@@ -1,0 +1,82 @@
+using System.Collections.Immutable;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Metrics;
+using MgrPlatform.Modules.Tables;
+
+namespace MgrPlatform.Modules.Jobs;
+
+/// <summary>Shows jobs in the cluster's health, in <c>ceph -s</c> and in their modules' metrics. It runs on the host's loop.</summary>
+internal sealed class JobReports(IModuleBackend backend, JobDriver driver, ModuleMetrics metrics) : IHostFeature
+{
+    private const int MaxNoteLength = 100;
+
+    private static readonly MetricDeclaration ProgressMetric =
+        new("job_progress", "gauge", "Progress of each unfinished job, from 0 to 1", null, ["id"], []);
+
+    private static readonly MetricDeclaration StatusMetric =
+        new("job_status", "gauge", "1 for the current status of each unfinished job", null, ["id", "status"], []);
+
+    private ImmutableList<JobStatus> _reported = [];
+    private List<string> _eventIds = [];
+
+    public void Register(FeatureRegistry registry)
+    {
+        registry.AddCheck(new("MGR_MODULE_JOB", "have a failing or blocked job"), () => driver.Problems.Concat(FindStuckJobs()));
+        registry.AddStep("job reports", Report);
+    }
+
+    /// <summary>The second line replaces the manager's bar, whose estimate would be wrong after a pause or a failover.</summary>
+    private static ProgressEvent ToEvent(JobStatus status)
+    {
+        var remaining = status.RemainingSeconds is { } seconds ? $"{CellText.Duration(seconds)} remaining" : null;
+        string?[] parts = [status.Status, status.Percent, remaining, ModuleText.Cut(status.Note, MaxNoteLength)];
+        var details = string.Join(", ", parts.Where(static part => !string.IsNullOrEmpty(part)));
+        var text = $"{ModuleText.OneLine(status.Job.Title)}\n      {details}";
+        return new ProgressEvent("", $"job/{status.Module}/{status.Job.Id}", text, status.Job.Progress ?? 0, AddToCephStatus: true);
+    }
+
+    private static RunMetrics ToMetrics(IEnumerable<JobStatus> jobs)
+    {
+        List<(MetricDeclaration, string[], double)> gauges = [];
+        foreach (var status in jobs)
+        {
+            gauges.Add((StatusMetric, [status.Job.Id, status.Status], 1));
+            if (status.Job.Progress is { } progress)
+            {
+                gauges.Add((ProgressMetric, [status.Job.Id], progress));
+            }
+        }
+
+        return RunMetrics.FromGauges(gauges);
+    }
+
+    private IEnumerable<string> FindStuckJobs() =>
+        from status in driver.Current
+        where status.IsFailing || status.Job.Phase == JobRecord.Blocked
+        select $"Module '{status.Module}' has a {(status.IsFailing ? "failing" : "blocked")} job '{status.Job.Id}': "
+            + ModuleText.OneLine(status.IsFailing ? status.Job.Error : status.Job.Message);
+
+    private void Report()
+    {
+        var jobs = driver.Current;
+        if (jobs == _reported)
+        {
+            return;
+        }
+
+        var unfinished = jobs.FindAll(static status => !status.Job.IsFinished);
+        metrics.SetHostMetrics(unfinished.GroupBy(static status => status.Module).ToDictionary(static group => group.Key, ToMetrics));
+
+        var events = unfinished.Where(static status => status.Job.Progress is not null).Select(ToEvent).ToList();
+        var ids = events.ConvertAll(static progress => progress.Id);
+        events.ForEach(backend.UpdateProgress);
+        foreach (var id in _eventIds.Except(ids))
+        {
+            backend.CompleteProgress(id);
+        }
+
+        (_reported, _eventIds) = (jobs, ids);
+    }
+}

@@ -1,0 +1,104 @@
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Basics;
+
+namespace MgrPlatform.Modules.Jobs;
+
+/// <summary>How requests and steps change a job's record.</summary>
+internal static class JobRules
+{
+    public const int MaxUnfinished = 16;
+
+    private const double FirstRetrySeconds = 10;
+    private const double MaxRetrySeconds = 600;
+
+    /// <exception cref="CommandException">The request is refused.</exception>
+    public static JobRecord Apply(JobRequest request, IReadOnlyList<JobRecord> jobs, DateTimeOffset now) => request switch
+    {
+        JobRequest.Start start => Start(start, jobs, now),
+        JobRequest.Pause pause => Pause(FindUnfinished(jobs, pause.Id), now),
+        JobRequest.Resume resume => Resume(FindUnfinished(jobs, resume.Id), now),
+        JobRequest.Cancel cancel => Cancel(FindUnfinished(jobs, cancel.Id), cancel.SkipsCleanup, now),
+        _ => throw new ArgumentOutOfRangeException(nameof(request)),
+    };
+
+    /// <param name="job">The current record. An operator may have paused or cancelled the job during the step.</param>
+    public static JobRecord Apply(JobStep step, JobRecord job, DateTimeOffset now)
+    {
+        job = job with { Steps = job.Steps + 1, Updated = now };
+        if (step.Result == JobStep.Failed)
+        {
+            var seconds = Math.Min(FirstRetrySeconds * Math.Pow(2, job.Failures), MaxRetrySeconds);
+            return job with { Failures = job.Failures + 1, Error = step.Message, NextStep = now.AddSeconds(seconds), Baseline = null };
+        }
+
+        var phase = (step.Result, job.Phase) switch
+        {
+            (JobStep.CleanedUp, _) => JobRecord.Cancelled,
+            (_, JobRecord.Cancelling) => JobRecord.Cancelling,
+            (JobStep.Done, _) => JobRecord.Done,
+            (_, JobRecord.Paused) => JobRecord.Paused,
+            (JobStep.Blocked, _) => JobRecord.Blocked,
+            _ => JobRecord.Running,
+        };
+        return job with
+        {
+            Phase = phase,
+            State = step.State ?? job.State,
+            Progress = phase == JobRecord.Done ? 1 : step.Progress ?? job.Progress,
+            Message = step.Message,
+            NextStep = phase == JobRecord.Cancelling ? now : now + step.After,
+            Failures = 0,
+            Error = "",
+            Baseline = phase == JobRecord.Running ? NextBaseline(job, step.Progress, now) : null,
+        };
+    }
+
+    public static CommandException NotFound(string id) =>
+        new(Errno.NotFound, $"the module has no job '{ModuleText.Printable(id)}'; 'ceph module job ls' lists the jobs");
+
+    private static JobBaseline? NextBaseline(JobRecord job, double? progress, DateTimeOffset now) =>
+        progress is { } value && (job.Baseline is null || value < job.Progress) ? new JobBaseline(now, value) : job.Baseline;
+
+    private static JobRecord Start(JobRequest.Start start, IReadOnlyList<JobRecord> jobs, DateTimeOffset now)
+    {
+        var number = jobs.Select(static other => other.Number).DefaultIfEmpty().Max() + 1;
+        var job = new JobRecord(
+            JobRecord.CurrentFormat, start.Name, start.Key, start.Title, now, now, now, JobRecord.Running, start.State, number);
+        var unfinished = jobs.Where(static other => !other.IsFinished).ToList();
+        if (unfinished.Find(other => other.Id == job.Id) is { } same)
+        {
+            throw new CommandException(Errno.Busy, $"the job '{job.Id}' already exists and is {same.Phase}; see 'ceph module job ls'");
+        }
+
+        if (unfinished.Count >= MaxUnfinished)
+        {
+            throw new CommandException(Errno.Busy, $"the module already has {MaxUnfinished} unfinished jobs; wait for one or cancel one");
+        }
+
+        return job.Title.Length > 0 ? job : job with { Title = job.Id };
+    }
+
+    private static JobRecord Pause(JobRecord job, DateTimeOffset now) => job.Phase == JobRecord.Cancelling
+        ? throw new CommandException(Errno.Busy, $"the job '{job.Id}' is being cancelled; cancel it with --force to skip its clean-up")
+        : job with { Phase = JobRecord.Paused, Updated = now, Baseline = null };
+
+    private static JobRecord Resume(JobRecord job, DateTimeOffset now) =>
+        job with { Phase = job.Phase == JobRecord.Paused ? JobRecord.Running : job.Phase, Updated = now, NextStep = now };
+
+    private static JobRecord Cancel(JobRecord job, bool skipsCleanup, DateTimeOffset now) => job with
+    {
+        Phase = skipsCleanup ? JobRecord.Cancelled : JobRecord.Cancelling,
+        Message = skipsCleanup ? "its clean-up was skipped" : "",
+        Updated = now,
+        NextStep = now,
+        Failures = 0,
+        Error = "",
+        Baseline = null,
+    };
+
+    private static JobRecord FindUnfinished(IReadOnlyList<JobRecord> jobs, string id)
+    {
+        var job = jobs.FirstOrDefault(job => job.Id == id) ?? throw NotFound(id);
+        return job.IsFinished ? throw new CommandException(Errno.Invalid, $"the job '{id}' is already {job.Phase}") : job;
+    }
+}

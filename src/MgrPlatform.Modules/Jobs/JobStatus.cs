@@ -1,0 +1,77 @@
+using System.Text.Json;
+using MgrPlatform.Modules.Basics;
+using MgrPlatform.Modules.Tables;
+
+namespace MgrPlatform.Modules.Jobs;
+
+/// <summary>A job as operators and its module see it.</summary>
+/// <param name="WaitingFor">What keeps its next step from starting, or null.</param>
+internal sealed record JobStatus(string Module, JobRecord Job, string? WaitingFor = null)
+{
+    private const double MaxRemainingSeconds = 3650 * 86400;
+
+    public bool IsFailing => Job.IsActive && Job.Error.Length > 0;
+
+    public string Status => IsFailing && Job.Phase != JobRecord.Cancelling ? "failing" : Job.Phase;
+
+    public string? Percent => Job.Progress is { } progress ? $"{(int)Math.Round(progress * 100, 4)}%" : null;
+
+    /// <summary>What an operator most needs to know about it, on one line.</summary>
+    public string Note => WaitingFor is { } cause ? $"waiting for {cause}" : ModuleText.OneLine(IsFailing ? Job.Error : Job.Message);
+
+    public double? RemainingSeconds
+    {
+        get
+        {
+            if (WaitingFor is not null || Job is not { Baseline: { } baseline, Progress: { } progress })
+            {
+                return null;
+            }
+
+            var seconds = (Job.Updated - baseline.Time).TotalSeconds * (1 - progress) / (progress - baseline.Progress);
+            return seconds is > 0 and < MaxRemainingSeconds ? Math.Round(seconds) : null;
+        }
+    }
+
+    /// <summary>Writes its members into the current object, except for the state.</summary>
+    public void Write(Utf8JsonWriter writer)
+    {
+        writer.WriteString("module", Module);
+        writer.WriteString("id", Job.Id);
+        writer.WriteString("name", Job.Name);
+        writer.WriteString("key", Job.Key);
+        writer.WriteString("title", Job.Title);
+        writer.WriteString("status", Status);
+        writer.WriteBoolean("finished", Job.IsFinished);
+        writer.WriteString("waiting_for", WaitingFor);
+        WriteNumber(writer, "progress", Job.Progress);
+        WriteNumber(writer, "remaining_s", RemainingSeconds);
+        writer.WriteString("message", Job.Message);
+        writer.WriteString("error", Job.Error);
+        writer.WriteNumber("steps", Job.Steps);
+        writer.WriteString("started", CellText.Time(Job.Started));
+        writer.WriteString("updated", CellText.Time(Job.Updated));
+        writer.WriteString("next_step", Job.IsActive ? CellText.Time(Job.NextStep) : null);
+    }
+
+    public void WriteWithState(Utf8JsonWriter writer)
+    {
+        writer.WriteStartObject();
+        Write(writer);
+        writer.WritePropertyName("state");
+        (Job.State ?? JsonElement.Parse("null")).WriteTo(writer);
+        writer.WriteEndObject();
+    }
+
+    private static void WriteNumber(Utf8JsonWriter writer, string name, double? value)
+    {
+        if (value is { } number)
+        {
+            writer.WriteNumber(name, number);
+        }
+        else
+        {
+            writer.WriteNull(name);
+        }
+    }
+}

@@ -1,0 +1,68 @@
+using System.Text.Json;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Jobs;
+using MgrPlatform.TestKit;
+using MgrPlatform.TestKit.Backend;
+
+namespace MgrPlatform.Modules.Tests.Jobs;
+
+/// <summary>Do not regenerate the sample: clusters have records in this format.</summary>
+public sealed class JobStoreTests
+{
+    private const string Latest = "mgr/.jobs/m/drain/node-1/12";
+
+    private readonly MemoryBackend _backend = new() { ActiveEpoch = 20 };
+
+    public JobStoreTests()
+    {
+        var sample = File.ReadAllText(RepositoryFolder.File("tests/assets/jobs/format-1.json"));
+        foreach (var (key, value) in JsonSerializer.Deserialize<Dictionary<string, string>>(sample)!)
+        {
+            _backend.SetStore([key], value);
+        }
+    }
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Format_1_is_read_from_the_latest_term_and_encoded_to_the_same_bytes()
+    {
+        var jobs = await new JobStore(_backend, "m").LoadAsync(Token);
+
+        Assert.Equal([_backend.Store[Latest], _backend.Store["mgr/.jobs/m/drain/12"]], jobs.Select(JobStore.Records.Encode));
+        Assert.Equal(1200, new JobStatus("m", jobs[0]).RemainingSeconds);
+    }
+
+    [Fact]
+    public async Task A_late_write_of_a_replaced_manager_is_not_acknowledged_and_overwrites_nothing()
+    {
+        var (old, next) = (new JobStore(_backend, "m"), new JobStore(_backend, "m"));
+        var job = (await old.LoadAsync(Token))[0];
+        _backend.ActiveEpoch = 21;
+        await next.LoadAsync(Token);
+        await next.SaveAsync(job with { Phase = JobRecord.Paused }, Token);
+        Assert.Single(_backend.Store.Below("mgr/.jobs/m/drain/node-1/"));
+
+        _backend.ActiveEpoch = null;
+        await Assert.ThrowsAsync<CommandException>(() => old.SaveAsync(job, Token));
+        Assert.Equal((JobRecord.Paused, false), (next.Peek()[0].Phase, next.HasUnknownJobs));
+
+        await Assert.ThrowsAsync<CommandException>(() => old.SaveAsync(job with { Key = "late" }, Token));
+        Assert.True(next.HasUnknownJobs);
+    }
+
+    [Theory]
+    [InlineData("\"format\":1", "\"format\":2")]
+    [InlineData("running", "walking")]
+    [InlineData("\"node-1\"", "\"node-2\"")]
+    [InlineData("0.5", "7")]
+    [InlineData("2026", "9999")]
+    public async Task An_unreadable_job_does_not_run_from_an_older_record(string good, string bad)
+    {
+        _backend.SetStore([Latest], _backend.Store[Latest].Replace(good, bad, StringComparison.Ordinal));
+        var store = new JobStore(_backend, "m");
+
+        Assert.Equal("drain", Assert.Single(await store.LoadAsync(Token)).Id);
+        Assert.False(store.HasUnknownJobs);
+    }
+}
