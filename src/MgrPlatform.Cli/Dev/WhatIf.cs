@@ -55,12 +55,10 @@ internal sealed class WhatIf(LocalCluster cluster)
         var stats = pool.GetProperty("stats");
         var capacity = stats.GetProperty("stored").GetDouble() + stats.GetProperty("max_avail").GetDouble();
         var wanted = (long)BytesOf(amount, capacity);
-        var written = await fleet.FillAsync(IdOf(pool), wanted);
-
-        // Each PG's part is rounded down to a whole byte.
-        return written > 0 && wanted - written <= fleet.Map.Client.Pools.GetValueOrDefault(IdOf(pool))?.PgCount
-            ? $"wrote {Sizes.Bytes(wanted)} to pool {name}; see 'df' and 'osd df'"
-            : $"wrote {Sizes.Bytes(written)} of {Sizes.Bytes(wanted)} to pool {name}: an OSD is full or PGs are inactive";
+        var (written, obstacle) = await fleet.FillAsync(IdOf(pool), wanted);
+        return obstacle is null
+            ? $"wrote {Sizes.Bytes(written > 0 ? wanted : 0)} to pool {name}; see 'df' and 'osd df'"
+            : $"wrote {Sizes.Bytes(written)} of {Sizes.Bytes(wanted)} to pool {name}: {obstacle}";
     }
 
     /// <param name="speed">Null to show the speed.</param>

@@ -1,3 +1,4 @@
+using MgrPlatform.Snapshots;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
@@ -24,6 +25,9 @@ internal sealed class PlacementGroup(ObjectStatSum recorded, ClientRate rate, ui
 
     private readonly Dictionary<int, double> _missing = [];
     private readonly Dictionary<int, DateTimeOffset> _away = [];
+
+    /// <summary>The OSDs that have had a complete copy since the PG was last clean. Empty until the PG is first active.</summary>
+    private readonly HashSet<int> _holders = [];
     private IReadOnlyList<int> _acting = [];
     private readonly DateTimeOffset _start = start;
     private readonly uint _created = created;
@@ -51,7 +55,7 @@ internal sealed class PlacementGroup(ObjectStatSum recorded, ClientRate rate, ui
 
     /// <summary>What the primary tells now.</summary>
     /// <param name="isHeld">No client has worked since the last report.</param>
-    public PgStat Report(PgPlacement placement, PgPool pool, uint epoch, DateTimeOffset now, bool isHeld = false)
+    public PgStat Report(PgPlacement placement, PgPool pool, OsdMap map, DateTimeOffset now, bool isHeld = false)
     {
         if (_state.HasFlag(PgState.Active))
         {
@@ -59,6 +63,14 @@ internal sealed class PlacementGroup(ObjectStatSum recorded, ClientRate rate, ui
         }
 
         _last = now;
+        _reports++;
+        var epoch = map.Epoch;
+        if (_holders.Count > 0 && _holders.Count(map.IsUp) < PgEstimates.DataShardsOf(map, pool))
+        {
+            TransitionTo(PgState.Down, epoch, UTime.From(now));
+            return Describe(placement, pool, epoch, 0, UTime.From(now)) with { BlockedBy = [.. _holders.Where(osd => !map.IsUp(osd))] };
+        }
+
         var members = placement.Acting.Where(static osd => osd != CrushMapper.NoDevice).ToList();
         Move(placement.Acting, members, epoch, now);
         var isActive = members.Count >= pool.MinSize;
@@ -68,9 +80,10 @@ internal sealed class PlacementGroup(ObjectStatSum recorded, ClientRate rate, ui
         if (_state.HasFlag(PgState.Clean))
         {
             _away.Clear(); // What they have is of no use any more.
+            _holders.Clear();
         }
 
-        _reports++;
+        _holders.UnionWith(members.Where(osd => isActive && _missing[osd] <= 0));
         return Describe(placement, pool, epoch, degraded, UTime.From(now));
     }
 

@@ -1,4 +1,4 @@
-using System.Globalization;
+using MgrPlatform.Snapshots;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Messages.Mgr;
@@ -43,14 +43,15 @@ public sealed class PlacementGroups(RecordedStorage recorded, TimeProvider time)
                 var pool = _map!.Client.Pools[id.Pool];
                 if (place.ActingPrimary == osd)
                 {
-                    stats[id] = Find(id, pool, now).Report(place, pool, _map.Epoch, now, isHeld);
+                    stats[id] = Find(id, pool, now).Report(place, pool, _map, now, isHeld);
                 }
 
                 stored.TryAdd(id.Pool, 0UL); // Else the manager goes on counting what has moved away.
                 if (place.Acting.Contains(osd))
                 {
                     held++;
-                    stored[id.Pool] = stored.GetValueOrDefault(id.Pool) + (ulong)(Find(id, pool, now).Bytes / DataParts(pool));
+                    var bytes = Find(id, pool, now).Bytes / PgEstimates.DataShardsOf(_map, pool);
+                    stored[id.Pool] = stored.GetValueOrDefault(id.Pool) + (ulong)bytes;
                 }
             }
 
@@ -85,14 +86,6 @@ public sealed class PlacementGroups(RecordedStorage recorded, TimeProvider time)
     }
 
     private static StoreStatfs Filled(ulong stored) => StoreStatfs.Zero with { Allocated = (long)stored, DataStored = (long)stored };
-
-    /// <summary>Of an erasure-coded object each OSD holds a part.</summary>
-    private long DataParts(PgPool pool) => pool.Type == PoolType.Erasure
-        && _map!.Client.ErasureCodeProfiles.TryGetValue(pool.ErasureCodeProfile, out var profile)
-        && profile.TryGetValue("k", out var text)
-        && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var parts) && parts > 0
-            ? parts
-            : 1;
 
     /// <summary>Where everything lies by the newest map that any of the OSDs has.</summary>
     private void Place(OsdMap map)

@@ -73,9 +73,8 @@ public sealed partial class ReplicaFleet : OsdFleet
         return AddAsync(new OsdIdentity(id, map.Daemons.Uuids[id], key, MetadataOf(id, map), former), cancellationToken);
     }
 
-    /// <summary>Writes to a pool until an OSD is full.</summary>
-    /// <returns>The bytes that were written.</returns>
-    public Task<long> FillAsync(long pool, long bytes) => CallAsync(() => _model.Fill(pool, bytes, Now));
+    /// <inheritdoc cref="PoolChanges.Fill"/>
+    public Task<FillResult> FillAsync(long pool, long bytes) => CallAsync(() => _model.Fill(pool, bytes, Now));
 
     /// <summary>Bytes per second for each OSD.</summary>
     public Task<double> GetBackfillSpeedAsync() => CallAsync(() => _model.BackfillSpeed);

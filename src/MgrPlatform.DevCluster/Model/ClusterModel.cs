@@ -1,4 +1,5 @@
 using System.Numerics;
+using MgrPlatform.Snapshots;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
@@ -35,10 +36,11 @@ internal sealed class ClusterModel
         _ledger = new PgLedger(state.Map);
         _mapper = new PgMapper(state.Map);
         _mapper.ComputeAll();
+        var beforeFailures = PgEstimates.MapBeforeFailures(state.Map);
         List<ModelPg> outdated = [];
         foreach (var id in Map.Client.Pools.Keys)
         {
-            _pools[id] = PoolLoader.Load(id, state, _mapper, outdated);
+            _pools[id] = PoolLoader.Load(id, state, _mapper, beforeFailures, outdated);
             _pools[id].Pgs.ForEach(_ledger.Add);
         }
 
@@ -113,8 +115,8 @@ internal sealed class ClusterModel
     }
 
     /// <inheritdoc cref="PoolChanges.Fill"/>
-    public long Fill(long pool, long bytes, UTime now) =>
-        bytes > 0 && _pools.TryGetValue(pool, out var found) ? new PoolChanges(_ledger, found, now).Fill(bytes) : 0;
+    public FillResult Fill(long pool, long bytes, UTime now) =>
+        bytes > 0 && _pools.TryGetValue(pool, out var found) ? new PoolChanges(_ledger, found, now).Fill(bytes) : default;
 
     /// <summary>The OSDs whose report has changed since the last call.</summary>
     public int[] TakeChangedOsds()

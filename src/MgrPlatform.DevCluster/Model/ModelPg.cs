@@ -35,6 +35,10 @@ internal sealed class ModelPg(ModelPool pool, uint seed, PgStat stat)
 
     public bool IsEmpty => Objects == 0 && Bytes == 0;
 
+    /// <summary>Whether it has never been active, so that it cannot have lost data.</summary>
+    public bool IsNew =>
+        Stat.State.HasFlag(PgState.Creating) || (Stat.State == PgState.Unknown && pool.Settings.Flags.HasFlag(PoolFlags.Creating));
+
     /// <summary>Whether enough of its data is on OSDs that are up to copy it.</summary>
     public bool IsPeered => (Stat.State & (PgState.Active | PgState.Peered)) != 0 && !Stat.State.HasFlag(PgState.Stale);
 

@@ -1,5 +1,4 @@
-using System.Globalization;
-using System.Numerics;
+using MgrPlatform.Snapshots;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
 
@@ -12,7 +11,7 @@ internal sealed class ModelPool
     {
         Id = id;
         Settings = map.Client.Pools[id];
-        DataShards = IsErasure ? DataShardsOf(map, Settings) : 1;
+        DataShards = PgEstimates.DataShardsOf(map, Settings);
     }
 
     public long Id { get; }
@@ -21,25 +20,10 @@ internal sealed class ModelPool
 
     public List<ModelPg> Pgs { get; } = [];
 
-    /// <summary>How many copies or shards are needed to read an object. Each of them stores this fraction of it.</summary>
+    /// <inheritdoc cref="PgEstimates.DataShardsOf"/>
     public int DataShards { get; }
 
     public bool IsErasure => Settings.Type == PoolType.Erasure;
 
-    /// <summary>The fraction of a pool's objects in one PG. Unless the count is a power of two, some PGs are twice as large.</summary>
-    public static double WidthOf(uint seed, uint pgCount)
-    {
-        var slots = BitOperations.RoundUpToPowerOf2(pgCount);
-        var isUnsplit = seed < slots / 2 && seed + (slots / 2) >= pgCount;
-        return (isUnsplit ? 2.0 : 1.0) / slots;
-    }
-
     public sbyte ShardAt(int position) => IsErasure ? (sbyte)position : PgShard.NoShard;
-
-    private static int DataShardsOf(OsdMap map, PgPool pool) =>
-        map.Client.ErasureCodeProfiles.TryGetValue(pool.ErasureCodeProfile, out var profile)
-        && profile.TryGetValue("k", out var text)
-        && int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var k) && k > 0
-            ? k
-            : Math.Max(1, pool.MinSize - 1); // A layered LRC profile has no k.
 }

@@ -9,12 +9,18 @@ internal static class Peering
 {
     public const PgState BackfillStates = PgState.BackfillWait | PgState.Backfilling | PgState.BackfillTooFull;
 
+    /// <summary>Damage that neither peering nor backfill repairs.</summary>
+    private const PgState Damage =
+        PgState.Inconsistent | PgState.FailedRepair | PgState.SnapTrimError | PgState.RecoveryUnfound | PgState.BackfillUnfound;
+
     /// <summary>Updates <see cref="ModelPg.Stat"/>, and deletes the copies that a clean PG no longer needs.</summary>
     /// <param name="backfill">One of <see cref="BackfillStates"/>, for the case that the PG needs backfill.</param>
     public static void Run(ModelPg pg, OsdMap map, PgState backfill, UTime now)
     {
         var targets = pg.FindTargets();
-        if (pg.IsEmpty)
+
+        // An empty PG needs no backfill, but only the OSDs that had it know that it is empty.
+        if (pg.IsEmpty && (pg.IsNew || pg.ChooseActing(map).Count(map.IsUp) >= pg.Pool.DataShards))
         {
             targets.ForEach(position => pg.SetShare(pg.Up[position], position, 1));
             targets.Clear();
@@ -31,13 +37,15 @@ internal static class Peering
         var settings = pg.Pool.Settings;
         var isRemapped = !acting.AsSpan().SequenceEqual(pg.Up);
         var (degraded, misplaced) = pg.Pool.IsErasure ? CountShards(pg, acting) : CountReplicas(pg, acting, targets);
-        var state = pg.Stat.State & PgState.Inconsistent;
+        var unfound = pg.Stat.Stats[ObjectStat.ObjectsUnfound];
+        degraded = Math.Max(degraded, unfound);
+        var state = pg.Stat.State & Damage;
         state |= present >= settings.MinSize ? PgState.Active : PgState.Peered;
         state |= present < settings.Size ? PgState.Undersized : 0;
         state |= degraded > 0 ? PgState.Degraded : 0;
         state |= isRemapped ? PgState.Remapped : 0;
         state |= targets.Count > 0 ? backfill : 0;
-        if (present >= settings.Size && targets.Count == 0)
+        if (present >= settings.Size && targets.Count == 0 && unfound == 0)
         {
             state |= PgState.Clean;
             pg.Copies.RemoveAll(copy => map.IsUp(copy.Osd) && !pg.IsIn(acting, copy));
@@ -47,14 +55,14 @@ internal static class Peering
         pg.Stat = Stamp(pg, state, isRemapped ? acting : pg.Up, primary, map.Epoch, now) with
         {
             Stats = Recount(pg, degraded, misplaced),
-            AvailableNoMissing = degraded > 0 ? Shards(pg, acting) : [],
+            AvailableNoMissing = degraded > 0 && unfound == 0 ? Shards(pg, acting) : [],
             BlockedBy = [],
         };
     }
 
     private static PgStat Unreadable(ModelPg pg, OsdMap map, UTime now)
     {
-        if (pg.UpPrimary < 0)
+        if (pg.UpPrimary < 0 || (pg.Stat.State == PgState.Unknown && !pg.IsNew))
         {
             // No OSD reports this PG, so its last report remains.
             var isMarked = pg.Stat.State == PgState.Unknown || pg.Stat.State.HasFlag(PgState.Stale);
@@ -62,7 +70,9 @@ internal static class Peering
         }
 
         int[] awaited = [.. pg.Copies.Where(copy => copy.IsComplete && !map.IsUp(copy.Osd)).Select(static copy => copy.Osd).Distinct()];
-        return Stamp(pg, awaited.Length > 0 ? PgState.Down : PgState.Incomplete, pg.Up, pg.UpPrimary, map.Epoch, now) with
+        var state = (pg.Stat.State & Damage) | (awaited.Length > 0 ? PgState.Down : PgState.Incomplete);
+        state |= pg.IsNew ? PgState.Creating : 0;
+        return Stamp(pg, state, pg.Up, pg.UpPrimary, map.Epoch, now) with
         {
             Stats = Recount(pg, 0, 0),
             AvailableNoMissing = [],
@@ -110,7 +120,6 @@ internal static class Peering
         counts[(int)ObjectStat.ObjectsMisplaced] = misplaced;
         counts[(int)ObjectStat.ObjectsMissing] = 0;
         counts[(int)ObjectStat.ObjectsMissingOnPrimary] = 0;
-        counts[(int)ObjectStat.ObjectsUnfound] = 0;
         return ObjectStatSum.From(counts);
     }
 

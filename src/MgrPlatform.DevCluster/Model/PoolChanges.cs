@@ -1,3 +1,4 @@
+using MgrPlatform.Snapshots;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;
@@ -19,17 +20,22 @@ internal sealed class PoolChanges(PgLedger ledger, ModelPool pool, UTime now)
         var before = (uint)pool.Pgs.Count;
         var after = pool.Settings.PgCount;
         HashSet<ModelPg> changed = [];
-        var widths = after > before ? pool.Pgs.ConvertAll(pg => ModelPool.WidthOf(pg.Id.Seed, before)) : [];
+        var widths = after > before ? pool.Pgs.ConvertAll(pg => PgEstimates.WidthOf(pg.Id.Seed, before)) : [];
         for (var seed = before; seed < after; seed++)
         {
             var child = new ModelPg(pool, seed, PoolLoader.NewStat(ledger.Map));
             if (before > 0)
             {
                 var parent = (int)PgMapper.StableModulo(seed, before);
-                var width = ModelPool.WidthOf(seed, after);
+                var width = PgEstimates.WidthOf(seed, after);
                 Split(pool.Pgs[parent], child, width / widths[parent]);
                 widths[parent] -= width;
                 changed.Add(pool.Pgs[parent]);
+            }
+            else if (!child.IsNew)
+            {
+                // After a restart, the model can meet a pool that the monitors have already seen created.
+                child.Stat = child.Stat with { State = PgState.Creating };
             }
 
             pool.Pgs.Add(child);
@@ -48,11 +54,57 @@ internal sealed class PoolChanges(PgLedger ledger, ModelPool pool, UTime now)
         return changed;
     }
 
-    /// <summary>Writes to all active PGs evenly, and stops when an OSD is full.</summary>
-    /// <returns>The bytes that were written.</returns>
-    public long Fill(long bytes)
+    /// <summary>Writes to all active PGs evenly, and stops where Ceph would block a client.</summary>
+    public FillResult Fill(long bytes)
     {
+        if (FindBlockingFlag() is { } flag)
+        {
+            return new FillResult(0, flag);
+        }
+
+        var bytesLeft = QuotaLeft(pool.Settings.QuotaMaxBytes, ObjectStat.Bytes);
+        var objectsLeft = QuotaLeft(pool.Settings.QuotaMaxObjects, ObjectStat.Objects);
         var active = pool.Pgs.FindAll(static pg => pg.IsPeered && pg.Stat.State.HasFlag(PgState.Active));
+
+        // Each PG's part is rounded down, which must not leave the pool just below its quota.
+        var allowed = Math.Min(bytes, Math.Min(bytesLeft, objectsLeft * ObjectSize) + pool.Pgs.Count);
+        var (fraction, fullest) = FindRoom(active, allowed);
+        var written = 0L;
+        foreach (var pg in active)
+        {
+            var added = (long)Math.Min(allowed * fraction * WidthOf(pg), Math.Min(bytesLeft, objectsLeft * ObjectSize));
+            if (added > 0)
+            {
+                ledger.Update(pg, now, () => Write(pg, added));
+                written += added;
+                bytesLeft -= added;
+                objectsLeft -= Math.Ceiling((double)added / ObjectSize);
+            }
+        }
+
+        var obstacle = written > 0 && bytes - written <= pool.Pgs.Count ? null
+            : bytesLeft <= 0 ? "the pool has reached its max_bytes quota"
+            : objectsLeft <= 0 ? "the pool has reached its max_objects quota"
+            : fraction < 1 ? $"osd.{fullest} is full"
+            : active.Count < pool.Pgs.Count ? "some of the pool's PGs are inactive"
+            : null;
+        return new FillResult(written, obstacle);
+    }
+
+    /// <summary>A full flag that comes from a quota is ignored here, so that the quota is named.</summary>
+    private string? FindBlockingFlag() =>
+        ledger.Map.Client.Flags.HasFlag(OsdMapFlags.PauseWrites) ? "writes are paused; see 'osd unpause'"
+        : ledger.Map.Client.Flags.HasFlag(OsdMapFlags.Full) ? "the cluster has the full flag"
+        : (pool.Settings.Flags & (PoolFlags.Full | PoolFlags.FullQuota)) == PoolFlags.Full ? "the pool has the full flag"
+        : pool.Settings.Flags.HasFlag(PoolFlags.Eio) ? "the pool has the eio flag"
+        : null;
+
+    private double QuotaLeft(ulong quota, ObjectStat stat) =>
+        quota == 0 ? double.PositiveInfinity : Math.Max(0, quota - pool.Pgs.Sum(pg => (double)pg.Stat.Stats[stat]));
+
+    /// <summary>The fraction of a write that fits, and the OSD that limits it.</summary>
+    private (double Fraction, int Osd) FindRoom(List<ModelPg> active, double bytes)
+    {
         Dictionary<int, double> wanted = [];
         foreach (var pg in active)
         {
@@ -62,19 +114,7 @@ internal sealed class PoolChanges(PgLedger ledger, ModelPool pool, UTime now)
             }
         }
 
-        var fraction = wanted.Select(pair => RoomOf(pair.Key) / pair.Value).Append(1).Min();
-        var written = 0L;
-        foreach (var pg in active)
-        {
-            var added = (long)(bytes * fraction * WidthOf(pg));
-            if (added > 0)
-            {
-                ledger.Update(pg, now, () => Write(pg, added));
-                written += added;
-            }
-        }
-
-        return written;
+        return wanted.Select(pair => (RoomOf(pair.Key) / pair.Value, pair.Key)).Append((1.0, -1)).Min();
     }
 
     private static void Write(ModelPg pg, long bytes)
@@ -93,7 +133,7 @@ internal sealed class PoolChanges(PgLedger ledger, ModelPool pool, UTime now)
         }
     }
 
-    private double WidthOf(ModelPg pg) => ModelPool.WidthOf(pg.Id.Seed, (uint)pool.Pgs.Count);
+    private double WidthOf(ModelPg pg) => PgEstimates.WidthOf(pg.Id.Seed, (uint)pool.Pgs.Count);
 
     private double RoomOf(int id)
     {

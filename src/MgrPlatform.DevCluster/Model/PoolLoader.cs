@@ -8,7 +8,7 @@ namespace MgrPlatform.DevCluster.Model;
 internal static class PoolLoader
 {
     /// <param name="outdated">Receives the PGs whose statistics do not match the OSD map.</param>
-    public static ModelPool Load(long id, ModelState state, PgMapper mapper, List<ModelPg> outdated)
+    public static ModelPool Load(long id, ModelState state, PgMapper mapper, PgMapper beforeFailures, List<ModelPg> outdated)
     {
         var pool = new ModelPool(id, state.Map);
         var cursor = mapper.OpenPool(id);
@@ -25,9 +25,13 @@ internal static class PoolLoader
             {
                 pg.Copies.AddRange(saved);
             }
+            else if (stat is not null && !pg.IsNew && IsBlocked(stat, state.Map))
+            {
+                InferBlockedCopies(pg, beforeFailures.MapRaw(pg.Id).Upmapped, cursor.Upmapped.ToArray(), state.Map);
+            }
             else
             {
-                InferCopies(pg, cursor.Upmapped, state.Map);
+                InferCopies(pg, stat?.Acting ?? beforeFailures.MapRaw(pg.Id).Upmapped, cursor.Upmapped, state.Map);
             }
 
             pg.Copies.RemoveAll(copy => !state.Map.Exists(copy.Osd));
@@ -54,20 +58,41 @@ internal static class PoolLoader
         LastCleanScrubStamp = map.Client.Modified,
     };
 
-    private static void InferCopies(ModelPg pg, ReadOnlySpan<int> mapped, OsdMap map)
+    private static bool IsBlocked(PgStat stat, OsdMap map) => stat.State == PgState.Unknown
+        || (stat.State & (PgState.Down | PgState.Incomplete)) != 0
+        || (stat.State.HasFlag(PgState.Stale) && !stat.Acting.Any(map.Exists));
+
+    /// <summary>
+    /// The OSDs that are mapped to a PG that cannot peer may be empty replacements. Its data is where it was before the failures, and
+    /// the OSDs that are up have too little of it, because otherwise the PG would have peered.
+    /// </summary>
+    private static void InferBlockedCopies(ModelPg pg, IReadOnlyList<int> former, int[] mapped, OsdMap map)
     {
-        // The acting set of a PG that cannot peer says nothing about where its data is.
-        var stat = pg.Stat;
-        var isBlocked = (stat.State & (PgState.Down | PgState.Incomplete)) != 0;
-        for (var position = 0; position < stat.Acting.Count && !isBlocked; position++)
+        var survivors = former.Index().Where(copy => map.IsUp(copy.Item)).Take(pg.Pool.DataShards - 1).ToList();
+        var awaited = pg.Stat.BlockedBy.Where(osd => !map.IsUp(osd)).ToList();
+        var down = former.Index().Concat(mapped.Index()).Where(copy => awaited.Count > 0 ? awaited.Contains(copy.Item) : IsDown(copy.Item));
+        var known = survivors.Concat(down).ToList();
+        var free = Enumerable.Range(0, pg.Pool.Settings.Size).Except(known.Select(static copy => copy.Index));
+        foreach (var (position, osd) in known.Concat(free.Zip(awaited.Except(known.Select(static copy => copy.Item)))))
         {
-            pg.SetShare(stat.Acting[position], position, 1);
+            pg.SetShare(osd, position, 1);
+        }
+
+        bool IsDown(int osd) => map.Exists(osd) && !map.IsUp(osd);
+    }
+
+    private static void InferCopies(ModelPg pg, IReadOnlyList<int> acting, ReadOnlySpan<int> mapped, OsdMap map)
+    {
+        var stat = pg.Stat;
+        for (var position = 0; position < acting.Count; position++)
+        {
+            pg.SetShare(acting[position], position, 1);
         }
 
         // An OSD that is down but still in has kept its copy.
         for (var position = 0; position < mapped.Length; position++)
         {
-            if (!map.IsUp(mapped[position]) || (isBlocked && pg.Pool.IsErasure))
+            if (!map.IsUp(mapped[position]))
             {
                 pg.SetShare(mapped[position], position, 1);
             }

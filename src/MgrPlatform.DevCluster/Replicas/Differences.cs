@@ -82,10 +82,14 @@ internal static class Differences
     private static IEnumerable<string> OfStatistics(ClusterSnapshot source)
     {
         var map = source.OsdMap;
-        var known = source.PgMap.Pgs.Values.Count(static stat => stat.State != PgState.Unknown);
-        if (map.Client.Pools.Values.Sum(static pool => (long)pool.PgCount) - known is > 0 and var unknown)
+        if (map.Client.Pools.Values.Sum(static pool => (long)pool.PgCount) - source.PgMap.Pgs.Count is > 0 and var missing)
         {
-            yield return $"The snapshot has no statistics for {unknown} of the PGs, so they start empty.";
+            yield return $"The snapshot has no statistics for {missing} of the PGs, so they start empty.";
+        }
+
+        if (source.PgMap.Pgs.Values.Count(static stat => stat.State == PgState.Unknown) is > 0 and var unknown)
+        {
+            yield return $"The state and size of {unknown} of the PGs are unknown. They stay inactive until OSDs with their data return.";
         }
 
         var unsized = Enumerable.Range(0, map.Client.MaxOsd)
@@ -100,7 +104,7 @@ internal static class Differences
     private static string Join(IEnumerable<string> names)
     {
         var all = names.Distinct().ToList();
-        var shown = string.Join(", ", all.Take(MaxNames));
+        var shown = string.Concat(string.Join(", ", all.Take(MaxNames)).Where(static character => !char.IsControl(character)));
         return all.Count > MaxNames ? $"{shown} and {all.Count - MaxNames} more" : shown;
     }
 }

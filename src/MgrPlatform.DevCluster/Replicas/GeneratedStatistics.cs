@@ -1,3 +1,4 @@
+using MgrPlatform.Snapshots;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
@@ -79,33 +80,9 @@ internal sealed class GeneratedStatistics(OsdMap map, GeneratedLayout layout)
             _copies[osd]++;
         }
 
-        var now = map.Client.Modified;
-        _pgs[draft.Id] = new PgStat
+        _pgs[draft.Id] = PgEstimates.CleanStat(draft.Placement, map.Epoch, map.Client.Modified) with
         {
-            State = PgState.Active | PgState.Clean,
             Version = new EVersion((ulong)objects, map.Epoch),
-            ReportedEpoch = map.Epoch,
-            ReportedSequence = 1,
-            Created = map.Epoch,
-            MappingEpoch = map.Epoch,
-            LastEpochClean = map.Epoch,
-            Up = draft.Placement.Up,
-            UpPrimary = draft.Placement.UpPrimary,
-            Acting = draft.Placement.Up,
-            ActingPrimary = draft.Placement.UpPrimary,
-            LastFresh = now,
-            LastChange = now,
-            LastActive = now,
-            LastBecameActive = now,
-            LastPeered = now,
-            LastBecamePeered = now,
-            LastClean = now,
-            LastUnstale = now,
-            LastUndegraded = now,
-            LastFullsized = now,
-            LastScrubStamp = now,
-            LastDeepScrubStamp = now,
-            LastCleanScrubStamp = now,
             Stats = ObjectStatSum.Of(
                 (ObjectStat.Bytes, bytes), (ObjectStat.Objects, objects), (ObjectStat.ObjectCopies, objects * draft.Placement.Up.Count)),
         };

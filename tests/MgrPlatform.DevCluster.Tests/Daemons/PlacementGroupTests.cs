@@ -82,6 +82,21 @@ public sealed class PlacementGroupTests
         Assert.Equal("active+clean", Report(2, 0, 1, 2).State.ToName());
     }
 
-    private PgStat Report(double seconds, params int[] acting) =>
-        _pg.Report(new PgPlacement(acting, acting[0], acting, acting[0]), Pool, 9, Start.AddSeconds(seconds));
+    [Fact]
+    public void Empty_replacements_leave_it_down_until_an_OSD_with_its_data_returns()
+    {
+        _ = Report(0, 0, 1, 2);
+
+        Assert.Equal(PgState.Down, Report(1, 3, 4, 5).State);
+        Assert.Equal([0, 1, 2], Report(100, 3, 4, 5).BlockedBy);
+        Assert.Equal("active+recovering+degraded", Report(101, 3, 4, 2).State.ToName());
+    }
+
+    /// <summary>Only the acting OSDs are up.</summary>
+    private PgStat Report(double seconds, params int[] acting)
+    {
+        var states = Enumerable.Range(0, 6).Select(osd => (uint)(acting.Contains(osd) ? OsdState.Exists | OsdState.Up : OsdState.Exists));
+        var map = new OsdMap(new OsdMapClientPart { Epoch = 9, OsdStates = [.. states] }, new OsdMapDaemonPart(), 0);
+        return _pg.Report(new PgPlacement(acting, acting[0], acting, acting[0]), Pool, map, Start.AddSeconds(seconds));
+    }
 }

@@ -137,12 +137,12 @@ public sealed class ClusterModelTests
         const long tooMuch = 1L << 50;
         var total = _scene.TotalUsed();
 
-        var written = _scene.Model.Fill(Replicated, tooMuch, _scene.Now);
+        var written = _scene.Model.Fill(Replicated, tooMuch, _scene.Now).Written;
 
         Assert.InRange(written, 1, tooMuch / 2);
         Assert.InRange(_scene.TotalUsed() - total, (3 * written) - Rounding, (3 * written) + Rounding);
         var full = Assert.Single(Enumerable.Range(0, Osds), osd => _scene.Model.FullnessOf(osd) == OsdState.Full);
-        Assert.Equal(0, _scene.Model.Fill(Replicated, tooMuch, _scene.Now));
+        Assert.Equal(0, _scene.Model.Fill(Replicated, tooMuch, _scene.Now).Written);
 
         var pg = _scene.Model.Pgs.First(pg => pg.Pool.Id == Replicated && !pg.Up.Contains(full));
         _scene.Edit(map => map with { PgUpmapItems = new Dictionary<PgId, (int, int)[]> { [pg.Id] = [(pg.Up[0], full)] } });

@@ -59,7 +59,7 @@ public sealed class RandomChangesTests
                 scene.SetPool(pool, old => old with { PgCount = count, PgpCount = Math.Min(count, (uint)random.Next(32, 200)) });
                 break;
             case 4:
-                return scene.Model.Fill(pool, random.NextInt64(1L << 38), scene.Now);
+                return scene.Model.Fill(pool, random.NextInt64(1L << 38), scene.Now).Written;
             default:
                 scene.Pass(random.Next(1, 10));
                 break;
