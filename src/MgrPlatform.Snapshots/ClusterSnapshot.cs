@@ -16,6 +16,12 @@ public sealed record ClusterSnapshot
 
     public bool IsAnonymized { get; init; }
 
+    /// <summary>Whether it came from <c>ceph report</c>. Its PG sizes and OSD usage are estimates, and it has no options.</summary>
+    public bool IsFromReport { get; init; }
+
+    /// <summary>The JSON of <c>health detail</c> in a file that was read; empty if unknown. It is written only as a document.</summary>
+    public string Health { get; init; } = "";
+
     /// <summary>OSDs, pools, upmaps and CRUSH. In a snapshot that was read from a file, the CRUSH map is never null.</summary>
     public required OsdMap OsdMap { get; init; }
 

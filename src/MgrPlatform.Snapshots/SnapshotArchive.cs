@@ -93,7 +93,9 @@ internal sealed class SnapshotArchive : IDisposable
                 "has been decompressed; compress it again with gzip",
             _ when start.StartsWith("version https://git-lfs"u8) => "is a Git LFS pointer; run 'git lfs pull'",
             [(byte)'P', (byte)'K', 3, 4, ..] => "is a zip archive; extract the snapshot from it first",
-            _ => $"{NotASnapshot}: it is not gzip-compressed",
+            [0xfd, (byte)'7', ..] or [(byte)'B', (byte)'Z', (byte)'h', ..] or [0x28, 0xb5, 0x2f, 0xfd, ..] =>
+                "is compressed with xz, bzip2 or zstd; decompress it first",
+            _ => $"{NotASnapshot} or the JSON output of 'ceph report'",
         };
         if (problem is not null)
         {

@@ -20,6 +20,7 @@ public static class SnapshotFormat
     public const long MaxDocumentBytes = 256 * Mebibyte;
     public const long MaxEntryBytes = 512 * Mebibyte;
     public const long MaxTotalBytes = 2048 * Mebibyte;
+    public const long MaxReportBytes = 256 * Mebibyte;
     public const int MaxEntries = 1024;
 
     /// <summary>A pool's PG count takes four bytes in the file, but a reader allocates memory for each PG.</summary>
@@ -47,9 +48,8 @@ public static class SnapshotFormat
     }
 
     /// <summary>Text from a file is printed on a terminal, so it must be one short line without control characters.</summary>
-    internal static string Printable(string text)
-    {
-        const int longest = 400;
-        return string.Concat(text.Take(longest).Select(static character => char.IsControl(character) ? '?' : character));
-    }
+    internal static string Printable(string text) => OneLine(text, maxLength: 400);
+
+    internal static string OneLine(string text, int maxLength) =>
+        string.Concat(text.Take(maxLength).Select(static character => char.IsControl(character) ? '?' : character));
 }

@@ -10,4 +10,5 @@ namespace MgrPlatform.Snapshots;
 [JsonSerializable(typeof(SnapshotManifest))]
 [JsonSerializable(typeof(IReadOnlyList<SnapshotOption>), TypeInfoPropertyName = "OptionList")]
 [JsonSerializable(typeof(IReadOnlyDictionary<string, IReadOnlyDictionary<string, string>>), TypeInfoPropertyName = "DaemonMetadata")]
+[JsonSerializable(typeof(IReadOnlyDictionary<string, string>), TypeInfoPropertyName = "Texts")]
 internal sealed partial class SnapshotJson : JsonSerializerContext;

@@ -14,4 +14,5 @@ internal sealed record SnapshotManifest(
     bool Anonymized,
     IReadOnlyList<string> Modules,
     IReadOnlyList<string> Omissions,
-    IReadOnlyDictionary<string, long> Entries);
+    IReadOnlyDictionary<string, long> Entries,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool FromReport = false);

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using MgrPlatform.Snapshots.Reports;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Fs;
 using MgrPlatform.Wire.Maps.Mon;
@@ -8,9 +9,15 @@ using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Snapshots;
 
-/// <summary>Reads a snapshot file. The documents are verified by the archive's checksum, but they are not kept in memory.</summary>
+/// <summary>
+/// Reads a snapshot file or the saved output of <c>ceph report</c>. Callers show the user <see cref="ClusterSnapshot.Omissions"/>.
+/// A snapshot's documents are verified by the archive's checksum, but only the health is kept in memory.
+/// </summary>
 public static class SnapshotReader
 {
+    private const string HealthEntry = SnapshotFormat.DocumentFolder + "health.json";
+    private const int MaxOmissionLength = 8000;
+
     private static readonly string[] Required =
     [
         SnapshotFormat.OsdMapEntry, SnapshotFormat.PgMapEntry, SnapshotFormat.FsMapEntry, SnapshotFormat.MonMapEntry,
@@ -28,7 +35,7 @@ public static class SnapshotReader
         try
         {
             using var file = File.OpenRead(path);
-            return file.CanSeek ? Read(file, path) : throw new SnapshotException($"{path} is a pipe; save the snapshot to a file first");
+            return file.CanSeek ? Read(file, path) : throw new SnapshotException($"{path} is a pipe; save its content to a file first");
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -39,9 +46,12 @@ public static class SnapshotReader
     /// <param name="file">Must be seekable; stays open.</param>
     /// <param name="name">How error messages refer to the file.</param>
     /// <inheritdoc cref="Read(string)"/>
-    public static ClusterSnapshot Read(Stream file, string name)
+    public static ClusterSnapshot Read(Stream file, string name) =>
+        ReportText.IsReport(file) ? ReportReader.Read(file, name) : ReadArchive(file, name);
+
+    private static ClusterSnapshot ReadArchive(Stream file, string name)
     {
-        var (manifest, entries) = SnapshotArchive.Read(file, name, static entry => Required.Contains(entry));
+        var (manifest, entries) = SnapshotArchive.Read(file, name, static entry => entry == HealthEntry || Required.Contains(entry));
         if (Required.FirstOrDefault(entry => !entries.ContainsKey(entry)) is { } missing)
         {
             throw new SnapshotException($"{name} is incomplete: it lacks {missing}");
@@ -52,6 +62,8 @@ public static class SnapshotReader
             Created = manifest.Created,
             CephVersion = SnapshotFormat.Printable(manifest.CephVersion),
             IsAnonymized = manifest.Anonymized,
+            IsFromReport = manifest.FromReport,
+            Health = entries.ContainsKey(HealthEntry) ? Parse(HealthEntry, SnapshotJson.Default.Texts).GetValueOrDefault("json") ?? "" : "",
             OsdMap = Decode<OsdMap>(SnapshotFormat.OsdMapEntry),
             PgMap = Decode<PgMapImage>(SnapshotFormat.PgMapEntry),
             FsMap = Decode<FsMap>(SnapshotFormat.FsMapEntry),
@@ -59,7 +71,7 @@ public static class SnapshotReader
             Metadata = Parse(SnapshotFormat.MetadataEntry, SnapshotJson.Default.DaemonMetadata),
             Options = Parse(SnapshotFormat.OptionsEntry, SnapshotJson.Default.OptionList),
             Modules = [.. manifest.Modules.OfType<string>().Select(SnapshotFormat.Printable)],
-            Omissions = [.. manifest.Omissions.OfType<string>().Select(SnapshotFormat.Printable)],
+            Omissions = [.. manifest.Omissions.OfType<string>().Select(static line => SnapshotFormat.OneLine(line, MaxOmissionLength))],
         };
         return SnapshotCheck.FindProblem(snapshot) is { } problem ? throw new SnapshotException($"{name} is damaged: {problem}") : snapshot;
 

@@ -60,7 +60,8 @@ public static class SnapshotWriter
         snapshot.IsAnonymized,
         snapshot.Modules,
         snapshot.Omissions,
-        sizes);
+        sizes,
+        snapshot.IsFromReport);
 
     private static ReadOnlyMemory<byte> Encode<T>(T value)
         where T : IWireType<T>

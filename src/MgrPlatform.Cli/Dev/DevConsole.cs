@@ -31,9 +31,11 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
     /// <summary>For a replica, prints what it was created from and what it does not reproduce.</summary>
     public static void Introduce(LocalCluster cluster, DevTerminal terminal)
     {
+        // That sizes are estimates is a warning, which must be seen also when the output is redirected.
+        Action<string> print = cluster.Replica?.Snapshot.IsFromReport == true ? Console.Error.WriteLine : terminal.Print;
         foreach (var line in cluster.Replica?.Introduction ?? [])
         {
-            terminal.Print(line);
+            print(line);
         }
     }
 

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Cli.Plugins;
+using MgrPlatform.Cli.Snapshots;
 using MgrPlatform.Client;
 using MgrPlatform.Configuration.CommandLines;
 using MgrPlatform.Manager.Hosting;
@@ -157,6 +158,8 @@ internal static class RunVerb
         {
             ["section"] = option.Section, ["mask"] = option.Mask, ["name"] = option.Name, ["value"] = option.Value,
         });
-        return new SavedCluster(snapshot.MonMap, snapshot.OsdMap, snapshot.FsMap, snapshot.PgMap, snapshot.Metadata, new([.. options]));
+        return new SavedCluster(
+            snapshot.MonMap, snapshot.OsdMap, snapshot.FsMap, snapshot.PgMap, snapshot.Metadata, new([.. options]), snapshot.Health,
+            SnapshotContent.SourceOf(snapshot));
     }
 }

@@ -16,13 +16,18 @@ internal sealed record SnapshotContent(ClusterSnapshot Snapshot, IReadOnlyDictio
     private static readonly string[] DocumentNames =
     [
         "osd_map", "osd_map_tree", "osd_map_crush", "fs_map", "mon_map", "mgr_map", "health", "osd_metadata", "mds_metadata", "devices",
-        .. PgDocuments.Names.Order(StringComparer.Ordinal),
+        "data_source", .. PgDocuments.Names.Order(StringComparer.Ordinal),
     ];
 
     /// <exception cref="SnapshotException">A reader would refuse the result.</exception>
-    public static SnapshotContent Of(CapturedCluster captured, bool anonymize)
+    public static SnapshotContent Of(CapturedCluster captured, bool anonymize, params string[] modules)
     {
-        var cluster = SecretFilter.Apply(captured);
+        if (modules.Except(captured.MgrMap.AvailableModules.Select(static module => module.Name)).FirstOrDefault() is { } unknown)
+        {
+            throw new SnapshotException($"--module-options: the manager has no module '{unknown}'; see 'ceph mgr module ls'");
+        }
+
+        var cluster = SecretFilter.Apply(captured, modules, hideCustomNames: anonymize);
         cluster = anonymize ? Anonymizer.Apply(cluster) : cluster;
         if (SnapshotCheck.FindProblem(cluster.Snapshot) is { } problem)
         {
@@ -49,6 +54,9 @@ internal sealed record SnapshotContent(ClusterSnapshot Snapshot, IReadOnlyDictio
         return new SnapshotContent(cluster.Snapshot, documents);
     }
 
+    /// <summary>What a module is told about the limits of this file.</summary>
+    public static DataSource SourceOf(ClusterSnapshot snapshot) => snapshot.IsFromReport ? DataSource.Report : DataSource.Snapshot;
+
     private static OfflineDocuments DocumentsOf(CapturedCluster cluster)
     {
         var snapshot = cluster.Snapshot;
@@ -59,6 +67,6 @@ internal sealed record SnapshotContent(ClusterSnapshot Snapshot, IReadOnlyDictio
             new MonitorEvent.MgrMapChanged(cluster.MgrMap),
             new MonitorEvent.DigestArrived(MonStatus: "", cluster.Health is { } health ? JsonBytes.Text(json => health.WriteTo(json)) : ""),
         ];
-        return new OfflineDocuments(snapshot.OsdMap, snapshot.PgMap, maps, snapshot.Metadata);
+        return new OfflineDocuments(snapshot.OsdMap, snapshot.PgMap, maps, snapshot.Metadata, SourceOf(snapshot));
     }
 }

@@ -18,6 +18,11 @@ internal static class SnapshotVerb
             Required = true,
         };
         var anonymize = new Option<bool>("--anonymize") { Description = "Replace names, addresses, serial numbers and the fsid" };
+        var modules = new Option<string[]>("--module-options")
+        {
+            Description = "Also save this module's options, except those that look like secrets; can be repeated",
+            HelpName = "module",
+        };
         var timeout = new Option<int>("--timeout")
         {
             Description = "How long to wait for each reply of the cluster",
@@ -27,7 +32,7 @@ internal static class SnapshotVerb
         var connection = new ConnectionOptions();
         var command = new Command("snapshot", "Save a cluster's maps and statistics, without secrets, for a replica or a unit test")
         {
-            output, anonymize,
+            output, anonymize, modules,
         };
         connection.AddTo(command);
         command.Add(timeout);
@@ -43,7 +48,13 @@ internal static class SnapshotVerb
                 parsed.GetRequiredValue(output),
                 connection.ToArguments(parsed),
                 TimeSpan.FromSeconds(seconds),
-                parsed.GetValue(anonymize));
+                parsed.GetValue(anonymize),
+                parsed.GetValue(modules) ?? []);
+            if (request is { Anonymize: true, Modules.Length: > 0 })
+            {
+                throw new CommandLineException("a module's options cannot be anonymized; omit --module-options or --anonymize");
+            }
+
             try
             {
                 await RunAsync(request, parsed.InvocationConfiguration.Error, cancellationToken);
@@ -62,7 +73,7 @@ internal static class SnapshotVerb
         using var output = new SnapshotOutput(request.Path);
         var captured = await CaptureAsync(request, log.WriteLine, cancellationToken);
         log.WriteLine(request.Anonymize ? "Anonymizing and compressing" : "Compressing");
-        var content = SnapshotContent.Of(captured, request.Anonymize);
+        var content = SnapshotContent.Of(captured, request.Anonymize, request.Modules);
         using var archive = new MemoryStream();
         SnapshotWriter.Write(archive, content.Snapshot, content.Documents);
         cancellationToken.ThrowIfCancellationRequested();
@@ -94,5 +105,5 @@ internal static class SnapshotVerb
     private static string Count(long count, string noun) => count == 1 ? $"1 {noun}" : $"{count} {noun}s";
 
     /// <param name="Connection">The options as <c>mgrp ceph</c> takes them.</param>
-    private sealed record Request(string Path, string[] Connection, TimeSpan Timeout, bool Anonymize);
+    private sealed record Request(string Path, string[] Connection, TimeSpan Timeout, bool Anonymize, string[] Modules);
 }

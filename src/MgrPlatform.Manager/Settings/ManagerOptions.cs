@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Configuration;
 using MgrPlatform.Manager.Role;
+using MgrPlatform.Manager.State;
 using MgrPlatform.Messenger.Transport;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.Wire.Maps.Pg;
@@ -76,6 +77,8 @@ public sealed record ManagerOptions
 
     /// <summary>Changes the options of the module host, for the tools of module authors.</summary>
     public Func<ModuleHostOptions, ModuleHostOptions> AdjustHost { get; init; } = static options => options;
+
+    public DataSource DataSource { get; init; } = DataSource.Cluster;
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 }

@@ -28,6 +28,8 @@ internal sealed class FileSource(SavedCluster cluster, TimeProvider time) : IClu
         backend.Apply(new MonitorEvent.ConfigChanged(ManagerOptions()));
         backend.Apply(new MonitorEvent.FsMapChanged(cluster.FsMap));
         backend.Apply(new MonitorEvent.OsdMapChanged(cluster.OsdMap, IsWhole: true));
+        backend.Apply(new MonitorEvent.DigestArrived(MonStatus: "", cluster.Health));
+        cluster.Source.PublishIn(View.State);
         foreach (var (name, metadata) in cluster.Metadata)
         {
             var parts = name.Split('.', 2);
@@ -41,7 +43,8 @@ internal sealed class FileSource(SavedCluster cluster, TimeProvider time) : IClu
     }
 
     public Task PrepareAsync(string name, CancellationToken cancellationToken) =>
-        name is "health" or "mon_status" or "mgr_map" or "service_map" or "io_rate" or "osd_pool_stats"
+        (name == "health" && cluster.Health.Length == 0)
+        || name is "mon_status" or "mgr_map" or "service_map" or "io_rate" or "osd_pool_stats"
             ? throw new ModuleCallException(-Errno.NotSupported, Unavailable(name))
             : Task.CompletedTask;
 

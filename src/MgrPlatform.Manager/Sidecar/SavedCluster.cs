@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MgrPlatform.Manager.State;
 using MgrPlatform.Wire.Maps.Fs;
 using MgrPlatform.Wire.Maps.Mon;
 using MgrPlatform.Wire.Maps.Osd;
@@ -9,6 +10,7 @@ namespace MgrPlatform.Manager.Sidecar;
 /// <summary>A cluster that was read from a snapshot or a report.</summary>
 /// <param name="Metadata">By daemon name, such as <c>osd.3</c>.</param>
 /// <param name="Options">The rows of <c>config dump</c>.</param>
+/// <param name="Health">The JSON of <c>health detail</c>; empty if the file lacks it.</param>
 public sealed record SavedCluster(
     MonMap MonMap, OsdMap OsdMap, FsMap FsMap, PgMapImage Statistics,
-    IReadOnlyDictionary<string, IReadOnlyDictionary<string, string>> Metadata, JsonArray Options);
+    IReadOnlyDictionary<string, IReadOnlyDictionary<string, string>> Metadata, JsonArray Options, string Health, DataSource Source);

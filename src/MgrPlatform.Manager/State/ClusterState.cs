@@ -43,6 +43,7 @@ public sealed class ClusterState
         Documents.Replace("osdmap_crush_map_text", static () => "\"\""u8.ToArray()); // Ceph 16.2.15 gives nothing either.
         SetAddresses([]);
         SetDaemons([], []);
+        DataSource.Cluster.PublishIn(this);
     }
 
     /// <summary>All documents that are not computed elsewhere.</summary>

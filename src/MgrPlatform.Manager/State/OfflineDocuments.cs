@@ -19,8 +19,10 @@ public sealed class OfflineDocuments
         OsdMap osdMap,
         PgMapImage statistics,
         IEnumerable<MonitorEvent> maps,
-        IReadOnlyDictionary<string, IReadOnlyDictionary<string, string>> metadata)
+        IReadOnlyDictionary<string, IReadOnlyDictionary<string, string>> metadata,
+        DataSource source)
     {
+        source.PublishIn(_state);
         List<BackendEvent> ignored = [];
         foreach (var map in maps.Append(new MonitorEvent.OsdMapChanged(osdMap, IsWhole: true)))
         {

@@ -15,7 +15,7 @@ public static class DocumentNames
         "mon_map", "mon_status", "osd_map",
         "osd_map_crush", "osd_map_tree", "osd_metadata", "osd_ping_times", "osd_pool_stats", "osd_stats", "osd_usage",
         "osdmap_crush_map_text", "pg_dump", "pg_progress", "pg_ready", "pg_stats", "pg_status", "pg_summary", "pool_stats", "service_map",
-        "stats_status",
+        "stats_status", "data_source",
     ];
 
     /// <summary>Also the names that grant other calls.</summary>

@@ -37,9 +37,24 @@ public sealed class Anonymizer
         FsMap = Replace(snapshot.FsMap),
         MonMap = Replace(snapshot.MonMap),
         Metadata = snapshot.Metadata.Convert(_names.Daemon, metadata => MetadataFilter.Anonymize(metadata, _names)),
-        Options = [.. snapshot.Options.Select(option => option with { Section = _names.Daemon(option.Section), Mask = Mask(option.Mask) })],
+        Options = [.. snapshot.Options.Select(Replace)],
         Modules = Modules(snapshot.Modules),
     };
+
+    private SnapshotOption Replace(SnapshotOption option) => option with
+    {
+        Section = _names.Daemon(option.Section),
+        Mask = Mask(option.Mask),
+        Value = OptionFilter.IsCrushType(option.Name) ? _names.BucketType(option.Value)
+            : option.Name == OptionFilter.DefaultProfile ? Profile(option.Value)
+            : option.Value,
+    };
+
+    private string Profile(string profile)
+    {
+        var values = new OsdMapAnonymizer(_names);
+        return string.Join(' ', OptionFilter.ProfileSettings(profile).Select(pair => $"{pair[0]}={values.ProfileValue(pair[0], pair[1])}"));
+    }
 
     private string Mask(string mask) => string.Join('/', mask.Split('/').Select(part => part.Split(':', 2) switch
     {

@@ -49,7 +49,7 @@ internal sealed class OsdMapAnonymizer(Pseudonyms names)
         Applications = pool.Applications.Convert(names.Application, values => values.ConvertValues(names.FileSystem)),
     };
 
-    private string ProfileValue(string key, string value) => key switch
+    public string ProfileValue(string key, string value) => key switch
     {
         "crush-root" => names.Bucket(value),
         "crush-device-class" => names.DeviceClass(value),

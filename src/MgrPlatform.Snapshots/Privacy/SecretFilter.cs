@@ -1,4 +1,5 @@
 using System.Collections.ObjectModel;
+using MgrPlatform.Configuration;
 using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Maps.Osd;
 
@@ -10,26 +11,31 @@ namespace MgrPlatform.Snapshots.Privacy;
 /// </summary>
 public static class SecretFilter
 {
-    private static readonly HashSet<string> ProfileKeys =
+    private const int MaxNamedOptions = 150;
+
+    internal static readonly HashSet<string> ProfileKeys =
     [
         "plugin", "technique", "k", "m", "l", "c", "d", "w", "packetsize", "stripe_unit", "scalar_mds", "mapping", "layers",
         "jerasure-per-chunk-alignment", "crush-root", "crush-device-class", "crush-failure-domain", "crush-locality", "crush-steps",
         "crush-num-failure-domains", "crush-osds-per-failure-domain",
     ];
 
-    public static CapturedCluster Apply(CapturedCluster cluster)
+    /// <param name="modules">The modules whose options are kept unless they look like secrets.</param>
+    /// <param name="hideCustomNames">Name only Ceph's own options among those that are left out.</param>
+    public static CapturedCluster Apply(CapturedCluster cluster, IReadOnlyCollection<string> modules, bool hideCustomNames)
     {
         var source = cluster.Snapshot;
+        var isAllowed = source.Options.ToLookup(new OptionFilter(cluster, modules).IsAllowed);
         var filtered = source with
         {
             OsdMap = Filter(source.OsdMap),
             Metadata = source.Metadata.Convert(static name => name, MetadataFilter.RemoveUnknown),
-            Options = [.. source.Options.Where(option => OptionFilter.IsAllowed(option, cluster.MgrMap))],
+            Options = [.. isAllowed[true]],
         };
         var result = new CapturedCluster(filtered, Filter(cluster.MgrMap), HealthFilter.RemoveFreeText(cluster.Health));
-        if (source.Options.Count - filtered.Options.Count is > 0 and var options)
+        if (isAllowed.Contains(false))
         {
-            result = result.WithOmission($"Options that could hold a secret were left out: {options} of {source.Options.Count}.");
+            result = result.WithOmission($"Options that could hold a secret were left out: {NamesOf(isAllowed[false], hideCustomNames)}.");
         }
 
         if (CountFreeValues(source.OsdMap) - CountFreeValues(filtered.OsdMap) is > 0 and var values)
@@ -38,6 +44,13 @@ public static class SecretFilter
         }
 
         return result;
+    }
+
+    private static string NamesOf(IEnumerable<SnapshotOption> options, bool hideCustomNames)
+    {
+        var names = options.Select(static option => SnapshotFormat.Printable(option.Name)).Distinct().ToList();
+        var shown = names.Where(name => !hideCustomNames || OptionSchema.FindInAnyRelease(name) is not null).Take(MaxNamedOptions).ToList();
+        return string.Join(", ", shown.Count < names.Count ? shown.Append($"{names.Count - shown.Count} not named here") : shown);
     }
 
     private static int CountFreeValues(OsdMap map) =>

@@ -32,7 +32,7 @@ public sealed class SnapshotDocumentTests
     }
 
     /// <summary>Numbers are parsed, because Python and Ceph print the same number with different digits.</summary>
-    private static IEnumerable<string> Values(JsonNode? node) => node switch
+    internal static IEnumerable<string> Values(JsonNode? node) => node switch
     {
         JsonObject members => members.SelectMany(static member => Values(member.Value)),
         JsonArray items => items.SelectMany(Values),

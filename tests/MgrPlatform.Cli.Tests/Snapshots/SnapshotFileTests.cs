@@ -26,6 +26,7 @@ public sealed class SnapshotFileTests
         Assert.Equal("memstore", snapshot.Metadata["osd.0"]["osd_objectstore"]);
         Assert.Contains(new SnapshotOption("osd", "class:class-1", "osd_max_scrubs", "2"), snapshot.Options);
         Assert.Contains("balancer", snapshot.Modules);
+        Assert.Contains("OSD_DOWN", snapshot.Health, StringComparison.Ordinal);
         Assert.Equal(2, snapshot.Omissions.Count);
     }
 
@@ -84,7 +85,7 @@ public sealed class SnapshotFileTests
 
     [Theory]
     [InlineData("", "is empty")]
-    [InlineData("[global]\nfsid = 1\n", "is not a snapshot from 'mgrp snapshot': it is not gzip-compressed")]
+    [InlineData("[global]\nfsid = 1\n", "is not a snapshot from 'mgrp snapshot' or the JSON output of 'ceph report'")]
     [InlineData("PK\x03\x04", "is a zip archive; extract the snapshot from it first")]
     [InlineData("version https://git-lfs.github.com/spec/v1\n", "is a Git LFS pointer; run 'git lfs pull'")]
     public void A_foreign_file_is_refused_with_its_kind(string content, string reason) =>

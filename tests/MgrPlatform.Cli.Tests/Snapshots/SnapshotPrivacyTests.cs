@@ -22,17 +22,47 @@ public sealed class SnapshotPrivacyTests
     }
 
     [Fact]
-    public void Options_of_closed_types_stay_and_the_others_are_counted()
+    public void Options_of_closed_types_stay_and_the_others_are_named()
     {
         var snapshot = Read(Plain);
 
         Assert.Equal(Source.Snapshot.Options.Take(4), snapshot.Options);
         Assert.Equal(
             [
-                "Options that could hold a secret were left out: 8 of 12.",
+                "Options that could hold a secret were left out: osd_op_queue, osd_max_backfills, key, public_network, future_option, "
+                    + "mgr/balancer/mode, mgr/balancer/pin, mgr/zebra_backup/mode.",
                 "Custom values in pools and erasure code profiles were left out: 16.",
             ],
             snapshot.Omissions);
+    }
+
+    [Theory]
+    [InlineData("mon_osd_down_out_subtree_limit", "host", true)]
+    [InlineData("mon_osd_reporter_subtree_level", "hunter2", false)]
+    [InlineData("osd_pool_default_erasure_code_profile", "plugin=isa k=4 m=2 crush-root=zebradefault crush-device-class=zebrassd", true)]
+    [InlineData("osd_pool_default_erasure_code_profile", "plugin=hunter2 k=4", false)]
+    [InlineData("rbd_default_features", "layering, exclusive-lock", true)]
+    [InlineData("mgr/balancer/mode", "pgs,bytes", true)]
+    [InlineData("mgr/balancer/mode", "192.0.2.1", false)]
+    public void A_text_option_stays_if_its_value_can_be_validated(string name, string value, bool stays)
+    {
+        var source = Source with { Snapshot = Source.Snapshot with { Options = [new("global", "", name, value)] } };
+
+        var options = SnapshotContent.Of(source, anonymize: true).Snapshot.Options;
+
+        Assert.Equal(stays ? 1 : 0, options.Count);
+        Assert.All(options, static option => Assert.DoesNotContain(PlantedCluster.Name, option.Value, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_chosen_modules_options_stay_unless_they_are_undeclared_or_URLs()
+    {
+        SnapshotOption kept = new("mgr", "", "mgr/zebra_backup/mode", "weekly");
+        SnapshotOption[] options = [kept, kept with { Value = "https://example/hunter2" }, kept with { Name = "mgr/zebra_backup/pin" }];
+        var source = Source with { Snapshot = Source.Snapshot with { Options = options } };
+
+        Assert.Equal([kept], SnapshotContent.Of(source, anonymize: false, "zebra_backup").Snapshot.Options);
+        Assert.Throws<SnapshotException>(() => SnapshotContent.Of(source, anonymize: false, "misspelled"));
     }
 
     [Fact]

@@ -58,6 +58,17 @@ public sealed class ReplicaSnapshotTests
     }
 
     [Theory]
+    [InlineData("osd_pool_default_erasure_code_profile", "plugin=jerasure k=4 m=2", true)]
+    [InlineData("mgr/devicehealth/self_heal", "false", true)]
+    [InlineData("mgr/my_module/threshold", "0.8", true)]
+    [InlineData("mgr/my_module/smtp_host", "mail", false)]
+    [InlineData("mgr/my_module/target", "https://example/", false)]
+    [InlineData("mgr/my_module/sandbox", "off", false)]
+    [InlineData("mgr/prometheus/server_port", "9283", false)]
+    public void Options_apply_unless_they_concern_the_network_or_the_sandbox(string name, string value, bool isApplied) =>
+        Assert.Equal(isApplied, OptionFilter.IsApplied(new SnapshotOption("global", "", name, value)));
+
+    [Theory]
     [InlineData(8)]
     [InlineData(23)]
     [InlineData(130)]

@@ -2,9 +2,11 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using MgrPlatform.Interop.Tests.Manager;
 using MgrPlatform.Interop.Tests.Tool;
+using MgrPlatform.Snapshots;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Ceph;
 using MgrPlatform.TestKit.Processes;
+using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Interop.Tests.Snapshots;
 
@@ -45,6 +47,47 @@ public sealed partial class ReplicaTests
 
         Assert.NotEqual(await askSource("fsid"), await askReplica("fsid"));
         await CompareOsdOutAsync(askSource, askReplica);
+    }
+
+    [Theory]
+    [InlineData(CephRelease.Pacific)]
+    [InlineData(CephRelease.Tentacle)]
+    public async Task A_replica_of_a_report_places_every_PG_like_its_source_also_after_an_OSD_goes_out(CephRelease release)
+    {
+        await using var source = await SourceCluster.StartAsync(release, Token);
+        await source.RunAsync(
+            "osd crush weight-set create-compat",
+            "osd crush weight-set reweight-compat osd.1 0.7",
+            "osd reweight 2 0.83",
+            "osd primary-affinity 3 0.4",
+            "osd set-group noout zebrahost3");
+        Func<string, Task<string>> askSource = command => source.Cluster.AskAsync(command, Token);
+        var (report, folder) = (Path.Combine(source.Cluster.Folder, "report.json"), Path.Combine(source.Cluster.Folder, "replica"));
+        await Eventually.SeeAsync(
+            async () =>
+            {
+                await File.WriteAllTextAsync(report, await askSource("report"), Token);
+                var read = SnapshotReader.Read(report);
+                var isMoving = read.PgMap.Pgs.Values.Any(static pg => Moving().IsMatch(pg.State.ToName()));
+                return (IsMoving: isMoving, Warnings: string.Concat(read.Omissions.Skip(2)));
+            },
+            static seen => seen is (false, ""),
+            "the PGs have moved, and the report's PG counts agree with the placement",
+            Token);
+
+        var start = MgrpProgram.StartInfo(ManagerProcess.Mgrp, ["dev", "--from", report, "--dir", folder, "--mgrs", "1"]);
+        await using var replica = await DevPrompt.StartAsync(start, Token);
+
+        Func<string, Task<string>> askReplica = command => AskAsync(folder, command);
+        var before = await ReadPlacementAsync(askSource, withState: false);
+        Assert.Equal(before, await ReadPlacementAsync(askReplica, withState: false));
+        Assert.Equal(await askSource("osd tree"), await askReplica("osd tree"));
+        await Task.WhenAll(askSource("osd out 0"), askReplica("osd out 0"));
+        await Eventually.SeeAsync(
+            () => Task.WhenAll(ReadPlacementAsync(askSource, withState: false), ReadPlacementAsync(askReplica, withState: false)),
+            both => both[0] == both[1] && both[0] != before,
+            "both clusters have moved the same PGs to the same OSDs",
+            Token);
     }
 
     /// <summary>Repeats until the source gives the same answers before and after the snapshot.</summary>
@@ -91,10 +134,11 @@ public sealed partial class ReplicaTests
             $"KiB used before: {string.Join(' ', usageBefore)}; source: {string.Join(' ', real)}; replica: {string.Join(' ', simulated)}");
     }
 
-    private static async Task<string> ReadPlacementAsync(Func<string, Task<string>> ask)
+    private static async Task<string> ReadPlacementAsync(Func<string, Task<string>> ask, bool withState = true)
     {
         var pgs = JsonElement.Parse(await ask("pg ls -f json")).GetProperty("pg_stats").EnumerateArray();
-        string[] fields = ["pgid", "state", "up", "up_primary", "acting", "acting_primary"];
+        string[] fields = ["pgid", "up", "up_primary", "acting", "acting_primary"];
+        fields = withState ? [.. fields, "state"] : fields;
         return string.Join('\n', pgs.Select(pg => string.Join(' ', fields.Select(field => pg.GetProperty(field)))));
     }
 

@@ -4,6 +4,7 @@ using MgrPlatform.Cli.Daemons;
 using MgrPlatform.Manager.Hosting;
 using MgrPlatform.Manager.Role;
 using MgrPlatform.Manager.Settings;
+using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Wire.Maps.Mgr;
 using MgrPlatform.Wire.Maps.Pg;
@@ -31,6 +32,8 @@ internal sealed class DevManagers(
 
     /// <inheritdoc cref="ManagerOptions.EarlierStatistics"/>
     public Func<PgMapImage?>? EarlierStatistics { get; set; }
+
+    public DataSource DataSource { get; set; } = DataSource.Cluster;
 
     /// <summary>Null when none is, or one of another process.</summary>
     public ManagerDaemon? Active => Find(static role => role == ManagerRole.Active).Daemon;
@@ -173,6 +176,7 @@ internal sealed class DevManagers(
         Role = new RoleOptions { TableQuiet = TimeSpan.Zero }, // Our monitors take a table at any time, and an author waits for it.
         AdminSocket = directory.AdminSocket(name),
         EarlierStatistics = EarlierStatistics,
+        DataSource = DataSource,
     };
 
     /// <summary>What the host remarks of a module in passing is shown as the module's news already.</summary>

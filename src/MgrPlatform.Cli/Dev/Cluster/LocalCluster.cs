@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Net.Sockets;
+using MgrPlatform.Cli.Snapshots;
 using MgrPlatform.Client;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Monitor.Store;
@@ -103,6 +104,7 @@ internal sealed class LocalCluster(DevOptions options, Action<LogLevel, string> 
         {
             await replica.StartAllAsync(options.BackfillSpeed, cancellationToken);
             Managers.EarlierStatistics = () => replica.Fleet.DownStatistics;
+            Managers.DataSource = SnapshotContent.SourceOf(Replica!.Snapshot) with { IsReplica = true };
             return;
         }
 

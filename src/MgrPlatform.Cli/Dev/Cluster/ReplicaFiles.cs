@@ -32,8 +32,9 @@ internal sealed class ReplicaFiles(DevDirectory directory)
         if (options.Snapshot is { } file)
         {
             var source = SnapshotReader.Read(file);
+            var kind = source.IsFromReport ? "report" : "snapshot";
             var origin = string.Create(
-                CultureInfo.InvariantCulture, $"the snapshot of {source.Created.UtcDateTime:u} at OSD map epoch {source.OsdMap.Epoch}");
+                CultureInfo.InvariantCulture, $"the {kind} of {source.Created.UtcDateTime:u} at OSD map epoch {source.OsdMap.Epoch}");
             return new ReplicaRequest(origin, () => Convert(source, file));
         }
 

@@ -1,0 +1,25 @@
+using MgrPlatform.Commands;
+
+namespace MgrPlatform.Manager.State;
+
+/// <summary>The document <c>data_source</c>, which tells a module how far the other documents describe a real cluster.</summary>
+/// <param name="Options">How many of the cluster's options are known: <c>all</c>, <c>some</c> or <c>none</c>.</param>
+/// <param name="IsReplica">Whether the monitors, managers and addresses are a replica's own.</param>
+public sealed record DataSource(string Kind, string Options, bool AreSizesEstimated = false, bool IsReplica = false)
+{
+    public static DataSource Cluster { get; } = new("cluster", "all");
+
+    public static DataSource Snapshot { get; } = new("snapshot", "some");
+
+    public static DataSource Report { get; } = new("report", "none", AreSizesEstimated: true);
+
+    public void PublishIn(ClusterState state) => state.Documents.Publish("data_source", JsonBytes.Write(json =>
+    {
+        json.WriteStartObject();
+        json.WriteString("kind", Kind);
+        json.WriteBoolean("replica", IsReplica);
+        json.WriteBoolean("sizes_estimated", AreSizesEstimated);
+        json.WriteString("known_options", Options);
+        json.WriteEndObject();
+    }));
+}
