@@ -4,6 +4,7 @@
 
 import type { Documents } from './documents.js';
 import type { MetricTable, Metrics } from './types/metrics.js';
+import type { PlacementModel } from './types/placement.js';
 import type { Route, RouteCall, RouteCallResult } from './types/routes.js';
 import type { Schedule, ScheduleTiming } from './types/schedules.js';
 import type { JobDefinition, Jobs } from './types/jobs.js';
@@ -11,6 +12,7 @@ import type { Table } from './types/tables.js';
 
 export * from './documents.js';
 export * from './types/metrics.js';
+export * from './types/placement.js';
 export * from './types/routes.js';
 export * from './types/schedules.js';
 export * from './types/jobs.js';
@@ -305,6 +307,8 @@ export interface Mgr<O extends OptionTable = any, X extends MetricTable = any> {
   /** Tells where the module serves, for `ceph mgr services`; null withdraws it. */
   setUri(uri: string | null): Promise<void>;
 
+  /** The OSDs, pools and PGs with their sizes and legal moves. Needs the document `placement`. */
+  placementModel(): Promise<PlacementModel>;
   /** Where the groups of a pool lie, by their number; only the one of `seed` when that is given. Needs the document `osd_map`. */
   placement(pool: number, settings?: { seed?: number; draft?: OsdMapDraft }): Promise<GroupPlacement[]>;
   /** Exceptions from CRUSH by which the groups of these pools lie more evenly. Changes nothing. Needs the document `osd_map`. */

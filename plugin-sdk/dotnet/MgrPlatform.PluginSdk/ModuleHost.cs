@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.PluginSdk.Documents;
 using MgrPlatform.PluginSdk.Hosting;
+using MgrPlatform.PluginSdk.Placement;
 
 namespace MgrPlatform.PluginSdk;
 
@@ -272,6 +273,12 @@ public sealed class ModuleHost
     /// <returns>A task that completes when the host has it.</returns>
     public async Task RemovePerfQueryAsync(long id, CancellationToken cancellationToken) =>
         await _channel.CallAsync("perf_query_remove", new JsonObject { ["id"] = id }, cancellationToken).ConfigureAwait(false);
+
+    /// <summary>Loads the OSDs, pools and PGs with their sizes and legal moves. Requires the document <c>placement</c>.</summary>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <returns>The model of the newest OSD map.</returns>
+    public ValueTask<PlacementModel> GetPlacementModelAsync(CancellationToken cancellationToken) =>
+        PlacementModel.LoadAsync(_channel, cancellationToken);
 
     /// <summary>Computes the placement of a pool's PGs. Requires the document <c>osd_map</c>.</summary>
     /// <param name="pool">The pool's number.</param>

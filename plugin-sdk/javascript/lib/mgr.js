@@ -161,6 +161,10 @@ class Mgr {
     return this.#do('perf_query_remove', { id });
   }
 
+  placementModel() {
+    return require('./placement.js').loadPlacementModel(this.#call);
+  }
+
   async placement(pool, { seed, draft } = {}) {
     return (await this.#call('get_placement', { pool, seed, draft })).groups;
   }

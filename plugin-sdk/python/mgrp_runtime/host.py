@@ -11,7 +11,7 @@ from . import scope, transfer
 from .batches import Batches, read_counter_table
 from .ceph_options import CephOptions
 from .databases import Databases
-from .documents import Documents
+from .documents import Documents, read_json
 from .errors import HostError
 from .librados import Librados
 from .metric_store import DEFAULT_SERIES, MetricStore
@@ -146,6 +146,11 @@ class Host:
         return status if self.is_ceph_module else status or {}
 
     # -- arithmetic with the OSD map, as it is when the host is asked
+
+    def bulk(self, method: str, params: "Any") -> "Any":
+        """A result that the host passes as a file when it is large."""
+        reply = self._channel.request(method, params)
+        return read_json(reply["path"]) if "path" in reply else reply["value"]
 
     def placement(self, pool: int, draft: "Mapping[str, Any]", epoch: int, selection: "Mapping[str, int]") -> "Dict[str, Any]":
         """The mapping of one PG (`seed` in `selection`), or a page of a pool's mappings (`first`)."""

@@ -1,4 +1,6 @@
+using System.Text.Json;
 using MgrPlatform.Commands;
+using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.PluginSdk;
@@ -8,7 +10,8 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Manager.Placement;
 
 /// <summary>Maps PGs for modules. All modules share one mapping per epoch, and each is derived from the one used before it.</summary>
-internal sealed class ClusterPlacement(OsdMapHistory maps) : IPlacement
+/// <param name="statistics">Called only when a module needs sizes. Without it, they are unknown.</param>
+internal sealed class ClusterPlacement(OsdMapHistory maps, Func<PgMapSnapshot>? statistics = null) : IPlacement
 {
     // Enough for a module that compares two epochs while another one works on a third.
     private const int KeptMappers = 4;
@@ -29,7 +32,7 @@ internal sealed class ClusterPlacement(OsdMapHistory maps) : IPlacement
         }
 
         return seed is { } one
-            ? [Convert(WithDraft(mapper, draft, []).Map(new PgId(pool, one)))]
+            ? [Convert(WithDraft(mapper, draft, [], new PgId(pool, one)).Map(new PgId(pool, one)))]
             : Read(WithDraft(mapper, draft, [pool]), pool, 0, settings.PgCount);
     }
 
@@ -55,6 +58,13 @@ internal sealed class ClusterPlacement(OsdMapHistory maps) : IPlacement
 
         long[] ids = [.. mapper.OsdMap.Client.PoolNames.Where(pool => pools.Contains(pool.Value)).Select(static pool => pool.Key)];
         return new UpmapPlanner(WithDraft(mapper, draft, ids), ids).Plan(maxDeviation, maxMoves, cancellationToken);
+    }
+
+    public IPlacementView Open(long epoch)
+    {
+        var reported = statistics?.Invoke() ?? PgMapSnapshot.Empty;
+        var mapper = MapperOf(epoch) ?? throw new ModuleCallException(-Errno.TryAgain, "the manager has not received an OSD map yet");
+        return new View(mapper, reported);
     }
 
     /// <summary>Null before the first map.</summary>
@@ -83,7 +93,8 @@ internal sealed class ClusterPlacement(OsdMapHistory maps) : IPlacement
     }
 
     /// <param name="pools">The pools whose PGs will all be read.</param>
-    private static PgMapper WithDraft(PgMapper mapper, OsdMapDraft draft, long[] pools)
+    /// <param name="single">Another PG that will be read.</param>
+    private static PgMapper WithDraft(PgMapper mapper, OsdMapDraft draft, long[] pools, PgId? single = null)
     {
         // The draft's mapping is derived from the epoch's, which is kept. A weight set changes every draw, so nothing could be reused.
         if (draft.CompatWeights.Count == 0)
@@ -92,7 +103,14 @@ internal sealed class ClusterPlacement(OsdMapHistory maps) : IPlacement
         }
 
         var drafted = DraftedMap.Of(mapper.OsdMap, draft);
-        return ReferenceEquals(drafted, mapper.OsdMap) ? mapper : new PgMapper(drafted, mapper);
+        if (ReferenceEquals(drafted, mapper.OsdMap))
+        {
+            return mapper;
+        }
+
+        var next = new PgMapper(drafted, mapper);
+        Array.ForEach(pools, next.Compute);
+        return DraftedMap.DropWrongUpmaps(next, pg => pg == single || pools.Contains(pg.Pool));
     }
 
     private static PlacedPg[] Read(PgMapper mapper, long pool, uint first, uint count)
@@ -115,4 +133,12 @@ internal sealed class ClusterPlacement(OsdMapHistory maps) : IPlacement
         -Errno.Stale,
         $"the manager does not have OSD map epoch {epoch}; it keeps epochs {maps.Oldest?.Epoch} to {maps.Newest?.Epoch}. "
         + "Get the current OSD map and try again");
+
+    private sealed class View(PgMapper mapper, PgMapSnapshot reported) : IPlacementView
+    {
+        public void WriteModel(Utf8JsonWriter json) => new ModelWriter(json, mapper, reported).Write();
+
+        public void WriteWhatIf(Utf8JsonWriter json, MapChange change) =>
+            new WhatIfWriter(json, mapper, reported).Write(new WhatIf(mapper, change));
+    }
 }

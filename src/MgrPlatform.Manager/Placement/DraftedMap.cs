@@ -1,4 +1,6 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
+using MgrPlatform.PluginSdk;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
@@ -21,8 +23,9 @@ internal static class DraftedMap
         if (draft.Weights.Count > 0)
         {
             uint[] weights = [.. client.OsdWeights];
-            foreach (var (osd, weight) in draft.Weights.Where(pair => pair.Key < weights.Length))
+            foreach (var (osd, weight) in draft.Weights)
             {
+                RequireOsd(osd, map.Exists(osd));
                 weights[osd] = (uint)(Math.Clamp(weight, 0, 1) * FullWeight);
             }
 
@@ -34,7 +37,14 @@ internal static class DraftedMap
             var items = new Dictionary<PgId, (int From, int To)[]>(client.PgUpmapItems);
             foreach (var (text, pairs) in draft.UpmapItems)
             {
-                if (PgId.TryParse(text, out var group) && !(pairs.Count == 0 && items.Remove(group)))
+                // A PG that was merged or deleted while the balancer planned is no error. Its upmaps are dropped.
+                if (!PgId.TryParse(text, out var group) || group.Pool > client.PoolMax)
+                {
+                    throw NoSuch("PG", text);
+                }
+
+                items.Remove(group);
+                if (pairs.Count > 0)
                 {
                     items[group] = [.. pairs];
                 }
@@ -45,14 +55,59 @@ internal static class DraftedMap
 
         if (draft.CompatWeights.Count > 0 && client.Crush is { } crush)
         {
-            client = client with { Crush = WithCompatWeights(crush, draft.CompatWeights) };
+            client = client with { Crush = WithCompatWeights(map, crush, draft.CompatWeights) };
         }
 
         return map with { Client = client };
     }
 
+    /// <summary>Removes the upmaps that the monitors would remove when they commit this map.</summary>
+    /// <param name="isAffected">Selects the PGs to check.</param>
+    /// <param name="dropped">Receives each PG that loses some or all of its upmaps, with the reason.</param>
+    public static PgMapper DropWrongUpmaps(PgMapper mapper, Func<PgId, bool> isAffected, Dictionary<PgId, string>? dropped = null)
+    {
+        var client = mapper.OsdMap.Client;
+        var check = new UpmapCheck(mapper);
+        var wrong = client.PgUpmap.Keys.Union(client.PgUpmapItems.Keys).Where(isAffected)
+            .Select(pg => (Pg: pg, Verdict: check.Judge(pg)))
+            .Where(static judged => judged.Verdict != default)
+            .ToList();
+        if (wrong.Count == 0)
+        {
+            return mapper;
+        }
+
+        var whole = client.PgUpmap.ToDictionary();
+        var items = client.PgUpmapItems.ToDictionary();
+        foreach (var (pg, verdict) in wrong)
+        {
+            dropped?[pg] = verdict.Fault ?? "some of its pairs have no effect";
+            if (verdict.UsefulItems is { } useful)
+            {
+                items[pg] = useful;
+            }
+            else
+            {
+                whole.Remove(pg);
+                items.Remove(pg);
+            }
+        }
+
+        return new PgMapper(mapper.OsdMap with { Client = client with { PgUpmap = whole, PgUpmapItems = items } }, mapper);
+    }
+
+    public static ModuleCallException NoSuch(string kind, string name) => new(-Errno.Invalid, $"there is no {kind} '{name}'");
+
+    public static void RequireOsd(int osd, bool exists)
+    {
+        if (!exists)
+        {
+            throw NoSuch("OSD", $"osd.{osd}");
+        }
+    }
+
     /// <summary>The weight set that all pools use, made from the buckets' own weights if there is none yet.</summary>
-    private static CrushMap WithCompatWeights(CrushMap crush, IReadOnlyDictionary<int, double> weights)
+    private static CrushMap WithCompatWeights(OsdMap map, CrushMap crush, IReadOnlyDictionary<int, double> weights)
     {
         var sets = new Dictionary<int, uint[]>();
         var given = crush.ChooseArgs.TryGetValue(CrushMap.CompatChooseArgs, out var args)
@@ -78,6 +133,7 @@ internal static class DraftedMap
 
         foreach (var (osd, weight) in weights)
         {
+            RequireOsd(osd, map.Exists(osd) || holders.ContainsKey(osd));
             Set(osd, (uint)(Math.Max(0, weight) * FullWeight));
         }
 

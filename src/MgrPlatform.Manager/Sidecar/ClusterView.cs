@@ -11,6 +11,7 @@ internal sealed class ClusterView
     {
         State = new ClusterState(new RunningOptions(config));
         Pgs = new PgDocumentSource(() => State.Release, time);
+        State.Statistics = () => Pgs.Map;
         State.SetAddresses(["127.0.0.1"]);
     }
 

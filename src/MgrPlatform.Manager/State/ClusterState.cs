@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
+using MgrPlatform.Manager.Pg;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Fs;
@@ -55,6 +56,9 @@ public sealed class ClusterState
 
     /// <summary>The recent OSD maps, for modules that ask where PGs were mapped in an earlier epoch.</summary>
     internal OsdMapHistory OsdMaps { get; } = new();
+
+    /// <summary>Reads the newest PG and OSD statistics. Their owner sets it before modules start.</summary>
+    internal Func<PgMapSnapshot> Statistics { get; set; } = static () => PgMapSnapshot.Empty;
 
     public FsMap? FsMap { get; private set; }
 

@@ -96,6 +96,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         _state.SetAddresses([place.Address.ToString()]); // Modules that serve on a standby listen there.
         _pgDocuments = new PgDocumentSource(() => _state.Release, _time);
         _state.AddSource(_pgDocuments.Find);
+        _state.Statistics = () => _pgDocuments.Map;
         options.DataSource.PublishIn(_state);
         _pgMap = new PgMap(new PgMapOptions(), UTime.From(_time.GetUtcNow()));
         _learner = new OptionLearner(running, options.StateDirectory, sender.SendOwnAsync, _logger);

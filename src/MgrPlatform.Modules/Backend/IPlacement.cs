@@ -18,4 +18,8 @@ public interface IPlacement
     /// <param name="cancellationToken">Ends the search early: what was found by then is the answer.</param>
     UpmapPlan Balance(
         IReadOnlyCollection<string> pools, int maxDeviation, int maxMoves, OsdMapDraft draft, CancellationToken cancellationToken);
+
+    /// <summary>Joins an OSD map with the newest statistics. It computes no mapping yet.</summary>
+    /// <param name="epoch">0 for the newest.</param>
+    IPlacementView Open(long epoch);
 }

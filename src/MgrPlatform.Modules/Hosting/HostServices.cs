@@ -77,7 +77,7 @@ public static class HostServices
         .AddFeature(static s => new ReportCalls(s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<RunReports>()))
         .AddFeature(static s => new ReadCalls(s.Get<HostEnvironment>(), s.Get<FeatureRegistry>(), s.Get<DocumentFiles>()))
         .AddFeature(static s => new PerfQueryCalls(s.Get<HostEnvironment>(), s.Get<RunReports>()))
-        .AddFeature(static s => new PlacementCalls(s.Get<IModuleBackend>()))
+        .AddFeature(static s => new PlacementCalls(s.Get<HostEnvironment>(), s.Get<DocumentFiles>()))
         .AddFeature(static s => new SettingCalls(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleSecrets>(), s.Get<ActionGate>()))
         .AddFeature(static s => new ChangeCalls(

@@ -3,14 +3,17 @@ using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Runtimes;
+using MgrPlatform.Modules.Settings;
 using MgrPlatform.PluginSdk;
 using static MgrPlatform.Modules.Basics.CallParameters;
 
 namespace MgrPlatform.Modules.Placement;
 
 /// <summary>OSD map calculations. They run in the host, where they are fast and shared by modules of every language.</summary>
-internal sealed class PlacementCalls(IModuleBackend backend) : IHostFeature, IDisposable
+internal sealed class PlacementCalls(HostEnvironment env, DocumentFiles files) : IHostFeature, IDisposable
 {
+    private const string ModelCapability = "placement";
     private const int MaxMoves = 10_000;
 
     // A search returns what it has found by this time, and the next one continues from there.
@@ -23,6 +26,8 @@ internal sealed class PlacementCalls(IModuleBackend backend) : IHostFeature, IDi
     {
         registry.AddCall("get_placement", GetPlacementAsync, onStandby: true);
         registry.AddCall("get_upmaps", GetUpmapsAsync, onStandby: true);
+        registry.AddCall("get_placement_model", GetModelAsync, onStandby: true);
+        registry.AddCall("get_what_if", WhatIfAsync, onStandby: true);
     }
 
     public void Dispose() => _turn.Dispose();
@@ -33,7 +38,7 @@ internal sealed class PlacementCalls(IModuleBackend backend) : IHostFeature, IDi
         var placement = RequirePlacement(caller);
         var pool = Number(parameters, "pool");
         var seed = PgNumber(parameters, "seed");
-        var draft = Draft(parameters) with { Epoch = Number(parameters, "epoch") };
+        var draft = ChangeReader.Draft(parameters) with { Epoch = Number(parameters, "epoch") };
         if (PgNumber(parameters, "first") is { } first)
         {
             var page = await ComputeAsync(() => placement.FindPage(pool, first, draft), cancellationToken) ?? throw NoPool(pool);
@@ -66,7 +71,7 @@ internal sealed class PlacementCalls(IModuleBackend backend) : IHostFeature, IDi
         string[] pools = [.. given.EnumerateArray().Select(static pool => pool.GetString()!)];
         var deviation = (int)Math.Clamp(Number(parameters, "max_deviation"), 1, int.MaxValue);
         var moves = (int)Math.Clamp(Number(parameters, "max_moves"), 0, MaxMoves);
-        var draft = Draft(parameters);
+        var draft = ChangeReader.Draft(parameters);
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var plan = await ComputeAsync(
             () =>
@@ -97,11 +102,45 @@ internal sealed class PlacementCalls(IModuleBackend backend) : IHostFeature, IDi
         };
     }
 
-    private IPlacement RequirePlacement(ModuleCalls caller)
+    private Task<Action<Utf8JsonWriter>?> GetModelAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {
-        caller.RequireDocument("osd_map");
-        return backend.Placement ?? throw new ModuleCallException(
-            -Errno.NotSupported, "no OSD map is available");
+        var placement = RequirePlacement(caller, ModelCapability);
+        return WithStatisticsAsync(json => placement.Open(0).WriteModel(json), cancellationToken);
+    }
+
+    private Task<Action<Utf8JsonWriter>?> WhatIfAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
+    {
+        var placement = RequirePlacement(caller, ModelCapability);
+        var change = ChangeReader.Change(parameters);
+        var epoch = Number(parameters, "epoch");
+        return WithStatisticsAsync(json => placement.Open(epoch).WriteWhatIf(json, change), cancellationToken);
+    }
+
+    private async Task<Action<Utf8JsonWriter>?> WithStatisticsAsync(Action<Utf8JsonWriter> write, CancellationToken cancellationToken)
+    {
+        await env.Backend.PrepareAsync("pg_stats", cancellationToken);
+        return await ComputeAsync(() => InlineOrFile(JsonBytes.Write(write)), cancellationToken);
+    }
+
+    private Action<Utf8JsonWriter> InlineOrFile(ReadOnlyMemory<byte> json)
+    {
+        if (json.Length > env.Options.InlineDocumentBytes)
+        {
+            var path = files.PathOfOnce(ModelCapability, json);
+            return writer => writer.WriteString("path", path);
+        }
+
+        return writer =>
+        {
+            writer.WritePropertyName("value");
+            writer.WriteRawValue(json.Span, skipInputValidation: true);
+        };
+    }
+
+    private IPlacement RequirePlacement(ModuleCalls caller, string document = "osd_map")
+    {
+        caller.RequireDocument(document);
+        return env.Backend.Placement ?? throw new ModuleCallException(-Errno.NotSupported, "no OSD map is available");
     }
 
     private async Task<T> ComputeAsync<T>(Func<T> compute, CancellationToken cancellationToken)
@@ -177,46 +216,4 @@ internal sealed class PlacementCalls(IModuleBackend backend) : IHostFeature, IDi
 
         writer.WriteEndArray();
     }
-
-    private static OsdMapDraft Draft(JsonElement parameters) =>
-        !parameters.TryGetProperty("draft", out var draft) || draft.ValueKind != JsonValueKind.Object
-            ? OsdMapDraft.Empty
-            : new OsdMapDraft
-            {
-                Weights = Weights(draft, "weights"),
-                CompatWeights = Weights(draft, "compat_weights"),
-                UpmapItems = Members(draft, "upmap_items").ToDictionary(static group => group.Name, static group => Pairs(group.Value)),
-            };
-
-    private static Dictionary<int, double> Weights(JsonElement draft, string name)
-    {
-        var weights = new Dictionary<int, double>();
-        foreach (var member in Members(draft, name))
-        {
-            if (!int.TryParse(member.Name, NumberStyles.None, CultureInfo.InvariantCulture, out var osd)
-                || member.Value.ValueKind != JsonValueKind.Number)
-            {
-                throw new ModuleCallException(-Errno.Invalid, $"'{name}' must map OSD ids to weights");
-            }
-
-            weights[osd] = member.Value.GetDouble();
-        }
-
-        return weights;
-    }
-
-    private static IReadOnlyList<(int From, int To)> Pairs(JsonElement pairs)
-    {
-        try
-        {
-            return [.. pairs.EnumerateArray().Select(static pair => (pair[0].GetInt32(), pair[1].GetInt32()))];
-        }
-        catch (Exception error) when (error is InvalidOperationException or FormatException or IndexOutOfRangeException)
-        {
-            throw new ModuleCallException(-Errno.Invalid, "'upmap_items' must map each PG to pairs of OSD ids");
-        }
-    }
-
-    private static JsonElement.ObjectEnumerator Members(JsonElement draft, string name) =>
-        draft.TryGetProperty(name, out var members) && members.ValueKind == JsonValueKind.Object ? members.EnumerateObject() : default;
 }

@@ -70,6 +70,14 @@ public sealed class PlacementCallsTests : IAsyncDisposable
     [InlineData(
         "get_placement", """{"pool": 1, "draft": {"upmap_items": {"1.0": 5}}}""",
         "'upmap_items' must map each PG to pairs of OSD ids")]
+    [InlineData(
+        "get_placement", """{"draft": {"weight": {}}}""", "'draft' has no member 'weight'; use weights, compat_weights, upmap_items")]
+    [InlineData("get_what_if", """{"change": {"down": [1]}}""", "'change' has no member 'down'; use out, reweights, rules, mapped")]
+    [InlineData("get_what_if", """{"change": []}""", "'change' must be an object")]
+    [InlineData("get_what_if", """{"change": {"out": 1}}""", "'out' must be a list of OSD ids")]
+    [InlineData("get_what_if", """{"change": {"reweights": {"1": 2}}}""", "'reweights' must be from 0 to 1")]
+    [InlineData("get_what_if", """{"change": {"rules": {"a": null}}}""", "'rules' must map pool names to rule names")]
+    [InlineData("get_what_if", """{"change": {"mapped": {"1.0": ["a"]}}}""", "'mapped' must map each PG to a list of OSD ids")]
     public async Task Nonsense_gets_a_sentence(string method, string parameters, string message)
     {
         var error = await FailAsync(Add(_placement), method, parameters);
@@ -84,10 +92,16 @@ public sealed class PlacementCallsTests : IAsyncDisposable
         Assert.Equal(-95, (await FailAsync(Add(null), "get_placement", """{"pool": 1}""")).Errno);
     }
 
+    [Theory]
+    [InlineData("get_placement_model")]
+    [InlineData("get_what_if")]
+    public async Task The_model_needs_its_own_capability_because_it_has_statistics(string method) =>
+        Assert.Equal(-13, (await FailAsync(_host.Add("maps", new PluginCapabilities { Documents = ["osd_map"] }), method, "{}")).Errno);
+
     private ModuleAgent Add(IPlacement? placement)
     {
         _host.Backend.Placement = placement;
-        return _host.Add("free", new PluginCapabilities { Documents = ["osd_map"] });
+        return _host.Add("free", new PluginCapabilities { Documents = ["osd_map", "placement"] });
     }
 
     private Task<ModuleCallException> FailAsync(ModuleAgent agent, string method, string parameters) =>
@@ -104,6 +118,8 @@ public sealed class PlacementCallsTests : IAsyncDisposable
             Draft = draft;
             return pool == 1 ? [new PlacedPg([0, 1], 0, [1], 1), new PlacedPg([], -1, [], -1)] : null;
         }
+
+        public IPlacementView Open(long epoch) => throw new NotSupportedException();
 
         public PlacementPage? FindPage(long pool, uint first, OsdMapDraft draft) =>
             new(20, [new PlacedPg([3, 2], 3, [3, 2], 3), .. FindPgs(pool, null, draft)!]);

@@ -53,7 +53,7 @@ internal sealed class DocumentCache(IHostChannel channel)
             document);
     }
 
-    private static async ValueTask<JsonElement?> ReadAsync(JsonElement answer, CancellationToken cancellationToken)
+    public static async ValueTask<JsonElement?> ReadAsync(JsonElement answer, CancellationToken cancellationToken)
     {
         if (Answers.Text(answer, "path") is not { } path)
         {

@@ -1,11 +1,10 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
-using MgrPlatform.Wire.Maps.Crush;
 
-namespace MgrPlatform.Monitor.Services.Osd.Crush;
+namespace MgrPlatform.Wire.Maps.Crush;
 
 /// <summary>The devices to which a rule may give data, and the buckets by which it keeps copies apart. Immutable.</summary>
-internal sealed class CrushReach
+public sealed class CrushReach
 {
     private static readonly ConditionalWeakTable<CrushMap, ConcurrentDictionary<int, CrushReach>> Cache = [];
 

@@ -1,18 +1,21 @@
-using MgrPlatform.Monitor.Services.Osd.Crush;
 using MgrPlatform.Wire.Maps.Crush;
-using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
 
-namespace MgrPlatform.Monitor.Services.Osd;
+namespace MgrPlatform.Wire.Maps.Osd;
 
 /// <summary>
 /// Checks the upmaps of a map. Nothing else verifies that a PG's copies are still apart when a disk moves to another host or a pool gets
 /// another rule. Each thread needs its own instance.
 /// </summary>
-internal sealed class UpmapCheck(OsdMap map)
+public sealed class UpmapCheck(PgMapper mapper)
 {
-    private readonly PgMapper _mapper = new(map);
+    private readonly OsdMap _map = mapper.OsdMap;
     private readonly Dictionary<long, OpenPool?> _pools = [];
+
+    public UpmapCheck(OsdMap map)
+        : this(new PgMapper(map))
+    {
+    }
 
     public UpmapVerdict Judge(PgId pg)
     {
@@ -51,14 +54,14 @@ internal sealed class UpmapCheck(OsdMap map)
 
     private OpenPool? Open(long id)
     {
-        if (!map.Client.Pools.TryGetValue(id, out var pool))
+        if (!_map.Client.Pools.TryGetValue(id, out var pool))
         {
             return null;
         }
 
-        var crush = map.Client.Crush ?? new CrushMap();
+        var crush = _map.Client.Crush ?? new CrushMap();
         var rule = new CrushMapper(crush).FindRule(pool.CrushRule, pool.Type, pool.Size);
-        return new OpenPool(pool, _mapper.OpenPool(id), rule < 0 ? null : CrushReach.Of(crush, rule));
+        return new OpenPool(pool, mapper.OpenPool(id), rule < 0 ? null : CrushReach.Of(crush, rule));
     }
 
     private string? FindFault(PgId pg, OpenPool pool)
@@ -81,13 +84,13 @@ internal sealed class UpmapCheck(OsdMap map)
 
         foreach (var osd in pool.Pgs.Upmapped)
         {
-            if (osd != CrushMapper.NoDevice && map.WeightOf(osd) == 0)
+            if (osd != CrushMapper.NoDevice && _map.WeightOf(osd) == 0)
             {
                 return $"osd.{osd} is out";
             }
         }
 
-        if (map.Client.PgUpmap.TryGetValue(pg, out var whole) && (whole.Length != size || pool.Pgs.Crush.SequenceEqual(whole)))
+        if (_map.Client.PgUpmap.TryGetValue(pg, out var whole) && (whole.Length != size || pool.Pgs.Crush.SequenceEqual(whole)))
         {
             return whole.Length != size ? $"the pool requires {size} OSDs" : "the PG is already mapped to them";
         }
@@ -98,7 +101,7 @@ internal sealed class UpmapCheck(OsdMap map)
     /// <summary>A PG's pairs without those that no longer have an effect; null when all of them have one.</summary>
     private (int From, int To)[]? FindUseful(PgId pg, ReadOnlySpan<int> chosen)
     {
-        if (!map.Client.PgUpmapItems.TryGetValue(pg, out var items))
+        if (!_map.Client.PgUpmapItems.TryGetValue(pg, out var items))
         {
             return null;
         }
@@ -106,7 +109,7 @@ internal sealed class UpmapCheck(OsdMap map)
         List<(int From, int To)>? useful = null;
         foreach (var item in items)
         {
-            if (!chosen.Contains(item.From) || map.WeightOf(item.To) == 0)
+            if (!chosen.Contains(item.From) || _map.WeightOf(item.To) == 0)
             {
                 useful ??= [.. items];
                 useful.Remove(item);
@@ -116,8 +119,8 @@ internal sealed class UpmapCheck(OsdMap map)
         return useful?.ToArray();
     }
 
-    // The group that goes, and the one that it becomes part of: both must lie on the same OSDs.
-    private static bool IsMerging(PgPool pool, uint seed)
+    /// <summary>Whether a PG is the source or the target of a pending merge, which must be on the same OSDs.</summary>
+    public static bool IsMerging(PgPool pool, uint seed)
     {
         if (pool.PgCountPending == 0 || pool.PgCountPending >= pool.PgCount)
         {

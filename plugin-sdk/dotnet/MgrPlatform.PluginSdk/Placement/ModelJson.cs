@@ -1,0 +1,30 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+
+namespace MgrPlatform.PluginSdk.Placement;
+
+/// <summary>Reads the values of plugin-sdk/protocol/placement.md.</summary>
+internal static class ModelJson
+{
+    public static long? GetSize(this JsonElement json) => json.ValueKind == JsonValueKind.Null ? null : json.GetInt64();
+
+    public static int GetId(this JsonElement json) => json.ValueKind == JsonValueKind.Null ? PlacementModel.NoOsd : json.GetInt32();
+
+    public static ImmutableArray<int> GetIds(this JsonElement json)
+    {
+        var ids = ImmutableArray.CreateBuilder<int>(json.GetArrayLength());
+        foreach (var id in json.EnumerateArray())
+        {
+            ids.Add(id.GetId());
+        }
+
+        return ids.MoveToImmutable();
+    }
+
+    public static T[] GetList<T>(this JsonElement json, Func<JsonElement, T> read) => [.. json.EnumerateArray().Select(read)];
+
+    public static Dictionary<string, T> GetMap<T>(this JsonElement json, Func<JsonElement, T> read) =>
+        json.EnumerateObject().ToDictionary(static member => member.Name, member => read(member.Value));
+
+    public static Dictionary<string, string> GetTexts(this JsonElement json) => json.GetMap(static text => text.GetString()!);
+}

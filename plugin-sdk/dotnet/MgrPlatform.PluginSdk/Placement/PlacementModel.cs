@@ -1,0 +1,69 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MgrPlatform.PluginSdk.Hosting;
+
+namespace MgrPlatform.PluginSdk.Placement;
+
+/// <summary>Where the data is and where it may go, for one OSD map epoch. Immutable.</summary>
+public sealed class PlacementModel
+{
+    /// <summary>Marks a shard that has no OSD.</summary>
+    public const int NoOsd = -1;
+
+    private readonly IHostChannel _channel;
+
+    internal PlacementModel(IHostChannel channel, JsonElement json)
+    {
+        var states = json.GetProperty("states").GetList(static state => state.GetString()!);
+        var rules = json.GetProperty("rules").GetList(static rule => new PoolRule(rule));
+        var pools = json.GetProperty("pools").GetList(pool => new PlacementPool(pool, rules, states));
+        var buckets = json.GetProperty("buckets").GetList(static bucket => new PlacementBucket(bucket));
+        _channel = channel;
+        Epoch = json.GetProperty("epoch").GetInt64();
+        IsComplete = json.GetProperty("is_complete").GetBoolean();
+        Osds = json.GetProperty("osds").GetList(static osd => new PlacementOsd(osd)).ToDictionary(static osd => osd.Id);
+        Buckets = buckets.ToDictionary(static bucket => bucket.Name);
+        Pools = pools.ToDictionary(static pool => pool.Name);
+        Pgs = [.. pools.SelectMany(static pool => pool.Pgs)];
+    }
+
+    /// <summary>The OSD map's epoch.</summary>
+    public long Epoch { get; }
+
+    /// <summary>Whether every PG, and every OSD that is up and in, has a known size.</summary>
+    public bool IsComplete { get; }
+
+    /// <summary>By ID.</summary>
+    public IReadOnlyDictionary<int, PlacementOsd> Osds { get; }
+
+    /// <summary>By name, without the shadow buckets of device classes.</summary>
+    public IReadOnlyDictionary<string, PlacementBucket> Buckets { get; }
+
+    /// <summary>By name.</summary>
+    public IReadOnlyDictionary<string, PlacementPool> Pools { get; }
+
+    /// <summary>The PGs of all pools.</summary>
+    public IReadOnlyList<PlacementPg> Pgs { get; }
+
+    /// <summary>Has the host simulate a change to this epoch, with the newest statistics. The cluster is not changed.</summary>
+    /// <param name="change">What to simulate.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <returns>The moves, the resulting usage and the upmap commands.</returns>
+    /// <exception cref="ModuleCallException">An OSD, PG, pool or rule does not exist (-22), or the epoch is too old (-116).</exception>
+    public async ValueTask<WhatIfResult> WhatIfAsync(PlacementChange change, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(change);
+        var parameters = new JsonObject { ["epoch"] = Epoch, ["change"] = change.ToJson() };
+        return new WhatIfResult(await CallAsync(_channel, "get_what_if", parameters, cancellationToken).ConfigureAwait(false));
+    }
+
+    internal static async ValueTask<PlacementModel> LoadAsync(IHostChannel channel, CancellationToken cancellationToken) =>
+        new(channel, await CallAsync(channel, "get_placement_model", [], cancellationToken).ConfigureAwait(false));
+
+    private static async ValueTask<JsonElement> CallAsync(
+        IHostChannel channel, string method, JsonObject parameters, CancellationToken cancellationToken)
+    {
+        var reply = await channel.CallAsync(method, parameters, cancellationToken).ConfigureAwait(false);
+        return (await DocumentCache.ReadAsync(reply, cancellationToken).ConfigureAwait(false)).GetValueOrDefault();
+    }
+}

@@ -1,0 +1,148 @@
+'use strict';
+
+const { readJson } = require('./documents.js');
+
+/** @typedef {import('../types/placement.js').PlacementChange} PlacementChange */
+/** @typedef {import('../types/placement.js').PlacementLimit} PlacementLimit */
+/** @typedef {import('../types/placement.js').PlacementModel} PlacementModel */
+/** @typedef {import('../types/placement.js').PlacementPool} PlacementPool */
+/** @typedef {import('../types/placement.js').ShardOsds} ShardOsds */
+/** @typedef {import('../types/placement.js').WhatIfResult} WhatIfResult */
+/** @typedef {(method: string, params: object) => Promise<any>} Call */
+
+/** See `types/placement.d.ts` for each member. */
+class PlacementPg {
+  #pool;
+
+  /**
+   * @param {PlacementPool} pool
+   * @param {number} seed
+   * @param {[number, number | null, ShardOsds, ShardOsds?, ShardOsds?, ShardOsds?, boolean?, string?]} row
+   * @param {string[]} states
+   */
+  constructor(pool, seed, row, states) {
+    this.#pool = pool;
+    this.id = `${pool.id}.${seed.toString(16)}`;
+    this.state = states[row[0]];
+    this.shardBytes = row[1];
+    this.mapped = row[2];
+    this.crush = row[3] ?? this.mapped;
+    this.up = row[4] ?? this.mapped;
+    this.acting = row[5] ?? this.mapped;
+    this.isMoving = row[6] ?? false;
+    this.pinned = row[7] ?? null;
+  }
+
+  // A getter, so that a PG can be serialized as JSON.
+  get pool() {
+    return this.#pool;
+  }
+
+  /**
+   * @param {number} position
+   * @param {number} osd
+   */
+  canMove(position, osd, mapped = this.mapped) {
+    const { allowed, limits, isErasure } = this.#pool;
+    return this.pinned === null && typeof mapped[position] === 'number' && !mapped.includes(osd)
+      && allowed[position]?.has(osd) === true
+      && limits.every((limit) => allows(limit, mapped, position, osd))
+      && !(isErasure && closesCycle(this.crush, mapped, position, osd));
+  }
+
+  /** @param {number} position */
+  targets(position, mapped = this.mapped) {
+    return [...this.#pool.allowed[position] ?? []].filter((osd) => this.canMove(position, osd, mapped));
+  }
+}
+
+/** @type {(limit: PlacementLimit, mapped: ShardOsds, position: number, osd: number) => boolean} */
+function allows({ first, count, maxShards, maxBuckets, bucketOf }, mapped, position, osd) {
+  if (position < first || position >= first + count || bucketOf[osd] === 0) {
+    return true;
+  }
+  const buckets = new Set();
+  let sharing = 0;
+  for (const other of mapped.slice(first, first + count)) {
+    if (other !== null && other !== mapped[position]) {
+      buckets.add(bucketOf[other]);
+      sharing += bucketOf[other] === bucketOf[osd] ? 1 : 0;
+    }
+  }
+  return sharing > 0 ? sharing < maxShards : buckets.size < maxBuckets;
+}
+
+/**
+ * Upmap pairs cannot express shards that take each other's OSDs.
+ * @type {(crush: ShardOsds, mapped: ShardOsds, position: number, osd: number) => boolean}
+ */
+function closesCycle(crush, mapped, position, osd) {
+  let owner = crush.indexOf(osd);
+  for (let step = 0; step < mapped.length && owner >= 0 && owner !== position; step++) {
+    owner = crush.indexOf(mapped[owner]);
+  }
+  return owner === position && crush[position] !== osd;
+}
+
+/** @type {(data: object) => any} */
+function camelCase(data) {
+  const entries = Object.entries(data).map(([name, value]) => [name.replace(/_./g, (match) => match[1].toUpperCase()), value]);
+  return Object.fromEntries(entries);
+}
+
+/** @type {(items: any[], key: string) => Map<any, any>} */
+function indexBy(items, key) {
+  return new Map(items.map((item) => [item[key], item]));
+}
+
+/** @param {{name: string, unsupported: string | null, takes: {count: number, allowed: number[]}[], limits: object[]}} rule */
+function readRule({ name, unsupported, takes, limits }) {
+  const allowed = takes.flatMap((take) => Array(take.count).fill(new Set(take.allowed)));
+  return { rule: name, unsupported, allowed, limits: limits.map(camelCase) };
+}
+
+/** @type {(call: Call, method: string, params: object) => Promise<any>} */
+async function callBulk(call, method, params) {
+  const { path, value } = await call(method, params);
+  return path === undefined ? value : readJson(path);
+}
+
+/** @type {(call: Call, epoch: number, change: PlacementChange) => Promise<WhatIfResult>} */
+async function whatIf(call, epoch, change) {
+  // JSON would turn a Map or a Set into an empty object. Unknown members are passed on, so that the host refuses them.
+  const members = Object.entries(change).map(([name, value]) => [name, value instanceof Map ? Object.fromEntries(value) : value]);
+  const data = await callBulk(call, 'get_what_if', { epoch, change: { ...Object.fromEntries(members), out: [...change.out ?? []] } });
+  return {
+    moves: data.moves.map((/** @type {unknown[]} */ [pg, source, target, bytes]) => ({ pg, source, target, bytes })),
+    movedBytes: data.moved_bytes,
+    projected: new Map(Object.entries(data.projected).map(([osd, used]) => [Number(osd), used])),
+    mapped: new Map(Object.entries(data.mapped)),
+    droppedUpmaps: new Map(Object.entries(data.dropped_upmaps)),
+    refused: new Map(Object.entries(data.refused)),
+    commands: data.commands,
+  };
+}
+
+/** @type {(call: Call) => Promise<PlacementModel>} */
+async function loadPlacementModel(call) {
+  const { epoch, is_complete: isComplete, osds, buckets, pools, rules, states } = await callBulk(call, 'get_placement_model', {});
+  const compiled = rules.map(readRule);
+  /** @type {PlacementPool[]} */
+  const loaded = [];
+  for (const data of pools) {
+    const pool = { ...camelCase(data), ...compiled[data.rule] };
+    pool.pgs = Array.from(data.pgs, (row, seed) => new PlacementPg(pool, seed, row, states));
+    loaded.push(pool);
+  }
+  return {
+    epoch,
+    isComplete,
+    osds: indexBy(osds.map(camelCase), 'id'),
+    buckets: indexBy(buckets.map(camelCase), 'name'),
+    pools: indexBy(loaded, 'name'),
+    pgs: loaded.flatMap((pool) => pool.pgs),
+    whatIf: (change) => whatIf(call, epoch, change),
+  };
+}
+
+module.exports = { loadPlacementModel };

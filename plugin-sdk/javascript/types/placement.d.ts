@@ -1,0 +1,124 @@
+// The placement model; see docs/module-authors/placement.md. Sizes are in bytes, and null if they are unknown.
+
+/** The OSDs of a PG by shard position. Null is a missing shard. */
+export type ShardOsds = readonly (number | null)[];
+
+/** Where the data is and where it may go, for one OSD map epoch. */
+export interface PlacementModel {
+  readonly epoch: number;
+  /** Whether every PG, and every OSD that is up and in, has a known size. */
+  readonly isComplete: boolean;
+  readonly osds: ReadonlyMap<number, PlacementOsd>;
+  readonly buckets: ReadonlyMap<string, PlacementBucket>;
+  readonly pools: ReadonlyMap<string, PlacementPool>;
+  readonly pgs: readonly PlacementPg[];
+  /** Has the host simulate a change to this epoch. The cluster is not changed. */
+  whatIf(change: PlacementChange): Promise<WhatIfResult>;
+}
+
+export interface PlacementOsd {
+  readonly id: number;
+  readonly isUp: boolean;
+  readonly isIn: boolean;
+  readonly reweight: number;
+  readonly crushWeight: number;
+  readonly deviceClass: string | null;
+  /** The names of the buckets above it, by type. */
+  readonly location: Readonly<Record<string, string>>;
+  readonly size: number | null;
+  readonly used: number | null;
+  /** Its usage after all pending backfill. */
+  readonly projected: number | null;
+}
+
+export interface PlacementBucket {
+  readonly name: string;
+  readonly type: string;
+  readonly crushWeight: number;
+  /** At any depth. */
+  readonly osds: readonly number[];
+}
+
+export interface PlacementPool {
+  readonly id: number;
+  readonly name: string;
+  readonly size: number;
+  readonly minSize: number;
+  /** The erasure code's k; 1 for a replicated pool. */
+  readonly dataShards: number;
+  readonly isErasure: boolean;
+  readonly rule: string;
+  /** Why the rule is not understood, so that no shard can move. */
+  readonly unsupported: string | null;
+  /** By shard position, the OSDs that are up, in, and have weight in the rule's root and class. */
+  readonly allowed: readonly ReadonlySet<number>[];
+  readonly limits: readonly PlacementLimit[];
+  readonly pgs: readonly PlacementPg[];
+}
+
+/** One level of a CRUSH rule: how `count` shards from position `first` may be spread over the buckets of a type. */
+export interface PlacementLimit {
+  readonly type: string;
+  readonly first: number;
+  readonly count: number;
+  /** In one bucket. */
+  readonly maxShards: number;
+  readonly maxBuckets: number;
+  /** By OSD ID, the negative ID of its bucket; 0 for none. */
+  readonly bucketOf: readonly number[];
+}
+
+export interface PlacementPg {
+  readonly id: string;
+  readonly pool: PlacementPool;
+  /** `unknown` until it is reported for the current up set. */
+  readonly state: string;
+  readonly shardBytes: number | null;
+  /** By CRUSH and upmaps, with OSDs that are down. Shard positions refer to this list. */
+  readonly mapped: ShardOsds;
+  /** Without upmaps. */
+  readonly crush: ShardOsds;
+  readonly up: ShardOsds;
+  /** As last reported, which is where the data is. */
+  readonly acting: ShardOsds;
+  readonly isMoving: boolean;
+  /** Why no upmap pair can move this PG. */
+  readonly pinned: string | null;
+  /** Whether the CRUSH rule allows the move. `mapped` has the PG's OSDs after the moves that are already planned. */
+  canMove(position: number, osd: number, mapped?: ShardOsds): boolean;
+  /** All OSDs for which `canMove` is true, in ascending order. */
+  targets(position: number, mapped?: ShardOsds): number[];
+}
+
+/** Changes to simulate. They are applied in the order of these members. */
+export interface PlacementChange {
+  out?: Iterable<number>;
+  reweights?: Record<number, number> | ReadonlyMap<number, number>;
+  /** Rule names by pool name. */
+  rules?: Record<string, string> | ReadonlyMap<string, string>;
+  /** By PG ID, all OSDs that upmaps should give the PG. */
+  mapped?: Record<string, ShardOsds> | ReadonlyMap<string, ShardOsds>;
+}
+
+export interface ShardMove {
+  readonly pg: string;
+  readonly source: number | null;
+  /** Null if CRUSH finds no OSD for the shard. */
+  readonly target: number | null;
+  readonly bytes: number | null;
+}
+
+export interface WhatIfResult {
+  readonly moves: readonly ShardMove[];
+  readonly movedBytes: number | null;
+  /** The used bytes of every OSD after all backfill. */
+  readonly projected: ReadonlyMap<number, number | null>;
+  /** The new OSDs of the PGs that change. */
+  readonly mapped: ReadonlyMap<string, ShardOsds>;
+  /** The PGs whose upmaps the monitors would remove, with the reason. */
+  readonly droppedUpmaps: ReadonlyMap<string, string>;
+  /** The entries of the change's `mapped` that were left out, with the reason. */
+  readonly refused: ReadonlyMap<string, string>;
+  /** The monitor commands for the change's `mapped`, in its order. */
+  readonly commands: readonly { prefix: string; pgid: string; id?: number[] }[];
+}

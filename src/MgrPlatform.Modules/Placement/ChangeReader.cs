@@ -1,0 +1,84 @@
+using System.Globalization;
+using System.Text.Json;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.PluginSdk;
+
+namespace MgrPlatform.Modules.Placement;
+
+/// <summary>Reads hypothetical map changes. It is strict, because an ignored mistake would look like "nothing moves".</summary>
+internal static class ChangeReader
+{
+    public static OsdMapDraft Draft(JsonElement parameters)
+    {
+        var draft = Section(parameters, "draft", ["weights", "compat_weights", "upmap_items"]);
+        return new OsdMapDraft
+        {
+            Weights = Weights(draft, "weights"),
+            CompatWeights = Weights(draft, "compat_weights"),
+            UpmapItems = Read(draft, "upmap_items", "map each PG to pairs of OSD ids", static items => Map(items, Pairs)) ?? [],
+        };
+    }
+
+    public static MapChange Change(JsonElement parameters)
+    {
+        var change = Section(parameters, "change", ["out", "reweights", "rules", "mapped"]);
+        var reweights = Weights(change, "reweights");
+        if (reweights.Values.Any(static weight => weight is < 0 or > 1))
+        {
+            throw new ModuleCallException(-Errno.Invalid, "'reweights' must be from 0 to 1");
+        }
+
+        var mapped = Read(change, "mapped", "map each PG to a list of OSD ids", static pgs => Map(pgs, Shards)) ?? [];
+        return new MapChange
+        {
+            Out = Read(change, "out", "be a list of OSD ids", Osds) ?? [],
+            Reweights = reweights,
+            Rules = Read(change, "rules", "map pool names to rule names", static rules => Map(rules, Name)) ?? [],
+            Mapped = [.. mapped.Select(static pg => (pg.Key, pg.Value))],
+        };
+    }
+
+    private static OrderedDictionary<string, JsonElement> Section(JsonElement parameters, string name, string[] known)
+    {
+        parameters.TryGetProperty(name, out var section);
+        var members = Convert(section, name, "be an object", static given => Map(given, static value => value)) ?? [];
+        return members.Keys.Except(known).FirstOrDefault() is { } unknown
+            ? throw new ModuleCallException(-Errno.Invalid, $"'{name}' has no member '{unknown}'; use {string.Join(", ", known)}")
+            : members;
+    }
+
+    private static Dictionary<int, double> Weights(OrderedDictionary<string, JsonElement> section, string name) =>
+        Read(section, name, "map OSD ids to weights", static weights => weights.EnumerateObject().ToDictionary(
+            static osd => int.Parse(osd.Name, NumberStyles.None, CultureInfo.InvariantCulture), static osd => osd.Value.GetDouble())) ?? [];
+
+    private static IReadOnlyList<(int From, int To)> Pairs(JsonElement pairs) =>
+        [.. pairs.EnumerateArray().Select(static pair => (pair[0].GetInt32(), pair[1].GetInt32()))];
+
+    private static int[] Osds(JsonElement osds) => [.. osds.EnumerateArray().Select(static osd => osd.GetInt32())];
+
+    private static int?[] Shards(JsonElement osds) =>
+        [.. osds.EnumerateArray().Select(static osd => osd.ValueKind == JsonValueKind.Null ? (int?)null : osd.GetInt32())];
+
+    private static string Name(JsonElement name) => name.GetString() ?? throw new FormatException();
+
+    private static OrderedDictionary<string, T> Map<T>(JsonElement members, Func<JsonElement, T> read) =>
+        new(members.EnumerateObject().Select(member => KeyValuePair.Create(member.Name, read(member.Value))));
+
+    private static T? Read<T>(OrderedDictionary<string, JsonElement> section, string name, string expected, Func<JsonElement, T> read)
+        where T : class => Convert(section.GetValueOrDefault(name), name, expected, read);
+
+    private static T? Convert<T>(JsonElement value, string name, string expected, Func<JsonElement, T> read)
+        where T : class
+    {
+        try
+        {
+            return value.ValueKind is JsonValueKind.Undefined or JsonValueKind.Null ? null : read(value);
+        }
+        catch (Exception error) when (
+            error is InvalidOperationException or FormatException or OverflowException or IndexOutOfRangeException or ArgumentException)
+        {
+            throw new ModuleCallException(-Errno.Invalid, $"'{name}' must {expected}");
+        }
+    }
+}
