@@ -78,6 +78,7 @@ internal sealed class FetchedStatistics
 
         var status = JsonNode.Parse(document.Json.Span)!;
         status["complete"] = !isStale && status["complete"]!.GetValue<bool>();
+        status["collecting"] = isStale; // Holds schedules back, which could not run in a manager now either.
         lock (_status)
         {
             _status.Publish(name, JsonBytes.Write(json => status.WriteTo(json)));

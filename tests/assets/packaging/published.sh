@@ -47,9 +47,10 @@ done
 sed -i 's/"language"/"engine": "jint", &/' in_jint/plugin.json
 modules=(in_*)
 for module in "${modules[@]}"; do
-  step "$module is checked, packed and installed"
+  step "$module is checked, packed, run and installed"
   "$mgrp" module check "$module"
   "$mgrp" module pack "$module"
+  says 'Hello, Ada' "$mgrp" run -c ceph.conf --module "$module-0.1.0.mgrp" "$module" Ada
   ceph module install -i "$module-0.1.0.mgrp"
   soon says 'Hello, Ada' ceph "$module" Ada
 done
