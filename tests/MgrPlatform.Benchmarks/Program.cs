@@ -36,6 +36,7 @@ IBenchmark[] all =
     new MessengerThroughput(), new ConnectionSetUp(),
     new QuorumWrites(), new LeaderLoss(), new ManagerLoss(), new MonthOfEpochs(), new StoreWrite(),
     ScaleComparison.OfMonitors, ScaleComparison.OfManager, new ScaleGrowth(), new ReplicaStart(),
+    new SingleCommand(), new SidecarLoad(),
     new DaemonLoad(), new ScrapeCost(), new ConsoleSpeed(), new HundredModules(), new LongRun(), .. SandboxCost.All,
 ];
 if (arguments.IsHelp)

@@ -1,0 +1,38 @@
+using MgrPlatform.Commands;
+using MgrPlatform.Manager.Sidecar;
+
+namespace MgrPlatform.Manager.Tests.Sidecar;
+
+public sealed class PacedFetchTests
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Nothing_is_fetched_without_a_reader_and_readers_share_one_fetch()
+    {
+        var count = 0;
+        var fetch = new PacedFetch("data", () => Task.FromResult(Interlocked.Increment(ref count)), TimeProvider.System);
+        fetch.Retry(TimeSpan.Zero);
+        Assert.Equal(0, count);
+
+        await Parallel.ForAsync(0, 100, Token, async (_, token) => await fetch.RefreshAsync(TimeSpan.FromDays(1), token));
+        Assert.Equal(1, count);
+    }
+
+    [Fact]
+    public async Task A_failure_is_an_error_without_data_and_marks_earlier_data_as_stale()
+    {
+        var fails = true;
+        var fetch = new PacedFetch(
+            "data", () => fails ? throw new CommandException(Errno.TryAgain, "no manager") : Task.CompletedTask, TimeProvider.System);
+        await Assert.ThrowsAsync<PluginSdk.ModuleCallException>(() => fetch.RefreshAsync(TimeSpan.Zero, Token));
+
+        fails = false;
+        await fetch.RefreshAsync(TimeSpan.Zero, Token);
+        Assert.Null(fetch.Problem);
+
+        fails = true;
+        await fetch.RefreshAsync(TimeSpan.Zero, Token);
+        Assert.Equal("cannot fetch data: no manager", fetch.Problem);
+    }
+}
