@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { go, launch, logIn, open, press, see, startDev } from './kit.mjs';
 
 const folder = process.argv[2] ?? join(import.meta.dirname, '../../docs/operators/console');
-const dev = await startDev('--osds', '48');
+const dev = await startDev('--osds', '48', '--plugin-path', join(import.meta.dirname, 'planner'));
 const browser = await launch();
 try {
   const page = await open(browser, dev.address);
@@ -46,6 +46,14 @@ try {
     if (name.startsWith('module')) await page.waitForResponse(/module$/);
     await shoot(name);
   }
+  await dev.ceph('mgr', 'module', 'enable', 'planner');
+  await go(page, 'pages/planner');
+  await see(page, '1,000 bars');
+  await dev.ceph('planner', 'start', 'node-001');
+  await page.reload();
+  await see(page, '112 PGs left');
+  await page.locator('canvas').waitFor();
+  await shoot('page');
 } finally {
   await Promise.all([browser.close(), dev.stop()]);
 }

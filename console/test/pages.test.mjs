@@ -1,0 +1,141 @@
+import assert from 'node:assert/strict';
+import { go, logIn, press, rowsOf, section, see, submit, testPage } from './kit.mjs';
+
+const MARKUP = '<img src=x onerror=alert(1)>';
+
+testPage('planner', { plugins: 'console/test/planner' }, async (page, dev, context) => {
+  const usage = section(page, 'OSD usage');
+  const summary = section(page, 'planner summary');
+  const job = (host) => section(page, 'Jobs').getByRole('listitem').filter({ hasText: host });
+  async function control(action, host, status) {
+    await press(page, `${action} drain/${host}`);
+    await press(page, `Run module job ${action.toLowerCase()}`);
+    await see(job(host).locator('.badge'), status);
+  }
+  const barCounts = (selector) => usage.locator(selector)
+    .evaluateAll((paths) => paths.map((path) => path.getAttribute('d').split('M').length - 1));
+
+  await context.test('a thousand OSDs have a bar each, and unknown is not zero', async () => {
+    await see(usage, '40 % to 90 %, 1 unknown');
+    assert.deepEqual([await barCounts('path[fill]'), await barCounts('.unknown')], [[999, 999], [1, 1]]);
+    const [before, after] = await usage.locator('path[fill]').evaluateAll((paths) => paths.map((path) => path.getBBox().height));
+    assert.equal((0.9 * after / before).toFixed(2), '0.61', 'both panels have the same scale');
+    assert.deepEqual(await summary.locator('b').allInnerTexts(), ['412 TiB', '688 TiB', '–', 'none']);
+    await see(section(page, 'Usable space'), '412 TiB');
+    await usage.getByLabel('Order').selectOption('Sort by BEFORE');
+    await usage.getByRole('figure').press('Home');
+    await see(usage, 'osd.999 · BEFORE 90 % · AFTER 60 %');
+    await usage.getByRole('figure').press('End');
+    await see(usage, 'osd.1 · BEFORE unknown');
+  });
+
+  await context.test('inputs are in the URL, and a failing command affects only its section', async () => {
+    await page.getByLabel('Inputs').getByLabel('osds').fill('24');
+    await press(page, 'Show');
+    await see(usage, '24 bars');
+    assert.equal(new URL(page.url()).hash, '#pages/planner?osds=24');
+    await page.reload();
+    await see(usage, '24 bars');
+    await go(page, 'pages/planner?osds=0');
+    await see(usage.getByRole('alert'), 'too few OSDs');
+    await see(section(page, 'Usable space'), '412 TiB');
+    assert.equal(await usage.locator('svg').count(), 0);
+  });
+
+  await context.test('a changing command runs only when confirmed, and refreshes the page', async () => {
+    await go(page, 'pages/planner?host=linked');
+    await see(usage, '1,000 bars');
+    assert.equal(await page.locator('[name=host]').inputValue(), '');
+    await page.locator('[name=host]').fill('wrong');
+    await press(page, 'Run');
+    await see(page.getByRole('dialog'), 'ceph planner start wrong --gentle');
+    await press(page, 'Cancel');
+    assert.match(await dev.ceph('planner', 'summary'), /none/);
+    assert.equal(await submit(page, 'planner start', { host: 'node-001' }), 'Draining node-001 gently.');
+    await see(summary, 'node-001');
+  });
+
+  await context.test('a job shows its progress and is paused', async () => {
+    await see(job('node-001'), '112 PGs left');
+    assert.equal(await job('node-001').getByRole('progressbar').getAttribute('aria-valuenow'), '40');
+    await control('Pause', 'node-001', 'paused');
+  });
+
+  await context.test('a section waits for a required input, and text from the module stays text', async () => {
+    await page.getByRole('link', { name: 'Host details' }).click();
+    await see(section(page, 'Findings'), 'Enter host above.');
+    await go(page, `pages/planner/host-details?host=${encodeURIComponent(MARKUP)}`);
+    await see(section(page, 'Findings').locator('.bad'), `if ${MARKUP} fails`);
+    await see(page.getByRole('form', { name: 'planner start' }), `ceph planner start '${MARKUP}'`);
+    assert.deepEqual(await rowsOf(page, 'OSDs'), [['osd.0', '60 %'], ['osd.1', '–'], ['osd.2', '60 %']]);
+    await see(section(page, 'Metric starts_total'), '1 in total');
+    assert.equal(await page.locator('main img').count(), 0);
+  });
+
+  await context.test('mistakes in a page are named, and sections share a call', async () => {
+    let calls = 0;
+    page.on('request', (request) => (calls += Number(request.url().includes('?format=table-json&prefix=planner+usage'))));
+    await page.getByRole('link', { name: 'Mistakes' }).click();
+    for (const text of ["the column 'later'", 'needs a numeric column', "must have the kind 'time'", "no metric named 'stops_total'"]) {
+      await see(page, text);
+    }
+    await see(page, '<img src=x>');
+    assert.equal(calls, 1);
+  });
+
+  await context.test('old data is marked while the manager is unreachable', async () => {
+    await go(page, 'pages/planner/host-details');
+    await rowsOf(page, 'OSDs');
+    await page.context().setOffline(true);
+    await see(section(page, 'OSDs'), 'The data below is from');
+    await page.context().setOffline(false);
+    await page.getByRole('alert').first().waitFor({ state: 'detached' });
+  });
+
+  await context.test('an open page continues after a reload of the module and a failover', async () => {
+    await go(page, 'pages/planner');
+    await see(usage, '1,000 bars');
+    await page.locator('[name=host]').fill('node-002');
+    await dev.ceph('module', 'reload', 'planner');
+    assert.equal(await submit(page, 'planner start'), 'Draining node-002 gently.');
+    const active = async () => JSON.parse(await dev.ceph('mgr', 'stat')).active_name;
+    const former = await active();
+    await dev.ceph('mgr', 'fail');
+    await page.waitForResponse(async (response) => response.url().endsWith('/module') && response.ok()
+      && (await response.json()).some(({ name, state, runs }) => name === 'planner' && state === 'running' && runs === 1));
+    assert.notEqual(await active(), former);
+    await page.waitForResponse((response) => response.url().endsWith('/page') && response.ok());
+    assert.equal(await submit(page, 'planner start', { host: 'node-003' }), 'Draining node-003 gently.');
+    await see(summary, 'node-003');
+    await control('Resume', 'node-001', 'running');
+  });
+
+  await context.test('the administration page has the jobs too, and no bar for unknown progress', async () => {
+    await go(page, 'modules/planner');
+    await see(page, 'Sample data');
+    await see(job('node-002'), 'no room for <b>1.2f</b>');
+    assert.equal(await job('node-002').getByRole('progressbar').count(), 0);
+    await control('Cancel', 'node-002', 'cancelled');
+    assert.equal(await job('node-002').getByRole('button').count(), 0);
+  });
+
+  await context.test('the navigation entry exists only while the module is enabled', async () => {
+    await go(page, 'pages/planner');
+    await dev.ceph('mgr', 'module', 'disable', 'planner');
+    await see(page, 'Module planner is not running');
+    assert.equal(await page.getByRole('navigation').getByText('Planner').count(), 0);
+    await dev.ceph('mgr', 'module', 'enable', 'planner');
+    await see(usage, '1,000 bars');
+  });
+
+  await context.test('a read-only key sees the page on a phone, and cannot change anything', async () => {
+    await press(page, 'Log out');
+    await page.setViewportSize({ width: 360, height: 740 });
+    await logIn(page, `guest:${await dev.ceph('auth_key_create', 'guest', '--read-only')}`);
+    await see(usage, '1 unknown');
+    for (const name of ['Run', 'Pause drain/node-001']) {
+      assert.equal(await page.getByRole('button', { name }).isDisabled(), true);
+    }
+    assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 360);
+  });
+});
