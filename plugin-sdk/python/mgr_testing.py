@@ -30,7 +30,7 @@ from mgrp_runtime.options import to_text
 from mgrp_runtime.replies import to_reply
 from mgrp_runtime.routes import Response
 from mgrp_runtime.runner import _call_command, _construct
-from mgrp_runtime.testing import arguments as _arguments, routing
+from mgrp_runtime.testing import arguments as _arguments, routing, rules as _rules
 from mgrp_runtime.testing.manifest import Manifest
 from mgrp_runtime.testing.scheduler import Scheduler, Schedules
 from mgrp_runtime.testing.snapshot import Snapshot, SnapshotError  # noqa: F401
@@ -182,6 +182,9 @@ class FakeCluster:
         handler = getattr(self, "_do_" + method, None)
         if handler is None:
             raise HostError("unknown method " + method, errno.ENOSYS, -32601)
+        _rules.check_call(method, params)
+        if self._strict and method == "get_placement" and any(params["draft"].values()):
+            raise HostError("a fake cluster cannot compute the placement of a changed map; use mgrp_cluster.Cluster", errno.EOPNOTSUPP)
         for_action_log = ("trigger", "schedule")
         return handler(**{name: value for name, value in params.items() if name not in for_action_log})
 
@@ -386,7 +389,7 @@ class LoadedModule:
                 arguments = _arguments.bind(self._wire["commands"], prefix, _through_json(arguments))
             except ValueError as e:
                 return to_reply((-errno.EINVAL, "", str(e)))
-        return to_reply(_call_command(self.module, dict(arguments, prefix=prefix), inbuf))
+        return _rules.checked_reply(to_reply(_call_command(self.module, dict(arguments, prefix=prefix), inbuf)))
 
     def notify(self, notify_type: str, notify_id: Any = "") -> None:
         _host.use(self._host)

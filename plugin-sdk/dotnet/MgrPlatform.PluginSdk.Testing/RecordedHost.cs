@@ -70,6 +70,7 @@ internal sealed class RecordedHost(TestHostSetup setup, ManifestRules? manifest,
         }
 
         manifest?.Check(method, parameters);
+        CallRules.Check(method, parameters);
         JsonNode answer;
         lock (_gate)
         {

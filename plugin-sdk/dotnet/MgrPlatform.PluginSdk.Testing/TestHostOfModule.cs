@@ -379,8 +379,8 @@ public sealed class TestHost<TModule> : IAsyncDisposable
             command["format"] = format;
         }
 
-        return await AskAsync("command", new JsonObject { ["cmd"] = command, ["inbuf"] = input, ["session"] = 1 }, cancellationToken)
-            .ConfigureAwait(false);
+        var request = new JsonObject { ["cmd"] = command, ["inbuf"] = input, ["session"] = 1 };
+        return CallRules.Checked(await AskAsync("command", request, cancellationToken).ConfigureAwait(false));
     }
 
     private async Task<JsonObject> AskAsync(string method, JsonObject parameters, CancellationToken cancellationToken) =>

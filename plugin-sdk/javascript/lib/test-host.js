@@ -9,10 +9,12 @@ const { rowsAsObjects } = require('./table.js');
 const { ArgumentError, bindArguments } = require('./testing/arguments.js');
 const { serveRequest } = require('./testing/http.js');
 const { findDenial, readManifest } = require('./testing/manifest.js');
+const { checkCall, checkedReply } = require('./testing/rules.js');
 const { readSnapshot } = require('./testing/snapshot.js');
 const { Timetable, parseDuration } = require('./testing/timetable.js');
 
 const DEFAULT_NOW = '2026-01-01T00:00:00Z';
+const MAX_STORED_BYTES = 65536;
 const RELEASES = { 16: 'pacific', 17: 'quincy', 18: 'reef', 19: 'squid', 20: 'tentacle' };
 
 /**
@@ -128,7 +130,8 @@ class TestHost {
       }
       throw error;
     }
-    const reply = copy(await this.#runner.request('command', { cmd: bound, inbuf, session, deadline_ms: 30000 }, this.#nextId++));
+    const params = { cmd: bound, inbuf, session, deadline_ms: 30000 };
+    const reply = checkedReply(copy(await this.#runner.request('command', params, this.#nextId++)));
     return reply.table === undefined ? reply : { ...reply, rows: rowsAsObjects(reply.table) };
   }
 
@@ -219,6 +222,10 @@ class TestHost {
     if (denial) {
       this.denied.push(`module '${this.#name}' may not ${denial.what}; add ${denial.add} to "capabilities" in its plugin.json`);
       throw new HostError('EACCES', this.denied.at(-1));
+    }
+    checkCall(method, params);
+    if (this.#manifest && method === 'set_store' && Buffer.byteLength(params.value ?? '') > MAX_STORED_BYTES) {
+      throw new HostError(-27, `the value of '${params.key}' is larger than the monitors' limit of ${MAX_STORED_BYTES} bytes`);
     }
     switch (method) {
       case 'get': return this.#versioned(params, params.name, this.documents[params.name]);

@@ -38,6 +38,13 @@ class Cron {
     this.#matchesEitherDay = !/^[*?]/.test(fields[2]) && !/^[*?]/.test(fields[4]);
     this.#repeatsInAutumn = /[*/-]/.test(fields[0] + fields[1]);
     this.#zone = new Intl.DateTimeFormat('en-US', { timeZone: timezone, timeZoneName: 'longOffset' });
+    const known = this.#zone.resolvedOptions().timeZone;
+    if (!/^[A-Z]/.test(timezone) || (known !== timezone && known.toLowerCase() === timezone.toLowerCase())) {
+      throw new TypeError(`the time zone "${timezone}" is unknown; use a name such as Europe/Berlin`);
+    }
+    if (this.#nextWall(0) === Infinity) {
+      throw new TypeError(`"${expression}" is never due`);
+    }
   }
 
   /** The first matching time after `after`, or Infinity. Both are milliseconds since 1970. @param {number} after */
@@ -121,7 +128,7 @@ function valuesOf(part, field) {
   const first = from === undefined ? field.min : numberOf(from, field);
   const isOpenEnded = from === undefined || (to === undefined && step !== undefined);
   const last = isOpenEnded ? field.max : numberOf(to ?? from, field);
-  if (match === null || [first, last].some((value) => !(value >= field.min && value <= field.max))) {
+  if (match === null || Number(step) > field.max || [first, last].some((value) => !(value >= field.min && value <= field.max))) {
     throw new TypeError(`"${part}" is not a valid ${field.name}: the test host supports ${field.min} to ${field.max}, *, ranges and steps`);
   }
   const lastBeforeWrap = field.words === WEEKDAYS ? 6 : field.max; // Sunday must not count twice.
@@ -131,7 +138,7 @@ function valuesOf(part, field) {
 
 /** @param {string} word @param {Field} field */
 function numberOf(word, { min, words = [] }) {
-  return /^\d+$/.test(word) ? Number(word) : words.includes(word) ? words.indexOf(word) + min : NaN;
+  return /^\d\d?$/.test(word) ? Number(word) : words.includes(word) ? words.indexOf(word) + min : NaN;
 }
 
 /** @param {number} first @param {number} last */

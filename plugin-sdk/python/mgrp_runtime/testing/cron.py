@@ -8,6 +8,7 @@ from datetime import date, datetime, timedelta, timezone, tzinfo
 
 _MONTHS = "jan feb mar apr may jun jul aug sep oct nov dec".split()
 _WEEKDAYS = "sun mon tue wed thu fri sat".split()
+_NUMBER = re.compile("[0-9]{1,2}")
 _SEARCHED_DAYS = 366 * 29  # the calendar repeats after 28 years
 
 
@@ -28,6 +29,8 @@ class Cron:
         self._repeats_in_autumn = re.search("[*/-]", fields[0] + fields[1]) is not None
         self._zone = _find_zone(zone)
         self._times: dict[date, list[float]] = {}
+        if self.next_after(0) is None:
+            raise ValueError("the cron expression '%s' is never due" % expression)
 
     def next_after(self, moment: float) -> float | None:
         first = datetime.fromtimestamp(moment, self._zone).date() - timedelta(days=1)
@@ -56,6 +59,8 @@ def _find_zone(name: str | None) -> tzinfo:
         return timezone.utc
     from zoneinfo import ZoneInfo
     try:
+        if not re.fullmatch("[A-Z][A-Za-z0-9_+/-]{0,63}", str(name)):
+            raise KeyError(name)
         return ZoneInfo(str(name))
     except (KeyError, ValueError, OSError):
         raise ValueError("unknown time zone '%s'; use a name such as Europe/Berlin" % name) from None
@@ -63,7 +68,7 @@ def _find_zone(name: str | None) -> tzinfo:
 
 def _values(field: str, low: int, high: int, names: list[str] | None = None) -> set[int]:
     def number(word: str) -> int:
-        value = names.index(word) + low if names and word in names else int(word) if word.isdecimal() else -1
+        value = names.index(word) + low if names and word in names else int(word) if _NUMBER.fullmatch(word) else -1
         if not low <= value <= high:
             raise ValueError("'%s' is not a value from %d to %d" % (word, low, high))
         return value
@@ -72,8 +77,8 @@ def _values(field: str, low: int, high: int, names: list[str] | None = None) -> 
     for part in field.split(","):
         span, has_step, step = part.partition("/")
         start, has_end, end = span.partition("-")
-        if has_step and not (step.isdecimal() and int(step) > 0):
-            raise ValueError("'%s' is not a step" % step)
+        if has_step and not (_NUMBER.fullmatch(step) and 0 < int(step) <= high):
+            raise ValueError("'%s' is not a step from 1 to %d" % (step, high))
         first = low if span in ("*", "?") else number(start)
         last = number(end) if has_end else high if has_step or span in ("*", "?") else first
         wrap = [*range(first, min(high, 6) + 1 if names is _WEEKDAYS else high + 1), *range(low, last + 1)]
