@@ -121,7 +121,7 @@ sdks() {
   local wheel=$work/wheel python
   mkdir -p "$wheel/src"
   cp -r plugin-sdk/python/mgrp_runtime "$wheel/src"
-  for module in plugin-sdk/python/{ceph_*,mgr_*,mgrp,object_format}.py; do
+  for module in plugin-sdk/python/{ceph_*,mgr_*,mgrp,mgrp_cluster,object_format}.py; do
     install -D -m 644 "$module" "$wheel/src/$(basename "$module" .py)/__init__.py"
   done
   cp -r plugin-sdk/python/standins "$wheel/src/mgr_testing"

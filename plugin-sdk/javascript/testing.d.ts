@@ -118,3 +118,55 @@ export function createTestHost(
   definition: Module | typeof MgrModule | string,
   state?: TestHostState & TestHostSettings,
 ): Promise<TestHost>;
+
+/** Without options, the cluster has three recorded OSDs. */
+export interface ClusterOptions {
+  /** Generates a cluster with this many OSDs. */
+  osds?: number;
+  /** The generated cluster's number of PGs, a power of two. */
+  pgs?: number;
+  /** A file that `mgrp dev --from` accepts. */
+  snapshot?: string | URL;
+}
+
+export interface ClusterResponse {
+  status: number;
+  text: string;
+}
+
+/** A call, a command or a handler of the module has failed. */
+export class ClusterError extends Error {
+  /** Positive. */
+  readonly errno: number;
+}
+
+/** A temporary cluster with the plugin enabled. Each call resolves when the manager and the module have reacted to it. */
+export class Cluster {
+  private constructor();
+  /** Starts the cluster for the plugin in this directory. */
+  static start(plugin: string | URL, options?: ClusterOptions): Promise<Cluster>;
+  /** Runs a command line of `ceph`, and returns its output. */
+  ceph(command: string, input?: string): Promise<string>;
+  /** Runs a command line with `-f json`, and returns the parsed output. */
+  json(command: string): Promise<any>;
+  /** Returns a document as modules get it. */
+  get(name: string): Promise<any>;
+  /** Replaces a document for the rest of the test. */
+  setDocument(name: string, value: unknown): Promise<void>;
+  /** Calls a route of the module. The body is sent as JSON. */
+  request(method: string, path: string, body?: unknown): Promise<ClusterResponse>;
+  /** Returns the value of a series or the sum of a histogram, or null if the series does not exist. */
+  metric(name: string, labels?: Record<string, string | number>): Promise<number | null>;
+  /** Moves the clock by a duration such as `1h30m`, and runs the schedules and job steps that become due. */
+  advance(duration: string): Promise<void>;
+  /** Stops an OSD, which is then down and in. */
+  failOsd(osd: number): Promise<void>;
+  /** Starts a stopped OSD. */
+  startOsd(osd: number): Promise<void>;
+  /** Completes all backfill that can proceed. */
+  finishBackfill(): Promise<void>;
+  /** Makes the standby manager active. */
+  failover(): Promise<void>;
+  /** Stops the cluster and deletes it. */
+  close(): Promise<void>;
+}

@@ -1,5 +1,6 @@
 'use strict';
 
 const { createTestHost } = require('./lib/test-host.js');
+const { Cluster, ClusterError } = require('./lib/testing/cluster.js');
 
-module.exports = { createTestHost };
+module.exports = { Cluster, ClusterError, createTestHost };

@@ -1,3 +1,3 @@
 import testing from './testing.js';
 
-export const { createTestHost } = testing;
+export const { Cluster, ClusterError, createTestHost } = testing;

@@ -12,7 +12,7 @@ public static partial class SiblingProgram
     /// <summary>The executable that runs a command line, as <see cref="ProgramName.AsVerb"/> returns it.</summary>
     public static string For(string[] args) => args switch
     {
-        ["module", "check", ..] or ["run", ..] => Check,
+        ["module", "check" or "test-cluster", ..] or ["run", ..] => Check,
         ["mon", "run", ..] or [ProgramName.Monitor, ..] => Monitor,
         _ => Host,
     };

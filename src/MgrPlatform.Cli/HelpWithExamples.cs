@@ -16,6 +16,7 @@ internal sealed class HelpWithExamples(HelpAction help) : SynchronousCommandLine
         ["dev"] = ["mgrp dev", "mgrp dev --mons 3 --osds 12 --plugin-path ~/my-plugins", "mgrp ceph -s        (in another terminal)"],
         ["module new"] = ["mgrp module new hello --lang python", "mgrp module new tape_robot --lang dotnet --dir ~/my-plugins"],
         ["module check"] = ["mgrp module check ~/my-plugins/hello"],
+        ["module test-cluster"] = ["mgrp module test-cluster hello --osds 24 --pgs 256        (the SDKs' Cluster class runs this)"],
         ["module dev"] = ["mgrp module dev ~/my-plugins/hello", "hello Ada        (type this at its prompt)"],
         ["module pack"] = ["mgrp module pack hello", "ceph module install -i hello-0.1.0.mgrp"],
         ["module sign"] =

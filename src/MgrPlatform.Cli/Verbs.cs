@@ -27,6 +27,7 @@ internal static partial class Verbs
                 NewVerb.Create(),
                 CheckVerb.Create(),
                 ModuleDevVerb.Create(),
+                TestClusterVerb.Create(),
                 SdkVerb.Create(),
                 PackageVerbs.Pack(),
                 PackageVerbs.Sign(),

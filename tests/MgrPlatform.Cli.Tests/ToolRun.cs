@@ -21,6 +21,7 @@ internal sealed record ToolRun(int ExitCode, string Output, string Error)
         info.WorkingDirectory = folder;
         info.RedirectStandardInput = info.RedirectStandardOutput = info.RedirectStandardError = true;
         info.Environment["NO_COLOR"] = "1";
+        info.Environment["PATH"] = $"{AppContext.BaseDirectory}:{info.Environment["PATH"]}"; // A plugin's tests start mgrp.
         info.Environment.Remove("CEPH_CONF"); // Never use the developer's real cluster.
         info.Environment.Remove("CEPH_ARGS");
         using var process = Process.Start(info)!;

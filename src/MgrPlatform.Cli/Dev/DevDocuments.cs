@@ -26,15 +26,20 @@ internal static class DevDocuments
 
             var json = JsonElement.Parse(
                 File.ReadAllText(file), new JsonDocumentOptions { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip });
-            var manager = ManagerOf(cluster);
-            var backend = manager.Backend ?? throw NoManager();
-            backend.PinDocument(name, JsonBytes.Write(json.WriteTo), manager.FindDocument(name)?.Version ?? 0);
+            Pin(cluster, name, JsonBytes.Write(json.WriteTo));
             return $"modules read {file} as '{name}', until 'mgr fail'";
         }
         catch (Exception error) when (error is JsonException or UnauthorizedAccessException or ArgumentException)
         {
             throw new CommandLineException($"{file} cannot be read as JSON: {error.Message}");
         }
+    }
+
+    public static void Pin(LocalCluster cluster, string name, ReadOnlyMemory<byte> json)
+    {
+        var manager = ManagerOf(cluster);
+        var backend = manager.Backend ?? throw NoManager();
+        backend.PinDocument(name, json, manager.FindDocument(name)?.Version ?? 0);
     }
 
     private static ManagerDaemon ManagerOf(LocalCluster cluster) => cluster.Managers.Active ?? throw NoManager();

@@ -14,9 +14,6 @@ namespace MgrPlatform.Cli.Dev;
 /// </summary>
 internal sealed class DevSession(DevOptions options, DevTerminal terminal)
 {
-    /// <summary>The module waits 10 s for the port that it had.</summary>
-    private static readonly TimeSpan RestTimeout = TimeSpan.FromSeconds(15);
-
     private readonly Stopwatch _watch = Stopwatch.StartNew();
 
     /// <exception cref="CommandLineException">The cluster does not start; the message says what to do.</exception>
@@ -38,7 +35,7 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
             await cluster.StartStorageAsync(cancellationToken);
             await StartManagersAsync(cluster, cancellationToken);
             await ReportStorageAsync(cluster, cancellationToken);
-            await ReportRestAsync(cluster, cancellationToken);
+            await DevRest.ReportAsync(cluster, terminal, cancellationToken);
             await cluster.WhenOptionsAreKnownAsync(cancellationToken);
             await cluster.WhenCommandsAreKnownAsync(cancellationToken);
             profile?.Keep();
@@ -95,29 +92,6 @@ internal sealed class DevSession(DevOptions options, DevTerminal terminal)
         {
             terminal.Print($"{standby}: standby");
         }
-    }
-
-    /// <summary>Its port is not always the same: another cluster may run beside this one.</summary>
-    private async Task ReportRestAsync(LocalCluster cluster, CancellationToken cancellationToken)
-    {
-        if (!cluster.Managers.Modules.Any(static module => module is { Name: "rest", State: ModuleState.Running }))
-        {
-            return;
-        }
-
-        if (await cluster.Admin.FindServiceAsync("rest", RestTimeout, cancellationToken) is not { } address)
-        {
-            terminal.Print("module rest: not listening yet; see 'mgrp ceph health detail'");
-            return;
-        }
-
-        // The module shows a key once, so it is kept beside client.admin's.
-        var made = await cluster.Admin.AskManagerAsync(
-            """{"prefix":"auth_key_create","key_name":"console"}""", RestTimeout, cancellationToken);
-        var key = cluster.Directory.KeepConsoleKey(made.IsSuccess ? $"console:{made.OutputText.Trim()}" : null);
-        terminal.Print($"module rest: listening on {address}");
-        terminal.Print($"console: {address}console/ (the certificate is self-signed, so the browser shows a warning)");
-        terminal.Print($"  log in with {key ?? "NAME:KEY, after 'mgrp ceph auth_key_create NAME'"}");
     }
 
     private void ReportReady(ClusterDirectory files, LocalCluster cluster)

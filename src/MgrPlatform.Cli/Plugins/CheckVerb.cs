@@ -9,6 +9,7 @@ using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Runtimes.JavaScript;
+using MgrPlatform.Modules.Settings;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Cli.Plugins;
@@ -24,35 +25,41 @@ internal static class CheckVerb
     private static readonly TimeSpan MinObservationTime = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxObservationTime = TimeSpan.FromSeconds(5);
 
-    public static Command Create() => Create(out _);
-
-    /// <summary>For <c>mgrp-check</c>, which cannot load a plugin into itself and knows no other verb.</summary>
+    /// <summary>For <c>mgrp-check</c>, which cannot load a plugin into itself and knows only this and <c>test-cluster</c>.</summary>
     /// <param name="args">All words of <c>mgrp</c>.</param>
     /// <returns>Null when they are for the whole program: a plugin that runs in the host, a question for help, a mistake.</returns>
     public static ParseResult? ParseUnhosted(string[] args)
     {
-        if (args is not ["module", "check", ..])
+        if (args is not ["module", "check" or "test-cluster", ..])
         {
             return null;
         }
 
-        var parsed = Create(out var path).Parse(args[1..]);
-        return parsed.Errors is [] && parsed.GetRequiredValue(path) is var folder && Directory.Exists(folder)
+        var parsed = (args[1] == "check" ? Create() : TestClusterVerb.Create()).Parse(args[1..]);
+        return parsed.Errors is [] && parsed.GetRequiredValue<string>("path") is var folder && Directory.Exists(folder)
             && !PluginCatalog.Read(folder).IsInHost
                 ? parsed
                 : null;
     }
 
-    private static Command Create(out Argument<string> folder)
+    public static Command Create()
     {
-        var path = folder = new Argument<string>("path") { Description = "The plugin's folder" };
+        var path = new Argument<string>("path") { Description = "The plugin's folder" };
+        var skip = new Option<bool>("--skip-handlers") { Description = "Do not run the module's schedules, routes, pages and commands" };
         var options = new RunOptions();
-        var command = new Command("check", "Find what is wrong with a plugin: manifest, permissions, interpreter, code") { path };
+        var command = new Command("check", "Find what is wrong with a plugin: manifest, permissions, interpreter, code") { path, skip };
         options.AddInterpreters(command);
         command.SetAction((parsed, cancellationToken) =>
         {
             var plugin = SinglePlugin.Read(parsed.GetRequiredValue(path));
-            return RunAsync(plugin, DevOptions.Alone(options, parsed, plugin), parsed.InvocationConfiguration.Output, cancellationToken);
+            var (offline, now) = (parsed.GetValue(skip) ? null : new OfflineMode(), DateTimeOffset.UtcNow);
+
+            // The clock stands still, so that no schedule becomes due while the module has the network.
+            var cluster = DevOptions.Alone(options, parsed, plugin) with
+            {
+                AdjustManager = manager => manager with { AdjustHost = host => host with { WorkClock = () => now, Offline = offline } },
+            };
+            return RunAsync(plugin, cluster, parsed.InvocationConfiguration.Output, cancellationToken);
         });
         return command;
     }
@@ -130,7 +137,16 @@ internal static class CheckVerb
             await Console.Error.WriteLineAsync($"mgrp: {plugin.Name}: warning: {ControlCharacters.Replace(warning)}");
         }
 
-        return [.. remarks];
+        List<string> problems = [.. remarks];
+        if (cluster.Managers.Active!.Probe!.Host is { Options.Offline: { } offline } host && problems.Count == 0)
+        {
+            var trial = new HandlerTrial(host, plugin, offline, remarks);
+            await trial.RunAsync(token => WhenIdleAsync(cluster, plugin, token), cancellationToken);
+            trial.Lines.ForEach(output.WriteLine);
+            problems.AddRange(trial.Problems);
+        }
+
+        return problems;
     }
 
     /// <summary>On a busy machine, serve may still be waiting for a CPU. A module that keeps computing is not waited for long.</summary>
@@ -140,7 +156,7 @@ internal static class CheckVerb
         limit.CancelAfter(MaxObservationTime);
         try
         {
-            await cluster.Managers.Active!.WhenIdleAsync(plugin.Name, limit.Token);
+            await cluster.Managers.Active!.Probe!.Host.WhenIdleAsync(plugin.Name, limit.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

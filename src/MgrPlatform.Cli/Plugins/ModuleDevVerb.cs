@@ -17,10 +17,14 @@ internal static class ModuleDevVerb
     public static Command Create()
     {
         var path = new Argument<string>("path") { Description = "The plugin's directory" };
+        var directory = new Option<string>("--dir")
+        {
+            Description = "Keep the cluster in this directory, and resume it from there [default: a temporary directory]", HelpName = "dir",
+        };
         var options = new RunOptions();
         var command = new Command("dev", "Run a plugin on its own dev cluster, and reload it whenever a file is saved")
         {
-            path
+            path, directory,
         };
         var storage = new StorageOptions();
         storage.AddTo(command);
@@ -29,12 +33,24 @@ internal static class ModuleDevVerb
         command.SetAction((parsed, cancellationToken) =>
         {
             var plugin = SinglePlugin.Read(parsed.GetRequiredValue(path));
-            var cluster = DevOptions.Alone(options, parsed, plugin)
-                with { LogLevel = options.LogLevelOf(parsed), IsHeld = options.IsHeld(parsed) };
+            var cluster = DevOptions.Alone(options, parsed, plugin) with
+            {
+                Directory = parsed.GetValue(directory) is { Length: > 0 } kept ? OutsideOf(plugin, kept) : "",
+                Monitors = null,
+                Managers = 2,
+                HasBundledModules = true,
+                LogLevel = options.LogLevelOf(parsed),
+                IsHeld = options.IsHeld(parsed),
+            };
             return RunAsync(plugin, storage.Apply(parsed, cluster), cancellationToken);
         });
         return command;
     }
+
+    /// <summary>Inside the plugin, each log line would reload the module, and the cluster's keys could end up in its package.</summary>
+    private static string OutsideOf(Plugin plugin, string directory) => SandboxPaths.IsWithin(Path.GetFullPath(directory), plugin.Folder)
+        ? throw new CommandLineException($"--dir {directory} is inside the plugin; choose a directory outside {plugin.Folder}")
+        : Path.GetFullPath(directory);
 
     private static async Task<int> RunAsync(Plugin plugin, DevOptions options, CancellationToken cancellationToken)
     {
@@ -60,10 +76,15 @@ internal static class ModuleDevVerb
             cluster.Managers.Echo = (level, category, line) => Echo(terminal, plugin.Name, level, category, line);
             cluster.Managers.ModuleChanged += news.Show;
             await news.RunAsync(async () => news.Show(
-                cluster.Managers.Names[0], await SinglePlugin.EnableAsync(cluster, plugin, cancellationToken)));
+                $"mgr.{cluster.Admin.MgrMap?.ActiveName}", await SinglePlugin.EnableAsync(cluster, plugin, cancellationToken)));
             await cluster.WhenOptionsAreKnownAsync(cancellationToken);
             await cluster.WhenCommandsAreKnownAsync(cancellationToken);
             using var pointer = DevClusterPointer.Raise(Environment.CurrentDirectory, cluster.Directory.FullPath);
+            if (await DevRest.ReportAsync(cluster, terminal, cancellationToken) is { } rest)
+            {
+                ReportUrls(cluster, plugin, rest, terminal);
+            }
+
             ReportReady(cluster, plugin, terminal);
             await new DevConsole(cluster, terminal) { Module = plugin.Name }.RunAsync(cancellationToken);
         }
@@ -77,6 +98,20 @@ internal static class ModuleDevVerb
         if ((isModules || level >= LogLevel.Warning) && !IsFrom(ModuleLog.ReloadSource))
         {
             terminal.Print(level, LineLogger.WithCategory(category, line));
+        }
+    }
+
+    private static void ReportUrls(LocalCluster cluster, Plugin plugin, DevRest rest, DevTerminal terminal)
+    {
+        if (plugin.Manifest is { Pages.IsEmpty: false })
+        {
+            terminal.Print($"page: {rest.Address}console/#pages/{plugin.Name}");
+        }
+
+        foreach (var route in cluster.Managers.Active?.Probe is { } manager ? ModuleRoute.All(manager.Host, plugin.Name) : [])
+        {
+            var url = $"{rest.Address}api/v2/module/{plugin.Name}/routes{route.Path}";
+            terminal.Print($"route: curl -k -u {rest.Key ?? "NAME:KEY"} -X {route.Method} {url}");
         }
     }
 

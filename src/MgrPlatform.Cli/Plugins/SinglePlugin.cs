@@ -19,7 +19,7 @@ internal static class SinglePlugin
         ? PluginCatalog.Read(path)
         : throw new CommandLineException($"directory {path} does not exist; give the directory with the {PluginManifest.FileName}");
 
-    /// <summary>Starts a cluster in a folder that is gone afterwards, and works with it.</summary>
+    /// <summary>Starts a cluster and works with it. Unless the options name a directory, it is deleted afterwards.</summary>
     /// <exception cref="CommandLineException">It does not start; the message says why.</exception>
     public static async Task WithClusterAsync(
         Plugin plugin, DevOptions options, Action<LogLevel, string> report, Func<LocalCluster, Task> work,
@@ -27,22 +27,23 @@ internal static class SinglePlugin
     {
         using var profile = JitProfile.Start();
         _ = InterpreterLookup.AskAheadAsync(plugin, options.Python, options.Node);
-        var folder = Directory.CreateTempSubdirectory("mgrp-plugin-");
+        var temporary = options.Directory.Length == 0 ? Directory.CreateTempSubdirectory("mgrp-plugin-") : null;
+        var folder = temporary?.FullName ?? options.Directory;
         try
         {
-            await using var cluster = new LocalCluster(options with { Directory = folder.FullName }, report);
+            await using var cluster = new LocalCluster(options with { Directory = folder }, report);
             await cluster.StartAsync(cancellationToken);
             var working = work(cluster);
             profile?.Keep(); // While the module starts.
             await working;
         }
-        catch (Exception error) when (LocalCluster.Explain(error, folder.FullName) is { } explained)
+        catch (Exception error) when (LocalCluster.Explain(error, folder) is { } explained)
         {
             throw explained;
         }
         finally
         {
-            folder.Delete(recursive: true);
+            temporary?.Delete(recursive: true);
         }
     }
 

@@ -12,9 +12,8 @@ public sealed partial class ManagerDaemon
     public Task<LoadResult> TryLoadAsync(Plugin plugin, CancellationToken cancellationToken) =>
         (_term ?? throw new InvalidOperationException("the manager is not active")).Host.TryLoadAsync(plugin, cancellationToken);
 
-    /// <inheritdoc cref="ModuleHost.WhenIdleAsync"/>
-    public Task WhenIdleAsync(string module, CancellationToken cancellationToken) =>
-        _term?.Host.WhenIdleAsync(module, cancellationToken) ?? Task.CompletedTask;
+    /// <summary>Null on a standby.</summary>
+    public ManagerProbe? Probe => _term is { } term ? new ManagerProbe(term, _monitors) : null;
 
     /// <inheritdoc cref="ModuleHost.WhenDescribedAsync"/>
     public Task WhenDescribedAsync(CancellationToken cancellationToken) =>

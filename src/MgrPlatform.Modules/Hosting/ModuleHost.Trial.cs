@@ -1,3 +1,5 @@
+using System.Text.Json;
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
@@ -28,6 +30,56 @@ public sealed partial class ModuleHost
     /// <summary>Starts the work that is due at <see cref="Settings.ModuleHostOptions.WorkClock"/>.</summary>
     /// <returns>The next due time: a past time while work is in progress, and null if none is planned.</returns>
     public async Task<DateTimeOffset?> FindNextDueAsync() => (await Task.WhenAll(_features.TimedWork.Select(static find => find()))).Min();
+
+    /// <summary>Sends the modules the time of <see cref="Settings.ModuleHostOptions.WorkClock"/>.</summary>
+    public void PublishClock()
+    {
+        foreach (var run in _modules.All.Select(static agent => agent.Loaded).OfType<ModuleRun>())
+        {
+            ClockMessage.Send(run.Runner, Options);
+        }
+    }
+
+    /// <summary>Sends an HTTP request, given as the parameters of <c>call_route</c>, to a module.</summary>
+    /// <exception cref="CommandException">There is no such route, or its handler has failed.</exception>
+    public async Task<(int Status, byte[] Body)> RequestAsync(JsonElement parameters, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await _features.Request!(parameters, cancellationToken);
+        }
+        catch (PluginSdk.ModuleCallException error)
+        {
+            throw new CommandException(-error.Errno, error.Message);
+        }
+    }
+
+    /// <summary>Completes when the modules have handled what has happened so far, and the host's health checks show the result.</summary>
+    public async Task CatchUpAsync(CancellationToken cancellationToken)
+    {
+        var pause = TimeSpan.FromMilliseconds(1);
+        foreach (var agent in _modules.All)
+        {
+            await agent.RequestAsync(new ModuleInput.Barrier(), cancellationToken);
+            await _signals.WhenAsync(AreModulesSettled, cancellationToken);
+            while (agent.Current is { } run && !await IdleWatch.HasCaughtUpAsync(run, cancellationToken))
+            {
+                await Task.Delay(pause, _env.Time, cancellationToken);
+            }
+        }
+
+        // Two turns, because one may be in progress.
+        var wanted = Interlocked.Read(ref _turns) + 2;
+        while (Interlocked.Read(ref _turns) < wanted)
+        {
+            _signals.Wake();
+            await Task.Delay(pause, _env.Time, cancellationToken);
+        }
+    }
+
+    /// <summary>Whether the module runs, and the kernel keeps it from opening any network socket.</summary>
+    public bool IsOffline(string module) => FindAgent(module)?.Current?.Runner.Confinement
+        is { Kernel.HasSeccomp: true, Sandbox: { Connect.IsEmpty: true, Listen.IsEmpty: true } };
 
     /// <inheritdoc cref="IdleWatch.WaitAsync"/>
     public Task WhenIdleAsync(string module, CancellationToken cancellationToken) =>

@@ -27,6 +27,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
     private readonly HostSignals _signals;
     private readonly HostReports _reports;
     private readonly RunFolder _runFolder;
+    private long _turns;
     private Task? _stopped;
     private IDisposable? _subscription;
     private Task _loop = Task.CompletedTask;
@@ -152,6 +153,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
             _signals.SignalChange(); // A package that fails to come changes no module.
             DescribeDisabled();
             _reports.PublishChecks(guard);
+            Interlocked.Increment(ref _turns);
             if (_signals.TakeReportRequest())
             {
                 _reports.ReportModules();

@@ -72,6 +72,9 @@ internal sealed class FeatureRegistry
     /// <summary>Returns the installed packages, which take precedence over the plugin paths.</summary>
     public Func<MirrorState> FollowPackages { get; set; } = static () => new([], [], [], []);
 
+    /// <summary>Handles the parameters of <c>call_route</c> for an author's tools, which run no <c>rest</c> module.</summary>
+    public Func<JsonElement, CancellationToken, Task<(int Status, byte[] Body)>>? Request { get; set; }
+
     /// <summary>Awaited when the host stops, after <see cref="HostSignals.Stopping"/> and while the modules still run.</summary>
     public List<Func<Task>> BeforeDrain { get; } = [];
 

@@ -24,6 +24,10 @@ internal static class IdleWatch
         await agent.RequestAsync(new ModuleInput.Barrier(), cancellationToken);
     }
 
+    /// <summary>Whether the run has handled all notifications, and the host has received everything that it sent meanwhile.</summary>
+    public static async Task<bool> HasCaughtUpAsync(ModuleRun run, CancellationToken cancellationToken) =>
+        run.HasStarted && run.Notifications.Oldest() is null && await PingAsync(run, cancellationToken);
+
     private static async Task<bool> IsIdleAsync(ModuleRun run, CancellationToken cancellationToken)
     {
         if (!run.HasStarted || (run.Runner.ProcessId is { } id && ProcessTable.Threads(id).Any(static thread => thread.State != 'S')))
@@ -31,6 +35,11 @@ internal static class IdleWatch
             return false;
         }
 
+        return await PingAsync(run, cancellationToken);
+    }
+
+    private static async Task<bool> PingAsync(ModuleRun run, CancellationToken cancellationToken)
+    {
         try
         {
             // The response arrives after everything that the runner has sent before it.

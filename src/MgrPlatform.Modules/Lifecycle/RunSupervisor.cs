@@ -248,6 +248,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
                     agent.Log.Write(LogLevel.Warning, "host", warning);
                 }
 
+                ClockMessage.Send(runner, env.Options);
                 shared.Features.RunLoaded?.Invoke(calls, declarations);
                 var run = new ModuleRun(
                     number, plugin, runner, declarations, agent.Account, agent.Log, env.Time, () =>

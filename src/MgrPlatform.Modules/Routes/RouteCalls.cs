@@ -19,6 +19,11 @@ internal sealed class RouteCalls(HostEnvironment env, ModuleDirectory modules, M
     {
         registry.Sections.Add(RouteDeclaration.Section);
         registry.AddCall("call_route", CallAsync);
+        registry.Request = async (parameters, cancellationToken) =>
+        {
+            var reply = await ForwardAsync(sender: null, parameters, cancellationToken);
+            return (reply.Status, reply.Body);
+        };
     }
 
     /// <param name="caller">The module that forwards the request.</param>
@@ -29,6 +34,12 @@ internal sealed class RouteCalls(HostEnvironment env, ModuleDirectory modules, M
             throw caller.Deny("call the routes of modules", "\"call_routes\": true");
         }
 
+        var reply = await ForwardAsync(caller.Agent, parameters, cancellationToken);
+        return new RpcAnswer(reply.Write) { WaitsForRoom = true };
+    }
+
+    private async Task<RouteReply> ForwardAsync(ModuleAgent? sender, JsonElement parameters, CancellationToken cancellationToken)
+    {
         var request = new ForwardedRequest(parameters);
         if (modules.Find(request.Module) is not { } agent || !env.Backend.EnabledModules.Contains(agent.Name))
         {
@@ -41,12 +52,15 @@ internal sealed class RouteCalls(HostEnvironment env, ModuleDirectory modules, M
         {
             // Matched against the run that handles it: an upgrade may have changed the route's permission.
             var match = RouteMatch.Find(agent.Name, [.. run.Declarations.All<RouteDeclaration>()], request.Method, request.Path);
-            Authorize(caller.Agent.Name, request, match.Route);
-            agent.ReceiveSecrets(caller.Agent, MessageTexts.Of(parameters));
+            Authorize(sender?.Name, request, match.Route);
+            if (sender is not null)
+            {
+                agent.ReceiveSecrets(sender, MessageTexts.Of(parameters));
+            }
+
             using var trigger = triggers.Begin(agent.Name, "route", match.Route.Name, $" by {request.Caller}");
             var call = new QueuedCall("route", match.Route.Name, writer => request.Write(writer, match));
-            var reply = Read(agent, match.Route, await run.CallAsync(call, cancellationToken));
-            return new RpcAnswer(reply.Write) { WaitsForRoom = true };
+            return Read(agent, match.Route, await run.CallAsync(call, cancellationToken));
         }
         finally
         {
@@ -54,7 +68,7 @@ internal sealed class RouteCalls(HostEnvironment env, ModuleDirectory modules, M
         }
     }
 
-    private void Authorize(string sender, ForwardedRequest request, RouteDeclaration route)
+    private void Authorize(string? sender, ForwardedRequest request, RouteDeclaration route)
     {
         if (route.Permission == "r")
         {
@@ -67,7 +81,7 @@ internal sealed class RouteCalls(HostEnvironment env, ModuleDirectory modules, M
             throw new ModuleCallException(-Errno.AccessDenied, $"{subject} needs write permission");
         }
 
-        if (modes.IsObserved(sender))
+        if (sender is not null && modes.IsObserved(sender))
         {
             throw new ModuleCallException(
                 -Errno.PermissionDenied, $"module '{sender}' is in observe mode, so it cannot call {subject}, which makes changes");

@@ -119,6 +119,13 @@ public sealed class Confinement
             return null;
         }
 
+        var needsNetwork = denial.Grant?.StartsWith("\"network\"", StringComparison.Ordinal) == true;
+        if (Policy.Online is { } own && (own.Sandbox is null || needsNetwork))
+        {
+            _options.Offline?.CountDenial();
+            return $"the module cannot {denial.Operation} during this check";
+        }
+
         var place = Plugin.Manifest?.Sandbox is null
             ? $"the option {OperatorSandbox.KeyOf(Plugin.Name)}"
             : $"\"sandbox\" in {PluginManifest.FileName}";

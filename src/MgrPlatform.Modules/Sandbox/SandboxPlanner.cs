@@ -27,6 +27,7 @@ internal sealed class SandboxPlanner(HostEnvironment env, Func<KeySnapshot> stor
             throw new RunnerStartException(refusal, isPermanent: true);
         }
 
+        policy = env.Options.Offline is { IsOn: true } ? policy.WithoutNetwork(plugin) : policy;
         return policy.Sandbox is null ? null : new Confinement(log, account, plugin, policy, Kernel, env.Options, links);
     }
 

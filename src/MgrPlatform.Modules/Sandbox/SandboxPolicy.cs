@@ -20,7 +20,23 @@ internal sealed record SandboxPolicy(OperatorSandbox Operator)
     public ImmutableArray<string> Options { get; private init; } = [];
 
     /// <summary>Differs whenever a running module must be reloaded; empty for an unconfined one.</summary>
-    public string Signature => Refusal ?? Sandbox?.ToJson().ToJsonString() ?? "";
+    public string Signature => Online?.Signature ?? Refusal ?? Sandbox?.ToJson().ToJsonString() ?? "";
+
+    /// <summary>For the result of <see cref="WithoutNetwork"/>, the module's own policy.</summary>
+    public SandboxPolicy? Online { get; private init; }
+
+    /// <summary>An unconfined module gets a sandbox in which it can read all files. One that cannot be confined keeps its policy.</summary>
+    public SandboxPolicy WithoutNetwork(Plugin plugin)
+    {
+        if (Sandbox is not null)
+        {
+            return this with { Online = this, Sandbox = Sandbox with { Connect = SandboxPorts.None, Listen = SandboxPorts.None } };
+        }
+
+        var imposed = new PluginSandbox { Read = new SandboxPaths(["/"], []), Programs = true };
+        var hasConflict = plugin.Manifest is { } manifest && SandboxReader.FindConflict(manifest, imposed) is not null;
+        return hasConflict ? this : this with { Online = this, Sandbox = imposed };
+    }
 
     public static SandboxPolicy Of(Plugin plugin, string managerId, IReadOnlyDictionary<string, string> options)
     {

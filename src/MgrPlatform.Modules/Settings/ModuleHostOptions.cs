@@ -112,6 +112,9 @@ public sealed record ModuleHostOptions
     /// <summary>Replaces the time at which modules' work is due, for the tests of a module. Timeouts do not follow it.</summary>
     public Func<DateTimeOffset>? WorkClock { get; init; }
 
+    /// <summary>Null in production.</summary>
+    public OfflineMode? Offline { get; init; }
+
     internal string PackageDirectory => Path.GetFullPath(Path.Combine(StateDirectory, "packages"));
 
     internal string DataFolderOf(string module) => Path.Combine(StateDirectory, "data", module);

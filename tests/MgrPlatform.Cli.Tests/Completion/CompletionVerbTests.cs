@@ -9,7 +9,7 @@ public sealed class CompletionVerbTests
     [Theory]
     [InlineData("", "ceph completion dev help mgr module mon run sidecar snapshot")]
     [InlineData("mod", "module")]
-    [InlineData("module ", "check dev index new pack sdk show sign")]
+    [InlineData("module ", "check dev index new pack sdk show sign test-cluster")]
     [InlineData("module new x --lang ", "csharp dotnet javascript python typescript")]
     [InlineData("completion ", "bash fish zsh")]
     [InlineData("module new x --d", "--dir")]

@@ -40,6 +40,9 @@ public sealed class CheckVerbTests
         Assert.Contains("  metric   seen_total (counter, by host)  OSDs seen\n", run.Output, StringComparison.Ordinal);
         Assert.Contains("command  hello ", run.Output, StringComparison.Ordinal);
         Assert.Contains("option   greeting (str, default Hello)", run.Output, StringComparison.Ordinal);
+        Assert.Contains("  ran      schedule sweep\n", run.Output, StringComparison.Ordinal);
+        Assert.Contains("  ran      command hello\n", run.Output, StringComparison.Ordinal);
+        Assert.Contains("  skipped  route GET /osds/{id}: it needs arguments\n", run.Output, StringComparison.Ordinal);
         Assert.Contains("notify   osd_map", run.Output, StringComparison.Ordinal);
     }
 
@@ -234,6 +237,7 @@ public sealed class CheckVerbTests
     [Theory]
     [InlineData("module check FOLDER", true)]
     [InlineData("module check --python /usr/bin/python3 FOLDER", true)]
+    [InlineData("module test-cluster FOLDER --osds 24", true)]
     [InlineData("module check", false)]
     [InlineData("module check --help", false)]
     [InlineData("module check FOLDER --help", false)]

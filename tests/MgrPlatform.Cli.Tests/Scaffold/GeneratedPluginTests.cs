@@ -9,6 +9,7 @@ public sealed class GeneratedPluginTests
     private readonly string _folder = Path.Combine(Directory.CreateTempSubdirectory("mgrp-").FullName, "tape_robot");
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task The_python_tests_pass()
     {
         PluginScaffold.Write(_folder, "python", SdkDirectory.Of("python"));
@@ -21,6 +22,7 @@ public sealed class GeneratedPluginTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task The_javascript_tests_pass()
     {
         PluginScaffold.Write(_folder, "javascript", SdkDirectory.Of("javascript"));
@@ -34,6 +36,7 @@ public sealed class GeneratedPluginTests
     }
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task The_typescript_tests_pass_without_installing_anything()
     {
         PluginScaffold.Write(_folder, "typescript", SdkDirectory.Of("javascript"));
@@ -54,6 +57,18 @@ public sealed class GeneratedPluginTests
         var run = await ToolRun.RunAsync(_folder, "dotnet", "build", "tests", "-v", "q", "--nologo");
 
         Assert.True(run.ExitCode == 0, run.Everything);
+    }
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public async Task The_dotnet_tests_pass()
+    {
+        PluginScaffold.Write(_folder, "dotnet", SdkDirectory.Of("dotnet"));
+
+        var run = await ToolRun.RunAsync(_folder, "dotnet", "run", "--project", "tests");
+
+        Assert.True(run.ExitCode == 0, run.Everything);
+        Assert.Contains("Total: 2, Errors: 0, Failed: 0", run.Output, StringComparison.Ordinal);
     }
 
     private void ChangeGreeting(string file) => File.WriteAllText(

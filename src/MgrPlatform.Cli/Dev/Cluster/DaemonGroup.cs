@@ -29,6 +29,8 @@ internal abstract class DaemonGroup<TDaemon>(Action<string> warn) : IDaemonGroup
     /// <summary>All of them are stopped for good: what they say now is no news.</summary>
     protected bool IsStopping => _isStopping;
 
+    public bool IsRunning(string name) => _running.TryGetValue(name, out var known) && !EndOf(known).IsCompleted;
+
     public async Task<string> StartAsync(string name, CancellationToken cancellationToken) =>
         await StartAsync([name], cancellationToken) is [] ? $"{name} is already running" : $"{name} is starting";
 
@@ -41,7 +43,7 @@ internal abstract class DaemonGroup<TDaemon>(Action<string> warn) : IDaemonGroup
         await _one.WaitAsync(cancellationToken);
         try
         {
-            string[] stopped = [.. names.Where(name => !_running.TryGetValue(name, out var known) || EndOf(known).IsCompleted)];
+            string[] stopped = [.. names.Where(name => !IsRunning(name))];
             foreach (var name in stopped)
             {
                 await CloseAsync(name);

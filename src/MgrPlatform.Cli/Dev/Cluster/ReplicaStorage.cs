@@ -48,6 +48,8 @@ internal sealed class ReplicaStorage(
 
     private IEnumerable<int> OsdIds => _fleet?.Map is { } map ? Enumerable.Range(0, map.Client.MaxOsd).Where(map.Exists) : [];
 
+    public override bool HasEpoch(ulong epoch) => Fleet.Map.Epoch >= epoch;
+
     public override IEnumerable<string> MdsOn(string host) => _mds.Where(name => MetadataOf(name).GetValueOrDefault("hostname") == host);
 
     /// <param name="backfillSpeed">Null for that of the last run, or the default.</param>

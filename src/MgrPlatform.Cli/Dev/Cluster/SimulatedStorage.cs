@@ -1,6 +1,7 @@
 using System.Globalization;
 using MgrPlatform.Client;
 using MgrPlatform.DevCluster.Daemons;
+using MgrPlatform.DevCluster.Fleet;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Cli.Dev.Cluster;
@@ -30,6 +31,13 @@ internal abstract class SimulatedStorage(Action<string> warn) : DaemonGroup<IRec
             ? throw new CommandLineException($"'{figure}' is not a non-negative integer")
         : Osd(name).TrySetCounter(path, value) ? $"{name} reports {path} = {value} until it is stopped"
         : throw new CommandLineException($"{name} has no counter {path}; 'tell {name} perf dump' shows them");
+
+
+    /// <summary>Makes an OSD report to the manager now, as it does after every attempt to set a counter.</summary>
+    public void RequestReport(string name) => (Running.GetValueOrDefault(name) as ISimulatedOsd)?.TrySetCounter("", 0);
+
+    /// <summary>Whether all running OSDs have received this epoch of the OSD map.</summary>
+    public virtual bool HasEpoch(ulong epoch) => Running.Values.OfType<OsdFleet>().All(fleet => fleet.Map.Epoch >= epoch);
 
     protected override Task<string> EndOf(IRecordedDaemon daemon) => daemon.Completion;
 

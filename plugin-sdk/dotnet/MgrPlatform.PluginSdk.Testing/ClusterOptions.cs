@@ -1,0 +1,14 @@
+namespace MgrPlatform.PluginSdk.Testing;
+
+/// <summary>The OSDs and the data of a <see cref="Cluster"/>.</summary>
+public sealed class ClusterOptions
+{
+    /// <summary>Generates a cluster with this many OSDs.</summary>
+    public int? Osds { get; init; }
+
+    /// <summary>The generated cluster's number of PGs, a power of two.</summary>
+    public int? Pgs { get; init; }
+
+    /// <summary>A file that <c>mgrp dev --from</c> accepts.</summary>
+    public string? Snapshot { get; init; }
+}

@@ -1,0 +1,140 @@
+'use strict';
+
+// The client of `mgrp module test-cluster`. testing.d.ts documents it.
+const { spawn } = require('node:child_process');
+const { resolve } = require('node:path');
+const { createInterface } = require('node:readline');
+const { fileURLToPath } = require('node:url');
+
+const ENOENT = 2;
+const EIO = 5;
+const STOP_TIMEOUT_MS = 60_000;
+
+/** @param {string | URL} location */
+function pathOf(location) {
+  return resolve(location instanceof URL ? fileURLToPath(location) : location);
+}
+
+class ClusterError extends Error {
+  /** @param {string} message @param {number} errno */
+  constructor(message, errno) {
+    super(message);
+    this.name = 'ClusterError';
+    this.errno = errno;
+  }
+}
+
+class Cluster {
+  #child;
+  #lines;
+  #exited;
+
+  /** @param {string[]} args */
+  constructor(args) {
+    const child = spawn(process.env.MGRP || 'mgrp', ['module', 'test-cluster', ...args], { stdio: ['pipe', 'pipe', 'inherit'] });
+    child.stdin.on('error', () => {}); // The next read reports it.
+    this.#child = child;
+    this.#lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
+    this.#exited = new Promise((done) => { child.on('exit', done).on('error', done); });
+  }
+
+  /** @param {string | URL} plugin @param {{ osds?: number, pgs?: number, snapshot?: string | URL }} [options] */
+  static async start(plugin, { osds, pgs, snapshot, ...others } = {}) {
+    const [unknown] = Object.keys(others);
+    if (unknown) {
+      throw new TypeError(`unknown option '${unknown}'; the options are osds, pgs and snapshot`);
+    }
+    const flags = Object.entries({ '--osds': osds, '--pgs': pgs, '--from': snapshot && pathOf(snapshot) });
+    const cluster = new Cluster([pathOf(plugin), ...flags.filter(([, value]) => value !== undefined).flat().map(String)]);
+    if (cluster.#child.pid === undefined) {
+      throw new ClusterError(`cannot start ${cluster.#child.spawnfile}; add mgrp to PATH, or set MGRP to its path`, ENOENT);
+    }
+    try {
+      await cluster.#read();
+    } catch (error) {
+      await cluster.close();
+      throw error;
+    }
+    return cluster;
+  }
+
+  /** @param {string} command @param {string} [input] */
+  ceph(command, input = '') {
+    return this.#call({ call: 'ceph', command, input });
+  }
+
+  /** @param {string} command */
+  json(command) {
+    return this.#call({ call: 'json', command });
+  }
+
+  /** @param {string} name */
+  get(name) {
+    return this.#call({ call: 'get', name });
+  }
+
+  /** @param {string} name @param {unknown} value */
+  setDocument(name, value) {
+    return this.#call({ call: 'set_document', name, value });
+  }
+
+  /** @param {string} method @param {string} path @param {unknown} [body] */
+  request(method, path, body) {
+    return this.#call({ call: 'request', method, path, body });
+  }
+
+  /** @param {string} name @param {Record<string, string | number>} [labels] */
+  metric(name, labels) {
+    return this.#call({ call: 'metric', name, labels });
+  }
+
+  /** @param {string} duration */
+  advance(duration) {
+    return this.#call({ call: 'advance', duration });
+  }
+
+  /** @param {number} osd */
+  failOsd(osd) {
+    return this.#call({ call: 'fail_osd', osd });
+  }
+
+  /** @param {number} osd */
+  startOsd(osd) {
+    return this.#call({ call: 'start_osd', osd });
+  }
+
+  finishBackfill() {
+    return this.#call({ call: 'finish_backfill' });
+  }
+
+  failover() {
+    return this.#call({ call: 'failover' });
+  }
+
+  async close() {
+    const timer = setTimeout(() => this.#child.kill('SIGKILL'), STOP_TIMEOUT_MS);
+    this.#child.stdin.end();
+    await this.#exited;
+    clearTimeout(timer);
+  }
+
+  /** @param {object} call */
+  #call(call) {
+    this.#child.stdin.write(`${JSON.stringify(call)}\n`);
+    return this.#read();
+  }
+
+  async #read() {
+    const line = await this.#lines.next();
+    if (line.done) {
+      throw new ClusterError('the test cluster has exited; see its messages on stderr', EIO);
+    }
+    const reply = JSON.parse(line.value);
+    if ('error' in reply) {
+      throw new ClusterError(reply.error, reply.errno);
+    }
+    return reply.result;
+  }
+}
+
+module.exports = { Cluster, ClusterError };

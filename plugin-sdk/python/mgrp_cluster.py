@@ -1,0 +1,130 @@
+"""Runs a plugin on a real manager, for tests with unittest or pytest.
+
+    with Cluster("plugins/hello") as cluster:
+        cluster.fail_osd(2)
+        assert "2 of 3" in cluster.ceph("hello")
+"""
+import contextlib
+import errno
+import json
+import os
+import subprocess
+from typing import Any, NamedTuple, Optional, Union
+
+__all__ = ["Cluster", "ClusterError", "ClusterResponse"]
+
+_Path = Union[str, "os.PathLike[str]"]
+_STOP_TIMEOUT_S = 60
+
+
+class ClusterError(Exception):
+    """A call, a command or a handler of the module has failed. `errno` is positive."""
+
+    def __init__(self, message: str, errno: int) -> None:
+        super().__init__(message)
+        self.errno = errno
+
+
+class ClusterResponse(NamedTuple):
+    """The response of a route."""
+
+    status: int
+    text: str
+
+
+class Cluster:
+    """A temporary cluster with the plugin enabled. Each call returns when the manager and the module have reacted to it."""
+
+    def __init__(self, plugin: _Path, *, osds: Optional[int] = None, pgs: Optional[int] = None, snapshot: Optional[_Path] = None) -> None:
+        command = [os.environ.get("MGRP") or "mgrp", "module", "test-cluster", os.path.abspath(plugin)]
+        for flag, value in (("--osds", osds), ("--pgs", pgs), ("--from", snapshot)):
+            if value is not None:
+                command += [flag, str(value)]
+        try:
+            self._process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, encoding="utf-8")
+        except OSError as error:
+            raise ClusterError(f"cannot start {command[0]}; add mgrp to PATH, or set MGRP to its path", errno.ENOENT) from error
+        assert self._process.stdin and self._process.stdout
+        self._input, self._output = self._process.stdin, self._process.stdout
+        try:
+            self._read()
+        except BaseException:
+            self.close()
+            raise
+
+    def __enter__(self) -> "Cluster":
+        return self
+
+    def __exit__(self, *error: object) -> None:
+        self.close()
+
+    def ceph(self, command: str, input: str = "") -> str:
+        """Run a command line of `ceph`, and return its output."""
+        return str(self._call("ceph", command=command, input=input))
+
+    def json(self, command: str) -> Any:
+        """Run a command line with `-f json`, and return the parsed output."""
+        return self._call("json", command=command)
+
+    def get(self, name: str) -> Any:
+        """Return a document as modules get it."""
+        return self._call("get", name=name)
+
+    def set_document(self, name: str, value: Any) -> None:
+        """Replace a document for the rest of the test."""
+        self._call("set_document", name=name, value=value)
+
+    def request(self, method: str, path: str, body: Any = None) -> ClusterResponse:
+        """Call a route of the module. The body is sent as JSON."""
+        response = self._call("request", method=method, path=path, body=body)
+        return ClusterResponse(response["status"], response["text"])
+
+    def metric(self, name: str, /, **labels: Union[str, int]) -> Optional[float]:
+        """Return the value of a series or the sum of a histogram, or None if the series does not exist."""
+        value = self._call("metric", name=name, labels=labels)
+        return None if value is None else float(value)
+
+    def advance(self, duration: str) -> None:
+        """Move the clock by a duration such as "1h30m", and run the schedules and job steps that become due."""
+        self._call("advance", duration=duration)
+
+    def fail_osd(self, osd: int) -> None:
+        """Stop an OSD, which is then down and in."""
+        self._call("fail_osd", osd=osd)
+
+    def start_osd(self, osd: int) -> None:
+        """Start a stopped OSD."""
+        self._call("start_osd", osd=osd)
+
+    def finish_backfill(self) -> None:
+        """Complete all backfill that can proceed."""
+        self._call("finish_backfill")
+
+    def failover(self) -> None:
+        """Make the standby manager active."""
+        self._call("failover")
+
+    def close(self) -> None:
+        """Stop the cluster and delete it."""
+        with contextlib.suppress(BrokenPipeError):
+            self._input.close()
+        try:
+            self._process.wait(_STOP_TIMEOUT_S)
+        except subprocess.TimeoutExpired:
+            self._process.kill()
+            self._process.wait()
+        self._output.close()
+
+    def _call(self, call: str, **arguments: Any) -> Any:
+        with contextlib.suppress(BrokenPipeError):  # The read reports it.
+            print(json.dumps({"call": call, **arguments}), file=self._input, flush=True)
+        return self._read()
+
+    def _read(self) -> Any:
+        line = self._output.readline()
+        if not line:
+            raise ClusterError("the test cluster has exited; see its messages on stderr", errno.EIO)
+        reply = json.loads(line)
+        if "error" in reply:
+            raise ClusterError(reply["error"], reply["errno"])
+        return reply["result"]

@@ -1,0 +1,163 @@
+using System.Collections.Concurrent;
+using System.Text.Json.Nodes;
+using MgrPlatform.Cli.Plugins.Testing;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Hosting;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Settings;
+
+namespace MgrPlatform.Cli.Plugins;
+
+/// <summary>Runs each handler of a module that needs no input once, in observe mode and without the network.</summary>
+/// <param name="warnings">Receives the host's warnings about the module, which include the tracebacks.</param>
+internal sealed class HandlerTrial(ModuleHost host, Plugin plugin, OfflineMode offline, ConcurrentQueue<string> warnings)
+{
+    private static readonly TimeSpan HandlerTimeout = TimeSpan.FromSeconds(25);
+
+    /// <summary>What was run, and what was not.</summary>
+    public List<string> Lines { get; } = [];
+
+    public List<string> Problems { get; } = [];
+
+    private ModuleStatus Status => host.Modules.Single(module => module.Name == plugin.Name);
+
+    /// <param name="whenIdle">Waits until a reloaded module has finished starting.</param>
+    public async Task RunAsync(Func<CancellationToken, Task> whenIdle, CancellationToken cancellationToken)
+    {
+        List<Handler> handlers = [.. await FindSchedulesAsync(cancellationToken), .. FindRoutes(), .. FindCommands(), .. FindPages()];
+        var obstacle = handlers.Exists(static handler => handler.Skip is null) ? await IsolateAsync(whenIdle, cancellationToken) : null;
+        foreach (var handler in handlers)
+        {
+            if ((handler.Skip ?? obstacle ?? (Status.Restarts > 0 ? "the module has exited" : null)) is { } reason)
+            {
+                Print("skipped", $"{handler.Name}: {reason}");
+            }
+            else
+            {
+                await TryAsync(handler, cancellationToken);
+            }
+        }
+    }
+
+    /// <returns>Why the handlers cannot be run safely, or null.</returns>
+    private async Task<string?> IsolateAsync(Func<CancellationToken, Task> whenIdle, CancellationToken cancellationToken)
+    {
+        var observe = new JsonObject { ["prefix"] = "module mode", ["module"] = plugin.Name, ["mode"] = "observe" };
+        if (await ExecuteAsync(observe, cancellationToken) is { IsSuccess: false } refused)
+        {
+            return refused.Status;
+        }
+
+        if (host.IsOffline(plugin.Name))
+        {
+            return null;
+        }
+
+        offline.IsOn = true;
+        var problem = await host.ReloadAsync(plugin.Name, cancellationToken);
+        await whenIdle(cancellationToken);
+        if (problem is not null || Status.Restarts > 0)
+        {
+            return "the module does not start in observe mode without the network";
+        }
+
+        return host.IsOffline(plugin.Name) ? null : "the module cannot be sandboxed, so it could reach the network";
+    }
+
+    private async Task TryAsync(Handler handler, CancellationToken cancellationToken)
+    {
+        var (before, denials) = (Status, offline.Denials);
+        warnings.Clear();
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(HandlerTimeout);
+        var result = await handler.Run(timeout.Token);
+        cancellationToken.ThrowIfCancellationRequested();
+
+        var after = Status;
+        var isDenied = after.Denied > before.Denied;
+        if (!isDenied && timeout.IsCancellationRequested)
+        {
+            Print("note", $"{handler.Name} did not finish within {HandlerTimeout.TotalSeconds:0} s");
+        }
+        else if (!isDenied && after.LastErrorTime == before.LastErrorTime)
+        {
+            // An error that the module returns on purpose, such as "not configured", is no fault.
+            Print(result.IsSuccess ? "ran" : "note", result.IsSuccess ? handler.Name : $"{handler.Name} returned: {result.Status}");
+        }
+        else if (!isDenied && offline.Denials > denials)
+        {
+            Print("note", $"{handler.Name} needs access that this check withholds: {after.LastError}");
+        }
+        else
+        {
+            Problems.Add($"{handler.Name}: {(warnings.IsEmpty ? result.Status : string.Join('\n', warnings))}");
+        }
+    }
+
+    private void Print(string verdict, string text) => Lines.Add($"  {verdict,-8} {ControlCharacters.Replace(text.TrimEnd())}");
+
+    private async Task<IEnumerable<Handler>> FindSchedulesAsync(CancellationToken cancellationToken)
+    {
+        var list = new JsonObject { ["prefix"] = "module schedule ls", ["module"] = plugin.Name, ["format"] = "json" };
+        return from schedule in JsonNode.Parse((await ExecuteAsync(list, cancellationToken)).Output.Span)!.AsArray()
+               let name = $"{schedule["name"]}"
+               let run = new JsonObject { ["prefix"] = "module schedule run", ["module"] = plugin.Name, ["schedule"] = name }
+               select new Handler($"schedule {name}", Skip: null, token => ExecuteAsync(run, token));
+    }
+
+    private IEnumerable<Handler> FindRoutes() =>
+        from route in ModuleRoute.All(host, plugin.Name)
+        let skip = route is not { Method: "GET", Permission: "r" } ? "it makes changes"
+            : route.Path.Contains('{', StringComparison.Ordinal) ? "it needs arguments"
+            : null
+        select new Handler($"route {route.Method} {route.Path}", skip, token => GetAsync(route.Path, token));
+
+    private IEnumerable<Handler> FindCommands() => host.Commands.Entries
+        .Where(entry => entry.Owner == plugin.Name)
+        .Select(entry => ForCommand($"command {entry.Prefix}", entry, []));
+
+    private IEnumerable<Handler> FindPages()
+    {
+        foreach (var page in plugin.Manifest?.Pages ?? [])
+        {
+            foreach (var section in page.Sections.Where(static section => section.IsPolled))
+            {
+                // The host has already warned about a command that the module does not have.
+                if (host.Commands.Find(section.Command) is { } entry)
+                {
+                    var arguments = section.Arguments.Select(static pair => KeyValuePair.Create(pair.Key, (JsonNode?)pair.Value));
+                    yield return ForCommand($"page {page.Title} ({entry.Prefix})", entry, new(arguments) { ["format"] = "table-json" });
+                }
+            }
+        }
+    }
+
+    private Handler ForCommand(string name, CommandEntry entry, JsonObject command)
+    {
+        var skip = entry.Declaration.Permission != "r" ? "it makes changes"
+            : entry.Signature.Arguments.Any(argument => argument.IsRequired && !command.ContainsKey(argument.Name)) ? "it needs arguments"
+            : null;
+        command["prefix"] = entry.Prefix;
+        return new Handler(name, skip, token => ExecuteAsync(command, token));
+    }
+
+    private Task<CommandResult> ExecuteAsync(JsonObject command, CancellationToken cancellationToken) =>
+        host.ExecuteAsync(new CommandRequest(command, default, CommandCaller.Local), cancellationToken);
+
+    private async Task<CommandResult> GetAsync(string path, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var (status, _) = await new ModuleRequests(host, plugin.Name).SendAsync("GET", path, body: null, cancellationToken);
+            return status < 400 ? CommandResult.Done : CommandResult.Failure(Errno.InputOutput, $"HTTP status {status}");
+        }
+        catch (CommandException error)
+        {
+            return CommandResult.Failure(error.Errno, error.Message);
+        }
+    }
+
+    /// <param name="Skip">Why it is not run, or null.</param>
+    private sealed record Handler(string Name, string? Skip, Func<CancellationToken, Task<CommandResult>> Run);
+}

@@ -1,0 +1,172 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using MgrPlatform.CephTool.Clusters;
+using MgrPlatform.Cli.Dev;
+using MgrPlatform.Cli.Dev.Cluster;
+using MgrPlatform.Commands;
+using MgrPlatform.Modules.Lifecycle;
+using MgrPlatform.Modules.Schedules;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Cli.Plugins.Testing;
+
+/// <summary>Handles the calls of the SDKs' <c>Cluster</c> classes, one at a time.</summary>
+internal sealed class TestSession(LocalCluster cluster, string module, TestClock clock)
+{
+    private const double MaxAdvanceSeconds = 3650 * 86400;
+
+    private readonly ClusterSync _sync = new(cluster);
+    private readonly Dictionary<string, byte[]> _documents = [];
+    private readonly CapturedCommand _ceph =
+        new(cluster.Admin.Client, cluster.Directory.Load(new EntityName(EntityType.Client, "admin")).Snapshot);
+
+    private CommandTable? _knownCommands;
+    private DateTimeOffset _reportedErrorTime;
+
+    private ModuleStatus? Status => cluster.Managers.Modules.FirstOrDefault(status => status.Name == module);
+
+    /// <returns>The call's result, once the cluster and the module have reacted to it.</returns>
+    public async Task<JsonNode?> CallAsync(JsonObject call, CancellationToken cancellationToken)
+    {
+        JsonNode? result;
+        try
+        {
+            result = await DispatchAsync(call, cancellationToken);
+        }
+        catch (CommandException)
+        {
+            // A test may expect this failure and continue.
+            await _sync.SettleAsync(clock.Now, cancellationToken);
+            _reportedErrorTime = Status?.LastErrorTime ?? default;
+            throw;
+        }
+
+        await SettleAsync(cancellationToken);
+        return result;
+    }
+
+    /// <summary>A handler that fails in the background must fail the test too.</summary>
+    public async Task<DateTimeOffset?> SettleAsync(CancellationToken cancellationToken)
+    {
+        var next = await _sync.SettleAsync(clock.Now, cancellationToken);
+        if (Status is { } status && status.LastErrorTime > _reportedErrorTime)
+        {
+            _reportedErrorTime = status.LastErrorTime;
+            throw new CommandException(Errno.InputOutput, $"module '{module}' failed: {status.LastError}");
+        }
+
+        return next;
+    }
+
+    private static T Read<T>(JsonObject call, string name) => call[name] is JsonValue value && value.TryGetValue<T>(out var read)
+        ? read
+        : throw new CommandLineException($"the argument '{name}' is missing or has the wrong type");
+
+    private async Task<JsonNode?> DispatchAsync(JsonObject call, CancellationToken cancellationToken)
+    {
+        string Text(string name) => Read<string>(call, name);
+        var storage = new StorageControl(cluster, _sync);
+        switch (Text("call"))
+        {
+            case "ceph":
+                return await CephAsync(TypedLine.Words(Text("command")), Text("input"), cancellationToken);
+            case "json":
+                return JsonNode.Parse(await CephAsync(["-f", "json", .. TypedLine.Words(Text("command"))], "", cancellationToken));
+            case "get":
+                return GetDocument(Text("name"));
+            case "metric":
+                return FindMetric(Text("name"), call["labels"] as JsonObject ?? []);
+            case "request":
+                var requests = new ModuleRequests(_sync.Manager.Host, module);
+                var (status, text) = await requests.SendAsync(Text("method"), Text("path"), call["body"], cancellationToken);
+                return new JsonObject { ["status"] = status, ["text"] = text };
+            case "set_document":
+                SetDocument(Text("name"), call["value"]);
+                return null;
+            case "advance":
+                await AdvanceAsync(Text("duration"), cancellationToken);
+                return null;
+            case "fail_osd" or "start_osd":
+                await storage.SwitchOsdAsync(Read<int>(call, "osd"), isUp: Text("call") == "start_osd", cancellationToken);
+                return null;
+            case "finish_backfill":
+                await storage.FinishBackfillAsync(cancellationToken);
+                return null;
+            case "failover":
+                await FailOverAsync(cancellationToken);
+                return null;
+            default:
+                throw new CommandLineException($"mgrp {Product.Version} has no call '{Text("call")}'; run 'mgrp module sdk PATH'");
+        }
+    }
+
+    private async Task<string> CephAsync(string[] words, string input, CancellationToken cancellationToken)
+    {
+        if (_sync.Manager.Host.Commands is var commands && commands != _knownCommands)
+        {
+            await cluster.WhenOptionsAreKnownAsync(cancellationToken);
+            await cluster.WhenCommandsAreKnownAsync(cancellationToken);
+            _knownCommands = commands;
+        }
+
+        if (words is ["mgr", "fail", ..])
+        {
+            throw new CommandLineException("call failover instead of 'mgr fail'; it waits for the new manager");
+        }
+
+        var result = await _ceph.RunAsync(words, Encoding.UTF8.GetBytes(input), cancellationToken);
+        return result.IsSuccess ? result.OutputText : throw new CommandException(-result.Code, result.Status);
+    }
+
+    private async Task AdvanceAsync(string duration, CancellationToken cancellationToken)
+    {
+        var end = DurationText.ParseSeconds(duration) is <= MaxAdvanceSeconds and var seconds
+            ? clock.Now.AddMilliseconds(Math.Round(seconds * 1000))
+            : throw new CommandLineException($"'{duration}' is not a duration; use up to 3650d, such as 30s, 5m or 1h30m");
+        while (clock.Now < end)
+        {
+            clock.Now = await SettleAsync(cancellationToken) is { } next && next < end ? next : end;
+            _sync.Manager.Host.PublishClock();
+        }
+    }
+
+    private async Task FailOverAsync(CancellationToken cancellationToken)
+    {
+        await DevFailover.RunAsync(cluster, cancellationToken);
+        _sync.Manager.Host.PublishClock(); // A warm module has the time at which it was loaded.
+        await _sync.CollectReportsAsync(cancellationToken);
+        foreach (var (name, json) in _documents)
+        {
+            DevDocuments.Pin(cluster, name, json);
+        }
+    }
+
+    private JsonNode? GetDocument(string name) => _sync.Manager.Host.FindDocument(name) is { } document
+        ? JsonNode.Parse(document.Json.Span)
+        : throw new CommandException(Errno.NotFound, $"unknown document '{name}'");
+
+    private void SetDocument(string name, JsonNode? value)
+    {
+        _ = GetDocument(name);
+        _documents[name] = Encoding.UTF8.GetBytes(value?.ToJsonString() ?? "null");
+        DevDocuments.Pin(cluster, name, _documents[name]);
+    }
+
+    /// <returns>Null if the series does not exist. For a histogram, the sum of its observations.</returns>
+    private JsonNode? FindMetric(string name, JsonObject labels)
+    {
+        var metric = GetDocument("module_metrics")?[module]?.AsArray().FirstOrDefault(known => $"{known!["name"]}" == name)
+            ?? throw new CommandException(Errno.NotFound, $"module '{module}' has no metric '{name}'");
+        var names = LabelsOf(metric);
+        if (names.Count != labels.Count || !names.TrueForAll(labels.ContainsKey))
+        {
+            throw new CommandLineException($"the metric '{name}' has the labels [{string.Join(", ", names)}]");
+        }
+
+        var values = names.ConvertAll(label => $"{labels[label]}");
+        var series = metric["series"]!.AsArray().FirstOrDefault(known => LabelsOf(known!).SequenceEqual(values));
+        return (series?["value"] ?? series?["sum"])?.DeepClone();
+
+        static List<string> LabelsOf(JsonNode owner) => [.. owner["labels"]!.AsArray().Select(static label => $"{label}")];
+    }
+}

@@ -1,0 +1,125 @@
+using System.Text.Json.Nodes;
+using MgrPlatform.Cli.Plugins;
+using MgrPlatform.Cli.Scaffold;
+using MgrPlatform.PluginSdk.Testing;
+using MgrPlatform.TestKit;
+
+namespace MgrPlatform.Cli.Tests.Plugins;
+
+/// <summary>Nothing here polls, because each call of the fixture must return only when its effect is visible.</summary>
+[Trait("tier", "slow")]
+[Trait("matrix", "full")]
+public sealed class TestClusterTests
+{
+    private const string Code = """
+        from mgr_module import CLIReadCommand, MgrModule
+        from mgrp import Counter, every, now, route
+        class Module(MgrModule):
+            runs = Counter("runs_total", "Runs", labels=["kind"])
+            @every("10m")
+            def tick(self):
+                self.runs.labels(kind="tick").inc()
+                self.set_store("times", self.get_store("times", "") + now().strftime("%H:%M "))
+                self.set_health_checks({"PROBE": {"severity": self.get_store("severity", "warning"), "summary": "probe"}})
+            @route("POST", "/echo")
+            def echo(self, request):
+                return request.json()
+            @CLIReadCommand("peek")
+            def peek(self):
+                return 0, open("OUTSIDE").read(), ""
+        """;
+
+    private readonly string _folder = Path.Combine(Directory.CreateTempSubdirectory("mgrp-").FullName, "probe");
+
+    // The fixture starts the first mgrp in the PATH, unless MGRP names one.
+    static TestClusterTests() =>
+        Environment.SetEnvironmentVariable("PATH", $"{AppContext.BaseDirectory}:{Environment.GetEnvironmentVariable("PATH")}");
+
+    public TestClusterTests()
+    {
+        PluginScaffold.Write(_folder, "python", SdkDirectory.Of("python"));
+        var outside = Path.Combine(Path.GetDirectoryName(_folder)!, "outside");
+        File.WriteAllText(outside, "");
+        File.WriteAllText(Path.Combine(_folder, "module.py"), Code.Replace("OUTSIDE", outside, StringComparison.Ordinal));
+        File.WriteAllText(
+            Path.Combine(_folder, "plugin.json"),
+            """{"name": "probe", "language": "python", "capabilities": {"store": ["*"], "health": true}, "sandbox": {}}""");
+    }
+
+    [Fact]
+    public async Task Schedules_follow_the_clock_across_a_failover_and_their_failure_fails_the_call()
+    {
+        await using var cluster = await Cluster.StartAsync(_folder);
+        Assert.Null(await cluster.MetricAsync("runs_total", ("kind", "tick")));
+
+        await cluster.AdvanceAsync("25m");
+        Assert.Equal(2, await cluster.MetricAsync("runs_total", ("kind", "tick")));
+        Assert.NotNull((await cluster.JsonAsync("health"))["checks"]!["PROBE"]);
+        Assert.Contains("PROBE", $"{await cluster.GetAsync("health")}", StringComparison.Ordinal);
+
+        await cluster.SetDocumentAsync("df", new JsonObject { ["made"] = "up" });
+        await cluster.FailoverAsync();
+        await cluster.AdvanceAsync("5m");
+        Assert.Equal("y", $"{(await cluster.JsonAsync("mgr stat"))["active_name"]}");
+        Assert.Equal("up", $"{(await cluster.GetAsync("df"))["made"]}");
+        await cluster.FailoverAsync();
+        await cluster.CephAsync("module reload probe");
+        await cluster.AdvanceAsync("10m");
+        Assert.Equal("00:10 00:20 00:30 00:40 ", await cluster.CephAsync("config-key get mgr/probe/times"));
+
+        await FailsAsync(cluster.CephAsync("peek"), "the sandbox does not allow");
+        await FailsAsync(cluster.CephAsync("osd nonsense"), "invalid command");
+        await FailsAsync(cluster.AdvanceAsync("soon"), "is not a duration");
+        await FailsAsync(cluster.FailOsdAsync(9), "osd.9 does not exist");
+        await FailsAsync(cluster.RequestAsync("GET", "/nothing"), "has no route");
+        Assert.Equal((200, "[7]"), await cluster.RequestAsync("POST", "/echo", new JsonArray(7)));
+        await cluster.CephAsync("config-key set mgr/probe/severity", input: "HEALTH_WARN");
+        await FailsAsync(cluster.AdvanceAsync("1h"), "is not one of warning, error");
+    }
+
+    [Fact]
+    public async Task Data_moves_only_when_the_test_finishes_the_backfill()
+    {
+        await using var cluster = await Cluster.StartAsync(_folder, new() { Osds = 24, Pgs = 256 });
+        async Task<string> StatesAsync() =>
+            string.Join(' ', (await cluster.GetAsync("pg_summary"))["all"]!.AsObject().Select(static state => state.Key));
+
+        await cluster.FailOsdAsync(3);
+        Assert.Contains("degraded", await StatesAsync(), StringComparison.Ordinal);
+        await cluster.StartOsdAsync(3);
+        await cluster.CephAsync("osd out 5");
+        Assert.NotEmpty((await cluster.GetAsync("osd_map"))["pg_temp"]!.AsArray());
+        await cluster.CephAsync("osd set nobackfill");
+        await cluster.FinishBackfillAsync();
+        Assert.Contains("backfill_wait", await StatesAsync(), StringComparison.Ordinal);
+
+        await cluster.CephAsync("osd unset nobackfill");
+        await cluster.FinishBackfillAsync();
+        Assert.Equal("active+clean", await StatesAsync());
+        Assert.Empty((await cluster.GetAsync("osd_map"))["pg_temp"]!.AsArray());
+    }
+
+    [Fact]
+    public async Task A_cluster_starts_from_a_snapshot()
+    {
+        var snapshot = RepositoryFolder.File("tests/assets/snapshots/format-1.snapshot");
+        await using var cluster = await Cluster.StartAsync(_folder, new() { Snapshot = snapshot });
+
+        await cluster.AdvanceAsync("10m");
+
+        Assert.Equal(1, await cluster.MetricAsync("runs_total", ("kind", "tick")));
+        var pools = MgrPlatform.Snapshots.SnapshotReader.Read(snapshot).OsdMap.Client.Pools;
+        Assert.Equal(pools.Count, (await cluster.JsonAsync("osd pool ls")).AsArray().Count);
+    }
+
+    [Fact]
+    public async Task A_module_that_does_not_load_fails_the_start()
+    {
+        await File.WriteAllTextAsync(Path.Combine(_folder, "module.py"), "def broken(:", TestContext.Current.CancellationToken);
+
+        await FailsAsync(Cluster.StartAsync(_folder), "SyntaxError");
+    }
+
+    private static async Task FailsAsync(Task call, string message) =>
+        Assert.Contains(message, (await Assert.ThrowsAsync<ClusterException>(() => call)).Message, StringComparison.Ordinal);
+}
