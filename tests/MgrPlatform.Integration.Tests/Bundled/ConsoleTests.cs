@@ -10,9 +10,11 @@ public sealed class ConsoleTests
 {
     private const string MainFile = "console.test.mjs";
 
-    public static TheoryData<string> PageFiles => new(
-        new DirectoryInfo(RepositoryFolder.File("console/test")).GetFiles("*.test.mjs").Select(static file => file.Name)
-            .Where(static name => name != MainFile));
+    public static TheoryData<string> PageFiles =>
+    [
+        .. new DirectoryInfo(RepositoryFolder.File("console/test")).GetFiles("*.test.mjs").Select(static file => file.Name)
+            .Where(static name => name != MainFile),
+    ];
 
     [Fact]
     public Task A_newcomer_works_with_the_console() => RunAsync(MainFile);
