@@ -124,6 +124,9 @@ public sealed class ConformanceModule : MgrModule
         return JsonSerializer.Serialize(table is null ? result : table.Values.ToArray());
     }
 
+    [ModuleCommand("conformance placement", Permission = "r", Description = "Use the placement model")]
+    public Task<string> PlacementAsync(CancellationToken cancellationToken) => PlacementReport.CreateAsync(Host, cancellationToken);
+
     [ModuleCommand("conformance log", Permission = "r", Description = "Write one line of each level")]
     public void WriteLog()
     {

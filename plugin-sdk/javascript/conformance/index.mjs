@@ -1,5 +1,6 @@
 // What plugin-sdk/protocol/transcripts/README.md asks of the conformance module, in JavaScript.
 import { CommandError, JobStep, RouteResponse, Table, defineModule } from 'mgrp';
+import { placementReport } from './placement-report.mjs';
 
 const NONE = '(none)';
 const seen = [];
@@ -146,6 +147,10 @@ export default defineModule({
     'conformance call name=python,type=CephString name=javascript,type=CephString name=dotnet,type=CephString': {
       desc: 'Call the SDK', perm: 'rw',
       handler: async ({ javascript }, mgr) => JSON.stringify(await new Function('mgr', `return ${javascript}`)(mgr) ?? null),
+    },
+    'conformance placement': {
+      desc: 'Use the placement model', perm: 'r',
+      handler: async (args, mgr) => placementReport(await mgr.placementModel()),
     },
     'conformance log': {
       desc: 'Write one line of each level', perm: 'r',

@@ -8,6 +8,8 @@ from mgr_module import CLICommand, CLIReadCommand, HandleCommandResult, MgrModul
 from mgrp import Column, Counter, Gauge, Histogram, Request, Response, ScheduleRun, Table, call_route, cron, every, route
 from mgrp import Job, JobStep, job, list_jobs, start_job
 
+from .placement_report import placement_report
+
 NONE = "(none)"
 
 
@@ -113,6 +115,11 @@ class Module(MgrModule):
     def call(self, python: str, javascript: str, dotnet: str) -> HandleCommandResult:
         """Call the SDK"""
         return HandleCommandResult(0, json.dumps(eval(python, {"self": self, "OSDMap": OSDMap})), "")
+
+    @CLIReadCommand("conformance placement")
+    def placement(self) -> HandleCommandResult:
+        """Use the placement model"""
+        return HandleCommandResult(0, json.dumps(placement_report()), "")
 
     @CLIReadCommand("conformance log")
     def write_log(self) -> HandleCommandResult:

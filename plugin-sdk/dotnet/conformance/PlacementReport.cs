@@ -1,0 +1,43 @@
+using System.Text.Json;
+using MgrPlatform.PluginSdk.Placement;
+
+namespace MgrPlatform.PluginSdk.Conformance;
+
+/// <summary>The output of <c>conformance placement</c>.</summary>
+internal static class PlacementReport
+{
+    public static async Task<string> CreateAsync(ModuleHost host, CancellationToken cancellationToken)
+    {
+        var model = await host.GetPlacementModelAsync(cancellationToken);
+        var (osd, bucket, pool, pg) = (model.Osds[0], model.Buckets["a"], model.Pools["ec"], model.Pgs[1]);
+        var change = new PlacementChange
+        {
+            Out = [7],
+            Reweights = new Dictionary<int, double> { [3] = 0.5 },
+            Rules = new Dictionary<string, string> { ["ec"] = "two" },
+            Mapped = new Dictionary<string, IReadOnlyList<int>> { [pg.Id] = pg.Crush },
+        };
+        var result = await model.WhatIfAsync(change, cancellationToken);
+        object?[] move = [result.Moves[0].Pg, Id(result.Moves[0].Source), Id(result.Moves[0].Target), result.Moves[0].Bytes];
+        return JsonSerializer.Serialize(new Dictionary<string, object?[]>
+        {
+            ["model"] = [model.Epoch, model.IsComplete],
+            ["osd"] =
+            [
+                osd.IsUp, osd.IsIn, osd.Reweight, osd.CrushWeight, osd.DeviceClass, osd.Location["host"], osd.Size, osd.Used, osd.Projected,
+            ],
+            ["bucket"] = [bucket.Type, bucket.CrushWeight, bucket.Osds],
+            ["pool"] = [pool.Id, pool.Size, pool.MinSize, pool.DataShards, pool.IsErasure, pool.Rule, model.Pools["other"].Unsupported],
+            ["pg"] = [pg.Id, pg.State, pg.ShardBytes, pg.Crush.Select(Id), pg.Up.Select(Id), pg.Acting.Select(Id), pg.IsMoving],
+            ["targets"] = [.. model.Pgs.Select(static each => each.Mapped.Select((_, position) => each.Targets(position)))],
+            ["planned"] = [model.Pgs[0].CanMove(1, 1), model.Pgs[0].CanMove(1, 1, [3, 2, 4, 5])],
+            ["result"] =
+            [
+                move, result.MovedBytes, result.Projected[0], result.Mapped["1.0"].Select(Id),
+                result.DroppedUpmaps["1.1"], result.Refused["1.2"], result.Commands,
+            ],
+        });
+    }
+
+    private static int? Id(int osd) => osd == PlacementModel.NoOsd ? null : osd;
+}

@@ -1,0 +1,23 @@
+/**
+ * The output of `conformance placement`.
+ * @param {import('../types/placement.js').PlacementModel} model
+ */
+export async function placementReport(model) {
+  const [osd, bucket, pg] = [model.osds.get(0), model.buckets.get('a'), model.pgs[1]];
+  const { pool } = pg;
+  const result = await model.whatIf({ out: [7], reweights: { 3: 0.5 }, rules: { ec: 'two' }, mapped: new Map([[pg.id, pg.crush]]) });
+  const [move] = result.moves;
+  return JSON.stringify({
+    model: [model.epoch, model.isComplete],
+    osd: osd && [osd.isUp, osd.isIn, osd.reweight, osd.crushWeight, osd.deviceClass, osd.location.host, osd.size, osd.used, osd.projected],
+    bucket: bucket && [bucket.type, bucket.crushWeight, bucket.osds],
+    pool: [pool.id, pool.size, pool.minSize, pool.dataShards, pool.isErasure, pool.rule, model.pools.get('other')?.unsupported],
+    pg: [pg.id, pg.state, pg.shardBytes, pg.crush, pg.up, pg.acting, pg.isMoving],
+    targets: model.pgs.map((each) => each.mapped.map((_, position) => each.targets(position))),
+    planned: [model.pgs[0].canMove(1, 1), model.pgs[0].canMove(1, 1, [3, 2, 4, 5])],
+    result: [
+      [move.pg, move.source, move.target, move.bytes], result.movedBytes, result.projected.get(0), result.mapped.get('1.0'),
+      result.droppedUpmaps.get('1.1'), result.refused.get('1.2'), result.commands,
+    ],
+  });
+}

@@ -1,0 +1,24 @@
+"""The output of `conformance placement`."""
+
+from typing import Any, Dict
+
+from mgrp import placement_model
+
+
+def placement_report() -> Dict[str, Any]:
+    model = placement_model()
+    osd, bucket, pool, pg = model.osds[0], model.buckets["a"], model.pools["ec"], model.pgs[1]
+    result = model.what_if(out=[7], reweights={3: 0.5}, rules={"ec": "two"}, mapped={pg.id: pg.crush})
+    move = result.moves[0]
+    return {
+        "model": [model.epoch, model.is_complete],
+        "osd": [osd.is_up, osd.is_in, osd.reweight, osd.crush_weight, osd.device_class, osd.location["host"],
+                osd.size, osd.used, osd.projected],
+        "bucket": [bucket.type, bucket.crush_weight, bucket.osds],
+        "pool": [pool.id, pool.size, pool.min_size, pool.data_shards, pool.is_erasure, pool.rule, model.pools["other"].unsupported],
+        "pg": [pg.id, pg.state, pg.shard_bytes, pg.crush, pg.up, pg.acting, pg.is_moving],
+        "targets": [[each.targets(position) for position in range(each.pool.size)] for each in model.pgs],
+        "planned": [model.pgs[0].can_move(1, 1), model.pgs[0].can_move(1, 1, [3, 2, 4, 5])],
+        "result": [[move.pg, move.source, move.target, move.bytes], result.moved_bytes, result.projected[0], result.mapped["1.0"],
+                   result.dropped_upmaps["1.1"], result.refused["1.2"], result.commands],
+    }
