@@ -30,7 +30,9 @@ public sealed class SidecarHost : IAsyncDisposable
         _commands = new SidecarCommands(source, settings);
         _backend = new ManagerBackend(source.Identity, source.View.State, source.View.Daemons, _commands, TimeProvider.System)
         {
-            ActiveCheck = _ => Task.FromResult(options.StoreDirectory is null ? null : (uint?)settings.Term),
+            ActiveCheck = _ => options.StoreDirectory is null
+                ? throw new CommandException(Errno.NotSupported, "'mgrp run' exits after one command; use 'mgrp sidecar' or the manager")
+                : Task.FromResult<uint?>(settings.Term),
             KeySender = settings,
             Preparation = PrepareAsync,
             PerfQueries = null,
