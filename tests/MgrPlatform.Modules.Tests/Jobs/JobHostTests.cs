@@ -1,3 +1,4 @@
+using System.Text;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Jobs;
 using MgrPlatform.Modules.Lifecycle;
@@ -149,6 +150,23 @@ public sealed class JobHostTests
         Assert.True((await host.RunAsync("module purge walker --yes-i-really-mean-it")).IsSuccess);
         Assert.Empty(host.Backend.Store.Below(JobStore.Prefix));
         Assert.Equal("[]", (await host.RunAsync("module job ls --format json")).OutputText.Trim());
+    }
+
+    [Fact]
+    public async Task A_job_is_in_the_metrics_and_in_Cephs_progress_module_until_it_ends()
+    {
+        await using var host = await WalkerHost.StartWithJobAsync();
+        string Metrics() => Encoding.UTF8.GetString(host.Test.Host.FindDocument("module_metrics")!.Json.Span);
+        Task UntilEventAsync(string text) => host.Backend.UntilAsync(
+            backend => backend.Store.GetValueOrDefault("mgr/progress/walker/walk/a/1") == text, text, Eventually.Limit);
+
+        host.Backend.Enable("progress");
+        await UntilEventAsync("Walking 0.25");
+        Assert.Matches("""job_status.*\["walk/a","running"],"value":1}.*job_progress.*\["walk/a"],"value":0.25}""", Metrics());
+
+        await host.ChangeAsync("cancel");
+        await UntilEventAsync("cancelled");
+        await Eventually.SeeAsync(Metrics, static metrics => metrics == "{}", "the metrics are gone", Token);
     }
 
     [Fact]

@@ -49,6 +49,15 @@ internal sealed class WalkerHost(TestModuleHost test) : IAsyncDisposable
                 self.mon_command({"prefix": "osd set", "key": "undo%d" % job.state})
         """;
 
+    /// <summary>A fake of Ceph's module, which stores the last call.</summary>
+    private const string ProgressSource = """
+        from mgr_module import MgrModule
+
+        class Module(MgrModule):
+            def update(self, ev_id, ev_msg, ev_progress): self.set_store(ev_id, "%s %s" % (ev_msg, ev_progress))
+            def fail(self, ev_id, message): self.set_store(ev_id, message)
+        """;
+
     public TestModuleHost Test => test;
 
     public MemoryBackend Backend => test.Backend;
@@ -65,6 +74,8 @@ internal sealed class WalkerHost(TestModuleHost test) : IAsyncDisposable
             {
                 TestModuleHost.WriteFile(plugins, "walker", "module.py", Source);
                 TestModuleHost.WriteFile(plugins, "walker", "plugin.json", Manifest);
+                TestModuleHost.WriteFile(plugins, "progress", "module.py", ProgressSource);
+                TestModuleHost.WriteFile(plugins, "progress", "__init__.py", "from .module import Module");
                 backend.Enable("walker");
                 prepare?.Invoke(backend);
             },
