@@ -153,6 +153,21 @@ public sealed class PlacementModelTests
         Assert.Equal(osds, placement.FindPage(RackMap.ByHost, 0, Pair("1.0", osds[0], neighbor))!.Pgs[0].Up);
     }
 
+    [Fact]
+    public void As_in_Ceph_an_upmap_is_invalid_with_a_missing_shard_or_an_OSD_of_another_take()
+    {
+        var tree = CrushIndex.Of(_map.Client.Crush);
+        int[] racks = [tree.Find("r0")!.Value, tree.Find("r1")!.Value];
+        int[] osds = [.. racks.Select(rack => tree.DevicesBelow(rack).Min())];
+        var steps = racks.SelectMany<int, CrushStep>(static rack =>
+            [new(CrushOperation.Take, rack, 0), new(CrushOperation.ChooseLeafFirst, 1, 1), new(CrushOperation.Emit, 0, 0)]);
+        var reach = CrushReach.Of(tree.Map with { Rules = [tree.Map.Rules[0]! with { Steps = [.. steps] }] }, 0);
+
+        Assert.Null(reach.FindFault(osds, 2));
+        Assert.Equal($"osd.{osds[1]} is not in r0, which the rule takes for its position", reach.FindFault([osds[1], osds[0]], 2));
+        Assert.Equal("CRUSH finds no OSD for one of the shards", reach.FindFault([osds[0], CrushMapper.NoDevice], 2));
+    }
+
     private static PlacementChange Wanted(PlacementPg pg, int[] osds) =>
         new() { Mapped = new Dictionary<string, IReadOnlyList<int>> { [pg.Id] = osds } };
 

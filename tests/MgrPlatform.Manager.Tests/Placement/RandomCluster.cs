@@ -44,9 +44,12 @@ internal sealed class RandomCluster(Random random, Func<string, byte[], Task<Com
             string[] ids = [$"{id}"];
             string[] args = ["root=default", $"rack=r{host % 3}", $"host=h{host}"];
             await RunAsync(new { prefix = "osd create" });
+
+            // This clears the state "new". ceph-mon 16.2 aborts in its health check if no OSD is up and only some are new.
+            await RunAsync(new { prefix = "osd out", ids });
+            await RunAsync(new { prefix = "osd in", ids });
             await RunAsync(new { prefix = "osd crush add", id, weight = random.Next(1, 4) + 0.5, args });
             await RunAsync(new { prefix = "osd crush set-device-class", @class = id % 3 == 0 ? "ssd" : "hdd", ids });
-            await RunAsync(new { prefix = "osd in", ids });
         }
 
         await AddRulesAsync();

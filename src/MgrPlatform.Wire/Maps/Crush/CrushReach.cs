@@ -11,6 +11,7 @@ public sealed class CrushReach
     private readonly CrushMap _map;
     private readonly CrushStep[] _steps;
     private readonly HashSet<int> _weighted = [];
+    private readonly List<Take> _takes = [];
 
     // By device, the buckets on the way to it from each of the rule's roots.
     private readonly Dictionary<int, CrushBucket[]> _paths = [];
@@ -24,6 +25,25 @@ public sealed class CrushReach
         {
             Descend(root, [], hasWeight: true);
         }
+
+        Take? open = null;
+        foreach (var step in rule.Steps)
+        {
+            switch (step.Operation)
+            {
+                case CrushOperation.Take:
+                    open = new Take(step.First, [.. CrushIndex.Of(map).DevicesBelow(step.First)], []);
+                    break;
+                case CrushOperation.ChooseFirst or CrushOperation.ChooseIndependent
+                    or CrushOperation.ChooseLeafFirst or CrushOperation.ChooseLeafIndependent or CrushOperation.ChooseMsr:
+                    open?.Counts.Add(step.First);
+                    break;
+                case CrushOperation.Emit when open is not null:
+                    _takes.Add(open);
+                    open = null;
+                    break;
+            }
+        }
     }
 
     /// <summary>Built once for each rule of a <see cref="CrushMap"/> instance. The rule must exist and lead to no loop.</summary>
@@ -36,7 +56,12 @@ public sealed class CrushReach
     {
         foreach (var device in devices)
         {
-            if (device != CrushMapper.NoDevice && !_weighted.Contains(device))
+            if (device == CrushMapper.NoDevice)
+            {
+                return "CRUSH finds no OSD for one of the shards";
+            }
+
+            if (!_weighted.Contains(device))
             {
                 return $"osd.{device} is outside the root of the pool's CRUSH rule, or has weight 0 there";
             }
@@ -54,6 +79,31 @@ public sealed class CrushReach
                     return $"they are in {buckets} buckets of type {_map.TypeNames.GetValueOrDefault(step.Second)}, more than the "
                         + "pool's CRUSH rule chooses";
             }
+        }
+
+        return _takes.Count > 1 ? FindWrongTake(devices, size) : null;
+    }
+
+    /// <summary>Each take fills its own positions, such as one on SSDs and the others on HDDs.</summary>
+    private string? FindWrongTake(ReadOnlySpan<int> devices, int size)
+    {
+        foreach (var take in _takes)
+        {
+            var count = Math.Min(1, devices.Length);
+            foreach (var wanted in take.Counts)
+            {
+                count = Math.Min(count * Math.Clamp(wanted > 0 ? wanted : wanted + size, 0, size), devices.Length);
+            }
+
+            foreach (var device in devices[..count])
+            {
+                if (!take.Devices.Contains(device))
+                {
+                    return $"osd.{device} is not in {_map.ItemNames.GetValueOrDefault(take.Root)}, which the rule takes for its position";
+                }
+            }
+
+            devices = devices[count..];
         }
 
         return null;
@@ -136,4 +186,7 @@ public sealed class CrushReach
             }
         }
     }
+
+    /// <param name="Counts">The number that each of its choose steps asks for.</param>
+    private sealed record Take(int Root, HashSet<int> Devices, List<int> Counts);
 }
