@@ -69,7 +69,7 @@ function allows({ first, count, maxShards, maxBuckets, bucketOf }, mapped, posit
       sharing += bucketOf[other] === bucketOf[osd] ? 1 : 0;
     }
   }
-  return sharing > 0 ? sharing < maxShards : buckets.size < maxBuckets;
+  return sharing > 0 ? sharing < maxShards : buckets.size < maxBuckets || !buckets.has(bucketOf[Number(mapped[position])]);
 }
 
 /**

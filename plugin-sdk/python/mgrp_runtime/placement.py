@@ -45,11 +45,12 @@ class PlacementLimit:
 
     def _filter(self, mapped: Sequence[Optional[int]], position: int, osds: List[int]) -> List[int]:
         end = self.first + self.count
-        if not self.first <= position < end:
+        source = mapped[position]
+        if source is None or not self.first <= position < end:
             return osds
-        others = [self.bucket_of[osd] for osd in mapped[self.first:end] if osd is not None and osd != mapped[position]]
+        others = [self.bucket_of[osd] for osd in mapped[self.first:end] if osd is not None and osd != source]
         has_room = {bucket: others.count(bucket) < self.max_shards for bucket in others}
-        may_add_bucket = len(has_room) < self.max_buckets
+        may_add_bucket = len(has_room) < self.max_buckets or self.bucket_of[source] not in has_room
         has_room[0] = True
         return [osd for osd in osds if has_room.get(self.bucket_of[osd], may_add_bucket)]
 

@@ -72,7 +72,7 @@ internal sealed class CompiledRule
     }
 
     /// <summary>Why a shard may not move to the OSD that it has in <paramref name="osds"/>; null if it may.</summary>
-    public string? FindFault(int[] osds, int position)
+    public string? FindFault(int[] before, int[] osds, int position)
     {
         var osd = osds[position];
         if (!_map.IsUp(osd) || !_map.IsIn(osd))
@@ -85,7 +85,7 @@ internal sealed class CompiledRule
             return fault;
         }
 
-        return Limits.Find(limit => !limit.Allows(osds, position)) is { } broken
+        return Limits.Find(limit => !limit.Allows(before, osds, position)) is { } broken
             ? $"CRUSH rule '{Name}' allows no further shard in {broken.Type} {_crush.ItemNames.GetValueOrDefault(broken.BucketOf[osd])}"
             : null;
     }

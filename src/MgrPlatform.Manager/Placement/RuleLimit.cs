@@ -6,7 +6,7 @@ namespace MgrPlatform.Manager.Placement;
 internal sealed record RuleLimit(string Type, int First, int Count, int MaxShards, int MaxBuckets, int[] BucketOf)
 {
     /// <summary>Whether the OSD at a position fits with the PG's other OSDs. Each SDK evaluates limits in the same way.</summary>
-    public bool Allows(int[] osds, int position)
+    public bool Allows(int[] before, int[] osds, int position)
     {
         var bucket = BucketOf[osds[position]];
         if (position < First || position >= First + Count || bucket == 0)
@@ -14,11 +14,11 @@ internal sealed record RuleLimit(string Type, int First, int Count, int MaxShard
             return true;
         }
 
-        var others = osds.Skip(First).Take(Count)
-            .Where(osd => osd != osds[position] && osd != Shards.NoOsd)
-            .Select(osd => BucketOf[osd])
-            .ToList();
-        var sharing = others.Count(other => other == bucket);
-        return sharing > 0 ? sharing < MaxShards : others.Distinct().Count() < MaxBuckets;
+        // Earlier upmaps may have spread the PG over too many buckets. It may still move if that gets no worse.
+        return Buckets(osds).Count(other => other == bucket) <= MaxShards
+            && Buckets(osds).Distinct().Count() <= Math.Max(MaxBuckets, Buckets(before).Distinct().Count());
     }
+
+    private IEnumerable<int> Buckets(int[] osds) =>
+        osds.Skip(First).Take(Count).Where(static osd => osd != Shards.NoOsd).Select(osd => BucketOf[osd]);
 }

@@ -174,7 +174,7 @@ internal sealed class WhatIf
         return Enumerable.Range(0, wanted.Length)
             .Where(position => wanted[position] != mapped[position])
             .Select(position => moves.Any(move => move.Target == wanted[position])
-                ? rule.FindFault(wanted, position)
+                ? rule.FindFault(mapped, wanted, position)
                 : rule.FindReachFault(position, wanted[position]))
             .FirstOrDefault(static fault => fault is not null);
     }

@@ -61,6 +61,6 @@ public sealed class PlacementLimit
             }
         }
 
-        return sharing > 0 ? sharing < MaxShards : distinct < MaxBuckets;
+        return sharing > 0 ? sharing < MaxShards : distinct < MaxBuckets || !buckets[..distinct].Contains(_bucketOf[mapped[position]]);
     }
 }
