@@ -4,7 +4,7 @@ import errno
 from typing import Any
 
 from mgr_module import CLIReadCommand, CLIWriteCommand, HandleCommandResult, MgrModule, Option
-from mgrp import Column, Job, JobStep, Table, job, placement_model, start_job
+from mgrp import Column, Job, JobStep, Table, job, list_jobs, placement_model, start_job
 
 MAX_USAGE = 0.85
 
@@ -26,6 +26,8 @@ class Module(MgrModule):
         bucket = placement_model().buckets.get(host)
         if bucket is None or bucket.type != "host":
             return HandleCommandResult(-errno.ENOENT, "", f"there is no host '{host}'; see 'ceph drain hosts'")
+        if not all(other.finished for other in list_jobs()):  # Two drains would fill each other's hosts.
+            return HandleCommandResult(-errno.EBUSY, "", "a drain is in progress; see 'ceph module job ls'")
         start_job("drain", key=host, title=f"Draining {host}", state={"total": 0})
         return HandleCommandResult(0, "", f"draining {host}; see 'ceph module job ls'")
 

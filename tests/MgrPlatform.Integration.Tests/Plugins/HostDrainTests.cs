@@ -28,6 +28,7 @@ public sealed class HostDrainTests
         Assert.Equal(-Errno.NotFound, (await cluster.SayAsync("drain start nowhere")).Code);
         await cluster.AskAsync("osd set nobackfill");
         await cluster.AskAsync($"drain start {Host}");
+        Assert.Equal(-Errno.Busy, (await cluster.SayAsync("drain start node-002")).Code);
         var first = await UntilJobAsync(cluster, static job => job["progress"] is not null);
         await cluster.UntilTextAsync("status", $"Draining {Host}");
 
