@@ -12,6 +12,7 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
         "Type any cluster command here, or one of these. Ctrl-C stops the cluster.\n"
         + "  stop osd.2, start osd.2       stop or start a daemon (also mgr.y, mon.a ...)\n"
         + "  stop host NAME                stop or start the daemons of a host (also rack ...)\n"
+        + "  failover                      make a standby manager active\n"
         + "  latency osd.2 250             make an OSD report a latency, in ms\n"
         + "  counter osd.0 osd.op_w 500    set a perf counter\n"
         + "  hold, play                    pause or resume the simulated counters and traffic\n"
@@ -108,6 +109,9 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
                 var isHeld = cluster.Storage.Playback.IsHeld = words[0] == "hold";
                 terminal.Print(LogLevel.Information, $"counters and traffic {(isHeld ? "paused" : "resumed")}");
                 break;
+            case ["failover"]:
+                terminal.Print(LogLevel.Information, $"{await DevFailover.RunAsync(cluster, cancellationToken)} is active");
+                break;
             case ["help"]:
                 terminal.Print(HelpFor(cluster));
                 break;
@@ -124,7 +128,8 @@ internal sealed class DevConsole(LocalCluster cluster, DevTerminal terminal)
 
     // Other modules may have the same words as the prompt too, but for those that stop and start daemons.
     private bool IsOfModule(string word) => cluster.Managers.Active?.Commands.Entries.Any(entry => entry.Signature.Words[0] == word
-        && (entry.Owner == Module || word is "latency" or "hold" or "play" or "document" or "counter" or "fill" or "backfill")) == true;
+        && (entry.Owner == Module
+            || word is "failover" or "latency" or "hold" or "play" or "document" or "counter" or "fill" or "backfill")) == true;
 
     private IDaemonGroup GroupOf(string name)
     {

@@ -34,6 +34,9 @@ internal sealed record DevOptions(
     /// <summary>Bytes per second for each OSD of a replica; null for the speed of the last run, or the default.</summary>
     public double? BackfillSpeed { get; init; }
 
+    /// <summary>The bundled modules that a new cluster enables.</summary>
+    public ImmutableArray<string> BundledModules { get; init; } = ["fsstatus", "rest", "webhook"];
+
     /// <summary>False where one plugin is tried alone.</summary>
     public bool HasBundledModules { get; init; } = true;
 

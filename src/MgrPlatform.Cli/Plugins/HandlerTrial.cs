@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using MgrPlatform.Cli.Plugins.Testing;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Catalog;
@@ -11,7 +12,7 @@ namespace MgrPlatform.Cli.Plugins;
 
 /// <summary>Runs each handler of a module that needs no input once, in observe mode and without the network.</summary>
 /// <param name="warnings">Receives the host's warnings about the module, which include the tracebacks.</param>
-internal sealed class HandlerTrial(ModuleHost host, Plugin plugin, OfflineMode offline, ConcurrentQueue<string> warnings)
+internal sealed partial class HandlerTrial(ModuleHost host, Plugin plugin, OfflineMode offline, ConcurrentQueue<string> warnings)
 {
     private static readonly TimeSpan HandlerTimeout = TimeSpan.FromSeconds(25);
 
@@ -75,19 +76,22 @@ internal sealed class HandlerTrial(ModuleHost host, Plugin plugin, OfflineMode o
         cancellationToken.ThrowIfCancellationRequested();
 
         var after = Status;
+
+        // As in Ceph, a command's exception arrives as an ordinary error, with the stack trace as its message.
+        var hasThrown = after.LastErrorTime != before.LastErrorTime || (!result.IsSuccess && StackTrace().IsMatch(result.Status));
         var isDenied = after.Denied > before.Denied;
         if (!isDenied && timeout.IsCancellationRequested)
         {
             Print("note", $"{handler.Name} did not finish within {HandlerTimeout.TotalSeconds:0} s");
         }
-        else if (!isDenied && after.LastErrorTime == before.LastErrorTime)
+        else if (!isDenied && !hasThrown)
         {
             // An error that the module returns on purpose, such as "not configured", is no fault.
             Print(result.IsSuccess ? "ran" : "note", result.IsSuccess ? handler.Name : $"{handler.Name} returned: {result.Status}");
         }
         else if (!isDenied && offline.Denials > denials)
         {
-            Print("note", $"{handler.Name} needs access that this check withholds: {after.LastError}");
+            Print("note", $"{handler.Name} needs access that this check withholds, such as the network");
         }
         else
         {
@@ -157,6 +161,9 @@ internal sealed class HandlerTrial(ModuleHost host, Plugin plugin, OfflineMode o
             return CommandResult.Failure(error.Errno, error.Message);
         }
     }
+
+    [GeneratedRegex(@"^(Traceback \(most recent call last\)| +at \S)", RegexOptions.Multiline)]
+    private static partial Regex StackTrace();
 
     /// <param name="Skip">Why it is not run, or null.</param>
     private sealed record Handler(string Name, string? Skip, Func<CancellationToken, Task<CommandResult>> Run);

@@ -39,6 +39,7 @@ internal static class ModuleDevVerb
                 Monitors = null,
                 Managers = 2,
                 HasBundledModules = true,
+                BundledModules = ["rest"],
                 LogLevel = options.LogLevelOf(parsed),
                 IsHeld = options.IsHeld(parsed),
             };

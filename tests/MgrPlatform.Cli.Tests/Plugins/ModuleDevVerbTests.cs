@@ -32,12 +32,23 @@ public sealed class ModuleDevVerbTests : IDisposable
         Directory.Delete(Path.GetDirectoryName(_folder)!, recursive: true);
     }
 
+    // One test, because the cluster's start takes most of the time.
     [Fact]
-    public async Task A_saved_change_answers_and_a_mistake_is_told_while_the_old_code_goes_on()
+    public async Task An_author_edits_the_module_and_changes_the_cluster_at_the_prompt()
+    {
+        await UntilAsync("console: https://");
+        await UntilAsync("READY");
+        await SaveChangesAsync();
+        await AskAboutUpgradesAsync();
+        await SetCountersAndDocumentsAsync();
+        await SlowAndStopOsdsAsync();
+        await ConverseAsync(("failover", "mgr.y is active"), ("hello Zoe", "Hello, Zoe! 2 of 3"));
+    }
+
+    private async Task SaveChangesAsync()
     {
         var module = Path.Combine(_folder, "module.py");
         var code = await File.ReadAllTextAsync(module, TestContext.Current.CancellationToken);
-        await UntilAsync("READY");
         await _dev.StandardInput.WriteLineAsync("hello Ada".AsMemory(), TestContext.Current.CancellationToken);
         await UntilAsync("Hello, Ada!");
 
@@ -51,15 +62,15 @@ public sealed class ModuleDevVerbTests : IDisposable
         await UntilAsync("module hello: not reloaded: SyntaxError");
         await _dev.StandardInput.WriteLineAsync("hello Eve".AsMemory(), TestContext.Current.CancellationToken);
         await UntilAsync("Hello again, Eve!");
+        await File.WriteAllTextAsync(module, code, TestContext.Current.CancellationToken);
+        await UntilAsync("module hello: reloaded");
     }
 
-    [Fact]
-    public Task Its_cluster_is_a_real_one_whose_osds_can_be_slowed_and_stopped() => ConverseAsync(
+    private Task SlowAndStopOsdsAsync() => ConverseAsync(
         ("osd map fsdata x", "acting (["), ("latency osd.2 slow", "is not a latency"), ("latency mds.m 1", "is not a running OSD"),
         ("latency osd.2 250", "a latency of 250 ms"), ("hold", "paused"), ("stop osd.2", "is stopped"), ("osd stat", "2 up"));
 
-    [Fact]
-    public async Task Figures_and_documents_can_be_told()
+    private async Task SetCountersAndDocumentsAsync()
     {
         var file = Path.Combine(_folder, "..", "df.json");
         await File.WriteAllTextAsync(file, "{\"made\": \"up\",}\r\n", Encoding.Unicode, TestContext.Current.CancellationToken);
@@ -72,14 +83,12 @@ public sealed class ModuleDevVerbTests : IDisposable
             ("document module_metrics", "\"made\": \"up\""));
     }
 
-    [Fact]
-    public Task An_osd_is_named_for_an_upgrade_if_it_has_another_version() => ConverseAsync(
+    private Task AskAboutUpgradesAsync() => ConverseAsync(
         ("osd ok-to-upgrade osd.1 16.2.15", "\"all_osds_upgraded\":true"),
         ("osd ok-to-upgrade osd.1 18.2.7", "\"osds_ok_to_upgrade\":[1]"));
 
     private async Task ConverseAsync(params (string Line, string Answer)[] turns)
     {
-        await UntilAsync("READY");
         foreach (var (line, answer) in turns)
         {
             await _dev.StandardInput.WriteLineAsync(line.AsMemory(), TestContext.Current.CancellationToken);

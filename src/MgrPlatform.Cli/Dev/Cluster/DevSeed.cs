@@ -10,17 +10,16 @@ internal sealed class DevSeed(DevAdmin admin)
 {
     private const string Filesystem = "cephfs";
     private const string Profile = "k2";
-    private static readonly string[] Modules = ["fsstatus", "rest", "webhook"];
 
     /// <summary>The bundled modules, before a manager is there.</summary>
     /// <exception cref="CommandLineException">The monitors refuse something.</exception>
-    public async Task PlantModulesAsync(CancellationToken cancellationToken)
+    public async Task PlantModulesAsync(IEnumerable<string> modules, CancellationToken cancellationToken)
     {
         await OnceAsync(
             "mgrp/dev/modules",
             async () =>
             {
-                foreach (var module in Modules)
+                foreach (var module in modules)
                 {
                     // Nobody has told the monitors yet which modules there are.
                     await admin.AskAsync($$"""{"prefix":"mgr module enable","module":"{{module}}","force":true}""", cancellationToken);

@@ -126,7 +126,7 @@ internal sealed class LocalCluster(DevOptions options, Action<LogLevel, string> 
     {
         if (options.HasBundledModules)
         {
-            await Admin.StepAsync(new DevSeed(Admin).PlantModulesAsync, cancellationToken);
+            await Admin.StepAsync(token => new DevSeed(Admin).PlantModulesAsync(options.BundledModules, token), cancellationToken);
         }
 
         return await Managers.StartAllAsync(ManagerNames[..options.Managers], cancellationToken);

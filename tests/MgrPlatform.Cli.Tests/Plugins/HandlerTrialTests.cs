@@ -1,0 +1,74 @@
+using System.Net;
+using System.Net.Sockets;
+using MgrPlatform.Cli.Plugins;
+using MgrPlatform.Cli.Scaffold;
+
+namespace MgrPlatform.Cli.Tests.Plugins;
+
+[Trait("tier", "slow")]
+public sealed class HandlerTrialTests
+{
+    [Fact]
+    public Task Check_reports_the_handlers_that_throw_and_keeps_a_sandboxed_module_offline() =>
+        CheckAsync(""" "sandbox": {"network": "*"}, """);
+
+    [Fact]
+    [Trait("matrix", "full")]
+    public Task Check_reports_the_handlers_that_throw_and_keeps_an_unconfined_module_offline() => CheckAsync("");
+
+    private static async Task CheckAsync(string sandbox)
+    {
+        var folder = Path.Combine(Directory.CreateTempSubdirectory("mgrp-").FullName, "probe");
+        PluginScaffold.Write(folder, "python", SdkDirectory.Of("python"));
+        using var pager = new TcpListener(IPAddress.Loopback, 0);
+        pager.Start();
+        var manifest = $$"""
+            {"name": "probe", "language": "python", "capabilities": {"commands": ["osd"]}, {{sandbox}}
+             "pages": [{"title": "Ratio", "sections": [{"command": "ratio", "args": {"by": 0} }]}]}
+            """;
+        var code = $$"""
+            import socket
+            from mgr_module import CLIReadCommand, CLIWriteCommand, MgrModule
+            from mgrp import every, route
+            class Module(MgrModule):
+                @every("1s")
+                def page(self):
+                    socket.create_connection(("127.0.0.1", {{((IPEndPoint)pager.LocalEndpoint).Port}}))
+                @every("1w")
+                def typo(self):
+                    undefined_name
+                @every("1w")
+                def denied(self):
+                    self.mon_command({"prefix": "status"})
+                @every("1w")
+                def change(self):
+                    self.mon_command({"prefix": "osd set", "key": "noout"})
+                    assert "noout" not in self.check_mon_command({"prefix": "osd dump"}).stdout
+                @route("GET", "/status")
+                def status(self):
+                    return {}["missing"]
+                @CLIReadCommand("ratio")
+                def ratio(self, by: int):
+                    return 0, str(1 / by), ""
+                @CLIReadCommand("unset")
+                def unset(self):
+                    return -2, "", "not configured"
+                @CLIWriteCommand("wipe")
+                def wipe(self):
+                    raise AssertionError()
+            """;
+        await File.WriteAllTextAsync(Path.Combine(folder, "plugin.json"), manifest, TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(Path.Combine(folder, "module.py"), code, TestContext.Current.CancellationToken);
+
+        var run = await ToolRun.RunMgrpAsync(folder, "module", "check", folder);
+
+        string[] notes =
+            ["ran      schedule change", "note     schedule page needs access", "unset returned: not configured", "skipped  command wipe"];
+        string[] errors = ["NameError", "schedule denied: denied: send 'status'", "KeyError: 'missing'", "ZeroDivisionError"];
+        Assert.True(run.ExitCode == 1, run.Everything);
+        Assert.All(notes, note => Assert.True(run.Output.Contains(note, StringComparison.Ordinal), run.Everything));
+        Assert.All(errors, error => Assert.True(run.Error.Contains(error, StringComparison.Ordinal), run.Everything));
+        Assert.Equal(errors.Length, run.Error.Split("mgrp: probe: ").Length - 1);
+        Assert.False(pager.Pending());
+    }
+}
