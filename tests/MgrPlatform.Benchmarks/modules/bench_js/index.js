@@ -19,6 +19,12 @@ module.exports = defineModule({
       desc: 'Milliseconds that each read of the OSD map took', perm: 'r',
       handler: ({ count }, mgr) => timed(() => mgr.get('osd_map'), count),
     },
+    'bench js load name=model,type=CephBool': {
+      desc: 'Load the placement model or pg_stats', perm: 'r',
+      async handler({ model }, mgr) {
+        await (model ? mgr.placementModel() : mgr.get('pg_stats'));
+      },
+    },
     'bench js parse name=file,type=CephString name=count,type=CephInt': {
       desc: 'Milliseconds that the JSON parser alone takes for a file', perm: 'r',
       handler: ({ file, count }) => {

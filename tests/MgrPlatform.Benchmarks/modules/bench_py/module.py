@@ -25,6 +25,16 @@ class Module(MgrModule):
         """Milliseconds that each read of the OSD map took"""
         return _timed(lambda: self.get('osd_map'), count)
 
+    @CLIReadCommand('bench py load')
+    def load(self, model: bool) -> HandleCommandResult:
+        """Load the placement model or pg_stats"""
+        from mgrp import placement_model
+        if model:
+            placement_model()
+        else:
+            self.get('pg_stats')
+        return HandleCommandResult()
+
     @CLIReadCommand('bench py parse')
     def parse(self, file: str, count: int) -> HandleCommandResult:
         """Milliseconds that the JSON parser alone takes for a file"""
