@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using MgrPlatform.CephTool.Answers;
 using MgrPlatform.CephTool.Words;
 using MgrPlatform.Client;
@@ -7,6 +8,7 @@ using MgrPlatform.Configuration;
 namespace MgrPlatform.CephTool.Clusters;
 
 /// <summary>Runs <c>ceph</c> command lines on an open connection, and returns their results instead of printing them.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "Disposing the cluster would close the client, which the caller owns.")]
 public sealed class CapturedCommand(ClusterClient client, ConfigSnapshot options)
 {
     private readonly ConnectedCluster _cluster = new(client, options);

@@ -48,7 +48,8 @@ internal static class ReportReader
             FsMap = FsMapJson.Read(report["fsmap"].Required),
             MonMap = MonMapJson.Read(report["monmap"].Required),
             Health = report["health"].Text(""),
-            Metadata = metadata.Where(osd => map.Exists(osd.Key)).ToDictionary(static osd => $"osd.{osd.Key}", osd => FieldsOf(osd.Value)),
+            Metadata = metadata.Where(osd => map.Exists(osd.Key))
+                .ToDictionary(static osd => $"osd.{osd.Key}", static IReadOnlyDictionary<string, string> (osd) => FieldsOf(osd.Value)),
         };
 
         // Before memory is allocated for each PG.
@@ -63,8 +64,8 @@ internal static class ReportReader
         return snapshot with { PgMap = statistics, Omissions = [.. Notes(guessed, CountMismatches(report, map, pgs))] };
     }
 
-    private static IReadOnlyDictionary<string, string> FieldsOf(ReportValue osd) =>
-        new OrderedDictionary<string, string>(osd.Texts().Where(static field => field.Key != "id"));
+    private static OrderedDictionary<string, string> FieldsOf(ReportValue osd) =>
+        new(osd.Texts().Where(static field => field.Key != "id"));
 
     /// <summary>The report's PG count for each OSD is an independent check of the computed placement.</summary>
     private static int CountMismatches(ReportValue report, OsdMap map, List<EstimatedPg> pgs)
