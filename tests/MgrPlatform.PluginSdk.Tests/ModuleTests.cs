@@ -17,7 +17,7 @@ public sealed class ModuleTests
             ("int", 5, 1L, 60L),
             ((string?)options["interval"]["type"], (int)options["interval"]["default"]!,
                 (long)options["interval"]["min"]!, (long)options["interval"]["max"]!));
-        Assert.Equal(("secs", 2.5), ((string?)options["patience"]["type"], (double)options["patience"]["default"]!));
+        Assert.Equal(("secs", 2.5), ((string?)options["wait_timeout"]["type"], (double)options["wait_timeout"]["default"]!));
     }
 
     [Fact]

@@ -87,8 +87,14 @@ public sealed class ClusterKeysTests : IKeySource
         {
             _keys.Replace(KeySnapshot.Of(Enumerable.Range(0, count).Select(static n => KeyValuePair.Create($"mgr/m/{n}", "x"))));
             var before = GC.GetAllocatedBytesForCurrentThread();
-            _keys.Apply([new(Key, "1")]);
-            Assert.Equal([new("", "1")], _keys.Current.Below(Key));
+
+            // Many changes, because a garbage collection or a first call adds a few kilobytes.
+            for (var change = 0; change < 1000; change++)
+            {
+                _keys.Apply([new(Key, $"{change}")]);
+                Assert.Equal([new("", $"{change}")], _keys.Current.Below(Key));
+            }
+
             return GC.GetAllocatedBytesForCurrentThread() - before;
         }
     }
