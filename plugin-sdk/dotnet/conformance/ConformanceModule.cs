@@ -127,6 +127,9 @@ public sealed class ConformanceModule : MgrModule
     [ModuleCommand("conformance placement", Permission = "r", Description = "Use the placement model")]
     public Task<string> PlacementAsync(CancellationToken cancellationToken) => PlacementReport.CreateAsync(Host, cancellationToken);
 
+    [ModuleCommand("conformance now", Permission = "r", Description = "Print the time")]
+    public string Now() => Host.Time.GetUtcNow().ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture);
+
     [ModuleCommand("conformance log", Permission = "r", Description = "Write one line of each level")]
     public void WriteLog()
     {

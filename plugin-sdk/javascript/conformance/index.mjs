@@ -81,6 +81,9 @@ export default defineModule({
     'conformance echo name=text,type=CephString': {
       desc: 'Answer with the text', perm: 'r', handler: ({ text }) => text,
     },
+    'conformance now': {
+      desc: 'Print the time', perm: 'r', handler: (args, mgr) => String(mgr.now().getTime()),
+    },
     'conformance job': {
       desc: 'Start a job and list the jobs',
       async handler(args, mgr) {

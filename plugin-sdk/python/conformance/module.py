@@ -6,7 +6,7 @@ from typing import Any, List, Optional, Union
 
 from mgr_module import CLICommand, CLIReadCommand, HandleCommandResult, MgrModule, NotifyType, Option, OSDMap
 from mgrp import Column, Counter, Gauge, Histogram, Request, Response, ScheduleRun, Table, call_route, cron, every, route
-from mgrp import Job, JobStep, job, list_jobs, start_job
+from mgrp import Job, JobStep, job, list_jobs, now, start_job
 
 from .placement_report import placement_report
 
@@ -120,6 +120,11 @@ class Module(MgrModule):
     def placement(self) -> HandleCommandResult:
         """Use the placement model"""
         return HandleCommandResult(0, json.dumps(placement_report()), "")
+
+    @CLIReadCommand("conformance now")
+    def print_time(self) -> HandleCommandResult:
+        """Print the time"""
+        return HandleCommandResult(0, str(round(now().timestamp() * 1000)), "")
 
     @CLIReadCommand("conformance log")
     def write_log(self) -> HandleCommandResult:
