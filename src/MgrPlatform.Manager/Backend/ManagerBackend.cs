@@ -51,7 +51,7 @@ public sealed class ManagerBackend(
 
     public IPerfQueries? PerfQueries { get; init; } = daemons.Queries;
 
-    public IPlacement Placement { get; } = new ClusterPlacement(state.OsdMaps, () => state.Statistics());
+    public IPlacement Placement { get; } = new ClusterPlacement(state.OsdMaps, () => state.Statistics(), () => state.IsStale());
 
     public ImmutableSortedSet<string> EnabledModules => Volatile.Read(ref _enabled);
 

@@ -11,7 +11,8 @@ namespace MgrPlatform.Manager.Placement;
 
 /// <summary>Maps PGs for modules. All modules share one mapping per epoch, and each is derived from the one used before it.</summary>
 /// <param name="statistics">Called only when a module needs sizes. Without it, they are unknown.</param>
-internal sealed class ClusterPlacement(OsdMapHistory maps, Func<PgMapSnapshot>? statistics = null) : IPlacement
+/// <param name="isStale">While it returns true, no model is complete.</param>
+internal sealed class ClusterPlacement(OsdMapHistory maps, Func<PgMapSnapshot>? statistics = null, Func<bool>? isStale = null) : IPlacement
 {
     // Enough for a module that compares two epochs while another one works on a third.
     private const int KeptMappers = 4;
@@ -64,7 +65,7 @@ internal sealed class ClusterPlacement(OsdMapHistory maps, Func<PgMapSnapshot>? 
     {
         var reported = statistics?.Invoke() ?? PgMapSnapshot.Empty;
         var mapper = MapperOf(epoch) ?? throw new ModuleCallException(-Errno.TryAgain, "the manager has not received an OSD map yet");
-        return new View(mapper, reported);
+        return new View(mapper, reported, isStale?.Invoke() ?? false);
     }
 
     /// <summary>Null before the first map.</summary>
@@ -134,9 +135,9 @@ internal sealed class ClusterPlacement(OsdMapHistory maps, Func<PgMapSnapshot>? 
         $"the manager does not have OSD map epoch {epoch}; it keeps epochs {maps.Oldest?.Epoch} to {maps.Newest?.Epoch}. "
         + "Get the current OSD map and try again");
 
-    private sealed class View(PgMapper mapper, PgMapSnapshot reported) : IPlacementView
+    private sealed class View(PgMapper mapper, PgMapSnapshot reported, bool isStale) : IPlacementView
     {
-        public void WriteModel(Utf8JsonWriter json) => new ModelWriter(json, mapper, reported).Write();
+        public void WriteModel(Utf8JsonWriter json) => new ModelWriter(json, mapper, reported, isStale).Write();
 
         public void WriteWhatIf(Utf8JsonWriter json, MapChange change) =>
             new WhatIfWriter(json, mapper, reported).Write(new WhatIf(mapper, change));

@@ -8,7 +8,7 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Manager.Placement;
 
 /// <summary>Writes the result of <c>get_placement_model</c>, once.</summary>
-internal sealed class ModelWriter(Utf8JsonWriter json, PgMapper mapper, PgMapSnapshot statistics)
+internal sealed class ModelWriter(Utf8JsonWriter json, PgMapper mapper, PgMapSnapshot statistics, bool isStale)
 {
     private const double UnitWeight = 0x10000;
 
@@ -17,7 +17,7 @@ internal sealed class ModelWriter(Utf8JsonWriter json, PgMapper mapper, PgMapSna
     private readonly UsageProjection _usage = new(mapper.OsdMap, statistics);
     private readonly OrderedDictionary<(int Rule, PoolType Type, int Size), CompiledRule> _rules = [];
     private readonly OrderedDictionary<PgState, string> _states = [];
-    private bool _isComplete = true;
+    private bool _isComplete = !isStale;
 
     public void Write()
     {

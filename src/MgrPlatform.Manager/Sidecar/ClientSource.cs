@@ -58,7 +58,8 @@ internal sealed class ClientSource(
         _metadata = new PacedFetch("the daemons' metadata", daemons.FetchMetadataAsync, time);
         _devices = new PacedFetch("the devices", daemons.FetchDevicesAsync, time);
         _health = new SidecarHealth(view.State, backend, () => StaleReason);
-        view.State.AddSource(name => _statistics.Find(name, StaleReason is not null));
+        view.State.IsStale = () => StaleReason is not null;
+        view.State.AddSource(_statistics.Find);
 
         _listening = client.Monitors.Listen(happened => _inputs.Post(new TermInput.FromMonitor(happened)));
         TermQueue.Replay(client.Monitors.Maps, _inputs);

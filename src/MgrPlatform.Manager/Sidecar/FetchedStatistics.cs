@@ -67,18 +67,20 @@ internal sealed class FetchedStatistics
         }
     }
 
-    /// <summary>Null before the first fetch. It fetches nothing, because the host itself polls <c>stats_status</c>.</summary>
-    public Document? Find(string name, bool isStale)
+    /// <summary>It fetches nothing, because the host itself polls <c>stats_status</c>.</summary>
+    /// <returns>Null before the first fetch, except for the status of a sidecar whose data is stale.</returns>
+    public Document? Find(string name)
     {
+        var isStale = _view.State.IsStale();
         var document = _view.Pgs.Map == PgMapSnapshot.Empty ? null : _view.Pgs.Find(name);
-        if (document is null || name != StatusName)
+        if (name != StatusName || (document is null && !isStale))
         {
             return document;
         }
 
-        var status = JsonNode.Parse(document.Json.Span)!;
+        var status = document is null ? new JsonObject() : JsonNode.Parse(document.Json.Span)!;
         status["complete"] = !isStale && status["complete"]!.GetValue<bool>();
-        status["collecting"] = isStale; // Holds schedules back, which could not run in a manager now either.
+        status["collecting"] = isStale; // Holds schedules and jobs back, which could not run in a manager now either.
         lock (_status)
         {
             _status.Publish(name, JsonBytes.Write(json => status.WriteTo(json)));

@@ -60,6 +60,9 @@ public sealed class ClusterState
     /// <summary>Reads the newest PG and OSD statistics. Their owner sets it before modules start.</summary>
     internal Func<PgMapSnapshot> Statistics { get; set; } = static () => PgMapSnapshot.Empty;
 
+    /// <summary>Whether a sidecar has only the last known maps and statistics.</summary>
+    public Func<bool> IsStale { get; set; } = static () => false;
+
     public FsMap? FsMap { get; private set; }
 
     public MgrMap? MgrMap { get; private set; }

@@ -1,3 +1,5 @@
+using System.Text.Json;
+using MgrPlatform.Commands;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.Placement;
 using MgrPlatform.Manager.State;
@@ -48,6 +50,20 @@ public sealed class PlacementModelTests
         Assert.Equal("unknown", model.Pgs[0].State);
         long?[] sizes = [model.Pgs[0].ShardBytes, model.Osds[0].Size, model.Osds[0].Used, result.MovedBytes, result.Projected[0]];
         Assert.All(sizes, static size => Assert.Null(size));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_model_of_stale_data_is_not_complete(bool isStale)
+    {
+        var maps = new OsdMapHistory();
+        maps.Add(_map);
+        var placement = new ClusterPlacement(maps, () => Report(_map), () => isStale);
+
+        var model = JsonElement.Parse(JsonBytes.Text(placement.Open(0).WriteModel));
+
+        Assert.Equal(!isStale, model.GetProperty("is_complete").GetBoolean());
     }
 
     [Fact]
