@@ -105,11 +105,11 @@ public static class HostServices
 
     private static IServiceCollection AddJobs(this IServiceCollection services) => services
         .AddScoped(static s => new JobCaller(
-            s.Get<HostEnvironment>(), s.Get<WorkOptions>(), s.Get<ModuleDirectory>(), s.Get<ActionTriggers>()))
+            s.Get<HostEnvironment>(), s.Get<WorkOptions>(), s.Get<ModuleDirectory>(), s.Get<ActionTriggers>(), s.Get<ModuleModes>()))
         .AddFeature(static s => new JobDriver(
             s.Get<HostEnvironment>(), s.Get<ModuleDirectory>(), s.Get<ModuleRegistry>(), s.Get<JobCaller>(), s.Get<ActionLog>(),
             s.Get<HostSignals>()))
-        .AddFeature(static s => new JobCalls(s.Get<JobDriver>(), s.Get<ActionLog>(), s.Get<ActionTriggers>()))
+        .AddFeature(static s => new JobCalls(s.Get<JobDriver>(), s.Get<ActionLog>(), s.Get<ActionTriggers>(), s.Get<ModuleModes>()))
         .AddFeature(static s => new JobCommands(s.Get<ModuleDirectory>(), s.Get<JobDriver>(), s.Get<ActionLog>()))
         .AddFeature(static s => new JobReports(s.Get<IModuleBackend>(), s.Get<JobDriver>(), s.Get<ModuleMetrics>()))
         .AddFeature(static s => new CephProgressFeed(s.Get<ModuleDirectory>(), s.Get<JobDriver>(), s.Get<HostSignals>()));

@@ -6,8 +6,12 @@ using MgrPlatform.Modules.Settings;
 namespace MgrPlatform.Modules.Jobs;
 
 /// <summary>Sends <c>job</c> requests to modules.</summary>
-internal sealed class JobCaller(HostEnvironment env, WorkOptions options, ModuleDirectory modules, ActionTriggers triggers)
+internal sealed class JobCaller(
+    HostEnvironment env, WorkOptions options, ModuleDirectory modules, ActionTriggers triggers, ModuleModes modes)
 {
+    private const string ModeChangedMessage =
+        "its changes in observe mode were not made; cancel it with --force and start it again, or resume it";
+
     private static readonly TimeSpan StepTimeout = TimeSpan.FromMinutes(10);
 
     /// <summary>It has a space, so that it differs from the name of every schedule.</summary>
@@ -19,6 +23,12 @@ internal sealed class JobCaller(HostEnvironment env, WorkOptions options, Module
         if (modules.Find(module) is not { Current: { HasStarted: true } run } agent)
         {
             return null;
+        }
+
+        var isObserved = modes.IsObserved(module);
+        if (job.Observed && !isObserved)
+        {
+            return new JobStep(JobStep.ModeChanged, ModeChangedMessage);
         }
 
         var isCleanup = job.Phase == JobRecord.Cancelling;
@@ -43,7 +53,7 @@ internal sealed class JobCaller(HostEnvironment env, WorkOptions options, Module
                 null or { Error: WorkCall.Stopped } => null,
                 { Error.Length: > 0 } => new JobStep(JobStep.Failed, result.Error),
                 _ when isCleanup => new JobStep(JobStep.CleanedUp, ""),
-                _ => JobStep.Read(result.Value, agent.Secrets.Apply),
+                _ => JobStep.Read(result.Value, agent.Secrets.Apply) with { Observed = isObserved || modes.IsObserved(module) },
             };
         }
         catch (FormatException error)

@@ -8,7 +8,7 @@ using ModuleCallException = MgrPlatform.PluginSdk.ModuleCallException;
 namespace MgrPlatform.Modules.Jobs;
 
 /// <summary>The runner's calls <c>start_job</c> and <c>list_jobs</c>. A module reaches only its own jobs.</summary>
-internal sealed class JobCalls(JobDriver driver, ActionLog actions, ActionTriggers triggers) : IHostFeature
+internal sealed class JobCalls(JobDriver driver, ActionLog actions, ActionTriggers triggers, ModuleModes modes) : IHostFeature
 {
     private const int MaxTitleLength = 200;
 
@@ -51,7 +51,7 @@ internal sealed class JobCalls(JobDriver driver, ActionLog actions, ActionTrigge
 
     private async Task<Action<Utf8JsonWriter>?> StartAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {
-        var start = ReadStart(caller, parameters);
+        var start = ReadStart(caller, parameters) with { Observed = modes.IsObserved(caller.Agent.Name) };
         var trigger = triggers.Describe(caller.Agent, caller.Run, parameters);
         var result = await driver.RequestAsync(caller.Agent.Name, start, cancellationToken);
         if (!result.IsSuccess)

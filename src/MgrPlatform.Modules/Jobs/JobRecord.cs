@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 using MgrPlatform.Modules.Background;
 
@@ -11,6 +12,7 @@ namespace MgrPlatform.Modules.Jobs;
 /// <param name="Steps">The calls that have ended, including failed ones.</param>
 /// <param name="Failures">The calls that have failed in a row. <paramref name="Error"/> is that of the last one.</param>
 /// <param name="Baseline">Where the estimate of the remaining time starts.</param>
+/// <param name="Observed">It was started or has advanced in observe mode, so its state may assume changes that were never made.</param>
 internal sealed partial record JobRecord(
     int Format,
     string Name,
@@ -27,7 +29,8 @@ internal sealed partial record JobRecord(
     string Message = "",
     int Failures = 0,
     string Error = "",
-    JobBaseline? Baseline = null)
+    JobBaseline? Baseline = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool Observed = false)
 {
     public const int CurrentFormat = 1;
 

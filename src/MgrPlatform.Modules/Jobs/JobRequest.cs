@@ -5,7 +5,7 @@ namespace MgrPlatform.Modules.Jobs;
 /// <summary>A change to a job that a module or an operator waits for.</summary>
 internal abstract record JobRequest
 {
-    public sealed record Start(string Name, string Key, string Title, JsonElement? State) : JobRequest;
+    public sealed record Start(string Name, string Key, string Title, JsonElement? State, bool Observed = false) : JobRequest;
 
     public sealed record Pause(string Id) : JobRequest;
 

@@ -34,6 +34,7 @@ internal static class JobRules
         var phase = (step.Result, job.Phase) switch
         {
             (JobStep.CleanedUp, _) => JobRecord.Cancelled,
+            (JobStep.ModeChanged, _) => JobRecord.Paused,
             (_, JobRecord.Cancelling) => JobRecord.Cancelling,
             (JobStep.Done, _) => JobRecord.Done,
             (_, JobRecord.Paused) => JobRecord.Paused,
@@ -45,6 +46,7 @@ internal static class JobRules
             Phase = phase,
             State = step.State ?? job.State,
             Progress = phase == JobRecord.Done ? 1 : step.Progress ?? job.Progress,
+            Observed = step.Observed, // The pause for a changed mode clears it, so that the operator can resume the job.
             Message = step.Message,
             NextStep = phase == JobRecord.Cancelling ? now : now + step.After,
             Failures = 0,
@@ -63,7 +65,8 @@ internal static class JobRules
     {
         var number = jobs.Select(static other => other.Number).DefaultIfEmpty().Max() + 1;
         var job = new JobRecord(
-            JobRecord.CurrentFormat, start.Name, start.Key, start.Title, now, now, now, JobRecord.Running, start.State, number);
+            JobRecord.CurrentFormat, start.Name, start.Key, start.Title, now, now, now, JobRecord.Running, start.State, number,
+            Observed: start.Observed);
         var unfinished = jobs.Where(static other => !other.IsFinished).ToList();
         if (unfinished.Find(other => other.Id == job.Id) is { } same)
         {

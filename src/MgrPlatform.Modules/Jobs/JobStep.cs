@@ -14,6 +14,9 @@ internal sealed record JobStep(string Result, string Message, JsonElement? State
     public const string Failed = "failed";
     public const string CleanedUp = "cleaned up";
 
+    /// <summary>The module was not called, because it has left observe mode.</summary>
+    public const string ModeChanged = "mode changed";
+
     /// <summary>With the texts of its record, this fits the monitors' default limit of 64 KiB for a key.</summary>
     private const int MaxStateBytes = 48 << 10;
     private const int MaxStateDepth = 32;
@@ -23,6 +26,9 @@ internal sealed record JobStep(string Result, string Message, JsonElement? State
     /// <summary>Each step is a commit of the monitors.</summary>
     private const double MinDelaySeconds = 1;
     private const double MaxDelaySeconds = 14 * 86400;
+
+    /// <summary>The module was in observe mode during the call.</summary>
+    public bool Observed { get; init; }
 
     /// <exception cref="FormatException">The module's result is invalid.</exception>
     public static JobStep Read(JsonElement json, Func<string, string> maskSecrets)

@@ -153,6 +153,31 @@ public sealed class JobHostTests
     }
 
     [Fact]
+    public async Task An_observed_job_is_paused_before_its_first_real_step_or_cleanup()
+    {
+        await using var host = await WalkerHost.StartAsync(static backend => backend.Publish("stats_status", """{"collecting": true}"""));
+        await host.RunAsync("module mode walker observe");
+        await host.RunAsync("walker start a");
+        Assert.Contains("\"observed\":true", host.Backend.Store["mgr/.jobs/walker/walk/a/1"], StringComparison.Ordinal);
+        await host.RunAsync("module mode walker act");
+        host.Backend.Publish("stats_status", "{}");
+
+        Assert.Contains("observe mode", $"{(await host.UntilAsync("status", "paused"))["message"]}", StringComparison.Ordinal);
+        Assert.Empty(host.Calls);
+        await host.StepAsync();
+        await host.UntilAsync("state", "1");
+
+        await host.RunAsync("module mode walker observe");
+        await host.StepAsync();
+        await host.UntilAsync("state", "2");
+        await host.RunAsync("module mode walker act");
+        await host.ChangeAsync("cancel");
+
+        await host.UntilAsync("status", "paused");
+        Assert.Equal("0", host.Calls);
+    }
+
+    [Fact]
     public async Task A_job_is_in_the_metrics_and_in_Cephs_progress_module_until_it_ends()
     {
         await using var host = await WalkerHost.StartWithJobAsync();
