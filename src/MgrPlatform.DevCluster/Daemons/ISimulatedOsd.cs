@@ -8,4 +8,7 @@ public interface ISimulatedOsd : IRecordedDaemon
 
     /// <returns>False if it has no such counter.</returns>
     bool TrySetCounter(string path, long value);
+
+    /// <summary>Makes it report to the manager without waiting for its next period.</summary>
+    void RequestReport();
 }

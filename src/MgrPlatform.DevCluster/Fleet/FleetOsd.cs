@@ -98,6 +98,8 @@ internal sealed partial class FleetOsd : ISimulatedOsd
 
     public bool TrySetCounter(string path, long value) => Reporter.TrySetCounter(path, value);
 
+    public void RequestReport() => Reporter.RequestReport();
+
     /// <summary>Asks to be marked down and waits until the OSD has exited. After the fleet has stopped, it stays up in the map.</summary>
     public async ValueTask DisposeAsync()
     {

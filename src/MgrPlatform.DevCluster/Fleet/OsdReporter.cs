@@ -22,7 +22,7 @@ internal sealed class OsdReporter(int osd, OsdFleet fleet)
     private volatile PlayedCounters _counters = new(CounterRecording.Of("osd", $"{osd % 3}"), fleet.Options.Playback);
     private volatile OsdStat _stat = OsdStat.Zero;
     private volatile int _latencyMilliseconds = -1;
-    private bool _hasNewCounters;
+    private bool _isReportRequested;
     private ReportSession _declared = new();
     private OsdSession? _session;
     private TimeSpan _due;
@@ -42,8 +42,7 @@ internal sealed class OsdReporter(int osd, OsdFleet fleet)
     {
         _latencyMilliseconds = (int)milliseconds;
         _counters = _counters.WithLatency(TimeSpan.FromMilliseconds(milliseconds));
-        Volatile.Write(ref _hasNewCounters, true);
-        fleet.Wake();
+        RequestReport();
     }
 
     /// <inheritdoc cref="SetLatency"/>
@@ -51,9 +50,15 @@ internal sealed class OsdReporter(int osd, OsdFleet fleet)
     {
         var changed = _counters.With(path, value);
         _counters = changed ?? _counters;
-        Volatile.Write(ref _hasNewCounters, true);
-        fleet.Wake();
+        RequestReport();
         return changed is not null;
+    }
+
+    /// <inheritdoc cref="SetLatency"/>
+    public void RequestReport()
+    {
+        Volatile.Write(ref _isReportRequested, true);
+        fleet.Wake();
     }
 
     /// <summary>The recorded counters, with the fleet's overrides. Safe from any thread.</summary>
@@ -78,7 +83,7 @@ internal sealed class OsdReporter(int osd, OsdFleet fleet)
             OnChanged(now);
         }
 
-        if (!Interlocked.Exchange(ref _hasNewCounters, false) && now < _due)
+        if (!Interlocked.Exchange(ref _isReportRequested, false) && now < _due)
         {
             return;
         }

@@ -60,6 +60,8 @@ public sealed class RecordedFleet : OsdFleet, ISimulatedOsd
 
     public bool TrySetCounter(string path, long value) => _osd!.TrySetCounter(path, value);
 
+    public void RequestReport() => _osd!.RequestReport();
+
     /// <summary>Has the OSD marked down, and closes all connections.</summary>
     public override async ValueTask DisposeAsync()
     {

@@ -33,8 +33,8 @@ internal abstract class SimulatedStorage(Action<string> warn) : DaemonGroup<IRec
         : throw new CommandLineException($"{name} has no counter {path}; 'tell {name} perf dump' shows them");
 
 
-    /// <summary>Makes an OSD report to the manager now, as it does after every attempt to set a counter.</summary>
-    public void RequestReport(string name) => (Running.GetValueOrDefault(name) as ISimulatedOsd)?.TrySetCounter("", 0);
+    /// <summary>Makes an OSD report to the manager now.</summary>
+    public void RequestReport(string name) => (Running.GetValueOrDefault(name) as ISimulatedOsd)?.RequestReport();
 
     /// <summary>Whether all running OSDs have received this epoch of the OSD map.</summary>
     public virtual bool HasEpoch(ulong epoch) => Running.Values.OfType<OsdFleet>().All(fleet => fleet.Map.Epoch >= epoch);
