@@ -137,6 +137,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
             finally
             {
                 ImmutableInterlocked.Update(ref _candidates, runners => runners.Remove(runner));
+                runner.Kill("it has declared itself"); // It gets no 'shutdown', so disposing it would wait for an exit that never comes.
             }
         }
         catch (Exception error) when (error is RunnerStartException or IOException or UnauthorizedAccessException)
