@@ -20,7 +20,7 @@ internal sealed partial class ModuleCommandTable(TimeProvider time, ILogger logg
     private FrozenSet<string> _monitors = []; // What the monitors answer themselves.
     private ImmutableSortedSet<string> _missing = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
     private CommandTable _table = Own;
-    private volatile bool _isTakingOver;
+    private bool _isTakingOver;
 
     /// <summary>The host's own commands and those of all modules, enabled or not.</summary>
     public CommandTable Table => Volatile.Read(ref _table);
@@ -31,7 +31,15 @@ internal sealed partial class ModuleCommandTable(TimeProvider time, ILogger logg
     /// </summary>
     public bool IsTakingOver
     {
-        get => _isTakingOver;
+        get
+        {
+            // A reader that sees the end of the failover must also see the table that goes with it.
+            lock (_tableLock)
+            {
+                return _isTakingOver;
+            }
+        }
+
         set
         {
             lock (_tableLock)
