@@ -71,9 +71,13 @@ internal sealed partial class CronTimes
         var unknown = $"the time zone '{name}' is unknown; use a name such as Europe/Berlin, and install tzdata on the managers' hosts";
         try
         {
-            return name == "UTC" ? TimeZoneInfo.Utc
+            var zone = name == "UTC" ? TimeZoneInfo.Utc
                 : ZoneName().IsMatch(name) ? TimeZoneInfo.FindSystemTimeZoneById(name)
                 : throw new FormatException(unknown);
+
+            // .NET's cache ignores case, so a wrong spelling would work only after another module had used the right one.
+            var isMisspelled = zone.Id != name && zone.Id != "UTC" && zone.Id.Equals(name, StringComparison.OrdinalIgnoreCase);
+            return isMisspelled ? throw new FormatException(unknown) : zone;
         }
         catch (Exception error) when (error is TimeZoneNotFoundException or InvalidTimeZoneException or SecurityException)
         {

@@ -34,6 +34,14 @@ public sealed partial class RefusalCasesTests
     public void The_manager_refuses_the_shared_schedules() => Assert.All(
         Cases("schedules"), static one => Assert.Throws<FormatException>(() => CronTiming.Parse($"{one["cron"]}", $"{one["timezone"]}")));
 
+    [Fact]
+    public void A_time_zone_in_the_wrong_case_is_refused_also_after_the_right_one_was_used()
+    {
+        _ = CronTiming.Parse("0 2 * * *", "America/Lima");
+
+        Assert.Throws<FormatException>(() => CronTiming.Parse("0 2 * * *", "America/LIMA"));
+    }
+
     private static JsonNode[] Cases(string kind)
     {
         var text = File.ReadAllText(RepositoryFolder.File("plugin-sdk/protocol/refusal-cases.json"));
