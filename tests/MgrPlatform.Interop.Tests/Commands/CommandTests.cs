@@ -64,7 +64,7 @@ public abstract class CommandTests(int monitors, ClusterPair clusters)
 
     [Theory]
     [InlineData(CephRelease.Pacific)]
-    [InlineData(CephRelease.Reef)]
+    [InlineData(CephRelease.Reef, Traits = ["matrix", "full"])]
     [InlineData(CephRelease.Tentacle)]
     public Task Librados_finds_the_same_on_our_monitors_as_on_cephs(CephRelease release) => WithAsync(release, async tool =>
     {
@@ -81,7 +81,7 @@ public abstract class CommandTests(int monitors, ClusterPair clusters)
 
     [Theory]
     [InlineData(CephRelease.Pacific)]
-    [InlineData(CephRelease.Reef)]
+    [InlineData(CephRelease.Reef, Traits = ["matrix", "full"])]
     [InlineData(CephRelease.Tentacle)]
     public Task The_tool_that_watches_is_shown_what_is_logged(CephRelease release) => WithAsync(release, async tool =>
     {

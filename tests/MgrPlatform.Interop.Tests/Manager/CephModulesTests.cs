@@ -30,6 +30,7 @@ public sealed class CephModulesTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task Schedules_of_snapshots_and_wear_of_disks_are_kept_in_the_cluster_and_options_have_their_types()
     {
         ClusterFixture.Need(CephRelease.Reef);

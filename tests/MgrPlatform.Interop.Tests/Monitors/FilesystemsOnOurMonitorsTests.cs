@@ -30,6 +30,7 @@ public sealed class FilesystemsOnOurMonitorsTests
     private static readonly string[] Settings = ["osd_crush_chooseleaf_type=0", "osd_pool_default_size=1"];
 
     [Fact]
+    [Trait("matrix", "full")]
     public async Task Clients_find_a_file_system_by_name_its_servers_share_the_work_and_osds_get_the_options_of_their_class()
     {
         ClusterFixture.Need(CephRelease.Pacific);

@@ -10,7 +10,7 @@ public sealed class LaterReleasesTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData(CephRelease.Reef, "aes")]
+    [InlineData(CephRelease.Reef, "aes", Traits = ["matrix", "full"])]
     [InlineData(CephRelease.Tentacle, "aes256k")]
     public async Task A_later_tool_reads_and_writes(CephRelease release, string cipher)
     {

@@ -8,8 +8,8 @@ using MgrPlatform.TestKit.Ceph;
 namespace MgrPlatform.Interop.Tests.Monitors;
 
 /// <summary>
-/// Images, files and objects on three mgrp monitors with daemons of 16.2.15, during a year's worth of cluster events. CI has one round of
-/// it, the full matrix <see cref="HalfHourOfWorkTests"/>.
+/// Images, files and objects on three mgrp monitors with daemons of 16.2.15, during a year's worth of cluster events. This is one round of
+/// <see cref="HalfHourOfWorkTests"/>.
 /// </summary>
 public sealed class RealWorkTests(ITestOutputHelper output)
 {
@@ -33,6 +33,7 @@ public sealed class RealWorkTests(ITestOutputHelper output)
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("matrix", "full")]
     public Task Every_checksum_is_right() => WorkAsync(output, seconds: 0, groups: 8, merged: 4);
 
     internal static async Task WorkAsync(ITestOutputHelper output, int seconds, int groups, int merged)

@@ -63,8 +63,8 @@ public sealed class OfficialClientTests
     }
 
     [Theory]
-    [InlineData(CephRelease.Reef, KeyType.Aes, "crc")]
-    [InlineData(CephRelease.Reef, KeyType.Aes, "secure")]
+    [InlineData(CephRelease.Reef, KeyType.Aes, "crc", Traits = ["matrix", "full"])]
+    [InlineData(CephRelease.Reef, KeyType.Aes, "secure", Traits = ["matrix", "full"])]
     [InlineData(CephRelease.Tentacle, KeyType.Aes256k, "crc")]
     [InlineData(CephRelease.Tentacle, KeyType.Aes256k, "secure")]
     public async Task The_tools_of_newer_releases_are_answered(CephRelease release, KeyType keyType, string clientMode)

@@ -97,6 +97,7 @@ public abstract class LoginTests(ClusterFixture fixture)
 public sealed class PacificLoginTests(PacificFixture fixture) : LoginTests(fixture);
 
 [Collection(ReefCollection.Name)]
+[Trait("matrix", "full")]
 public sealed class ReefLoginTests(ReefFixture fixture) : LoginTests(fixture);
 
 [Collection(TentacleCollection.Name)]
