@@ -15,6 +15,7 @@ internal sealed class SessionRegistry(LocalEntity us, MessengerOptions options, 
     private readonly HashSet<PeerConnection> _all = [];
     private readonly Guests _guests = new(options.Accepted);
     private SessionTable _table = new(us, options.Outbox, options.Sessions, random);
+    private IReadOnlyList<PeerConnection>? _snapshot;
 
     /// <summary>Sets the local addresses, which decide a connection race. Returns false when sessions already exist.</summary>
     public bool TryMove(LocalEntity to)
@@ -40,7 +41,7 @@ internal sealed class SessionRegistry(LocalEntity us, MessengerOptions options, 
             if (!_holders.TryGetValue(session, out var connection))
             {
                 connection = create(session);
-                _all.Add(connection);
+                Add(connection);
                 _holders.Add(session, connection);
             }
 
@@ -73,7 +74,7 @@ internal sealed class SessionRegistry(LocalEntity us, MessengerOptions options, 
     {
         lock (_gate)
         {
-            _all.Add(connection);
+            Add(connection);
         }
     }
 
@@ -82,15 +83,17 @@ internal sealed class SessionRegistry(LocalEntity us, MessengerOptions options, 
         lock (_gate)
         {
             _all.Remove(connection);
+            _snapshot = null;
             _guests.Remove(connection);
         }
     }
 
+    /// <summary>Every tick asks for this, so it is copied only after a change.</summary>
     public IReadOnlyList<PeerConnection> Snapshot()
     {
         lock (_gate)
         {
-            return [.. _all];
+            return _snapshot ??= [.. _all];
         }
     }
 
@@ -104,6 +107,12 @@ internal sealed class SessionRegistry(LocalEntity us, MessengerOptions options, 
                 _table.Forget(connection.Target);
             }
         }
+    }
+
+    private void Add(PeerConnection connection)
+    {
+        _all.Add(connection);
+        _snapshot = null;
     }
 
     private SessionResolution Rule(
@@ -151,7 +160,7 @@ internal sealed class SessionRegistry(LocalEntity us, MessengerOptions options, 
     private PeerConnection Accept(Link link, IServerMachine server, Session session, EntityAddressVector peer)
     {
         var connection = link.NewConnection!(session, peer);
-        _all.Add(connection);
+        Add(connection);
         if (session.IsLossy)
         {
             _guests.Add(connection, server.Client?.Name);

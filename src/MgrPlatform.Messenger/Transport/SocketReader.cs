@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.IO.Pipelines;
 using System.Net.Sockets;
 using System.Numerics;
+using System.Runtime.CompilerServices;
 
 namespace MgrPlatform.Messenger.Transport;
 
@@ -32,6 +33,8 @@ internal sealed class SocketReader(Socket socket) : PipeReader
 
     private ReadOnlySequence<byte> Unread => new(_buffer, _start, _end - _start);
 
+    // A pending read lives until the peer's next report, so a new one for each report would survive into the oldest generation.
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public override async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
     {
         if (TryRead(out var ready))

@@ -79,7 +79,6 @@ public sealed class FrameDecoder(FrameLimits limits)
 
         frame = _cipher is null ? ReadPlain(preamble, bytes, length) : ReadSecure(_cipher, preamble, bytes, length);
         _preamble = null;
-        _inlineHead = null;
         _frame = null;
         _received = 0;
         return true;
@@ -115,7 +114,8 @@ public sealed class FrameDecoder(FrameLimits limits)
                 ThrowTampered(0);
             }
 
-            _inlineHead = bytes.Slice(FramePreamble.Size, FrameLayout.InlineHead).ToArray();
+            _inlineHead ??= new byte[FrameLayout.InlineHead];
+            bytes.Slice(FramePreamble.Size, FrameLayout.InlineHead).CopyTo(_inlineHead);
         }
 
         _preamble = FramePreamble.Decode(bytes[..FramePreamble.Size], _limits);
