@@ -17,6 +17,9 @@ internal sealed partial class LinkWriter(Link link, LinkContext context, PipeWri
     // Larger messages are encrypted by the loop instead of on the sender's thread.
     private const int InlineLimit = 16 * 1024;
 
+    // The memory of a frame that was built in place is released in steps of this size.
+    private const int ReleaseStep = 1024 * 1024;
+
     private readonly AsyncSignal _work = new();
     private readonly AsyncSignal _room = new();
     private CloseReason? _finishing;
@@ -113,6 +116,8 @@ internal sealed partial class LinkWriter(Link link, LinkContext context, PipeWri
     private async ValueTask<bool> WriteWaitingAsync()
     {
         bool isMore;
+        SingleUseData? single = null;
+        Memory<byte> frame = default;
         lock (gate)
         {
             if (link.Reason is not null)
@@ -131,13 +136,23 @@ internal sealed partial class LinkWriter(Link link, LinkContext context, PipeWri
             output.GetMemory((int)batch + Answers.Length);
             output.Write(Answers.Written);
             Answers.Clear();
-            isMore = machine.Send(output, context.Options.WriteBatch);
-            Volatile.Write(ref _flushing, output.CanGetUnflushedBytes ? output.UnflushedBytes : 0);
+            if (machine is ConnectionMachine { Phase: ConnectionPhase.Ready } ready && session.NextSingleUse is { } next)
+            {
+                single = next;
+                frame = next.Frame(ready);
+                isMore = session.HasWaiting;
+            }
+            else
+            {
+                isMore = machine.Send(output, context.Options.WriteBatch);
+            }
+
+            Volatile.Write(ref _flushing, frame.Length + (output.CanGetUnflushedBytes ? output.UnflushedBytes : 0));
         }
 
         _room.Set();
         Volatile.Write(ref _flushStarted, Math.Max(1, context.Time.GetTimestamp()));
-        var flushed = await output.FlushAsync();
+        var flushed = await (single is null ? output.FlushAsync() : WriteAndReleaseAsync(frame, single));
         Volatile.Write(ref _flushStarted, 0);
         Volatile.Write(ref _flushing, 0);
         if (flushed.IsCompleted)
@@ -146,6 +161,27 @@ internal sealed partial class LinkWriter(Link link, LinkContext context, PipeWri
         }
 
         return isMore || !flushed.IsCompleted;
+    }
+
+    private async ValueTask<FlushResult> WriteAndReleaseAsync(Memory<byte> frame, SingleUseData owner)
+    {
+        try
+        {
+            var flushed = default(FlushResult);
+            for (var rest = frame; !rest.IsEmpty && !flushed.IsCompleted && link.Reason is null;)
+            {
+                var part = rest[..Math.Min(rest.Length, ReleaseStep)];
+                flushed = await output.WriteAsync(part);
+                owner.Discard(part);
+                rest = rest[part.Length..];
+            }
+
+            return flushed;
+        }
+        finally
+        {
+            owner.Discard(frame);
+        }
     }
 
     /// <summary>It may speak all the while: a peer that is heard and takes nothing would hold what is queued for it for ever.</summary>

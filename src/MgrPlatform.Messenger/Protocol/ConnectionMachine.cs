@@ -80,6 +80,10 @@ public abstract class ConnectionMachine : ILinkMachine
             _acknowledged = Session.Received;
             _owedBytes = 0;
             budget -= FramePreamble.Size + frame.Head.Length + frame.Front.Length + frame.Middle.Length + frame.Data.Length;
+            if (Session.NextSingleUse is not null)
+            {
+                break; // It is a batch of its own.
+            }
         }
 
         return Session!.HasWaiting;

@@ -57,6 +57,9 @@ public sealed class Session(bool isLossy, SessionLimits limits)
     /// <summary>What waits or is not acknowledged, in bytes. May be asked from any thread.</summary>
     internal long HeldBytes => Volatile.Read(ref _bytes);
 
+    /// <summary>The next message's data, if it can be framed in place. A lossless session may have to send it again.</summary>
+    internal SingleUseData? NextSingleUse => IsLossy && _waiting.TryPeek(out var next) ? SingleUseData.Of(next) : null;
+
     /// <summary>False when the session is full; try again when the peer has taken something.</summary>
     public bool TryEnqueue(OutgoingMessage message)
     {

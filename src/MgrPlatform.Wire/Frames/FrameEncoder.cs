@@ -13,6 +13,7 @@ public sealed class FrameEncoder
     /// <summary>From the next frame on. The caller keeps the cipher and disposes it.</summary>
     public void UseCipher(FrameCipher cipher) => _cipher = cipher;
 
+    /// <summary>The output may overlap the frame's data, if the data moves only toward the start of the memory.</summary>
     public void Write(IBufferWriter<byte> output, in Frame frame)
     {
         var preamble = FramePreamble.Of(frame);
@@ -58,9 +59,10 @@ public sealed class FrameEncoder
     /// <summary>Returns the checksum of what it has copied, while that is still at hand.</summary>
     private static uint CopySegment(ReadOnlySpan<byte> segment, ref Span<byte> free)
     {
-        segment.CopyTo(free);
+        var copy = free[..segment.Length];
+        segment.CopyTo(copy);
         free = free[segment.Length..];
-        return Crc32C.Append(Crc32C.SegmentSeed, segment);
+        return Crc32C.Append(Crc32C.SegmentSeed, copy);
     }
 
     private static void WriteSecure(FrameCipher cipher, IBufferWriter<byte> output, in FramePreamble preamble, in Frame frame)
