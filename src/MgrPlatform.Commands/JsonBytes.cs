@@ -24,12 +24,17 @@ public static class JsonBytes
     public static ReadOnlyMemory<byte> Write(Action<Utf8JsonWriter> write, bool isPretty = false, bool endsLine = false)
     {
         using var buffer = new OutputBuffer(OutputBuffer.MaxOutputLength);
-        using (var writer = Writer(buffer, isPretty))
+        WriteTo(buffer, write, isPretty, endsLine);
+        return buffer.ToArray();
+    }
+
+    public static void WriteTo(IBufferWriter<byte> output, Action<Utf8JsonWriter> write, bool isPretty = false, bool endsLine = false)
+    {
+        using (var writer = Writer(output, isPretty))
         {
             write(writer);
         }
 
-        buffer.Write(endsLine ? "\n"u8 : default);
-        return buffer.ToArray();
+        output.Write(endsLine ? "\n"u8 : default);
     }
 }

@@ -5,24 +5,33 @@ using MgrPlatform.Wire.Frames;
 namespace MgrPlatform.Commands;
 
 /// <summary>
-/// Collects output of unknown length. The first megabytes use pooled memory. More goes to native blocks, each of which is freed as soon
-/// as it is copied into the result, so output of any size is in memory about once.
+/// Collects output of unknown length. The first megabyte uses pooled memory. More goes to native blocks, each of which is released as
+/// soon as it is copied into the result, so output of any size is in memory about once.
 /// </summary>
-internal sealed class OutputBuffer(int limit) : IBufferWriter<byte>, IDisposable
+public sealed class OutputBuffer(int limit) : IBufferWriter<byte>, IDisposable
 {
     /// <summary>Leaves room in a frame for the status text of a reply.</summary>
     public static readonly int MaxOutputLength = FrameLimits.Replies.Frame - (1024 * 1024);
 
     private const int FirstSize = 4096;
-    private const int MaxPooledSize = 8 * 1024 * 1024;
-
-    // From this size on, glibc always maps a block separately and so returns it to the system when it is freed.
-    private const int BlockSize = 32 * 1024 * 1024;
+    private const int MaxPooledSize = 1024 * 1024;
+    private const int BlockSize = 2 * 1024 * 1024;
 
     private readonly List<nint> _blocks = [];
     private byte[] _bytes = ArrayPool<byte>.Shared.Rent(FirstSize);
     private int _used;
     private int _spilled;
+
+    public int Length => _spilled + _used;
+
+    /// <summary>Returns an array of exactly the output's size.</summary>
+    /// <exception cref="CommandException">The output is too large for one message.</exception>
+    public static byte[] Collect(Action<IBufferWriter<byte>> write)
+    {
+        using var buffer = new OutputBuffer(MaxOutputLength);
+        write(buffer);
+        return buffer.ToArray();
+    }
 
     public void Advance(int count) => _used += count;
 
@@ -56,25 +65,38 @@ internal sealed class OutputBuffer(int limit) : IBufferWriter<byte>, IDisposable
     /// <summary>May be called once.</summary>
     public byte[] ToArray()
     {
-        var result = GC.AllocateUninitializedArray<byte>(_spilled + _used);
+        var result = GC.AllocateUninitializedArray<byte>(Length);
+        using var destination = new MemoryStream(result);
+        MoveTo(destination);
+        return result;
+    }
+
+    /// <summary>May be called once.</summary>
+    public void MoveTo(Stream destination)
+    {
         for (var index = 0; index < _blocks.Count; index++)
         {
-            var offset = index * BlockSize;
-            Marshal.Copy(_blocks[index], result, offset, Math.Min(BlockSize, _spilled - offset));
-            Marshal.FreeHGlobal(_blocks[index]);
-            _blocks[index] = 0;
+            var block = AsSpan(_blocks[index]);
+            destination.Write(block[..Math.Min(BlockSize, _spilled - (index * BlockSize))]);
+            MemoryPages.Discard(block);
         }
 
-        _bytes.AsSpan(0, _used).CopyTo(result.AsSpan(_spilled));
-        return result;
+        destination.Write(_bytes, 0, _used);
     }
 
     public void Dispose()
     {
-        _blocks.ForEach(Marshal.FreeHGlobal);
+        foreach (var block in _blocks)
+        {
+            MemoryPages.Discard(AsSpan(block)); // The C library may keep a freed block.
+            Marshal.FreeHGlobal(block);
+        }
+
         _blocks.Clear();
         ArrayPool<byte>.Shared.Return(_bytes);
     }
+
+    private static unsafe Span<byte> AsSpan(nint block) => new((void*)block, BlockSize);
 
     private void Spill()
     {

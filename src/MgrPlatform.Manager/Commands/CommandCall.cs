@@ -27,5 +27,5 @@ public sealed class CommandCall(JsonObject command)
         XmlAnswer.IfAsked(Arguments, Json(write, IsPretty || !WantsJson));
 
     internal static ReadOnlyMemory<byte> Json(Action<Utf8JsonWriter> write, bool isPretty) =>
-        JsonBytes.Write(write, isPretty, endsLine: isPretty);
+        ReplyOutput.Collect(output => JsonBytes.WriteTo(output, write, isPretty, endsLine: isPretty));
 }

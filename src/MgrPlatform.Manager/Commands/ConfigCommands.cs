@@ -46,7 +46,7 @@ internal static class ConfigCommands
         var settings = call.Prefix == "config show" ? Set(options) : All(options);
         return call.WantsJson
             ? OwnAnswer.Coded(0, call.Json(json => Write(json, options, settings)), "")
-            : OwnAnswer.Text(Table(options, settings));
+            : OwnAnswer.Text(Table(options, settings).WriteTo);
     }
 
     /// <summary>The name of the source of values at this level.</summary>
@@ -121,7 +121,8 @@ internal static class ConfigCommands
         json.WriteEndArray();
     }
 
-    private static string Table(DaemonOptions options, IEnumerable<(string Name, IReadOnlyList<KeyValuePair<int, string>> Levels)> settings)
+    private static TextTable Table(
+        DaemonOptions options, IEnumerable<(string Name, IReadOnlyList<KeyValuePair<int, string>> Levels)> settings)
     {
         var table = new TextTable(("NAME", false), ("VALUE", false), ("SOURCE", false), ("OVERRIDES", false), ("IGNORES", false));
         foreach (var (name, levels) in settings)
@@ -132,7 +133,7 @@ internal static class ConfigCommands
             table.Add(name, value, NameOf(top), string.Join(',', overrides), IsIgnored(options, name) ? "mon" : "");
         }
 
-        return table.ToString();
+        return table;
     }
 
     private static bool IsIgnored(DaemonOptions options, string name) => options.Config?.Ignored.ContainsKey(name) == true;

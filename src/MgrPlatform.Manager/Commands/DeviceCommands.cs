@@ -1,5 +1,6 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.State;
+using MgrPlatform.Modules.Backend;
 using MgrPlatform.Wire.Primitives;
 using MgrPlatform.Wire.Text;
 
@@ -13,7 +14,7 @@ internal static class DeviceCommands
         var table = new TextTable(("DEVICE", false), ("HOST:DEV", false), ("DAEMONS", false), ("WEAR", true), ("LIFE EXPECTANCY", false));
         return Answer(
             call,
-            Devices(context),
+            context.Devices().Values,
             table,
             device =>
             [
@@ -25,7 +26,7 @@ internal static class DeviceCommands
     public static OwnAnswer One(CommandCall call, OwnContext context)
     {
         var id = call.Arguments.Find("devid") ?? "";
-        if (Devices(context).FirstOrDefault(device => device.Id == id) is not { } device)
+        if (!context.Devices().TryGetValue(id, out var device))
         {
             return OwnAnswer.Refuse(Errno.NotFound, $"device {id} not found");
         }
@@ -41,20 +42,22 @@ internal static class DeviceCommands
     public static OwnAnswer OfDaemon(CommandCall call, OwnContext context)
     {
         var who = call.Arguments.Find("who") ?? "";
-        if (who.IndexOf('.', StringComparison.Ordinal) <= 0)
+        var dot = who.IndexOf('.', StringComparison.Ordinal);
+        if (dot <= 0)
         {
             return OwnAnswer.Refuse(Errno.Invalid, $"{who} is not a valid daemon name");
         }
 
-        if (!context.Daemons.Any(daemon => daemon.Key.ToString() == who))
+        if (context.FindDaemon(new DaemonKey(who[..dot], who[(dot + 1)..])) is not { } daemon)
         {
             return OwnAnswer.Refuse(Errno.NotFound, $"daemon {who} not found");
         }
 
+        var devices = context.Devices();
         var table = new TextTable(("DEVICE", false), ("HOST:DEV", false), ("EXPECTED FAILURE", false));
         return Answer(
             call,
-            Devices(context).Where(device => device.Daemons.Contains(who)),
+            DeviceUse.IdsOf(daemon).Select(id => devices.GetValueOrDefault(id)).OfType<DeviceUse>(),
             table,
             device => [device.Id, Places(device), device.Record.Expectancy(context.Now)]);
     }
@@ -65,7 +68,7 @@ internal static class DeviceCommands
         var table = new TextTable(("DEVICE", false), ("DEV", false), ("DAEMONS", false), ("EXPECTED FAILURE", false));
         return Answer(
             call,
-            Devices(context).Where(device => device.Locations.Any(place => place.Host == host)),
+            context.Devices().Values.Where(device => device.Locations.Any(place => place.Host == host)),
             table,
             device =>
             [
@@ -92,8 +95,6 @@ internal static class DeviceCommands
 
     private static OwnAnswer Store(string id, DeviceRecord record) => OwnAnswer.FromMonitors(record.StoreCommand(id));
 
-    private static IEnumerable<DeviceUse> Devices(OwnContext context) => DeviceUse.Of(context.Daemons, context.DeviceRecords);
-
     private static OwnAnswer Answer(CommandCall call, IEnumerable<DeviceUse> devices, TextTable table, Func<DeviceUse, string[]> row)
     {
         if (call.WantsJson)
@@ -118,7 +119,7 @@ internal static class DeviceCommands
             table.Add(row(device));
         }
 
-        return OwnAnswer.Text(table.ToString());
+        return OwnAnswer.Text(table.WriteTo);
     }
 
     private static string Places(DeviceUse device) =>

@@ -39,7 +39,7 @@ internal static class OsdCommands
                 $"{stat.Performance.ApplyNanoseconds / NanosecondsPerMillisecond}");
         }
 
-        return PgCommands.Plain(context, table.ToString());
+        return PgCommands.Plain(context, table.WriteTo);
     }
 
     public static OwnAnswer BlockedBy(CommandCall call, OwnContext context)
@@ -69,7 +69,7 @@ internal static class OsdCommands
             table.Add($"{osd}", $"{count}");
         }
 
-        return PgCommands.Plain(context, table.ToString());
+        return PgCommands.Plain(context, table.WriteTo);
     }
 
     public static OwnAnswer Use(CommandCall call, OwnContext context)
@@ -83,7 +83,7 @@ internal static class OsdCommands
         var asTree = call.Arguments.Find("output_method") == "tree";
         return call.WantsJson
             ? OwnAnswer.Coded(0, call.Json(json => OsdUtilizationReport.Write(json, use, asTree)), "")
-            : OwnAnswer.Text(OsdUtilizationReport.Text(use, asTree));
+            : OwnAnswer.Text(output => OsdUtilizationReport.WriteTable(output, use, asTree));
     }
 
     public static OwnAnswer PoolStats(CommandCall call, OwnContext context)

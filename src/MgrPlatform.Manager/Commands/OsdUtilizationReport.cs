@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text.Json;
 using MgrPlatform.Wire.Maps;
 using MgrPlatform.Wire.Maps.Osd;
@@ -17,7 +18,7 @@ internal static class OsdUtilizationReport
         ("META", true), ("AVAIL", true), ("%USE", true), ("VAR", true), ("PGS", true), ("STATUS", true),
     ];
 
-    public static string Text(OsdUtilization use, bool asTree)
+    public static void WriteTable(IBufferWriter<byte> output, OsdUtilization use, bool asTree)
     {
         var table = new TextTable(asTree ? [.. Columns, ("TYPE NAME", false)] : Columns);
         foreach (var line in Shown(use, asTree))
@@ -41,8 +42,9 @@ internal static class OsdUtilizationReport
             Numbers.TwoDecimals(use.Average), "", "", "",
         ];
         table.Add(asTree ? [.. total, ""] : total);
-        return $"{table}MIN/MAX VAR: {Numbers.TwoDecimals(use.MinDeviation)}/{Numbers.TwoDecimals(use.MaxDeviation)}  "
-            + $"STDDEV: {Numbers.TwoDecimals(use.StandardDeviation)}\n";
+        table.WriteTo(output);
+        output.WriteText($"MIN/MAX VAR: {Numbers.TwoDecimals(use.MinDeviation)}/{Numbers.TwoDecimals(use.MaxDeviation)}  "
+            + $"STDDEV: {Numbers.TwoDecimals(use.StandardDeviation)}\n");
     }
 
     public static void Write(Utf8JsonWriter json, OsdUtilization use, bool asTree)

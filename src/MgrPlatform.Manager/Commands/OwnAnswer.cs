@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using MgrPlatform.Commands;
 
@@ -10,6 +11,8 @@ public sealed record OwnAnswer(CommandResult? Result, IReadOnlyList<OwnEffect> E
     public static OwnAnswer Of(CommandResult result) => new(result, []);
 
     public static OwnAnswer Text(string output, string status = "") => Of(CommandResult.Success(output, status));
+
+    public static OwnAnswer Text(Action<IBufferWriter<byte>> write, string status = "") => Coded(0, ReplyOutput.Collect(write), status);
 
     /// <summary>A refusal with an errno value.</summary>
     public static OwnAnswer Refuse(int errno, string status) => Of(CommandResult.Failure(errno, status));

@@ -22,15 +22,7 @@ internal sealed class OwnCommandExecutor(
             return refusal;
         }
 
-        // Run outside the connection's loop, because some commands iterate over all PGs.
-        var isListing = request.Prefix is "pg dump" or "pg dump_json" or "pg getmap" or "pg ls" or "pg ls-by-pool";
-        var answer = await Task.Factory.StartNew(
-            () => isListing && request.HasClientGone()
-                ? OwnAnswer.Refuse(Errno.Canceled, "the client has disconnected")
-                : OwnCommands.Answer(admitted.Command, context()),
-            cancellationToken,
-            TaskCreationOptions.DenyChildAttach,
-            isListing ? _listings : TaskScheduler.Default)
+        var answer = await AnswerAsync(admitted, cancellationToken)
             ?? throw new InvalidOperationException($"'{request.Prefix}' is in the table and has no answer");
         var result = answer.Result;
         foreach (var effect in answer.Effects)
@@ -61,5 +53,22 @@ internal sealed class OwnCommandExecutor(
         }
 
         return result ?? throw new InvalidOperationException($"'{request.Prefix}' has neither an answer nor an effect that brings one");
+    }
+
+    private Task<OwnAnswer?> AnswerAsync(CommandRequest request, CancellationToken cancellationToken)
+    {
+        return request.Prefix switch
+        {
+            // These take less CPU time than waking another thread.
+            "pg stat" or "pg dump_pools_json" or "osd pool stats" or "osd blocked-by" or "service dump" or "service status" =>
+                Task.FromResult(Answer()),
+            "pg dump" or "pg dump_json" or "pg dump_stuck" or "pg getmap" or "pg ls" or "pg ls-by-pool" =>
+                Task.Factory.StartNew(AnswerIfWanted, cancellationToken, TaskCreationOptions.DenyChildAttach, _listings),
+            _ => Task.Run(Answer, cancellationToken),
+        };
+
+        OwnAnswer? Answer() => OwnCommands.Answer(request.Command, context());
+
+        OwnAnswer? AnswerIfWanted() => request.HasClientGone() ? OwnAnswer.Refuse(Errno.Canceled, "the client has disconnected") : Answer();
     }
 }

@@ -1,5 +1,5 @@
+using MgrPlatform.Configuration;
 using MgrPlatform.Manager.Pg;
-using MgrPlatform.Manager.Pg.Health;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Wire.Maps.Service;
@@ -7,25 +7,27 @@ using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Commands;
 
-/// <summary>What the manager's own commands are answered from. All of it immutable, of one moment.</summary>
+/// <summary>What the manager's own commands are answered from. What takes work to collect is a function.</summary>
 public sealed record OwnContext(PgMapSnapshot Map, UTime Now)
 {
     /// <summary>Whose shapes the JSON has.</summary>
     public Release Release { get; init; } = Release.Pacific;
 
-    public PgHealthOptions Health { get; init; } = new();
-
-    public ReweightOptions Reweight { get; init; } = new();
+    /// <summary>The manager's options; null for the defaults.</summary>
+    public ConfigSnapshot? Config { get; init; }
 
     /// <summary>Absent before the monitors have sent it.</summary>
     public ServiceMap? Services { get; init; }
 
     /// <summary>The status that service daemons reported, by type and name.</summary>
-    public IReadOnlyDictionary<string, IReadOnlyDictionary<string, ServiceDaemonStatus>> ServiceStatus { get; init; } =
-        new SortedList<string, IReadOnlyDictionary<string, ServiceDaemonStatus>>();
+    public Func<IReadOnlyDictionary<string, IReadOnlyDictionary<string, ServiceDaemonStatus>>> ServiceStatus { get; init; } =
+        static () => new SortedList<string, IReadOnlyDictionary<string, ServiceDaemonStatus>>();
 
-    /// <summary>The daemons that are known, for the devices that their metadata names.</summary>
-    public IReadOnlyList<DaemonState> Daemons { get; init; } = [];
+    /// <summary>Returns null for an unknown daemon.</summary>
+    public Func<DaemonKey, DaemonState?> FindDaemon { get; init; } = static _ => null;
+
+    /// <summary>The devices by ID, in order.</summary>
+    internal Func<OrderedDictionary<string, DeviceUse>> Devices { get; init; } = static () => [];
 
     /// <summary>What the monitors keep of devices, full keys.</summary>
     public IReadOnlyDictionary<string, string> DeviceRecords { get; init; } = new SortedList<string, string>();

@@ -1,5 +1,8 @@
+using System.Buffers;
 using System.Text.Json;
 using MgrPlatform.Commands;
+using MgrPlatform.Configuration;
+using MgrPlatform.Manager.Basics;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.Pg.Documents;
 using MgrPlatform.Wire.Encoding;
@@ -45,7 +48,7 @@ internal static class PgCommands
         var status = $"dumped {string.Join(',', parts)}";
         return call.WantsJson
             ? Json(call, context, 0, status, json => WriteParts(json, context, parts))
-            : Plain(context, DumpText(context.Map, parts, context.Release), status);
+            : Plain(context, output => DumpText(output, context.Map, parts, context.Release), status);
     }
 
     public static OwnAnswer List(CommandCall call, OwnContext context)
@@ -98,7 +101,9 @@ internal static class PgCommands
             });
         }
 
-        return Plain(context, groups.Count == 0 ? "" : PgTables.List(groups, context.Now, context.Release) + PgTables.OmapNote);
+        return groups.Count == 0
+            ? Plain(context, "")
+            : Plain(context, output => PgTables.List(output, groups, context.Now, context.Release));
     }
 
     public static OwnAnswer DumpStuck(CommandCall call, OwnContext context)
@@ -111,11 +116,12 @@ internal static class PgCommands
 
         var threshold = call.Arguments.FindInteger("threshold") is { } seconds
             ? TimeSpan.FromSeconds(seconds)
-            : context.Health.StuckThreshold;
+            : context.Config.GetOrDefault(ManagerKeys.StuckThreshold);
         var groups = StuckPgs.Of(context.Map, kinds, context.Now, threshold).ToList();
         return call.WantsJson
             ? Json(call, context, 0, "ok", json => PgDump.WritePgs(json, "stuck_pg_stats", groups, context.Release))
-            : Plain(context, groups.Count == 0 ? "" : PgTables.PgsBrief(groups), "ok");
+            : groups.Count == 0 ? Plain(context, "", "ok")
+            : Plain(context, output => PgTables.PgsBrief(output, groups), "ok");
     }
 
     public static OwnAnswer Debug(CommandCall call, OwnContext context)
@@ -147,6 +153,9 @@ internal static class PgCommands
             Warning(context) + status);
 
     internal static OwnAnswer Plain(OwnContext context, string text, string status = "") => OwnAnswer.Text(text, Warning(context) + status);
+
+    internal static OwnAnswer Plain(OwnContext context, Action<IBufferWriter<byte>> write, string status = "") =>
+        OwnAnswer.Text(write, Warning(context) + status);
 
     private static OwnAnswer Fail(CommandCall call, OwnContext context, int errno, string status) =>
         call.WantsJson
@@ -225,24 +234,54 @@ internal static class PgCommands
         }
     }
 
-    private static string DumpText(PgMapSnapshot map, SortedSet<string> parts, Release release)
+    private static void DumpText(IBufferWriter<byte> output, PgMapSnapshot map, SortedSet<string> parts, Release release)
     {
         if (parts.Contains("all"))
         {
-            return PgTables.Basics(map) + PgTables.Pgs(map, release) + PgTables.Pools(map, withHeadings: false)
-                + PgTables.Sum(map, withHeadings: false) + PgTables.Osds(map) + PgTables.OmapNote;
+            PgTables.Basics(output, map);
+            PgTables.Pgs(output, map, release);
+            PgTables.Pools(output, map, withHeadings: false);
+            PgTables.Sum(output, map, withHeadings: false);
+            PgTables.Osds(output, map);
         }
-
-        if (parts.Overlaps(["summary", "sum"]))
+        else if (parts.Overlaps(["summary", "sum"]))
         {
-            return PgTables.Basics(map) + PgTables.Sum(map, withHeadings: true) + PgTables.OsdSum(map) + PgTables.OmapNote;
+            PgTables.Basics(output, map);
+            PgTables.Sum(output, map, withHeadings: true);
+            PgTables.OsdSum(output, map);
+        }
+        else
+        {
+            DumpTables(output, map, parts, release);
         }
 
-        var text = parts.Contains("pgs_brief") ? PgTables.PgsBrief(map.Pgs) : "";
-        text += parts.Contains("pgs") ? PgTables.Pgs(map, release) : "";
-        text += parts.Contains("pools") ? PgTables.Pools(map, withHeadings: !parts.Contains("pgs")) : "";
-        text += parts.Contains("osds") ? PgTables.Osds(map) : "";
-        return text + (parts.Overlaps(["pgs", "pools"]) ? PgTables.OmapNote : "");
+        if (parts.Overlaps(["all", "summary", "sum", "pgs", "pools"]))
+        {
+            output.WriteText(PgTables.OmapNote);
+        }
+    }
+
+    private static void DumpTables(IBufferWriter<byte> output, PgMapSnapshot map, SortedSet<string> parts, Release release)
+    {
+        if (parts.Contains("pgs_brief"))
+        {
+            PgTables.PgsBrief(output, map.Pgs);
+        }
+
+        if (parts.Contains("pgs"))
+        {
+            PgTables.Pgs(output, map, release);
+        }
+
+        if (parts.Contains("pools"))
+        {
+            PgTables.Pools(output, map, withHeadings: !parts.Contains("pgs"));
+        }
+
+        if (parts.Contains("osds"))
+        {
+            PgTables.Osds(output, map);
+        }
     }
 
     /// <summary>All of the map in a line.</summary>

@@ -1,3 +1,4 @@
+using System.Buffers;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;
@@ -17,153 +18,228 @@ internal static class PgTables
     // Since Reef.
     private static readonly (string Heading, bool Right)[] ScrubColumns = [("LAST_SCRUB_DURATION", true), ("SCRUB_SCHEDULING", false)];
 
+    private static readonly string[] SpaceHeadings = ["USED", "AVAIL", "USED_RAW", "TOTAL"];
+
     private static readonly string[] SumHeadings =
     [
         "OBJECTS", "MISSING_ON_PRIMARY", "DEGRADED", "MISPLACED", "UNFOUND", "BYTES", "OMAP_BYTES*", "OMAP_KEYS*", "LOG", "DISK_LOG",
     ];
 
-    public static string Basics(PgMapSnapshot map) =>
-        $"version {map.Version}\nstamp {map.Stamp}\nlast_osdmap_epoch 0\nlast_pg_scan 0\n";
+    public static void Basics(IBufferWriter<byte> output, PgMapSnapshot map) =>
+        output.WriteText($"version {map.Version}\nstamp {map.Stamp}\nlast_osdmap_epoch 0\nlast_pg_scan 0\n");
 
-    public static string Pgs(PgMapSnapshot map, Release release)
+    public static void Pgs(IBufferWriter<byte> output, PgMapSnapshot map, Release release)
     {
         var isWide = release >= ReleaseTraits.ScrubSchedule;
-        var table = new TextTable(
+        (string, bool)[] columns =
         [
             ("PG_STAT", false), .. Right(SumHeadings[..^1]), .. Right(isWide ? ["LOG_DUPS"] : []),
             .. Right(
                 "DISK_LOG", "STATE", "STATE_STAMP", "VERSION", "REPORTED", "UP", "UP_PRIMARY", "ACTING", "ACTING_PRIMARY", "LAST_SCRUB",
                 "SCRUB_STAMP", "LAST_DEEP_SCRUB", "DEEP_SCRUB_STAMP", "SNAPTRIMQ_LEN"),
             .. isWide ? ScrubColumns : [], .. Right(isWide ? ["OBJECTS_SCRUBBED", "OBJECTS_TRIMMED"] : []),
-        ]);
-        foreach (var (id, stat) in map.Pgs)
+        ];
+        TableWriter.Write(output, columns, table =>
         {
-            table.Add(
-            [
-                id.ToString(), .. Sums(stat.Stats), $"{stat.LogSize}", .. LogDups(stat, isWide), $"{stat.OndiskLogSize}",
-                stat.State.ToName(),
-                stat.LastChange.ToString(), stat.Version.ToString(), Reported(stat), Places(stat.Up), $"{stat.UpPrimary}",
-                Places(stat.Acting),
-                $"{stat.ActingPrimary}", stat.LastScrub.ToString(), stat.LastScrubStamp.ToString(), stat.LastDeepScrub.ToString(),
-                stat.LastDeepScrubStamp.ToString(), $"{stat.SnapTrimQueueLength}", .. Scrub(stat, isWide),
-                .. isWide ? [$"{stat.ObjectsScrubbed}", $"{stat.ObjectsTrimmed}"] : Array.Empty<string>(),
-            ]);
-        }
-
-        return table.ToString();
+            foreach (var (id, stat) in map.Pgs)
+            {
+                DumpRow(table, id, stat, isWide);
+            }
+        });
     }
 
-    public static string PgsBrief(IEnumerable<KeyValuePair<PgId, PgStat>> groups)
-    {
-        var table = Table("PG_STAT", ["STATE", "UP", "UP_PRIMARY", "ACTING", "ACTING_PRIMARY"]);
-        foreach (var (id, stat) in groups)
+    public static void PgsBrief(IBufferWriter<byte> output, IEnumerable<KeyValuePair<PgId, PgStat>> pgs) =>
+        TableWriter.Write(output, Columns("PG_STAT", ["STATE", "UP", "UP_PRIMARY", "ACTING", "ACTING_PRIMARY"]), table =>
         {
-            table.Add(
-                id.ToString(), stat.State.ToName(), List(stat.Up), $"{stat.UpPrimary}", List(stat.Acting), $"{stat.ActingPrimary}");
-        }
-
-        return table.ToString();
-    }
+            foreach (var (id, stat) in pgs)
+            {
+                table.Cell(id);
+                table.Cell(stat.State.ToName());
+                table.AppendOsds(stat.Up, namesMissing: false).EndCell();
+                table.Cell(stat.UpPrimary);
+                table.AppendOsds(stat.Acting, namesMissing: false).EndCell();
+                table.Cell(stat.ActingPrimary);
+            }
+        });
 
     /// <summary>The form of <c>pg ls</c>.</summary>
-    public static string List(IEnumerable<KeyValuePair<PgId, PgStat>> groups, UTime now, Release release)
+    public static void List(IBufferWriter<byte> output, IEnumerable<KeyValuePair<PgId, PgStat>> pgs, UTime now, Release release)
     {
         var isWide = release >= ReleaseTraits.ScrubSchedule;
-        var table = new TextTable(
+        (string, bool)[] columns =
         [
             ("PG", false),
             .. Right("OBJECTS", "DEGRADED", "MISPLACED", "UNFOUND", "BYTES", "OMAP_BYTES*", "OMAP_KEYS*", "LOG"),
             .. Right(isWide ? ["LOG_DUPS"] : []),
             .. Right("STATE", "SINCE", "VERSION", "REPORTED", "UP", "ACTING", "SCRUB_STAMP", "DEEP_SCRUB_STAMP"),
             .. isWide ? ScrubColumns : [],
-        ]);
-        foreach (var (id, stat) in groups)
+        ];
+        TableWriter.Write(output, columns, table =>
         {
-            var sum = stat.Stats;
-            table.Add(
-            [
-                id.ToString(), $"{sum[ObjectStat.Objects]}", $"{sum[ObjectStat.ObjectsDegraded]}", $"{sum[ObjectStat.ObjectsMisplaced]}",
-                $"{sum[ObjectStat.ObjectsUnfound]}", $"{sum[ObjectStat.Bytes]}", $"{sum[ObjectStat.OmapBytes]}",
-                $"{sum[ObjectStat.OmapKeys]}",
-                $"{stat.LogSize}", .. LogDups(stat, isWide), stat.State.ToName(),
-                Ages.Short(Math.Max(0, now.ToNanoseconds() - stat.LastChange.ToNanoseconds())), stat.Version.ToString(), Reported(stat),
-                $"{Places(stat.Up)}p{stat.UpPrimary}", $"{Places(stat.Acting)}p{stat.ActingPrimary}", stat.LastScrubStamp.ToString(),
-                stat.LastDeepScrubStamp.ToString(), .. Scrub(stat, isWide),
-            ]);
-        }
-
-        return table.ToString();
+            foreach (var (id, stat) in pgs)
+            {
+                ListRow(table, id, stat, now, isWide);
+            }
+        });
+        output.WriteText(OmapNote);
     }
 
-    public static string Pools(PgMapSnapshot map, bool withHeadings)
-    {
-        var table = SumTable("POOLID", withHeadings);
-        foreach (var pool in map.Pools)
+    public static void Pools(IBufferWriter<byte> output, PgMapSnapshot map, bool withHeadings) =>
+        TableWriter.Write(output, SumColumns("POOLID", withHeadings), table =>
         {
-            table.Add([$"{pool.Id}", .. Sums(pool.Sum.Stats), $"{pool.Sum.LogSize}", $"{pool.Sum.OndiskLogSize}"]);
-        }
+            foreach (var pool in map.Pools)
+            {
+                SumRow(table, $"{pool.Id}", pool.Sum);
+            }
+        });
 
-        return table.ToString();
-    }
+    public static void Sum(IBufferWriter<byte> output, PgMapSnapshot map, bool withHeadings) =>
+        TableWriter.Write(output, SumColumns("PG_STAT", withHeadings), table => SumRow(table, "sum", map.Sum));
 
-    public static string Sum(PgMapSnapshot map, bool withHeadings)
-    {
-        var table = SumTable("PG_STAT", withHeadings);
-        table.Add(["sum", .. Sums(map.Sum.Stats), $"{map.Sum.LogSize}", $"{map.Sum.OndiskLogSize}"]);
-        return table.ToString();
-    }
-
-    public static string Osds(PgMapSnapshot map)
-    {
-        var table = Table("OSD_STAT", ["USED", "AVAIL", "USED_RAW", "TOTAL", "HB_PEERS", "PG_SUM", "PRIMARY_PG_SUM"]);
-        foreach (var (osd, stat) in map.Osds)
+    public static void Osds(IBufferWriter<byte> output, PgMapSnapshot map) =>
+        TableWriter.Write(output, Columns("OSD_STAT", [.. SpaceHeadings, "HB_PEERS", "PG_SUM", "PRIMARY_PG_SUM"]), table =>
         {
-            var count = map.PgsByOsd.TryGetValue(osd, out var found) ? found : default;
-            table.Add([$"{osd}", .. Space(stat), List(stat.HeartbeatPeers), $"{count.Acting}", $"{count.Primary}"]);
-        }
+            foreach (var (osd, stat) in map.Osds)
+            {
+                var count = map.PgsByOsd.TryGetValue(osd, out var found) ? found : default;
+                SpaceCells(table, $"{osd}", stat);
+                table.AppendOsds(stat.HeartbeatPeers, namesMissing: false).EndCell();
+                table.Cell(count.Acting);
+                table.Cell(count.Primary);
+            }
 
-        table.Add(["sum", .. Space(map.OsdSum), "", "", ""]);
-        return table.ToString();
-    }
+            SpaceCells(table, "sum", map.OsdSum);
+            table.Cell("");
+            table.Cell("");
+            table.Cell("");
+        });
 
-    public static string OsdSum(PgMapSnapshot map)
-    {
-        var table = Table("OSD_STAT", ["USED", "AVAIL", "USED_RAW", "TOTAL"]);
-        table.Add(["sum", .. Space(map.OsdSum)]);
-        return table.ToString();
-    }
+    public static void OsdSum(IBufferWriter<byte> output, PgMapSnapshot map) =>
+        TableWriter.Write(output, Columns("OSD_STAT", SpaceHeadings), table => SpaceCells(table, "sum", map.OsdSum));
 
-    private static TextTable Table(string first, string[] others) =>
-        new([(first, false), .. Right(others)]);
+    private static (string Heading, bool Right)[] Columns(string first, string[] others) => [(first, false), .. Right(others)];
 
     private static IEnumerable<(string Heading, bool Right)> Right(params string[] headings) =>
         headings.Select(static heading => (heading, true));
 
-    private static string[] LogDups(PgStat stat, bool isWide) => isWide ? [$"{stat.LogDupsSize}"] : [];
+    private static (string Heading, bool Right)[] SumColumns(string first, bool withHeadings) =>
+        withHeadings ? Columns(first, SumHeadings) : Columns("", [.. SumHeadings.Select(static _ => "")]);
 
-    private static string[] Scrub(PgStat stat, bool isWide) => isWide ? [$"{stat.LastScrubDuration}", stat.Schedule.ToString()] : [];
+    private static void DumpRow(TableWriter table, PgId id, PgStat stat, bool isWide)
+    {
+        table.Cell(id);
+        CountCells(table, stat.Stats, withMissing: true);
+        LogCells(table, stat, isWide);
+        table.Cell(stat.OndiskLogSize);
+        table.Cell(stat.State.ToName());
+        table.Cell(stat.LastChange);
+        VersionCells(table, stat);
+        table.AppendOsds(stat.Up).EndCell();
+        table.Cell(stat.UpPrimary);
+        table.AppendOsds(stat.Acting).EndCell();
+        table.Cell(stat.ActingPrimary);
+        table.Cell(stat.LastScrub);
+        table.Cell(stat.LastScrubStamp);
+        table.Cell(stat.LastDeepScrub);
+        table.Cell(stat.LastDeepScrubStamp);
+        table.Cell(stat.SnapTrimQueueLength);
+        if (isWide)
+        {
+            ScrubCells(table, stat);
+            table.Cell(stat.ObjectsScrubbed);
+            table.Cell(stat.ObjectsTrimmed);
+        }
+    }
 
-    private static TextTable SumTable(string first, bool withHeadings) =>
-        Table(withHeadings ? first : "", withHeadings ? SumHeadings : [.. SumHeadings.Select(static _ => "")]);
+    private static void ListRow(TableWriter table, PgId id, PgStat stat, UTime now, bool isWide)
+    {
+        table.Cell(id);
+        CountCells(table, stat.Stats, withMissing: false);
+        LogCells(table, stat, isWide);
+        table.Cell(stat.State.ToName());
+        table.Cell(Ages.Short(Math.Max(0, now.ToNanoseconds() - stat.LastChange.ToNanoseconds())));
+        VersionCells(table, stat);
+        table.AppendOsds(stat.Up).Append("p"u8).Append(stat.UpPrimary).EndCell();
+        table.AppendOsds(stat.Acting).Append("p"u8).Append(stat.ActingPrimary).EndCell();
+        table.Cell(stat.LastScrubStamp);
+        table.Cell(stat.LastDeepScrubStamp);
+        if (isWide)
+        {
+            ScrubCells(table, stat);
+        }
+    }
 
-    private static string[] Sums(ObjectStatSum sum) =>
-    [
-        $"{sum[ObjectStat.Objects]}", $"{sum[ObjectStat.ObjectsMissingOnPrimary]}", $"{sum[ObjectStat.ObjectsDegraded]}",
-        $"{sum[ObjectStat.ObjectsMisplaced]}", $"{sum[ObjectStat.ObjectsUnfound]}", $"{sum[ObjectStat.Bytes]}",
-        $"{sum[ObjectStat.OmapBytes]}",
-        $"{sum[ObjectStat.OmapKeys]}",
-    ];
+    private static void SumRow(TableWriter table, string name, PoolStat sum)
+    {
+        table.Cell(name);
+        CountCells(table, sum.Stats, withMissing: true);
+        table.Cell(sum.LogSize);
+        table.Cell(sum.OndiskLogSize);
+    }
 
-    private static string[] Space(OsdStat stat) =>
-    [
-        Sizes.Bytes(stat.Statfs.Used), Sizes.Bytes(stat.Statfs.Available), Sizes.Bytes(stat.Statfs.UsedRaw), Sizes.Bytes(stat.Statfs.Total),
-    ];
+    private static void CountCells(TableWriter table, ObjectStatSum sum, bool withMissing)
+    {
+        table.Cell(sum[ObjectStat.Objects]);
+        if (withMissing)
+        {
+            table.Cell(sum[ObjectStat.ObjectsMissingOnPrimary]);
+        }
 
-    private static string Reported(PgStat stat) => $"{stat.ReportedEpoch}:{stat.ReportedSequence}";
+        table.Cell(sum[ObjectStat.ObjectsDegraded]);
+        table.Cell(sum[ObjectStat.ObjectsMisplaced]);
+        table.Cell(sum[ObjectStat.ObjectsUnfound]);
+        table.Cell(sum[ObjectStat.Bytes]);
+        table.Cell(sum[ObjectStat.OmapBytes]);
+        table.Cell(sum[ObjectStat.OmapKeys]);
+    }
 
-    // The full tables name the OSD that is missing, the brief one does not.
-    private static string Places(IEnumerable<int> osds) =>
-        $"[{string.Join(',', osds.Select(static osd => osd == NoOsd ? "NONE" : $"{osd}"))}]";
+    private static void LogCells(TableWriter table, PgStat stat, bool isWide)
+    {
+        table.Cell(stat.LogSize);
+        if (isWide)
+        {
+            table.Cell(stat.LogDupsSize);
+        }
+    }
 
-    private static string List(IEnumerable<int> osds) => $"[{string.Join(',', osds)}]";
+    private static void VersionCells(TableWriter table, PgStat stat)
+    {
+        table.Cell(stat.Version);
+        table.Append(stat.ReportedEpoch).Append(":"u8).Append(stat.ReportedSequence).EndCell();
+    }
+
+    private static void ScrubCells(TableWriter table, PgStat stat)
+    {
+        table.Cell(stat.LastScrubDuration);
+        table.Cell(stat.Schedule.ToString());
+    }
+
+    private static void SpaceCells(TableWriter table, string name, OsdStat stat)
+    {
+        table.Cell(name);
+        table.Cell(Sizes.Bytes(stat.Statfs.Used));
+        table.Cell(Sizes.Bytes(stat.Statfs.Available));
+        table.Cell(Sizes.Bytes(stat.Statfs.UsedRaw));
+        table.Cell(Sizes.Bytes(stat.Statfs.Total));
+    }
+
+    /// <param name="namesMissing">The full tables show a missing OSD as NONE, and the brief one shows its number.</param>
+    private static TableWriter AppendOsds(this TableWriter table, IReadOnlyList<int> osds, bool namesMissing = true)
+    {
+        table.Append("["u8);
+        for (var at = 0; at < osds.Count; at++)
+        {
+            table.Append(at > 0 ? ","u8 : default);
+            if (namesMissing && osds[at] == NoOsd)
+            {
+                table.Append("NONE"u8);
+            }
+            else
+            {
+                table.Append(osds[at]);
+            }
+        }
+
+        return table.Append("]"u8);
+    }
 }

@@ -23,13 +23,14 @@ internal static class ReweightCommands
             (pools ??= []).Add(pool);
         }
 
-        var maxChange = call.Arguments.FindReal("max_change") ?? context.Reweight.MaxChange;
+        var options = new ReweightOptions(context.Config);
+        var maxChange = call.Arguments.FindReal("max_change") ?? options.MaxChange;
         if (maxChange <= 0)
         {
             return OwnAnswer.Refuse(Errno.Invalid, $"max_change {Numbers.SixDigits(maxChange)} must be positive");
         }
 
-        var maxOsds = call.Arguments.FindInteger("max_osds") ?? context.Reweight.MaxOsds;
+        var maxOsds = call.Arguments.FindInteger("max_osds") ?? options.MaxOsds;
         if (maxOsds <= 0)
         {
             return OwnAnswer.Refuse(Errno.Invalid, $"max_osds {maxOsds} must be positive");
@@ -46,7 +47,7 @@ internal static class ReweightCommands
                 + "FAILED reweight-by-pg");
         }
 
-        var reweight = new Reweight(map, context.Reweight)
+        var reweight = new Reweight(map, options)
         {
             Overload = (int)Math.Min(overload, int.MaxValue),
             MaxChange = maxChange,

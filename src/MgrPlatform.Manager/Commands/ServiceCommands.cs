@@ -28,7 +28,7 @@ internal static class ServiceCommands
     private static void WriteStatus(Utf8JsonWriter json, OwnContext context)
     {
         json.WriteStartObject();
-        foreach (var (type, daemons) in context.ServiceStatus)
+        foreach (var (type, daemons) in context.ServiceStatus())
         {
             json.WriteStartObject(type);
             foreach (var (name, status) in daemons)

@@ -21,10 +21,9 @@ internal static partial class UpgradeCheck
         }
 
         var osds = OsdsOf(bucket, context.Map);
-        var versions = context.Daemons.Where(static daemon => daemon.Key.Type == "osd")
-            .ToDictionary(static daemon => daemon.Key.Id, static daemon => daemon.Metadata.GetValueOrDefault("ceph_version_short"));
-        var unknown = osds.FindAll(osd => versions.GetValueOrDefault($"{osd}") is null);
-        var done = osds.FindAll(osd => versions.GetValueOrDefault($"{osd}") == wanted);
+        string? VersionOf(int osd) => context.FindDaemon(new("osd", $"{osd}"))?.Metadata.GetValueOrDefault("ceph_version_short");
+        var unknown = osds.FindAll(osd => VersionOf(osd) is null);
+        var done = osds.FindAll(osd => VersionOf(osd) == wanted);
         var chosen = unknown.Count > 0 ? [] : Choose([.. osds.Except(done)], max == 0 ? long.MaxValue : max, context.Map);
         var report = call.Json(json =>
         {

@@ -1,5 +1,6 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Messenger;
+using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Wire.Frames;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Commands;
@@ -30,7 +31,17 @@ internal sealed class ReplySender(long budget)
             : length > Large ? SendLarge(connection, transaction, reply, length)
             : length > Small ? (connection.Send(reply, transaction) ? null : QueueFull())
             : result;
-        if (refusal is not null && !connection.SendOverByteLimit(ToMessage(refusal, isTell), transaction))
+        if (refusal is null)
+        {
+            return;
+        }
+
+        if (length > Small)
+        {
+            SingleUseData.Of(result.Output)?.Release();
+        }
+
+        if (!connection.SendOverByteLimit(ToMessage(refusal, isTell), transaction))
         {
             connection.CutOff("the client does not read the replies to its commands");
         }

@@ -79,6 +79,9 @@ public sealed class ClusterState
     /// <summary>What the monitors keep of devices, full keys.</summary>
     public ImmutableSortedDictionary<string, string> DeviceRecords { get; private set; } = NoTexts;
 
+    /// <summary>The devices by ID, in order.</summary>
+    internal OrderedDictionary<string, DeviceUse> Devices => _devices.Value;
+
     /// <summary>The local modules' release. An upgrade begins with the managers, so it may be newer than the monitors'.</summary>
     public Release InstalledRelease { get; init; }
 

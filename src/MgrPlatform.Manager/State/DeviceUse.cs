@@ -26,6 +26,10 @@ internal sealed record DeviceUse(string Id, IReadOnlyList<(string Host, string N
             });
     }
 
+    /// <summary>The devices of one daemon, sorted.</summary>
+    public static IEnumerable<string> IdsOf(DaemonState daemon) =>
+        Devices(daemon).Select(static use => use.Id).Distinct().Order(StringComparer.Ordinal);
+
     public void Write(Utf8JsonWriter json)
     {
         json.WriteStartObject();

@@ -1,6 +1,5 @@
 using System.Globalization;
 using MgrPlatform.Manager.Commands;
-using MgrPlatform.Manager.Pg.Health;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Messenger;
 using MgrPlatform.Modules.Backend;
@@ -14,11 +13,11 @@ internal sealed partial class ActiveTerm
     private OwnContext OwnContext() => new(_pgDocuments.Map, UTime.From(_time.GetUtcNow()))
     {
         Release = _state.Release,
-        Health = new PgHealthOptions(_state.Config) { Release = _state.Release },
-        Reweight = new ReweightOptions(_state.Config),
+        Config = _state.Config,
         Services = _services.Current,
-        ServiceStatus = ServiceStatus(),
-        Daemons = [.. _daemons.Daemons],
+        ServiceStatus = ServiceStatus,
+        FindDaemon = _daemons.Find,
+        Devices = () => _state.Devices,
         DeviceRecords = _state.DeviceRecords,
         IsConnected = osd => Connections(osd).Any(),
         OptionsOf = (type, id) =>

@@ -59,6 +59,18 @@ public static class CephJson
         json.WriteString(name, text[..time.Format(text)]);
     }
 
+    public static void WritePgId(this Utf8JsonWriter json, string name, PgId id)
+    {
+        Span<byte> text = stackalloc byte[PgId.MaxTextLength];
+        json.WriteString(name, text[..id.Format(text)]);
+    }
+
+    public static void WriteVersion(this Utf8JsonWriter json, string name, EVersion version)
+    {
+        Span<byte> text = stackalloc byte[EVersion.MaxTextLength];
+        json.WriteString(name, text[..version.Format(text)]);
+    }
+
     /// <summary>The form of the monmap, which ends in Z.</summary>
     public static void WriteZuluTime(this Utf8JsonWriter json, string name, UTime time) =>
         json.WriteString(name, time.ToString().Replace("+0000", "Z", StringComparison.Ordinal));

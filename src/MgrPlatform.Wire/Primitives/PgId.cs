@@ -9,6 +9,9 @@ public readonly record struct PgId(long Pool, uint Seed) : IWireType<PgId>, ICom
     private const byte Version = 1;
     private const int NotPreferred = -1; // A dead field: once the OSD that a group was bound to.
 
+    /// <summary>Bytes that <see cref="Format"/> needs.</summary>
+    public const int MaxTextLength = 29;
+
     public static int MinimumSize => 17;
 
     public static PgId Decode(ref WireReader reader)
@@ -50,7 +53,20 @@ public readonly record struct PgId(long Pool, uint Seed) : IWireType<PgId>, ICom
 
     public int CompareTo(PgId other) => Pool != other.Pool ? Pool.CompareTo(other.Pool) : Seed.CompareTo(other.Seed);
 
-    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Pool}.{Seed:x}");
+    public override string ToString()
+    {
+        Span<byte> text = stackalloc byte[MaxTextLength];
+        return System.Text.Encoding.ASCII.GetString(text[..Format(text)]);
+    }
+
+    /// <summary>Writes the text of <see cref="ToString"/> without allocating, and returns its length.</summary>
+    public int Format(Span<byte> text)
+    {
+        Pool.TryFormat(text, out var length, default, CultureInfo.InvariantCulture);
+        text[length++] = (byte)'.';
+        Seed.TryFormat(text[length..], out var digits, "x", CultureInfo.InvariantCulture);
+        return length + digits;
+    }
 
     public static bool operator <(PgId left, PgId right) => left.CompareTo(right) < 0;
 

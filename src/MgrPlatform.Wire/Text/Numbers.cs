@@ -7,6 +7,8 @@ public static class Numbers
 {
     private const int Digits = 6;
 
+    private static ReadOnlySpan<double> PowersOfTen => [1, 10, 100, 1_000, 10_000, 100_000];
+
     /// <summary>At most six digits, none of them a zero at the end: <c>2.06155</c>, <c>27.5</c>, <c>1e-05</c>.</summary>
     public static string SixDigits(double value)
     {
@@ -29,11 +31,29 @@ public static class Numbers
 
     /// <summary>Two decimals in the tables of OSDs; what is too small to print is 0, what is negative is a dash.</summary>
     public static string TwoDecimals(double value) =>
-        value < -0.01 ? "-" : value < 0.001 ? "0" : value.ToString("F2", CultureInfo.InvariantCulture);
+        value < -0.01 ? "-" : value < 0.001 ? "0" : Fixed(value, 2);
 
     /// <summary>A weight of CRUSH in the same tables.</summary>
     public static string Weight(double value) =>
-        value < -0.01 ? "-" : value < 0.000001 ? "0" : value.ToString("F5", CultureInfo.InvariantCulture);
+        value < -0.01 ? "-" : value < 0.000001 ? "0" : Fixed(value, 5);
+
+    /// <summary>The text of the format <c>F</c>, for which .NET uses slow arbitrary-precision arithmetic.</summary>
+    internal static string Fixed(double value, int decimals)
+    {
+        // Below this limit, the error of the multiplication is far smaller than the margin around a tie.
+        const double MaxScaled = 1e12;
+        const double TieMargin = 0.001;
+
+        var scaled = value * PowersOfTen[decimals];
+        var rounded = Math.Round(scaled);
+        if (scaled is not (> 0 and < MaxScaled) || Math.Abs(scaled - rounded) > 0.5 - TieMargin)
+        {
+            return value.ToString($"F{decimals}", CultureInfo.InvariantCulture);
+        }
+
+        var digits = (long)rounded;
+        return new decimal((int)digits, (int)(digits >> 32), 0, isNegative: false, (byte)decimals).ToString(CultureInfo.InvariantCulture);
+    }
 
     private static string Trim(string text) => text.Contains('.', StringComparison.Ordinal) ? text.TrimEnd('0').TrimEnd('.') : text;
 }

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace MgrPlatform.Wire.Text;
 
 /// <summary>Numbers as Ceph's monitors print them: at most seven places with the unit.</summary>
@@ -16,10 +14,10 @@ public static class Sizes
     public static string Count(double value) => Short(value, 1000, CountUnits);
 
     /// <summary>A share of one as percent: <c>2.36</c>; <c>0</c> for what would print as nothing.</summary>
-    public static string Percent(double share) => share * 100 < 0.01 ? "0" : (share * 100).ToString("F2", CultureInfo.InvariantCulture);
+    public static string Percent(double share) => share * 100 < 0.01 ? "0" : Numbers.Fixed(share * 100, 2);
 
     /// <summary>A weight in the five places of the tables.</summary>
-    public static string Weight(double value) => value.ToString("F5", CultureInfo.InvariantCulture);
+    public static string Weight(double value) => Numbers.Fixed(value, 5);
 
     private static string Short(double value, long factor, string[] units)
     {
@@ -37,15 +35,17 @@ public static class Sizes
             return $"{rest}{units[unit]}";
         }
 
-        for (var digits = 2; digits > 0; digits--)
+        var integerDigits = rest < 10 ? 1 : rest < 100 ? 2 : 3;
+        var decimalsThatFit = Places - integerDigits - ".".Length - units[unit].Length;
+        for (var digits = Math.Min(2, decimalsThatFit); digits > 0; digits--)
         {
-            var text = (whole / (double)scale).ToString($"F{digits}", CultureInfo.InvariantCulture) + units[unit];
+            var text = Numbers.Fixed(whole / (double)scale, digits) + units[unit];
             if (text.Length <= Places)
             {
                 return text;
             }
         }
 
-        return (whole / (double)scale).ToString("F0", CultureInfo.InvariantCulture) + units[unit];
+        return Numbers.Fixed(whole / (double)scale, 0) + units[unit];
     }
 }

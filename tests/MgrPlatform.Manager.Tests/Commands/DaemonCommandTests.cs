@@ -14,13 +14,16 @@ namespace MgrPlatform.Manager.Tests.Commands;
 /// <summary>Commands that are answered from what daemons told of themselves, or that are carried out by others.</summary>
 public sealed class DaemonCommandTests
 {
+    private static readonly DaemonState[] Daemons =
+    [
+        Daemon("osd", "0", "sda=ACME_1,sdb=ACME_2", "sda=/dev/disk/1"),
+        Daemon("mon", "a", "sda=ACME_1", "sda=/dev/disk/1"),
+    ];
+
     private static readonly OwnContext Context = new(PgMapSnapshot.Empty, default)
     {
-        Daemons =
-        [
-            Daemon("osd", "0", "sda=ACME_1,sdb=ACME_2", "sda=/dev/disk/1"),
-            Daemon("mon", "a", "sda=ACME_1", "sda=/dev/disk/1"),
-        ],
+        FindDaemon = static key => Array.Find(Daemons, daemon => daemon.Key == key),
+        Devices = static () => DeviceList.Index(Daemons, ImmutableDictionary<string, string>.Empty),
         OptionsOf = static (type, id) => (type, id) == ("osd", "0") ? Options() : null,
     };
 
@@ -33,6 +36,9 @@ public sealed class DaemonCommandTests
             + "ACME_2  node1:sdb  osd.0                             \n",
             Ask("device ls").OutputText);
         Assert.Equal("DEVICE  DEV  DAEMONS  EXPECTED FAILURE\n", Ask("device ls-by-host", ("host", "node2")).OutputText);
+        Assert.Equal(
+            "DEVICE  HOST:DEV   EXPECTED FAILURE\nACME_1  node1:sda                  \n",
+            Ask("device ls-by-daemon", ("who", "mon.a")).OutputText);
         Assert.Equal(-22, Ask("device ls-by-daemon", ("who", "x")).Code);
         Assert.Equal((-2, "daemon osd.7 not found"), Coded("device ls-by-daemon", ("who", "osd.7")));
         Assert.Equal((-2, "device ACME_3 not found"), Coded("device info", ("devid", "ACME_3")));

@@ -9,8 +9,8 @@ public sealed partial record PgStat
     public void Dump(Utf8JsonWriter json, PgId id, Release release)
     {
         json.WriteStartObject();
-        json.WriteString("pgid", id.ToString());
-        json.WriteString("version", Version.ToString());
+        json.WritePgId("pgid", id);
+        json.WriteVersion("version", Version);
         json.WriteNumber("reported_seq", ReportedSequence);
         json.WriteNumber("reported_epoch", ReportedEpoch);
         json.WriteString("state", State.ToName());
@@ -32,7 +32,7 @@ public sealed partial record PgStat
     public void DumpBrief(Utf8JsonWriter json, PgId id)
     {
         json.WriteStartObject();
-        json.WriteString("pgid", id.ToString());
+        json.WritePgId("pgid", id);
         json.WriteString("state", State.ToName());
         json.WriteNumbers("up", Up);
         json.WriteNumbers("acting", Acting);
@@ -58,15 +58,15 @@ public sealed partial record PgStat
     private void DumpLog(Utf8JsonWriter json, Release release)
     {
         json.WriteNumber("mapping_epoch", MappingEpoch);
-        json.WriteString("log_start", LogStart.ToString());
-        json.WriteString("ondisk_log_start", OndiskLogStart.ToString());
+        json.WriteVersion("log_start", LogStart);
+        json.WriteVersion("ondisk_log_start", OndiskLogStart);
         json.WriteNumber("created", Created);
         json.WriteNumber("last_epoch_clean", LastEpochClean);
-        json.WriteString("parent", Parent.ToString());
+        json.WritePgId("parent", Parent);
         json.WriteNumber("parent_split_bits", ParentSplitBits);
-        json.WriteString("last_scrub", LastScrub.ToString());
+        json.WriteVersion("last_scrub", LastScrub);
         json.WriteTime("last_scrub_stamp", LastScrubStamp);
-        json.WriteString("last_deep_scrub", LastDeepScrub.ToString());
+        json.WriteVersion("last_deep_scrub", LastDeepScrub);
         json.WriteTime("last_deep_scrub_stamp", LastDeepScrubStamp);
         json.WriteTime("last_clean_scrub_stamp", LastCleanScrubStamp);
         if (release >= ReleaseTraits.ScrubSchedule)
@@ -107,7 +107,13 @@ public sealed partial record PgStat
     {
         json.WriteNumbers("up", Up);
         json.WriteNumbers("acting", Acting);
-        json.WriteStrings("avail_no_missing", [.. AvailableNoMissing.Select(static shard => shard.ToString())]);
+        json.WriteStartArray("avail_no_missing");
+        foreach (var shard in AvailableNoMissing)
+        {
+            json.WriteStringValue(shard.ToString());
+        }
+
+        json.WriteEndArray();
         json.WriteStartArray("object_location_counts");
         foreach (var location in ObjectLocations)
         {

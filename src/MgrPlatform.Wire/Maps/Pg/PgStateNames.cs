@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace MgrPlatform.Wire.Maps.Pg;
 
 /// <summary>Ceph's words for states of placement groups: <c>active+clean</c>.</summary>
@@ -45,7 +47,7 @@ public static class PgStateNames
     {
         PgState.Unknown => "unknown",
         PgState.Active | PgState.Clean => "active+clean", // Nearly always.
-        _ => string.Join('+', Names.Where(pair => (state & pair.State) != 0).Select(static pair => pair.Name)),
+        _ => Join(state),
     };
 
     /// <summary>One word: <c>active</c>.</summary>
@@ -62,5 +64,22 @@ public static class PgStateNames
 
         state = PgState.Unknown;
         return word == "unknown";
+    }
+
+    private static string Join(PgState state)
+    {
+        var text = new DefaultInterpolatedStringHandler(0, 0, null, stackalloc char[128]);
+        var separator = "";
+        foreach (var (known, name) in Names)
+        {
+            if ((state & known) != 0)
+            {
+                text.AppendLiteral(separator);
+                text.AppendLiteral(name);
+                separator = "+";
+            }
+        }
+
+        return text.ToStringAndClear();
     }
 }

@@ -1,0 +1,30 @@
+using System.Buffers;
+using System.Text;
+using MgrPlatform.Commands;
+using MgrPlatform.Messenger.Protocol;
+
+namespace MgrPlatform.Manager.Commands;
+
+/// <summary>Builds the output of a built-in command so that it is in memory once, and only until its client has read it.</summary>
+internal static class ReplyOutput
+{
+    private const int MinSingleUseLength = 1024 * 1024;
+
+    /// <summary>The result must not be cached, because sending it may consume it.</summary>
+    public static Memory<byte> Collect(Action<IBufferWriter<byte>> write)
+    {
+        using var buffer = new OutputBuffer(OutputBuffer.MaxOutputLength);
+        write(buffer);
+        if (buffer.Length < MinSingleUseLength)
+        {
+            return buffer.ToArray();
+        }
+
+        var data = new SingleUseData(buffer.Length, MemoryPages.Discard);
+        using var destination = data.OpenWrite();
+        buffer.MoveTo(destination);
+        return data.Memory;
+    }
+
+    public static void WriteText(this IBufferWriter<byte> output, string text) => Encoding.UTF8.GetBytes(text, output);
+}
