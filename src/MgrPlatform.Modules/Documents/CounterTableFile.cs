@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using MgrPlatform.Commands;
 using MgrPlatform.Modules.Backend;
 
 namespace MgrPlatform.Modules.Documents;
@@ -12,7 +13,7 @@ namespace MgrPlatform.Modules.Documents;
 internal sealed class CounterTableFile(IModuleBackend backend, string folder)
 {
     private readonly Lock _lock = new();
-    private readonly ArrayBufferWriter<ulong> _values = new();
+    private readonly ArrayBufferWriter<ulong> _values = new(); // Of one daemon.
     private readonly string _path = Path.Combine(folder, "counter-table");
 
     /// <returns>Its path.</returns>
@@ -20,9 +21,9 @@ internal sealed class CounterTableFile(IModuleBackend backend, string folder)
     {
         lock (_lock)
         {
-            _values.ResetWrittenCount();
+            using var values = new OutputBuffer(OutputBuffer.MaxOutputLength);
             var groups = backend.Daemons.Where(static daemon => daemon.Counters is IPackedCounters)
-                .Select(Append)
+                .Select(daemon => Append(daemon, values))
                 .GroupBy(static daemon => (daemon.Key.Type, daemon.Schemas))
                 .Select(static group => new ServiceJson.Group(
                     group.Key.Type,
@@ -34,7 +35,7 @@ internal sealed class CounterTableFile(IModuleBackend backend, string folder)
             {
                 JsonSerializer.Serialize(file, groups, ServiceJson.Default.CounterGroups);
                 file.WriteByte((byte)'\n');
-                file.Write(MemoryMarshal.AsBytes(_values.WrittenSpan));
+                values.MoveTo(file);
             }
 
             File.Move(_path + ".new", _path, overwrite: true);
@@ -42,10 +43,12 @@ internal sealed class CounterTableFile(IModuleBackend backend, string folder)
         }
     }
 
-    private (DaemonKey Key, int At, double Time, CounterSchema[] Schemas) Append(DaemonState daemon)
+    private (DaemonKey Key, int At, double Time, CounterSchema[] Schemas) Append(DaemonState daemon, OutputBuffer values)
     {
-        var at = _values.WrittenCount;
+        var at = values.Length / sizeof(ulong);
+        _values.ResetWrittenCount();
         var schemas = ((IPackedCounters)daemon.Counters).CopyLatest(_values, out var time);
+        values.Write(MemoryMarshal.AsBytes(_values.WrittenSpan));
         return (daemon.Key, at, time, schemas);
     }
 }

@@ -6,7 +6,7 @@ namespace MgrPlatform.Modules.Documents;
 /// Keeps the last served version of each large document, so that a reader that has it receives only the changes. One earlier version is
 /// kept per name. The difference between two versions is computed once for all readers. Thread-safe.
 /// </summary>
-internal sealed class DocumentHistory
+internal sealed class DocumentHistory(TimeProvider time)
 {
     private const int MaxNames = 32;
 
@@ -15,6 +15,8 @@ internal sealed class DocumentHistory
 
     // Beyond this part of the document, applying the changes is no cheaper than reading all of it.
     private const int WorthwhilePart = 8;
+
+    private static readonly TimeSpan KeepUnused = TimeSpan.FromMinutes(5);
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Entry> _entries = new(StringComparer.Ordinal);
@@ -25,19 +27,35 @@ internal sealed class DocumentHistory
     /// </summary>
     public ReadOnlyMemory<byte>? ChangesSince(long have, Document document)
     {
+        var isTooLarge = document.IsStreamed || document.Json.Length > MaxDocumentSize;
         Entry entry;
         lock (_lock)
         {
-            if (document.Json.Length > MaxDocumentSize)
+            if (isTooLarge)
             {
                 _entries.Remove(document.Name);
                 return null;
             }
 
             entry = Advance(document);
+            entry.LastRead = time.GetTimestamp();
         }
 
-        return entry.Previous is { } previous && previous.Version == have && entry.Current == document ? entry.Changes.Value : null;
+        return entry.PreviousVersion == have && entry.Current == document ? entry.Changes.Value : null;
+    }
+
+    public void RemoveUnused()
+    {
+        lock (_lock)
+        {
+            foreach (var (name, entry) in _entries)
+            {
+                if (time.GetElapsedTime(entry.LastRead) > KeepUnused)
+                {
+                    _entries.Remove(name);
+                }
+            }
+        }
     }
 
     private Entry Advance(Document document)
@@ -57,7 +75,10 @@ internal sealed class DocumentHistory
 
     private sealed class Entry(Document? previous, Document current)
     {
-        public Document? Previous { get; } = previous;
+        /// <summary>That version's content is released once the changes are computed.</summary>
+        public long? PreviousVersion { get; } = previous?.Version;
+
+        public long LastRead { get; set; }
 
         public Document Current { get; } = current;
 

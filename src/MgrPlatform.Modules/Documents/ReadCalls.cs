@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Text.Json;
@@ -19,9 +18,12 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
     private const string CountersDocument = "counters";
     private const int MaxCounterViews = 32;
 
+    // The counters of one daemon are about 20 KB of JSON.
+    private const int MinDaemonsToStream = 256;
+
     private readonly ConcurrentDictionary<string, (long Source, Document Document)> _counters = new(StringComparer.Ordinal);
     private readonly CounterTableFile _counterTable = new(env.Backend, files.Folder);
-    private readonly DocumentHistory _history = new();
+    private readonly DocumentHistory _history = new(env.Time);
     private long _lastVersion;
 
     private IModuleBackend Backend => env.Backend;
@@ -36,7 +38,11 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
         Add("get_server", "servers", GetServer);
         Add("get_metadata", "metadata", parameters => GetMetadata(parameters));
         Add("get_daemon_status", "metadata", parameters => GetDaemonStatus(parameters), data: "daemon_status");
-        registry.AddStep("documents", files.RemoveOld);
+        registry.AddStep("documents", () =>
+        {
+            files.RemoveOld();
+            _history.RemoveUnused();
+        });
 
         void Add(string method, string capability, Func<JsonElement, RpcAnswer> read, string? data = null)
         {
@@ -77,7 +83,7 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
             : null;
         var filter = $"{CountersDocument} {priority} {(services is null ? "" : string.Join(' ', services.Order(StringComparer.Ordinal)))}";
         return WriteDocument(
-            CachedCounters(filter, () => SerializeCounters(priority, services)), Number(parameters, "have"), changes: false);
+            CachedCounters(filter, writer => WriteCounters(writer, priority, services)), Number(parameters, "have"), changes: false);
     }
 
     private Action<Utf8JsonWriter> GetCounterTable()
@@ -229,7 +235,7 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
             };
         }
 
-        if (document.Json.Length > env.Options.InlineDocumentBytes)
+        if (document.IsStreamed || document.Json.Length > env.Options.InlineDocumentBytes)
         {
             if (_history.ChangesSince(changes ? have : 0, document) is { } difference)
             {
@@ -243,11 +249,12 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
             }
 
             var path = files.PathOf(document);
+            var size = new FileInfo(path).Length;
             return writer =>
             {
                 writer.WriteNumber("version", document.Version);
                 writer.WriteString("path", path);
-                writer.WriteNumber("size", document.Json.Length);
+                writer.WriteNumber("size", size);
             };
         }
 
@@ -259,33 +266,27 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
         };
     }
 
-    private ReadOnlyMemory<byte> SerializeCounters(int priority, HashSet<string>? services)
+    private void WriteCounters(Utf8JsonWriter writer, int priority, HashSet<string>? services)
     {
-        var buffer = new ArrayBufferWriter<byte>(64 * 1024);
-        using (var writer = JsonBytes.Writer(buffer))
+        writer.WriteStartObject();
+        foreach (var daemon in Backend.Daemons.Where(daemon => services is null || services.Contains(daemon.Key.Type)))
         {
-            writer.WriteStartObject();
-            foreach (var daemon in Backend.Daemons.Where(daemon => services is null || services.Contains(daemon.Key.Type)))
+            writer.WriteStartObject(daemon.Key.ToString());
+            writer.WriteStartObject("service");
+            writer.WriteString("type", daemon.Key.Type);
+            writer.WriteString("id", daemon.Key.Id);
+            writer.WriteEndObject();
+            writer.WriteStartObject("counters");
+            foreach (var counter in daemon.Counters.Values.Where(counter => counter.Schema.Priority >= priority))
             {
-                writer.WriteStartObject(daemon.Key.ToString());
-                writer.WriteStartObject("service");
-                writer.WriteString("type", daemon.Key.Type);
-                writer.WriteString("id", daemon.Key.Id);
-                writer.WriteEndObject();
-                writer.WriteStartObject("counters");
-                foreach (var counter in daemon.Counters.Values.Where(counter => counter.Schema.Priority >= priority))
-                {
-                    WriteCounter(writer, counter);
-                }
-
-                writer.WriteEndObject();
-                writer.WriteEndObject();
+                WriteCounter(writer, counter);
             }
 
             writer.WriteEndObject();
+            writer.WriteEndObject();
         }
 
-        return buffer.WrittenMemory;
+        writer.WriteEndObject();
     }
 
     private static void WriteCounter(Utf8JsonWriter writer, PerfCounter counter)
@@ -359,7 +360,7 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
     private static DaemonKey Key(JsonElement parameters) => new(Text(parameters, "type"), Text(parameters, "id"));
 
     /// <summary>The counters as a document: one serialisation for every reader of the same view and version.</summary>
-    private Document CachedCounters(string view, Func<ReadOnlyMemory<byte>> serialize)
+    private Document CachedCounters(string view, Action<Utf8JsonWriter> write)
     {
         var source = Backend.CountersVersion;
         if (_counters.Count > MaxCounterViews)
@@ -369,9 +370,15 @@ internal sealed class ReadCalls(HostEnvironment env, FeatureRegistry features, D
 
         return _counters.AddOrUpdate(
             view,
-            key => (source, new Document(key, Interlocked.Increment(ref _lastVersion), serialize)),
-            (key, current) => current.Source == source
-                ? current
-                : (source, new Document(key, Interlocked.Increment(ref _lastVersion), serialize))).Document;
+            _ => (source, NewDocument()),
+            (_, current) => current.Source == source ? current : (source, NewDocument())).Document;
+
+        Document NewDocument()
+        {
+            var version = Interlocked.Increment(ref _lastVersion);
+            return Backend.Daemons.Count >= MinDaemonsToStream
+                ? Document.Streamed(view, version, output => JsonBytes.WriteTo(output, write))
+                : new Document(view, version, () => JsonBytes.Write(write));
+        }
     }
 }

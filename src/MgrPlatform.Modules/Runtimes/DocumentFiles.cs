@@ -9,6 +9,7 @@ namespace MgrPlatform.Modules.Runtimes;
 internal sealed class DocumentFiles(string folder, TimeProvider time) : IDisposable
 {
     private const int MaxNameLength = 64;
+    private const int FileBufferSize = 64 * 1024;
     private const int Large = 16 * 1024 * 1024;
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(60);
 
@@ -21,7 +22,7 @@ internal sealed class DocumentFiles(string folder, TimeProvider time) : IDisposa
 
     public string Folder => folder;
 
-    public string PathOf(Document document) => PathOf(document, document.Json.Length >= Large ? ShortGrace : Grace);
+    public string PathOf(Document document) => PathOf(document, document.IsStreamed || document.Json.Length >= Large ? ShortGrace : Grace);
 
     /// <summary>A file for a result that no other call shares.</summary>
     public string PathOfOnce(string name, ReadOnlyMemory<byte> json) =>
@@ -65,7 +66,7 @@ internal sealed class DocumentFiles(string folder, TimeProvider time) : IDisposa
             file.HandedOut = time.GetTimestamp();
             return written;
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch
         {
             lock (_lock)
             {
@@ -80,8 +81,17 @@ internal sealed class DocumentFiles(string folder, TimeProvider time) : IDisposa
 
     private static string Write(string path, Document document)
     {
-        File.WriteAllBytes(path, document.Json.Span);
-        return path;
+        try
+        {
+            using var file = File.Create(path, FileBufferSize);
+            document.WriteTo(file);
+            return path;
+        }
+        catch
+        {
+            File.Delete(path); // A part of a document would fill the memory file system for good.
+            throw;
+        }
     }
 
     /// <summary>

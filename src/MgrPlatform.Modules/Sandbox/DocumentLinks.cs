@@ -38,7 +38,7 @@ internal sealed class DocumentLinks(string documents, TimeProvider time)
     {
         lock (_lock)
         {
-            foreach (var (link, _) in _handedOut.Where(entry => time.GetElapsedTime(entry.Value) > Grace).ToList())
+            foreach (var (link, _) in _handedOut.Where(entry => IsOld(entry.Key, entry.Value)).ToList())
             {
                 _handedOut.Remove(link);
                 try
@@ -52,6 +52,10 @@ internal sealed class DocumentLinks(string documents, TimeProvider time)
             }
         }
     }
+
+    // The files of large documents are deleted sooner than the others.
+    private bool IsOld(string link, long handedOut) =>
+        time.GetElapsedTime(handedOut) > Grace || !File.Exists(Path.Combine(documents, Path.GetFileName(link)));
 
     private string Link(string path, string runDirectory)
     {

@@ -61,7 +61,7 @@ public sealed class DocumentDifferenceTests
     [Fact]
     public void A_reader_of_the_version_before_is_told_the_changes_and_any_other_gets_the_whole()
     {
-        var history = new DocumentHistory();
+        var history = new DocumentHistory(TimeProvider.System);
         var padding = new string('x', 1000);
         Document Version(long version) =>
             new("map", version, () => Encoding.UTF8.GetBytes($$"""{"epoch":{{version}},"padding":"{{padding}}"}"""));
