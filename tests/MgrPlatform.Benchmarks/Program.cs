@@ -35,13 +35,14 @@ IBenchmark[] all =
     new ManagerRoundTrip(), new WholeProcess(), new RealStatus(), new OsdMapDump(), new CrushMapping(), new PgReports(),
     new ScaffoldedTest(), new MessengerThroughput(), new ConnectionSetUp(), new PlacementLoad(),
     new QuorumWrites(), new LeaderLoss(), new ManagerLoss(), new MonthOfEpochs(), new StoreWrite(),
-    ScaleComparison.OfMonitors, ScaleComparison.OfManager, new ScaleGrowth(), new ReplicaStart(),
+    ScaleComparison.OfMonitors, ScaleComparison.OfManager, new ScaleGrowth(), new ScaleMemory(), new ReplicaStart(),
     new SingleCommand(), new SidecarLoad(),
     new DaemonLoad(), new ScrapeCost(), new ConsoleSpeed(), new HundredModules(), new LongRun(), .. SandboxCost.All,
 ];
 if (arguments.IsHelp)
 {
     Console.WriteLine(Arguments.Usage);
+    Console.WriteLine($"\n{ScaleSelection.Usage}");
     Console.WriteLine($"\nBenchmarks: {string.Join(", ", all.Select(benchmark => benchmark.Name))}");
     return 0;
 }
@@ -59,7 +60,6 @@ Console.Error.WriteLine("This is a debug build: its figures say nothing. Use 'do
 var pace = new Pace(arguments.IsQuick);
 var report = new Report(
     static line => Console.Error.WriteLine($"{line.Benchmark}: {line.Case} {line.P50:0.###} {line.Unit} {line.Verdict}"));
-var failed = 0;
 foreach (var benchmark in chosen)
 {
     try
@@ -69,9 +69,8 @@ foreach (var benchmark in chosen)
     catch (Exception error) when (error is IOException or TimeoutException or InvalidOperationException or FormatException)
     {
         // One that breaks must not cost the figures of the others; the exit code tells of it.
-        failed++;
         Console.Error.WriteLine(error);
-        report.Skip(benchmark.Name, "", $"it failed: {error.Message}");
+        report.Fail(benchmark.Name, "", error.Message);
     }
 }
 
@@ -81,4 +80,4 @@ if (arguments.JsonFile is { } file)
     await report.SaveAsync(file, pace);
 }
 
-return failed > 0 ? 1 : 0;
+return report.Lines.Any(static line => line.HasFailed) ? 1 : 0;

@@ -11,8 +11,11 @@ internal sealed record Measurement(
     /// <summary>More is better: so many a second.</summary>
     public bool IsFloor { get; init; }
 
+    public bool HasFailed { get; init; }
+
     public string Verdict => this switch
     {
+        { HasFailed: true } => "FAILED",
         { Skipped: not null } => "skipped",
         { Goal: null } => "",
         { P50: { } value, Goal: { } goal } when (IsFloor ? value >= goal : value <= goal) => "ok",

@@ -25,6 +25,9 @@ internal sealed class Report(Action<Measurement> onLine)
     public void Skip(string benchmark, string @case, string reason) =>
         Add(new Measurement(benchmark, @case, 0, null, null, "", null, "", reason));
 
+    public void Fail(string benchmark, string @case, string error) =>
+        Add(new Measurement(benchmark, @case, 0, null, null, "", null, error, null) { HasFailed = true });
+
     public Task SaveAsync(string file, Pace pace)
     {
         var whole = new
@@ -40,7 +43,7 @@ internal sealed class Report(Action<Measurement> onLine)
         return File.WriteAllTextAsync(file, JsonSerializer.Serialize(whole, Json) + "\n");
     }
 
-    private void Add(Measurement line)
+    public void Add(Measurement line)
     {
         _lines.Add(line);
         onLine(line);

@@ -29,7 +29,7 @@ internal static class Table
             cells[7] = line.Verdict switch
             {
                 "ok" => "[green]ok[/]",
-                "MISSED" => "[red]MISSED[/]",
+                "MISSED" or "FAILED" => $"[red]{line.Verdict}[/]",
                 var other => $"[grey]{other}[/]",
             };
             table.AddRow(cells);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Numerics;
 using System.Text;
 
 namespace MgrPlatform.Benchmarks.Scale;
@@ -16,12 +17,16 @@ internal sealed record ClusterSize(int Osds, int Pgs)
 
     public int Pools => Pgs / PgsPerPool;
 
-    /// <param name="text">"OSDS,PGS", or null.</param>
+    /// <summary>With a power of two of PGs, and up to 100 PG copies per OSD.</summary>
+    public static ClusterSize Of(int osds) => new(osds, 1 << BitOperations.Log2((uint)osds * 100 / 3));
+
+    /// <param name="text">"OSDS", "OSDS,PGS", or null.</param>
     public static ClusterSize? Parse(string? text) => text?.Split(',') switch
     {
         null => null,
+        [var osds] => Of(int.Parse(osds, CultureInfo.InvariantCulture)),
         [var osds, var pgs] => new(int.Parse(osds, CultureInfo.InvariantCulture), int.Parse(pgs, CultureInfo.InvariantCulture)),
-        _ => throw new FormatException($"'{text}' is not OSDS,PGS"),
+        _ => throw new FormatException($"'{text}' is not OSDS or OSDS,PGS"),
     };
 
     public static string HostOf(int osd) => $"host{osd / OsdsPerHost}";

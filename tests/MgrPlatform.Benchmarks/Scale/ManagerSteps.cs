@@ -7,12 +7,16 @@ namespace MgrPlatform.Benchmarks.Scale;
 /// <summary>The work of a large cluster's manager. The cost includes all module processes.</summary>
 internal sealed class ManagerSteps(ScaleCluster cluster, ScaleManager manager, StepMeter meter)
 {
-    public const string Reporting = "30 s of reports every 5 s";
+    public const string Starting = "the manager starts";
+    public const string Connecting = "all OSDs connect and report";
+    public const string Reporting = "10 s of reports every 5 s";
+    public const string Idling = "10 s with idle sessions";
     private const int HandshakesAtOnce = 40;
     private const int ReservedFiles = 500;
     private const int SlicesPerRound = 50;
     private static readonly TimeSpan ReportPeriod = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan SteadyTime = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan TickPeriod = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan SteadyTime = TimeSpan.FromSeconds(10); // A multiple of both periods.
     private static readonly string[] OutOsds = ["100"];
 
     private OsdReports _reports = new(cluster.Map);
@@ -21,10 +25,10 @@ internal sealed class ManagerSteps(ScaleCluster cluster, ScaleManager manager, S
 
     public async Task StartAndConnectAsync()
     {
-        await meter.MeasureAsync("the manager starts", manager.Processes, manager.UntilReadyAsync);
+        await meter.MeasureAsync(Starting, manager.Processes, manager.UntilReadyAsync, sinceStart: true);
         FreeFileDescriptors();
         _reports = new OsdReports(cluster.Map);
-        await meter.MeasureAsync("all OSDs connect and report", manager.Processes, ConnectAsync);
+        await meter.MeasureAsync(Connecting, manager.Processes, ConnectAsync);
     }
 
     public Task ReportSteadilyAsync() => meter.MeasureAsync(Reporting, manager.Processes, ReportForSteadyTimeAsync, settles: false);
@@ -32,17 +36,31 @@ internal sealed class ManagerSteps(ScaleCluster cluster, ScaleManager manager, S
     public async Task StayIdleAsync()
     {
         await Task.Delay(ReportPeriod); // Modules still work on the last reports.
-        await meter.MeasureAsync("30 s with idle sessions", manager.Processes, () => Task.Delay(SteadyTime), settles: false);
+        await StepMeter.RepeatAsync(() => meter.MeasureAsync(Idling, manager.Processes, () => Task.Delay(SteadyTime), settles: false));
     }
 
-    public async Task ShowOsdStatusAsync()
+    /// <summary>Reports all PGs of the current map, and waits until the manager has published them.</summary>
+    public async Task RefreshAsync()
     {
+        _reports = new OsdReports(cluster.Map);
         await ReportRoundAsync();
+        await Task.Delay(TickPeriod);
         await StepMeter.SettleAsync(manager.Processes);
-        await meter.MeasureAsync("osd status", manager.Processes, () => cluster.ManagerAsync(new { prefix = "osd status" }), false);
     }
 
-    public Task DumpPgsAsync() => meter.MeasureAsync("mgrp ceph pg dump -f json", manager.Processes, RunPgDumpAsync, settles: false);
+    public async Task ReportDuringAsync(Func<Task> work)
+    {
+        var working = work();
+        while (!working.IsCompleted)
+        {
+            await ReportRoundAsync();
+        }
+
+        await working;
+    }
+
+    public Task DumpPgsAsync() =>
+        meter.MeasureAsync("mgrp ceph pg dump -f json", manager.Processes, () => RunPgDumpAsync("json"), settles: false);
 
     public Task OptimizeAsync() => meter.MeasureAsync(
         "balancer optimize", manager.Processes, () => cluster.ManagerAsync(new { prefix = "balancer optimize", plan = "plan" }), false);
@@ -57,12 +75,47 @@ internal sealed class ManagerSteps(ScaleCluster cluster, ScaleManager manager, S
     /// <summary>Only for mgrp: scrapes the bundled exporter.</summary>
     public async Task ScrapeAsync()
     {
-        await cluster.MonitorAsync(new { prefix = "mgr module enable", module = "prometheus" });
+        await EnableExporterAsync();
+        await FetchMetricsAsync();
+        await RefreshAsync();
+        await meter.MeasureAsync("/metrics", manager.Processes, FetchMetricsAsync, settles: false);
+    }
+
+    public Task EnableExporterAsync() => cluster.MonitorAsync(new { prefix = "mgr module enable", module = "prometheus" });
+
+    /// <returns>The size of the first page that has all OSDs.</returns>
+    public async Task<long> FetchMetricsAsync()
+    {
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { Timeout = ScaleCluster.Timeout };
-        await Tool.UntilAsync(() => TryScrapeAsync(http), "/metrics has the OSDs");
-        await ReportRoundAsync();
-        await StepMeter.SettleAsync(manager.Processes);
-        await meter.MeasureAsync("/metrics", manager.Processes, () => http.GetByteArrayAsync(manager.Metrics), settles: false);
+        long? size = null;
+        await Tool.UntilAsync(async () => (size = await TryScrapeAsync(http)) is not null, "/metrics has the OSDs");
+        return size!.Value;
+    }
+
+    /// <returns>The size of the output.</returns>
+    public async Task<long> RunPgDumpAsync(string format)
+    {
+        var minPgBytes = format == "json" ? 1000 : 100;
+        string[] arguments = ["ceph", "-c", cluster.Monitors.Conf, "pg", "dump", "-f", format];
+        var start = new ProcessStartInfo(Tool.Mgrp, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
+        using var client = Tool.Start(start);
+        var status = client.StandardError.ReadToEndAsync();
+        using var timeout = new CancellationTokenSource(ScaleCluster.Timeout);
+        using var killing = timeout.Token.Register(client.Kill);
+        var buffer = new byte[1 << 20];
+        var total = 0L;
+        while (await client.StandardOutput.BaseStream.ReadAsync(buffer) is var read and > 0)
+        {
+            total += read;
+        }
+
+        await client.WaitForExitAsync();
+        if (client.ExitCode != 0 || total < (long)_reports.Pgs.Count * minPgBytes)
+        {
+            throw new InvalidOperationException($"pg dump exited with {client.ExitCode} after {total} bytes: {await status}");
+        }
+
+        return total;
     }
 
     private static int OpenFileLimit()
@@ -121,29 +174,6 @@ internal sealed class ManagerSteps(ScaleCluster cluster, ScaleManager manager, S
         _round++;
     }
 
-    private async Task RunPgDumpAsync()
-    {
-        const int MinPgBytes = 1000;
-        string[] arguments = ["ceph", "-c", cluster.Monitors.Conf, "pg", "dump", "-f", "json"];
-        var start = new ProcessStartInfo(Tool.Mgrp, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
-        using var client = Tool.Start(start);
-        var status = client.StandardError.ReadToEndAsync();
-        using var timeout = new CancellationTokenSource(ScaleCluster.Timeout);
-        using var killing = timeout.Token.Register(client.Kill);
-        var buffer = new byte[1 << 20];
-        var total = 0L;
-        while (await client.StandardOutput.BaseStream.ReadAsync(buffer) is var read and > 0)
-        {
-            total += read;
-        }
-
-        await client.WaitForExitAsync();
-        if (client.ExitCode != 0 || total < (long)_reports.Pgs.Count * MinPgBytes)
-        {
-            throw new InvalidOperationException($"pg dump exited with {client.ExitCode} after {total} bytes: {await status}");
-        }
-    }
-
     private async Task MarkOutAndWaitAsync()
     {
         await cluster.MonitorAsync(new { prefix = "osd out", ids = OutOsds });
@@ -156,16 +186,17 @@ internal sealed class ManagerSteps(ScaleCluster cluster, ScaleManager manager, S
             "the progress module has an event");
     }
 
-    private async Task<bool> TryScrapeAsync(HttpClient http)
+    private async Task<long?> TryScrapeAsync(HttpClient http)
     {
         try
         {
             var page = await http.GetStringAsync(manager.Metrics);
-            return page.Contains($"ceph_osd_op_w{{ceph_daemon=\"osd.{cluster.Osds.Count - 1}\"}}", StringComparison.Ordinal);
+            var lastOsd = $"ceph_osd_op_w{{ceph_daemon=\"osd.{cluster.Osds.Count - 1}\"}}";
+            return page.Contains(lastOsd, StringComparison.Ordinal) ? page.Length : null;
         }
         catch (HttpRequestException)
         {
-            return false;
+            return null;
         }
     }
 }

@@ -6,12 +6,17 @@ namespace MgrPlatform.Benchmarks.Scale;
 internal sealed class MonitorSteps(ScaleCluster cluster, StepMeter meter)
 {
     public const string Upmaps = "upmaps for a tenth of the PGs";
+    private const string FullMaps = "200 requests for the full map";
+    private const int FullMapRequests = 200;
     private const int HandshakesAtOnce = 40;
     private const int BootsAtOnce = 200;
     private const int ReportersPerFailure = 100;
     private const ulong CreatingFlag = 1 << 15;
 
     private readonly ProcessTree _monitors = new(cluster.Monitors.ProcessIds);
+
+    public static bool IsCreated(OsdMap map, string name) =>
+        map.Client.PoolNames.Any(pool => pool.Value == name && ((ulong)map.Client.Pools[pool.Key].Flags & CreatingFlag) == 0);
 
     /// <summary>Afterwards all OSDs are up and all pools have their full size.</summary>
     public async Task BootAndCreatePoolsAsync()
@@ -27,6 +32,14 @@ internal sealed class MonitorSteps(ScaleCluster cluster, StepMeter meter)
         }
 
         await meter.MeasureAsync("split all pools", _monitors, SplitPoolsAsync);
+    }
+
+    public async Task FetchFullMapsAsync()
+    {
+        await cluster.CommitEpochAsync();
+        await StepMeter.SettleAsync(_monitors);
+        var osds = cluster.Osds.Take(FullMapRequests);
+        await meter.MeasureAsync(FullMaps, _monitors, () => Task.WhenAll(osds.Select(static osd => osd.FetchFullMapAsync())), false);
     }
 
     public Task FailHostAsync() => FailAndReturnAsync("host", ClusterSize.OsdsPerHost);
@@ -46,9 +59,6 @@ internal sealed class MonitorSteps(ScaleCluster cluster, StepMeter meter)
     }
 
     private static string PoolName(int index) => $"pool{index}";
-
-    private static bool IsCreated(OsdMap map, string name) =>
-        map.Client.PoolNames.Any(pool => pool.Value == name && ((ulong)map.Client.Pools[pool.Key].Flags & CreatingFlag) == 0);
 
     private Task ConnectAsync()
     {

@@ -7,16 +7,17 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Benchmarks.Scale;
 
 /// <summary>Builds what the simulated OSDs report: a real OSD's counters, and every PG from its primary, clean and being written.</summary>
+/// <remarks>As in a busy cluster, PGs differ from each other, and their versions, sizes and I/O counts change in every report.</remarks>
 internal sealed class OsdReports
 {
     private const int HeartbeatPeers = 10;
     private const long PgBytes = 4L << 30;
+    private const long ObjectBytes = 4L << 20;
     private const ulong Capacity = 8UL << 40;
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
-    private static readonly PingTimes Ping = new([900, 900, 900], [800, 800, 800], [1000, 1000, 1000], 900);
 
     private readonly OsdMap _map;
-    private readonly ILookup<int, (PgId Id, PgPlacement Placement)> _byPrimary;
+    private readonly ILookup<int, (PgId Id, PgStat Stat)> _byPrimary;
     private readonly int[] _copies;
 
     public OsdReports(OsdMap map)
@@ -31,7 +32,7 @@ internal sealed class OsdReports
         }
 
         Pgs = pgs;
-        _byPrimary = pgs.ToLookup(static pg => pg.Placement.ActingPrimary);
+        _byPrimary = pgs.ToLookup(static pg => pg.Placement.ActingPrimary, pg => (pg.Id, InitialStat(pg.Id, pg.Placement)));
         _copies = new int[map.Client.MaxOsd];
         foreach (var osd in pgs.SelectMany(static pg => pg.Placement.Acting))
         {
@@ -56,14 +57,13 @@ internal sealed class OsdReports
 
     public MPGStats Statistics(int osd, int round)
     {
-        var template = Pg(round);
         var pgs = new Dictionary<PgId, PgStat>();
-        foreach (var (id, placement) in _byPrimary[osd])
+        foreach (var (id, initial) in _byPrimary[osd])
         {
-            pgs[id] = template with { Up = placement.Up, UpPrimary = osd, Acting = placement.Acting, ActingPrimary = osd };
+            pgs[id] = AfterWrites(id, initial, round);
         }
 
-        var stored = _copies[osd] * PgBytes;
+        var stored = _copies[osd] * (PgBytes + (round * ObjectBytes));
         var perPool = stored / _map.Client.Pools.Count;
         var poolUsage = StoreStatfs.Zero with { Allocated = perPool, DataStored = perPool };
         return new MPGStats
@@ -76,11 +76,57 @@ internal sealed class OsdReports
         };
     }
 
+    private static OsdPing Ping(int peer, uint time)
+    {
+        var average = 800 + ((time + (uint)peer) % 199);
+        var times = new PingTimes([average, 900, 900], [800, 800, 800], [1000, 1000, 1000], average);
+        return new OsdPing(peer, time, times, times);
+    }
+
+    private static PgStat AfterWrites(PgId id, PgStat initial, int round)
+    {
+        var now = UTime.From(DateTimeOffset.UtcNow);
+        var writes = 100_000 + id.Seed + ((20L + (id.Seed % 61)) * round);
+        var objects = (PgBytes / ObjectBytes) - 50 + (id.Seed % 101) + round;
+        var logSize = 3000 + (writes % 100);
+        var logStart = new EVersion((ulong)(writes - logSize), initial.ReportedEpoch);
+        return initial with
+        {
+            Version = new EVersion((ulong)writes, initial.ReportedEpoch),
+            ReportedSequence = 3 * (ulong)writes,
+            LastFresh = now,
+            LastUnstale = now,
+            LastActive = now,
+            LastPeered = now,
+            LastClean = now,
+            LastFullsized = now,
+            LastUndegraded = now,
+            LogStart = logStart,
+            OndiskLogStart = logStart,
+            LogSize = logSize,
+            OndiskLogSize = logSize,
+            Stats = ObjectStatSum.Of(
+                (ObjectStat.Objects, objects),
+                (ObjectStat.ObjectsDirty, objects),
+                (ObjectStat.ObjectCopies, 3 * objects),
+                (ObjectStat.Bytes, objects * ObjectBytes),
+                (ObjectStat.Reads, 2 * writes),
+                (ObjectStat.ReadKb, 128 * writes),
+                (ObjectStat.Writes, writes),
+                (ObjectStat.WriteKb, 64 * writes)),
+        };
+    }
+
     private OsdStat Osd(int osd, int round, long stored)
     {
         int[] peers = [.. Enumerable.Range(osd + 1, HeartbeatPeers).Select(peer => peer % _copies.Length).Order()];
         var upFrom = _map.Daemons.Infos[osd].UpFrom;
         var available = Capacity - (ulong)stored;
+        var latency = (ulong)(1 + ((osd + round) % 20)) * 1_000_000;
+
+        // An OSD updates its ping averages once a minute.
+        var now = (uint)DateTimeOffset.UtcNow.ToUnixTimeSeconds();
+        var pinged = now - ((now + (uint)osd) % 60);
         return new OsdStat
         {
             OsdCount = 1,
@@ -89,37 +135,28 @@ internal sealed class OsdReports
             Sequence = ((ulong)upFrom << 32) + (ulong)round,
             PgCount = (uint)_copies[osd],
             HeartbeatPeers = peers,
-            Pings = [.. peers.Select(static peer => new OsdPing(peer, 1, Ping, Ping))],
+            Pings = [.. peers.Select(peer => Ping(peer, pinged))],
+            Performance = OsdStat.Zero.Performance with { CommitNanoseconds = latency, ApplyNanoseconds = latency },
             Statfs = StoreStatfs.Zero with { Total = Capacity, Available = available, Allocated = stored, DataStored = stored },
         };
     }
 
-    private PgStat Pg(int round)
+    private PgStat InitialStat(PgId id, PgPlacement placement)
     {
-        var now = UTime.From(DateTimeOffset.UtcNow);
-        var scrubbed = _map.Client.Modified;
+        var scrubbed = new UTime(_map.Client.Created.Seconds - id.Seed, 1000 * id.Seed);
         return new PgStat
         {
             State = PgState.Active | PgState.Clean,
             ReportedEpoch = _map.Epoch,
-            ReportedSequence = (ulong)round + 1,
             LastEpochClean = _map.Epoch,
-            LastFresh = now,
-            LastUnstale = now,
-            LastActive = now,
-            LastPeered = now,
-            LastClean = now,
-            LastFullsized = now,
-            LastUndegraded = now,
+            Up = placement.Up,
+            UpPrimary = placement.UpPrimary,
+            Acting = placement.Acting,
+            ActingPrimary = placement.ActingPrimary,
+            LastChange = scrubbed,
             LastScrubStamp = scrubbed,
             LastDeepScrubStamp = scrubbed,
-            LogSize = 3000,
-            Stats = ObjectStatSum.Of(
-                (ObjectStat.Objects, 1024),
-                (ObjectStat.ObjectCopies, 3072),
-                (ObjectStat.Bytes, PgBytes),
-                (ObjectStat.Writes, 50 * round),
-                (ObjectStat.WriteKb, 3200 * round)),
+            LastCleanScrubStamp = scrubbed,
         };
     }
 }

@@ -1,23 +1,47 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
 
 namespace MgrPlatform.Benchmarks.Scale;
 
-/// <summary>The resources that some daemons and all their descendants use.</summary>
+/// <summary>The resources that some daemons and all their descendants use. "Own" values exclude the descendants.</summary>
 internal sealed class ProcessTree(IReadOnlyList<int> roots)
 {
+    public const double Mib = 1024 * 1024;
     private const double TicksPerSecond = 100;
-    private const int FirstTimeField = 11; // utime, stime, cutime and cstime, counted from the field after the program's name.
+    private const int ChildTimeField = 13; // cutime and cstime, counted from the field after the program's name.
+    private const string ResetPeak = "5";
+    private static readonly TimeSpan DocumentPoll = TimeSpan.FromMilliseconds(20);
 
     /// <summary>Includes children that have exited.</summary>
-    public double CpuSeconds() => Members().Sum(Ticks) / TicksPerSecond;
+    public double CpuSeconds() => Members().Sum(static process => (ReadCpuClock(process) ?? 0) + ExitedChildrenSeconds(process));
 
-    /// <summary>Proportional set size, plus the documents that an mgrp manager keeps in <c>/dev/shm</c>.</summary>
-    public double MemoryMib()
+    public double OwnCpuSeconds() => roots.Sum(static root => ReadCpuClock(root) ?? throw new IOException($"daemon {root} has exited"));
+
+    /// <summary>Proportional set size. All memory values include the documents that an mgrp manager keeps in <c>/dev/shm</c>.</summary>
+    public double MemoryMib() => SumMib(Members(), "smaps_rollup", "Pss:") + DocumentsMib();
+
+    public double OwnMemoryMib() => SumMib(roots, "smaps_rollup", "Pss:") + DocumentsMib();
+
+    public double OwnResidentMib() => SumMib(roots, "status", "VmRSS:") + DocumentsMib();
+
+    /// <summary>The kernel's high-water mark of the resident size during some work, plus the largest size of the documents.</summary>
+    public async Task<double> OwnPeakMibAsync(Func<Task> work)
     {
-        var folders = roots.SelectMany(static root => Directory.GetDirectories("/dev/shm", $"mgrp-{root}-*"));
-        var files = folders.SelectMany(static folder => new DirectoryInfo(folder).GetFiles("*", SearchOption.AllDirectories));
-        var bytes = Members().Sum(ProportionalBytes) + files.Sum(static file => file.Exists ? file.Length : 0);
-        return bytes / 1048576.0;
+        foreach (var root in roots)
+        {
+            await File.WriteAllTextAsync($"/proc/{root}/clear_refs", ResetPeak);
+        }
+
+        var documents = DocumentsMib();
+        var working = work();
+        while (!working.IsCompleted)
+        {
+            await Task.Delay(DocumentPoll);
+            documents = Math.Max(documents, DocumentsMib());
+        }
+
+        await working;
+        return SumMib(roots, "status", "VmHWM:") + documents;
     }
 
     public List<int> Members()
@@ -45,18 +69,26 @@ internal sealed class ProcessTree(IReadOnlyList<int> roots)
         }
     }
 
-    private static long Ticks(int process)
+    [DllImport("libc", EntryPoint = "clock_getcpuclockid")]
+    private static extern int GetCpuClock(int process, out int clock);
+
+    [DllImport("libc", EntryPoint = "clock_gettime")]
+    private static extern int GetTime(int clock, out Timespec time);
+
+    /// <summary>Seconds with nanosecond resolution, or null if the process has exited.</summary>
+    private static double? ReadCpuClock(int process) =>
+        GetCpuClock(process, out var clock) == 0 && GetTime(clock, out var time) == 0 ? time.Seconds + (time.Nanoseconds / 1e9) : null;
+
+    private static double ExitedChildrenSeconds(int process)
     {
         var fields = Read($"/proc/{process}/stat").Split(')')[^1].Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        return fields.Skip(FirstTimeField).Take(4).Sum(static field => long.Parse(field, CultureInfo.InvariantCulture));
+        return fields.Skip(ChildTimeField).Take(2).Sum(static field => long.Parse(field, CultureInfo.InvariantCulture)) / TicksPerSecond;
     }
 
-    private static long ProportionalBytes(int process)
-    {
-        var lines = Read($"/proc/{process}/smaps_rollup").Split('\n');
-        var line = Array.Find(lines, static line => line.StartsWith("Pss:", StringComparison.Ordinal));
-        return line is null ? 0 : 1024 * long.Parse(line["Pss:".Length..^"kB".Length], CultureInfo.InvariantCulture);
-    }
+    private static double SumMib(IEnumerable<int> processes, string file, string field) => processes
+        .SelectMany(process => Read($"/proc/{process}/{file}").Split('\n'))
+        .Where(line => line.StartsWith(field, StringComparison.Ordinal))
+        .Sum(line => long.Parse(line[field.Length..^"kB".Length], CultureInfo.InvariantCulture) / 1024.0);
 
     /// <summary>Empty if the process has exited.</summary>
     private static string Read(string file)
@@ -70,4 +102,13 @@ internal sealed class ProcessTree(IReadOnlyList<int> roots)
             return "";
         }
     }
+
+    private double DocumentsMib()
+    {
+        var folders = roots.SelectMany(static root => Directory.GetDirectories("/dev/shm", $"mgrp-{root}-*"));
+        var files = folders.SelectMany(static folder => new DirectoryInfo(folder).GetFiles("*", SearchOption.AllDirectories));
+        return files.Sum(static file => file.Exists ? file.Length : 0) / Mib;
+    }
+
+    private readonly record struct Timespec(long Seconds, long Nanoseconds);
 }

@@ -86,6 +86,26 @@ internal sealed class ScaleCluster(MonitorServers monitors, ClusterSize size) : 
     public Task SetOptionAsync(string who, string name, string value) =>
         MonitorAsync(new { prefix = "config set", who, name, value, force = true });
 
+    /// <summary>Commits an OSD map that moves no PG.</summary>
+    public async Task CommitEpochAsync()
+    {
+        var epoch = Map.Epoch;
+        await MonitorAsync(new { prefix = "osd pool set-quota", pool = "pool0", field = "max_objects", val = $"{(1L << 40) + epoch}" });
+        await UntilMapAsync(map => map.Epoch > epoch);
+    }
+
+    /// <summary>After the manager was killed: lets the next one become active without waiting for a beacon timeout.</summary>
+    public async Task FailManagerAsync()
+    {
+        foreach (var osd in Osds)
+        {
+            osd.LeaveManager();
+        }
+
+        await MonitorAsync(new { prefix = "mgr fail", who = "x" });
+        await Tool.UntilAsync(() => Task.FromResult(Admin.Monitors.Maps.MgrMap is { Available: false }), "no manager is active");
+    }
+
     public async Task UntilMapAsync(Func<OsdMap, bool> condition)
     {
         using var timeout = new CancellationTokenSource(Timeout);

@@ -5,8 +5,6 @@ using MgrPlatform.Benchmarks.Quorum.Servers;
 namespace MgrPlatform.Benchmarks.Scale;
 
 /// <summary>Runs the same steps on a large cluster of mgrp and then of Ceph, and reports the ratios of their CPU time.</summary>
-/// <remarks>For profiling, <c>MGRP_SCALE=OSDS,PGS</c> runs only mgrp at that size, or only Ceph with
-/// <c>MGRP_SCALE_PRODUCT=ceph</c>.</remarks>
 internal sealed class ScaleComparison(string name, ClusterSize size, Func<ScaleCluster, StepMeter, Task> steps) : IBenchmark
 {
     private const double Parity = 1.2; // One run varies by about this much.
@@ -24,10 +22,21 @@ internal sealed class ScaleComparison(string name, ClusterSize size, Func<ScaleC
         MonitorServers monitors, ClusterSize size, Func<ScaleCluster, StepMeter, Task> steps)
     {
         await using var cluster = new ScaleCluster(monitors, size);
-        await cluster.StartAsync();
         var meter = new StepMeter(cluster);
-        await steps(cluster, meter);
+        await meter.TryAsync("the remaining steps", async () =>
+        {
+            await cluster.StartAsync();
+            await steps(cluster, meter);
+        });
         return meter.Results;
+    }
+
+    /// <returns>Whether a step failed.</returns>
+    public static bool ReportFailures(Report report, string benchmark, IEnumerable<StepResult> results)
+    {
+        var failed = results.Where(static step => step.Error is not null).ToList();
+        failed.ForEach(step => report.Fail(benchmark, step.Name, step.Error!));
+        return failed.Count > 0;
     }
 
     public static void ReportStability(Report report, string benchmark, IReadOnlyList<StepResult> results)
@@ -44,30 +53,27 @@ internal sealed class ScaleComparison(string name, ClusterSize size, Func<ScaleC
             return;
         }
 
-        if (ClusterSize.Parse(Environment.GetEnvironmentVariable("MGRP_SCALE")) is { } profiled)
+        var chosen = ScaleSelection.Size ?? (pace.IsQuick ? QuickSize : size);
+        var mgrpRuns = ScaleSelection.Includes(ScaleProduct.Mgrp) ? await MeasureAsync(new OurServers(), chosen, steps) : [];
+        var cephRuns = ScaleSelection.Includes(ScaleProduct.Ceph) ? await MeasureAsync(new CephServers(), chosen, steps) : [];
+        var mgrp = StepResult.Medians(mgrpRuns);
+        var ceph = StepResult.Medians(cephRuns);
+        foreach (var step in mgrp.Concat(ceph).Select(static result => result.Name).Distinct())
         {
-            var isCeph = Environment.GetEnvironmentVariable("MGRP_SCALE_PRODUCT") == "ceph";
-            ReportStability(report, Name, await MeasureAsync(isCeph ? new CephServers() : new OurServers(), profiled, steps));
-            return;
+            ReportStep(report, step, mgrp.Find(result => result.Name == step), ceph.Find(result => result.Name == step));
         }
 
-        var chosen = pace.IsQuick ? QuickSize : size;
-        var mgrpResults = await MeasureAsync(new OurServers(), chosen, steps);
-        var cephResults = await MeasureAsync(new CephServers(), chosen, steps);
-        foreach (var (mgrp, ceph) in mgrpResults.Zip(cephResults))
-        {
-            var goal = mgrp.Name == ManagerSteps.Reporting ? 0.5 : Parity;
-            var note = FormattableString.Invariant(
-                $"{mgrp.CpuSeconds:0.00} / {ceph.CpuSeconds:0.00} CPU s, {mgrp.MemoryMib:0} / {ceph.MemoryMib:0} MiB");
-            report.AddFigure(Name, mgrp.Name, mgrp.CpuSeconds / ceph.CpuSeconds, "x Ceph", goal, note);
-            if (mgrp.Name == MonitorSteps.Upmaps)
-            {
-                report.AddFigure(Name, "epochs for the upmaps", mgrp.Epochs, "", goal: ceph.Epochs);
-            }
-        }
-
-        ReportStability(report, Name, mgrpResults);
+        ReportStability(report, Name, mgrpRuns.Count > 0 ? mgrpRuns : cephRuns);
     }
+
+    private static double GoalOf(StepResult step) => step.Name switch
+    {
+        ManagerSteps.Reporting => 0.25,
+        ManagerSteps.Idling or ManagerSteps.Connecting => 0.5,
+        ManagerSteps.Starting => 0.8,
+        _ when step.Name.Contains(ReadCommands.OkToStop, StringComparison.Ordinal) => 0.5,
+        _ => step.Runs > 1 ? 1 : Parity,
+    };
 
     private static async Task RunMonitorStepsAsync(ScaleCluster cluster, StepMeter meter)
     {
@@ -81,19 +87,71 @@ internal sealed class ScaleComparison(string name, ClusterSize size, Func<ScaleC
     {
         var monitors = new MonitorSteps(cluster, meter);
         await monitors.BootAndCreatePoolsAsync();
-        await monitors.FailHostAsync();
+        await RunPartAsync(ScalePart.Maps, () => StepMeter.RepeatAsync(monitors.FetchFullMapsAsync));
+        await RunPartAsync(ScalePart.Restarts, () => StartAndKillManagersAsync(cluster, meter));
         await using (var daemon = await ScaleManager.StartAsync(cluster))
         {
             var manager = new ManagerSteps(cluster, daemon, meter);
+            var commands = new CommandSteps(cluster, daemon, manager, meter);
             await manager.StartAndConnectAsync();
-            await manager.ReportSteadilyAsync();
-            await manager.StayIdleAsync();
-            await manager.ShowOsdStatusAsync();
-            await manager.DumpPgsAsync();
-            await manager.OptimizeAsync();
-            await manager.MarkOutAsync();
+            await RunPartAsync(ScalePart.Reports, () => StepMeter.RepeatAsync(manager.ReportSteadilyAsync));
+            await RunPartAsync(ScalePart.Idle, manager.StayIdleAsync);
+            await RunPartAsync(ScalePart.Commands, () => commands.RunAsync(ReadCommands.List().FindAll(ScaleSelection.Includes)));
+            await RunPartAsync(ScalePart.Changes, manager.OptimizeAsync);
+            await RunPartAsync(ScalePart.Changes, manager.MarkOutAsync);
         }
 
-        await monitors.SetUpmapsAsync();
+        await RunPartAsync(ScalePart.Changes, monitors.SetUpmapsAsync);
+
+        Task RunPartAsync(ScalePart part, Func<Task> run) =>
+            ScaleSelection.Includes(part) ? meter.TryAsync($"part {part}", run) : Task.CompletedTask;
+    }
+
+    /// <summary>The manager that runs the other steps supplies the last sample.</summary>
+    private static async Task StartAndKillManagersAsync(ScaleCluster cluster, StepMeter meter)
+    {
+        for (var run = 1; run < StepMeter.Repeats; run++)
+        {
+            try
+            {
+                await using var daemon = await ScaleManager.StartAsync(cluster);
+                await new ManagerSteps(cluster, daemon, meter).StartAndConnectAsync();
+            }
+            finally
+            {
+                await cluster.FailManagerAsync();
+            }
+        }
+    }
+
+    private void ReportStep(Report report, string step, StepResult? mgrp, StepResult? ceph)
+    {
+        var note = $"mgrp: {mgrp?.ToString() ?? "not run"}; Ceph: {ceph?.ToString() ?? "not run"}";
+        if ((mgrp?.Error ?? ceph?.Error) is not null)
+        {
+            report.Fail(Name, step, note);
+        }
+        else if (mgrp is not null && ceph is { IsUnsupported: false })
+        {
+            ReportRatios(report, mgrp, ceph, note);
+        }
+        else if ((mgrp ?? ceph) is { IsUnsupported: false } alone)
+        {
+            report.Add(new Measurement(Name, step, alone.Runs, alone.CpuSeconds * 1000, null, "CPU ms", null, note, null));
+        }
+    }
+
+    private void ReportRatios(Report report, StepResult mgrp, StepResult ceph, string note)
+    {
+        var runs = Math.Min(mgrp.Runs, ceph.Runs);
+        report.Add(new Measurement(Name, mgrp.Name, runs, mgrp.CpuSeconds / ceph.CpuSeconds, null, "x Ceph", GoalOf(mgrp), note, null));
+        if (mgrp.Name == ManagerSteps.Reporting)
+        {
+            report.AddFigure(Name, "memory with modules, during reports", mgrp.MemoryMib / ceph.MemoryMib, "x Ceph", goal: 0.5);
+        }
+        else if (mgrp.Name == MonitorSteps.Upmaps)
+        {
+            report.AddFigure(Name, "epochs for the upmaps", mgrp.Epochs, "", goal: ceph.Epochs);
+        }
     }
 }

@@ -23,10 +23,16 @@ internal sealed class ScaleGrowth : IBenchmark
         var large = pace.IsQuick ? new ClusterSize(800, 16384) : new ClusterSize(10000, 262144);
         var smallResults = await MeasureAsync(small, report);
         var largeResults = await MeasureAsync(large, report);
-        var growth = (double)large.Osds / small.Osds;
-        foreach (var before in smallResults)
+        if (ScaleComparison.ReportFailures(report, Name, [.. smallResults, .. largeResults]))
         {
-            var after = largeResults.Single(step => step.Name == before.Name); // Only the large cluster creates several pools.
+            return;
+        }
+
+        var largeMedians = StepResult.Medians(largeResults);
+        var growth = (double)large.Osds / small.Osds;
+        foreach (var before in StepResult.Medians(smallResults))
+        {
+            var after = largeMedians.Single(step => step.Name == before.Name); // Only the large cluster creates several pools.
             var cpu = FormattableString.Invariant($"{before.CpuSeconds:0.00} to {after.CpuSeconds:0.00} CPU s");
             var memory = FormattableString.Invariant($"{before.MemoryMib:0} to {after.MemoryMib:0} MiB");
             report.AddFigure(Name, $"{after.Name}, CPU", after.CpuSeconds / before.CpuSeconds, "x", growth, cpu);
@@ -46,7 +52,7 @@ internal sealed class ScaleGrowth : IBenchmark
         await using var daemon = await ScaleManager.StartAsync(cluster);
         var manager = new ManagerSteps(cluster, daemon, meter);
         await manager.StartAndConnectAsync();
-        await manager.ReportSteadilyAsync();
+        await StepMeter.RepeatAsync(manager.ReportSteadilyAsync);
         await manager.DumpPgsAsync();
         await manager.OptimizeAsync();
         await manager.ScrapeAsync();

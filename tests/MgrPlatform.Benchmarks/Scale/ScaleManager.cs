@@ -59,6 +59,7 @@ internal sealed class ScaleManager : IAsyncDisposable
         start.RedirectStandardError = true;
         var process = Tool.Start(start);
         process.BeginErrorReadLine();
+        await Console.Error.WriteLineAsync($"manager PID {process.Id}, configuration {conf}");
         return new ScaleManager(cluster, process, metricsPort);
     }
 

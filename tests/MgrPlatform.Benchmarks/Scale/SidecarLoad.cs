@@ -21,9 +21,14 @@ internal sealed class SidecarLoad : IBenchmark
             return;
         }
 
-        var periods = pace.IsQuick ? 1 : 2;
+        var periods = pace.IsQuick ? 3 : 6;
         var results = await ScaleComparison.MeasureAsync(
             new CephServers(), new ClusterSize(1000, 32768), (cluster, meter) => MeasureAsync(cluster, meter, periods));
+        if (ScaleComparison.ReportFailures(report, Name, results))
+        {
+            return;
+        }
+
         var seconds = results.Where(static step => step.Name == ManagerSteps.Reporting).Select(static step => step.CpuSeconds).ToList();
         var (alone, loaded) = (seconds[..periods].Sum(), seconds[periods..].Sum());
         var note = FormattableString.Invariant($"{loaded:0.00} / {alone:0.00} CPU s");

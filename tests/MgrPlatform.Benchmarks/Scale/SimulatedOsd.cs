@@ -42,13 +42,12 @@ internal sealed class SimulatedOsd : IAsyncDisposable
     private readonly MessengerEndpoint _endpoint;
     private readonly CephxMonitorAuthenticator _login;
     private readonly OsdConnection _monitorEvents;
-    private readonly OsdConnection _managerEvents;
     private readonly ConcurrentDictionary<ulong, TaskCompletionSource<MMonCommandAck>> _commands = [];
     private readonly HashSet<PgId> _created = [];
-    private readonly TaskCompletionSource<MMgrConfigure> _configured = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile TaskCompletionSource? _nextMap;
     private PeerConnection? _monitor;
     private PeerConnection? _manager;
+    private OsdConnection? _managerEvents;
     private ulong _lastCommand;
 
     /// <param name="address">Where the OSD claims to listen.</param>
@@ -63,7 +62,6 @@ internal sealed class SimulatedOsd : IAsyncDisposable
         var services = EntityType.Monitor | EntityType.Osd | EntityType.Manager;
         _login = new CephxMonitorAuthenticator(new EntityName(EntityType.Osd, $"{id}"), key, services, null, RandomNumberGenerator.Fill);
         _monitorEvents = new OsdConnection(OnMonitorMessage);
-        _managerEvents = new OsdConnection(OnManagerMessage);
     }
 
     public int Id { get; }
@@ -72,7 +70,7 @@ internal sealed class SimulatedOsd : IAsyncDisposable
 
     public bool HasMonitor => _monitor is not null;
 
-    public bool WasDropped => (HasMonitor && _monitorEvents.IsClosed) || _managerEvents.IsClosed;
+    public bool WasDropped => (HasMonitor && _monitorEvents.IsClosed) || _managerEvents is { IsClosed: true };
 
     public static Guid UuidOf(int id) => new(id + 1, 0, 0x4000, 0x80, 0, 0, 0, 0, 0, 0, 1);
 
@@ -113,9 +111,7 @@ internal sealed class SimulatedOsd : IAsyncDisposable
             OldestMap = 1,
             NewestMap = epoch,
         };
-        var map = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        _nextMap = map;
-        _monitor!.Send(new MOSDBoot
+        await SendAndAwaitMapAsync(new MOSDBoot
         {
             PaxosVersion = epoch,
             Superblock = superblock,
@@ -126,7 +122,12 @@ internal sealed class SimulatedOsd : IAsyncDisposable
             Metadata = new Dictionary<string, string>(Metadata) { ["hostname"] = host, ["device_ids"] = $"sda=disk_{Id}" },
             Features = Features.Default,
         });
-        await map.Task.WaitAsync(ReplyTimeout);
+    }
+
+    public Task FetchFullMapAsync()
+    {
+        var wanted = new Dictionary<string, Subscription> { ["osdmap"] = new(0, SubscriptionFlags.Once) };
+        return SendAndAwaitMapAsync(new MMonSubscribe(wanted, ClusterSize.HostOf(Id)));
     }
 
     public void ReportFailure(SimulatedOsd peer, uint epoch) =>
@@ -135,23 +136,46 @@ internal sealed class SimulatedOsd : IAsyncDisposable
     /// <returns>What the manager wants reported.</returns>
     public async Task<MMgrConfigure> ConnectToManagerAsync(EntityAddressVector manager)
     {
+        var configured = new TaskCompletionSource<MMgrConfigure>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _managerEvents = new OsdConnection(message =>
+        {
+            if (message.Decode() is MMgrConfigure wanted)
+            {
+                configured.TrySetResult(wanted);
+            }
+        });
         var tickets = _login.Tickets!;
         var login = new CephxServiceAuthenticator(tickets.GlobalId, tickets.Services[EntityType.Manager], RandomNumberGenerator.Fill);
         _manager = _endpoint.Connect(manager, new ConnectOptions(EntityType.Manager, PeerPolicy.Lossy, () => login, _managerEvents));
         await _managerEvents.Ready.WaitAsync(ReplyTimeout);
         _manager.Send(new MMgrOpen($"{Id}", "", false, null, null, null, null));
-        return await _configured.Task.WaitAsync(ReplyTimeout);
+        return await configured.Task.WaitAsync(ReplyTimeout);
+    }
+
+    public void LeaveManager()
+    {
+        _manager?.Close("the manager was stopped");
+        _manager = null;
+        _managerEvents = null;
     }
 
     public void SendToManager(Message message)
     {
-        if (!_manager!.Send(message) && !_managerEvents.IsClosed)
+        if (!_manager!.Send(message) && !_managerEvents!.IsClosed)
         {
             _manager.Abort("the manager does not read its reports");
         }
     }
 
     public ValueTask DisposeAsync() => _endpoint.DisposeAsync();
+
+    private Task SendAndAwaitMapAsync(Message request)
+    {
+        var map = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _nextMap = map;
+        _monitor!.Send(request);
+        return map.Task.WaitAsync(ReplyTimeout);
+    }
 
     private async Task CommandAsync(string command)
     {
@@ -190,14 +214,6 @@ internal sealed class SimulatedOsd : IAsyncDisposable
         foreach (var pg in pgs)
         {
             _monitor?.Send(new MOSDPGCreated(epoch, pg));
-        }
-    }
-
-    private void OnManagerMessage(IncomingMessage message)
-    {
-        if (message.Decode() is MMgrConfigure wanted)
-        {
-            _configured.TrySetResult(wanted);
         }
     }
 }

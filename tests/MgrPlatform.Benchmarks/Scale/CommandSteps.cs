@@ -1,0 +1,124 @@
+using MgrPlatform.Benchmarks.Measuring;
+using MgrPlatform.Commands;
+
+namespace MgrPlatform.Benchmarks.Scale;
+
+/// <summary>Measures the CPU time of every read command.</summary>
+/// <remarks>
+/// Each pass over the commands follows a new OSD map and new reports from all OSDs, so nothing that is cached for the previous state
+/// helps. The first call counts, unless it is too short to measure alone. No reports arrive during a pass.
+/// </remarks>
+internal sealed class CommandSteps(ScaleCluster cluster, ScaleManager manager, ManagerSteps reports, StepMeter meter)
+{
+    private const double ShortSeconds = 0.001;
+    private const int Batches = 3;
+    private const int CallsPerBatch = 10;
+    private const int MaxQuietPolls = 50;
+    private static readonly TimeSpan QuietPoll = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
+    private static readonly string[] UnknownCommandErrors =
+        ["command not known", "unrecognized command", "unknown command", "No handler found"];
+
+    private readonly ProcessTree _monitors = new(cluster.Monitors.ProcessIds);
+
+    public async Task RunAsync(IReadOnlyList<ReadCommand> commands)
+    {
+        await CreateSampleDataAsync();
+        for (var pass = 0; pass < StepMeter.Repeats; pass++)
+        {
+            await cluster.CommitEpochAsync();
+            await reports.RefreshAsync();
+            await StepMeter.SettleAsync(_monitors);
+            foreach (var command in commands.Where(command => !meter.HasFailed(command.Name)))
+            {
+                await meter.TryAsync(command.Name, () => MeasureAsync(command));
+            }
+        }
+    }
+
+    /// <summary>The kernel updates another process's clock when a thread stops, and a daemon frees memory after it has replied.</summary>
+    private static async Task<double> ReadWhenQuietAsync(Func<double> clock)
+    {
+        var seconds = clock();
+        for (var poll = 0; poll < MaxQuietPolls; poll++)
+        {
+            var before = seconds;
+            await Task.Delay(QuietPoll);
+            seconds = clock();
+            if (seconds - before < ShortSeconds)
+            {
+                break;
+            }
+        }
+
+        return seconds;
+    }
+
+    private static void Check(ReadCommand command, CommandResult reply)
+    {
+        if (Math.Min(reply.Code, 0) != command.ExpectedCode)
+        {
+            throw new InvalidOperationException($"code {reply.Code}: {reply.Status.Split('\n')[0]}");
+        }
+    }
+
+    private async Task CreateSampleDataAsync()
+    {
+        await cluster.MonitorAsync(new { prefix = "config-key set", key = "sample", val = "value" });
+        foreach (var pool in (string[])["metadata", "data"])
+        {
+            await cluster.MonitorAsync(new { prefix = "osd pool create", pool, pg_num = 256, pgp_num = 256, autoscale_mode = "off" });
+        }
+
+        await cluster.MonitorAsync(new { prefix = "fs new", fs_name = "files", metadata = "metadata", data = "data" });
+        await cluster.UntilMapAsync(static map => MonitorSteps.IsCreated(map, "metadata") && MonitorSteps.IsCreated(map, "data"));
+    }
+
+    private async Task MeasureAsync(ReadCommand command)
+    {
+        Func<double> clock = command.Recipient switch
+        {
+            Recipient.Monitor or Recipient.MonitorTell => _monitors.OwnCpuSeconds,
+            Recipient.Module => manager.Processes.CpuSeconds,
+            _ => manager.Processes.OwnCpuSeconds,
+        };
+        var before = clock();
+        var reply = await SendAsync(command);
+        if (cluster.IsCeph && UnknownCommandErrors.Any(error => reply.Status.Contains(error, StringComparison.Ordinal)))
+        {
+            meter.Add(new StepResult(command.Name) { IsUnsupported = true });
+            return;
+        }
+
+        Check(command, reply);
+        var first = await ReadWhenQuietAsync(clock) - before;
+        var seconds = first < ShortSeconds ? await RepeatAsync(command, clock) : first;
+        meter.Add(new StepResult(command.Name) { CpuSeconds = seconds, FirstCallSeconds = first, ReplyBytes = reply.Output.Length });
+    }
+
+    /// <summary>The median drops a batch that coincided with a daemon's periodic work.</summary>
+    private async Task<double> RepeatAsync(ReadCommand command, Func<double> clock)
+    {
+        var batches = new Samples();
+        for (var batch = 0; batch < Batches; batch++)
+        {
+            var before = clock();
+            for (var call = 0; call < CallsPerBatch; call++)
+            {
+                Check(command, await SendAsync(command));
+            }
+
+            batches.Add((await ReadWhenQuietAsync(clock) - before) / CallsPerBatch);
+        }
+
+        return batches.P50;
+    }
+
+    private Task<CommandResult> SendAsync(ReadCommand command) => command.Recipient switch
+    {
+        Recipient.Monitor => cluster.Admin.Monitors.CommandAsync(command.Json, default, Timeout, CancellationToken.None),
+        Recipient.MonitorTell => cluster.Admin.Daemons.TellMonitorAsync("a", command.Json, default, Timeout, CancellationToken.None),
+        Recipient.ManagerTell => cluster.Admin.Manager.TellAsync(command.Json, default, Timeout, CancellationToken.None),
+        _ => cluster.Admin.Manager.CommandAsync(command.Json, default, Timeout, CancellationToken.None),
+    };
+}

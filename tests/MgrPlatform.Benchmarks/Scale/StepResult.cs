@@ -1,0 +1,74 @@
+using MgrPlatform.Benchmarks.Measuring;
+
+namespace MgrPlatform.Benchmarks.Scale;
+
+/// <summary>What one step or command cost the monitors or the manager. "Own" values exclude the processes of modules.</summary>
+internal sealed record StepResult(string Name)
+{
+    public string? Error { get; init; }
+
+    /// <summary>The installed Ceph has no such command.</summary>
+    public bool IsUnsupported { get; init; }
+
+    public int Runs { get; init; } = 1;
+
+    public double CpuSeconds { get; init; }
+
+    /// <summary>Of several runs. Unlike the median, it includes work that is done once a minute.</summary>
+    public double MeanCpuSeconds { get; init; }
+
+    public double OwnCpuSeconds { get; init; }
+
+    public double MemoryMib { get; init; }
+
+    public double OwnMemoryMib { get; init; }
+
+    public uint Epochs { get; init; }
+
+    public int Elections { get; init; }
+
+    /// <summary>Simulated OSDs that lost a session during the step.</summary>
+    public int DroppedSessions { get; init; }
+
+    /// <summary>Null unless the step is a read command.</summary>
+    public int? ReplyBytes { get; init; }
+
+    public double FirstCallSeconds { get; init; }
+
+    private string Mean => Runs > 1 ? FormattableString.Invariant($", mean total {MeanCpuSeconds:0.000}") : "";
+
+    /// <summary>One result per name, with the median of each cost. A step that failed once has failed.</summary>
+    public static List<StepResult> Medians(IEnumerable<StepResult> results) =>
+        [.. results.GroupBy(static result => result.Name).Select(static runs => Median([.. runs]))];
+
+    public override string ToString() => this switch
+    {
+        { Error: not null } => $"FAILED: {Error}",
+        { IsUnsupported: true } => "no such command",
+        { ReplyBytes: not null } =>
+            FormattableString.Invariant($"{CpuSeconds * 1000:0.000} ms (first call {FirstCallSeconds * 1000:0.00}), {ReplyBytes} bytes"),
+        _ => FormattableString.Invariant(
+            $"{CpuSeconds:0.000} s (own {OwnCpuSeconds:0.000}{Mean}), {MemoryMib:0} MiB (own {OwnMemoryMib:0}), {Epochs} epochs"),
+    };
+
+    private static StepResult Median(List<StepResult> runs)
+    {
+        return runs.Find(static run => run.Error is not null) ?? runs[^1] with
+        {
+            Runs = runs.Count,
+            CpuSeconds = Of(static run => run.CpuSeconds),
+            MeanCpuSeconds = runs.Average(static run => run.CpuSeconds),
+            OwnCpuSeconds = Of(static run => run.OwnCpuSeconds),
+            MemoryMib = Of(static run => run.MemoryMib),
+            OwnMemoryMib = Of(static run => run.OwnMemoryMib),
+            FirstCallSeconds = Of(static run => run.FirstCallSeconds),
+        };
+
+        double Of(Func<StepResult, double> cost)
+        {
+            var samples = new Samples();
+            samples.AddRange(runs.Select(cost));
+            return samples.P50;
+        }
+    }
+}
