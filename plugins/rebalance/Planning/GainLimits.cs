@@ -1,0 +1,122 @@
+using MgrPlatform.PluginSdk.Placement;
+
+namespace MgrPlatform.Plugins.Rebalance.Planning;
+
+/// <summary>Explains why a finished plan does not gain more.</summary>
+internal static class GainLimits
+{
+    /// <summary>A smaller relative difference between two levels needs no explanation.</summary>
+    private const double Noticeable = 0.01;
+
+    public static List<string> Describe(Layout layout, List<OsdGroup> groups, List<PlacementPool> pools)
+    {
+        if (pools.Count == 0)
+        {
+            return ["The cluster has no pools."];
+        }
+
+        var ofGroups = Enumerable.Reverse(groups).SelectMany(group => OfGroup(layout, group).Select(text => $"{NameOf(group)}: {text}"));
+        return [.. ofGroups.Distinct(), .. pools.SelectMany(OfPool), .. OfOsds(layout, groups)];
+
+        // Two sites or roots may have the same device class.
+        string NameOf(OsdGroup group)
+        {
+            var classes = Wording.Classes(group.Osds);
+            var isAmbiguous = groups.Count(other => Wording.Classes(other.Osds) == classes) > 1;
+            var common = group.Osds[0].Info.Location.Where(bucket => group.Osds.TrueForAll(osd => osd.Info.Location.Contains(bucket)));
+            return isAmbiguous && common.FirstOrDefault().Value is { } name ? $"{classes} in {name}" : classes;
+        }
+    }
+
+    private static IEnumerable<string> OfGroup(Layout layout, OsdGroup group)
+    {
+        if (group.IsNearlyEmpty)
+        {
+            yield return $"PGs of known size fill less than {Wording.Percent(OsdGroup.MinData)} of each OSD, too little to balance.";
+            yield break;
+        }
+
+        var ideal = IdealLevel.Of(layout, group);
+        var spare = ideal.Unfillable.Sum(osd => (ideal.Utilization * osd.Size) - osd.Used);
+        if (spare > Noticeable * group.Osds.Sum(static osd => osd.Used))
+        {
+            yield return $"The CRUSH rules allow no more data on {NameOsds(ideal.Unfillable, group)}. Add capacity elsewhere.";
+        }
+
+        var fullest = group.Fullest();
+        var rest = (fullest.Utilization / ideal.Utilization) - 1;
+        yield return rest > Leveler.Tolerance + layout.Options.MinGain
+            ? $"{fullest.Name} stays {Wording.Percent(fullest.Utilization)} full, because {WhyStuck(layout, group, fullest)}."
+            : $"The last {Wording.Percent(rest)} is not worth the data that it would move.";
+    }
+
+    private static string WhyStuck(Layout layout, OsdGroup group, OsdLoad fullest)
+    {
+        var movable = fullest.Shards.FindAll(static shard => shard.Bytes > 0);
+        if (movable.Sum(static shard => shard.Bytes) <= fullest.Used / 2)
+        {
+            return "this plan may not move most of its data";
+        }
+
+        var typical = movable[movable.Count / 2];
+        if (group.Osds.Count(osd => osd != fullest && !layout.HasSpace(osd, typical)) >= group.Osds.Count / 2)
+        {
+            return "other OSDs would reach backfillfull";
+        }
+
+        var lower = group.Osds.Where(osd => osd.UtilizationWith(typical.Bytes) < fullest.Utilization);
+        if (lower.Any(osd => layout.CanMove(typical, osd)))
+        {
+            return "further moves would gain too little or leave a pool less room to grow";
+        }
+
+        var share = Wording.Percent(typical.Bytes / fullest.Size);
+        return $"one shard of pool '{typical.Pg.Pool.Name}' takes {share} of it. A higher pg_num makes shards smaller";
+    }
+
+    /// <summary>Names OSDs by their device class or by as few buckets as possible.</summary>
+    private static string NameOsds(IReadOnlyList<OsdLoad> osds, OsdGroup group)
+    {
+        var ofOthers = group.Osds.Where(static osd => osd.CanReceive).Except(osds).SelectMany(Labels).ToHashSet();
+        var sizes = osds.SelectMany(Labels).CountBy(static label => label).ToDictionary();
+        return Wording.List(osds.Select(WidestLabel).Distinct());
+
+        string WidestLabel(OsdLoad osd) => Labels(osd).Where(label => !ofOthers.Contains(label)).MaxBy(label => sizes[label])!;
+
+        static IEnumerable<string> Labels(OsdLoad osd) =>
+            [osd.Name, .. osd.Info.Location.Select(static bucket => $"{bucket.Key} {bucket.Value}"), $"class {Wording.Classes([osd])}"];
+    }
+
+    private static IEnumerable<string> OfPool(PlacementPool pool)
+    {
+        const int MaxReasons = 3;
+        if (pool.Unsupported is { } reason)
+        {
+            return [$"Pool '{pool.Name}' is left alone: {reason}."];
+        }
+
+        return pool.Pgs.Select(BalancePlanner.FindObstacle)
+            .OfType<string>()
+            .CountBy(static obstacle => obstacle)
+            .OrderByDescending(static obstacle => obstacle.Value)
+            .Take(MaxReasons)
+            .Select(obstacle => $"The plan skips {Wording.Count(obstacle.Value, "PG")} of pool '{pool.Name}': {obstacle.Key}.");
+    }
+
+    private static IEnumerable<string> OfOsds(Layout layout, List<OsdGroup> groups)
+    {
+        return layout.Osds.Where(osd => osd.Info.IsIn && layout.IsSelected(osd))
+            .GroupBy(WhyUnused, static osd => osd.Name)
+            .Where(static osds => osds.Key is not null)
+            .Select(static osds => $"No data moves to {Wording.List(osds)} ({osds.Key}).");
+
+        string? WhyUnused(OsdLoad osd) => osd switch
+        {
+            { Info.IsUp: false } => "down",
+            { Info.CrushWeight: 0 } => "CRUSH weight 0",
+            { IsKnown: false } => "usage unknown",
+            { CanReceive: false } when groups.Exists(group => group.Contains(osd.Id)) => "very low weight for the size",
+            _ => null,
+        };
+    }
+}

@@ -1,0 +1,72 @@
+namespace MgrPlatform.Plugins.Rebalance.Planning;
+
+/// <summary>Lowers the fullest OSD of a group step by step, until it is close to the ideal level or no step helps.</summary>
+internal sealed class Leveler(Layout layout, OsdGroup group, PoolGuard? guard, CancellationToken cancellationToken)
+{
+    /// <summary>How far above the ideal level the search stops. Getting closer takes many moves and gains almost nothing.</summary>
+    public const double Tolerance = 0.003;
+
+    /// <summary>A gain of 1% is worth moving at most 5% of the data.</summary>
+    private const double MinGainPerShareMoved = 0.2;
+
+    /// <summary>Bounds the run time. Searches take fewer than one step for each shard.</summary>
+    private const int MaxStepsPerShard = 4;
+
+    private readonly double _goal = IdealLevel.Of(layout, group).Utilization * (1 + Tolerance);
+
+    /// <summary>Keeps only the steps that are worth their bytes, and none if they gain less than <paramref name="minGain"/>.</summary>
+    public void LevelIfWorthwhile(double minGain)
+    {
+        var (startPeak, startBytes) = (group.Fullest().Utilization, layout.MovedBytes);
+        var maxGain = (startPeak / _goal) - 1;
+        if (maxGain < minGain)
+        {
+            return;
+        }
+
+        var pricePerByte = MinGainPerShareMoved / group.Osds.Sum(static osd => osd.Used);
+        var (bestCheckpoint, bestProfit) = (layout.Checkpoint, 0.0);
+        foreach (var step in Steps(long.MaxValue))
+        {
+            step.Apply(layout);
+            var gain = (startPeak / group.Fullest().Utilization) - 1;
+            var price = (layout.MovedBytes - startBytes) * pricePerByte;
+            if (gain >= minGain && gain - price > bestProfit)
+            {
+                (bestCheckpoint, bestProfit) = (layout.Checkpoint, gain - price);
+            }
+            else if (maxGain - price < bestProfit)
+            {
+                break;
+            }
+        }
+
+        layout.RollBack(bestCheckpoint);
+    }
+
+    /// <param name="maxBytes">The limit for the whole plan.</param>
+    public void Level(long maxBytes)
+    {
+        foreach (var step in Steps(maxBytes))
+        {
+            step.Apply(layout);
+        }
+    }
+
+    /// <summary>The caller applies each step before it asks for the next.</summary>
+    private IEnumerable<Step> Steps(long maxBytes)
+    {
+        for (var left = MaxStepsPerShard * group.Osds.Sum(static osd => osd.Shards.Count); left > 0; left--)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            var fullest = group.Fullest();
+            var search = new StepSearch(layout, group, guard, fullest, _goal, maxBytes - layout.MovedBytes);
+            if (fullest.Utilization <= _goal || search.Find() is not { } step)
+            {
+                yield break;
+            }
+
+            yield return step;
+        }
+    }
+}

@@ -1,0 +1,93 @@
+using MgrPlatform.PluginSdk.Placement;
+
+namespace MgrPlatform.Plugins.Rebalance.Planning;
+
+/// <summary>What an OSD holds in the plan so far. The sizes mean something only if <see cref="IsKnown"/>.</summary>
+internal sealed class OsdLoad(PlacementOsd info, int parts)
+{
+    private static readonly Comparer<Shard> BySize = Comparer<Shard>.Create(static (left, right) => left.Bytes.CompareTo(right.Bytes));
+
+    public PlacementOsd Info { get; } = info;
+
+    public int Id { get; } = info.Id;
+
+    public string Name => $"osd.{Id}";
+
+    public bool IsKnown { get; } = info is { Size: > 0, Used: not null, Projected: not null };
+
+    /// <summary>Whether the plan may send data to it.</summary>
+    public bool CanReceive { get; set; }
+
+    public double Size { get; } = info.Size ?? double.NaN;
+
+    /// <summary>The usage after all pending and planned backfill.</summary>
+    public long Used { get; private set; } = info.Projected.GetValueOrDefault();
+
+    /// <summary>The usage if all incoming shards arrive before any shard leaves. Ceph, not the plan, chooses the order.</summary>
+    public long WorstCaseUsed { get; set; } = info.Used.GetValueOrDefault();
+
+    public double Utilization => Used / Size;
+
+    public double InitialUtilization => Info.Projected.GetValueOrDefault() / Size;
+
+    /// <summary>The number of all its shards, movable or not.</summary>
+    public int ShardCount { get; set; }
+
+    /// <summary>The bytes of all its shards, by the index of their <see cref="PoolPart"/>.</summary>
+    public long[] PartBytes { get; } = new long[parts];
+
+    /// <summary>The movable shards, smallest first.</summary>
+    public List<Shard> Shards { get; } = [];
+
+    /// <summary>Those of <see cref="Shards"/> that the plan brings here, smallest first.</summary>
+    public List<Shard> Incoming { get; } = [];
+
+    /// <summary>The shards that the plan takes away.</summary>
+    public List<Shard> Outgoing { get; } = [];
+
+    public double UtilizationWith(long bytes) => (Used + bytes) / Size;
+
+    public void SortShards() => Shards.Sort(BySize);
+
+    public void Add(Shard shard)
+    {
+        Account(shard, 1);
+        InsertSorted(Shards, shard);
+        if (shard.Origin == Id)
+        {
+            Outgoing.Remove(shard);
+        }
+        else
+        {
+            InsertSorted(Incoming, shard);
+        }
+    }
+
+    public void Remove(Shard shard)
+    {
+        Account(shard, -1);
+        Shards.Remove(shard);
+        if (shard.Origin == Id)
+        {
+            Outgoing.Add(shard);
+        }
+        else
+        {
+            Incoming.Remove(shard);
+        }
+    }
+
+    private static void InsertSorted(List<Shard> shards, Shard shard)
+    {
+        var index = shards.BinarySearch(shard, BySize);
+        shards.Insert(index < 0 ? ~index : index, shard);
+    }
+
+    private void Account(Shard shard, int sign)
+    {
+        Used += sign * shard.Bytes;
+        WorstCaseUsed += shard.Origin == Id ? 0 : sign * shard.Bytes;
+        PartBytes[shard.Part] += sign * shard.Bytes;
+        ShardCount += sign;
+    }
+}

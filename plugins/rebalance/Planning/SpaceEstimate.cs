@@ -1,0 +1,45 @@
+using MgrPlatform.PluginSdk.Placement;
+
+namespace MgrPlatform.Plugins.Rebalance.Planning;
+
+/// <summary>The space of the pools that use the same OSDs. The levels are null if the usage of one of the OSDs is unknown.</summary>
+/// <param name="Best">What could be reached if shards could be divided freely.</param>
+internal sealed record SpaceEstimate(
+    IReadOnlyList<string> Pools, string DeviceClasses, int Osds, SpaceLevel? Now, SpaceLevel? After, SpaceLevel? Best)
+{
+    public static List<SpaceEstimate> Of(Layout layout, IEnumerable<PlacementPool> pools)
+    {
+        var estimates = pools
+            .GroupBy(static pool => pool.Allowed.Distinct().SelectMany(static osds => osds).ToHashSet(), HashSet<int>.CreateSetComparer())
+            .Select(same => Of(layout, [.. same], [.. same.Key.Except(layout.Options.Excluded).Select(id => layout[id])]));
+        return [.. estimates.OfType<SpaceEstimate>().OrderByDescending(static space => space.Now?.UsableBytes)];
+    }
+
+    private static SpaceEstimate? Of(Layout layout, List<PlacementPool> pools, List<OsdLoad> osds)
+    {
+        if (!osds.Exists(layout.IsSelected))
+        {
+            return null;
+        }
+
+        var unknown = new SpaceEstimate([.. pools.Select(static pool => pool.Name)], Wording.Classes(osds), osds.Count, null, null, null);
+        if (!osds.TrueForAll(static osd => osd.IsKnown))
+        {
+            return unknown;
+        }
+
+        var group = new OsdGroup(layout, osds);
+        var pgs = pools.SelectMany(static pool => pool.Pgs);
+        var stored = pgs.Sum(static pg => pg.ShardBytes * pg.Pool.DataShards);
+        var canExtrapolate = stored > 0 && !group.IsNearlyEmpty && pgs.All(static pg => pg.ShardBytes is not null);
+        return unknown with
+        {
+            Now = Level(osds.Max(static osd => osd.InitialUtilization)),
+            After = Level(group.Fullest().Utilization),
+            Best = Level(IdealLevel.Of(layout, group).Utilization),
+        };
+
+        SpaceLevel Level(double fullest) =>
+            new(fullest, canExtrapolate && fullest > 0 ? (long?)(stored * layout.Options.FullRatio / fullest) : null);
+    }
+}

@@ -1,0 +1,9 @@
+namespace MgrPlatform.Plugins.Rebalance.Planning;
+
+internal enum StuckCause
+{
+    NoSpace,
+    NoLegalTarget,
+    UnknownSize,
+    Pinned,
+}
