@@ -8,10 +8,12 @@ namespace MgrPlatform.Manager.Daemons;
 /// </summary>
 internal static class CounterDelta
 {
-    public static byte[] Encode(ReadOnlySpan<ulong> older, ReadOnlySpan<ulong> newer)
+    /// <summary>The size of the buffer that <see cref="Encode"/> needs for a reading.</summary>
+    public static int MaxLength(int values) => values * ShortNumbers.MaxLength;
+
+    /// <summary>Returns the part of the buffer that it has written.</summary>
+    public static Span<byte> Encode(ReadOnlySpan<ulong> older, ReadOnlySpan<ulong> newer, Span<byte> buffer)
     {
-        var longest = newer.Length * ShortNumbers.MaxLength;
-        Span<byte> buffer = longest <= 4096 ? stackalloc byte[longest] : new byte[longest];
         var (used, zeros) = (0, 0);
         for (var i = 0; i < newer.Length; i++)
         {
@@ -26,7 +28,7 @@ internal static class CounterDelta
             used = ShortNumbers.Write(buffer, used, ShortNumbers.ToZigzag(difference));
         }
 
-        return buffer[..WriteZeros(buffer, used, ref zeros)].ToArray();
+        return buffer[..WriteZeros(buffer, used, ref zeros)];
     }
 
     /// <summary>Turns the newer reading in <paramref name="values"/> into the older one. It may be only the reading's start.</summary>

@@ -1,3 +1,4 @@
+using System.Buffers;
 using MgrPlatform.Modules.Backend;
 
 namespace MgrPlatform.Manager.Daemons;
@@ -36,7 +37,9 @@ internal sealed class CounterHistory(int capacity = CounterHistory.CephCapacity)
         }
 
         _times[_readings % capacity] = time;
-        _deltas.Add(CounterDelta.Encode(_latest, values));
+        var buffer = ArrayPool<byte>.Shared.Rent(CounterDelta.MaxLength(values.Length));
+        _deltas.Add(CounterDelta.Encode(_latest, values, buffer));
+        ArrayPool<byte>.Shared.Return(buffer);
         values.CopyTo(_latest);
         _readings++;
     }
@@ -72,6 +75,12 @@ internal sealed class CounterHistory(int capacity = CounterHistory.CephCapacity)
     /// <summary>Another declaration: what both have keeps its readings. Rare, so it may cost.</summary>
     private void Rearrange(CounterLayout layout)
     {
+        if (_readings == 0)
+        {
+            (Layout, _latest) = (layout, new ulong[layout.ValueCount]);
+            return;
+        }
+
         var since = new long[layout.Schemas.Length];
         var sources = new int[layout.ValueCount];
         Array.Fill(sources, -1);
@@ -102,7 +111,7 @@ internal sealed class CounterHistory(int capacity = CounterHistory.CephCapacity)
             values = (ulong[])values.Clone();
             CounterDelta.StepBack(_deltas[age], values);
             var older = Pick(values, sources);
-            deltas.Push(CounterDelta.Encode(older, newer));
+            deltas.Push(CounterDelta.Encode(older, newer, new byte[CounterDelta.MaxLength(newer.Length)]).ToArray());
             newer = older;
         }
 

@@ -54,7 +54,21 @@ internal sealed class DaemonRecord
     /// <summary>When it last reported its status, in seconds since 1970.</summary>
     public double StatusReceivedAt { get; set; }
 
-    public IReadOnlyList<DaemonHealthMetric> HealthMetrics { get; set; } = [];
+    public IReadOnlyList<DaemonHealthMetric> HealthMetrics
+    {
+        get;
+        set
+        {
+            // Keeping the equal old list lets the new one die young.
+            if (!field.SequenceEqual(value))
+            {
+                field = value;
+                HasHealthProblem = value.Any(static metric => metric.Value != 0);
+            }
+        }
+    } = [];
+
+    public bool HasHealthProblem { get; private set; }
 
     public IReadOnlyDictionary<string, string> TaskStatus { get; set; } = NoTexts;
 

@@ -272,7 +272,7 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
     /// <summary>The health metrics with which daemons report problems.</summary>
     public IReadOnlyList<(DaemonKey Key, IReadOnlyList<DaemonHealthMetric> Metrics)> HealthMetrics() =>
         [.. Records
-            .Where(static record => record.HealthMetrics.Any(static metric => metric.Value != 0))
+            .Where(static record => record.HasHealthProblem)
             .Select(static record => (record.Key, record.HealthMetrics))];
 
     /// <summary>The document <c>daemon_health_metrics</c>: each daemon's own counts, also when nothing is wrong.</summary>

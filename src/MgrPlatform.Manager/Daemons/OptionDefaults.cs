@@ -29,8 +29,8 @@ internal sealed class OptionDefaults
                 _known.Clear();
             }
 
-            _known.Add(received);
-            return received;
+            _known.Add(received.Copy());
+            return _known[^1];
         }
     }
 }

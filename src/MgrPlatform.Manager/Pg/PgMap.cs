@@ -1,4 +1,5 @@
 using MgrPlatform.Manager.Pg.Accounting;
+using MgrPlatform.Manager.Pg.Storage;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Messages.Mgr;
@@ -18,17 +19,14 @@ public sealed class PgMap
 
     private readonly PgMapOptions _options;
     private readonly UTime _started;
-    private readonly SortedDictionary<long, PoolAccount> _pools = [];
-    private readonly Dictionary<int, OsdStat> _osds = [];
+    private readonly Dictionary<long, PoolAccount> _pools = [];
     private readonly PgTally _tally = new();
     private readonly StatDelta _delta;
     private readonly HashSet<int> _reported = [];
+    private readonly PgStatsBuffer _report;
 
-    // What was reported since the last step; bounded by what the OSD map has.
-    private readonly Dictionary<int, OsdStat> _newOsds = [];
-    private readonly Dictionary<(long Pool, int Osd), StoreStatfs> _newStatfs = [];
-
-    private IReadOnlyDictionary<int, OsdStat>? _osdsSnapshot; // Null after a change.
+    private OsdTable<OsdStat> _osds = new();
+    private bool _isCurrentFinal; // Nothing has arrived since the last step, and its rates were zero.
     private OsdMap? _osdMap;
     private UTime _stamp;
     private long[] _totalBefore = new long[ObjectStatSum.Count]; // At the end of the last step.
@@ -42,6 +40,7 @@ public sealed class PgMap
         _options = options;
         _started = started;
         _delta = new StatDelta(options.SmoothIntervals);
+        _report = new PgStatsBuffer(id => PoolWith(id)?.Lasting((int)id.Seed));
         Current = PgMapSnapshot.Empty;
     }
 
@@ -65,7 +64,6 @@ public sealed class PgMap
             CollectionTimeout = TimeSpan.Zero, SmoothIntervals = 1, DeltaResetInterval = TimeSpan.FromDays(1),
         };
         var restored = new PgMap(options, image.Stamp) { IsReady = true };
-        restored.FollowPools(map);
         if (previous is not null)
         {
             restored.Load(map, previous);
@@ -76,26 +74,36 @@ public sealed class PgMap
     }
 
     /// <summary>Records the report of an OSD whose session identifies it as <paramref name="osd"/>.</summary>
-    public PgReportResult Ingest(int osd, MPGStats report)
+    /// <param name="front">An encoded <see cref="MPGStats"/>.</param>
+    /// <exception cref="Wire.Encoding.WireFormatException">The report is malformed. None of it was recorded.</exception>
+    public PgReportResult Ingest(int osd, ReadOnlySpan<byte> front, ushort version)
     {
+        _report.Read(front, version);
         if (_osdMap is not { } map || !map.IsUp(osd))
         {
             return PgReportResult.Refused;
         }
 
-        NoteOsd(osd, report.OsdStat, map);
-        var taken = TakePgs(osd, report);
-
-        foreach (var (pool, statfs) in report.Pools)
+        _isCurrentFinal = false;
+        NoteOsd(osd, _report.OsdStat, map);
+        var taken = TakePgs(osd);
+        foreach (var (pool, statfs) in _report.Pools)
         {
-            if (_pools.TryGetValue(pool, out var account))
-            {
-                NoteStatfs(account, (pool, osd), statfs);
-            }
+            _pools.GetValueOrDefault(pool)?.SetStatfs(osd, statfs);
         }
 
         NoteReporter(osd, map);
-        return new PgReportResult(taken, report.PgStats.Count - taken);
+        return new PgReportResult(taken, _report.Pgs.Length - taken);
+    }
+
+    /// <summary>Lets later reports overwrite the storage of snapshots that have no reader. Without this call, all stay valid.</summary>
+    /// <param name="newestKept">The snapshots up to this version stay valid, and so does the current one.</param>
+    internal void Recycle(long newestKept)
+    {
+        foreach (var pool in _pools.Values)
+        {
+            pool.Recycle(newestKept);
+        }
     }
 
     /// <summary>
@@ -105,6 +113,7 @@ public sealed class PgMap
     {
         _osdMap = map;
         _firstAwaited = 0;
+        _isCurrentFinal = false;
         return Step(now, map, isNewMap: true);
     }
 
@@ -125,25 +134,8 @@ public sealed class PgMap
 
     private PgMapSnapshot Load(OsdMap map, PgMapImage image)
     {
-        foreach (var (id, stat) in image.Pgs)
-        {
-            if (_pools.TryGetValue(id.Pool, out var pool) && id.Seed < pool.Pgs.Length)
-            {
-                pool.Set(id.Seed, stat);
-            }
-        }
-
-        foreach (var (key, statfs) in image.PoolStatfs)
-        {
-            _newStatfs[key] = statfs;
-        }
-
-        _osds.Clear();
-        foreach (var (osd, stat) in image.Osds)
-        {
-            _newOsds[osd] = stat;
-        }
-
+        _osds = new();
+        _earlier = image;
         _version = (long)image.MapVersion - 1;
         return Follow(map, image.Stamp);
     }
@@ -153,62 +145,34 @@ public sealed class PgMap
         // An out OSD is excluded from the sums, but its sequence number shows waiting clients that it is alive.
         if (!map.IsIn(osd))
         {
-            _newOsds[osd] = OsdStat.Zero with { Sequence = stat.Sequence };
+            _osds.Set(osd, OsdStat.Zero with { Sequence = stat.Sequence });
             return;
         }
 
-        if (_newOsds.TryGetValue(osd, out var known) || _osds.TryGetValue(osd, out known))
+        if (_osds.Find(osd) is { } known)
         {
             stat.Share(known);
         }
 
-        _newOsds[osd] = stat;
+        _osds.Set(osd, stat);
     }
 
-    private void NoteStatfs(PoolAccount account, (long Pool, int Osd) key, StoreStatfs statfs)
-    {
-        if (account.StatfsOf(key.Osd) == statfs)
-        {
-            _newStatfs.Remove(key); // As it was: most stores are idle most of the time.
-        }
-        else
-        {
-            _newStatfs[key] = statfs;
-        }
-    }
-
-    /// <summary>
-    /// PGs are accounted at once, while their statistics are in the CPU's cache. The last snapshot keeps its own arrays and sums.
-    /// </summary>
-    private int TakePgs(int osd, MPGStats report)
+    private int TakePgs(int osd)
     {
         var taken = 0;
-        foreach (var (id, stat) in report.PgStats)
+        foreach (ref readonly var pg in _report.Pgs)
         {
-            if (stat.ActingPrimary != osd || !_pools.TryGetValue(id.Pool, out var pool) || id.Seed >= pool.Pgs.Length)
+            if (pg.Lasting.ActingPrimary == osd && PoolWith(pg.Id) is { } pool
+                && pool.SetUnlessOlder((int)pg.Id.Seed, pg.Lasting, pg.Counters))
             {
-                continue;
-            }
-
-            var known = pool.Pgs[(int)id.Seed];
-            if (!IsNewer(stat, known))
-            {
-                continue;
-            }
-
-            taken++;
-            stat.Share(known);
-            if (stat.ReportedSequence != known.ReportedSequence || stat != known) // An OSD repeats the report of an idle PG.
-            {
-                pool.Set(id.Seed, stat);
+                taken++;
             }
         }
 
         return taken;
     }
 
-    private static bool IsNewer(PgStat stat, PgStat known) =>
-        (stat.ReportedEpoch, stat.ReportedSequence).CompareTo((known.ReportedEpoch, known.ReportedSequence)) >= 0;
+    private PoolAccount? PoolWith(PgId id) => _pools.TryGetValue(id.Pool, out var pool) && id.Seed < pool.PgCount ? pool : null;
 
     private void NoteReporter(int osd, OsdMap map)
     {
@@ -228,12 +192,11 @@ public sealed class PgMap
 
     private PgMapSnapshot Step(UTime now, OsdMap map, bool isNewMap)
     {
-        TakeNoted(map);
         if (isNewMap)
         {
-            FollowOsds(map);
             FollowPools(map);
             ApplyEarlier(map);
+            FollowOsds(map);
             MarkStale(map, now);
         }
 
@@ -252,7 +215,11 @@ public sealed class PgMap
         _wasReady = IsReady;
         _stamp = now;
         _version++;
-        Current = Snapshot(map);
+        var isCollecting = IsCollecting(map);
+        var isQuiet = _delta.IsZero && _pools.Values.All(static pool => pool.IsQuiet);
+        var isUnchanged = _isCurrentFinal && isQuiet && IsReady == Current.IsReady && isCollecting == Current.IsCollecting;
+        Current = Snapshot(map, isCollecting, isUnchanged ? Current.ContentToken : new object());
+        _isCurrentFinal = isQuiet;
         _totalBefore = total;
         foreach (var (_, pool) in _pools)
         {
@@ -277,49 +244,28 @@ public sealed class PgMap
         return total;
     }
 
-    private void TakeNoted(OsdMap map)
-    {
-        foreach (var ((id, osd), statfs) in _newStatfs)
-        {
-            if (_pools.TryGetValue(id, out var pool) && map.Exists(osd))
-            {
-                pool.SetStatfs(osd, statfs);
-            }
-        }
-
-        foreach (var (osd, stat) in _newOsds)
-        {
-            _osds[osd] = stat;
-            _osdsSnapshot = null;
-        }
-
-        _newStatfs.Clear();
-        _newOsds.Clear();
-    }
-
     private void FollowOsds(OsdMap map)
     {
-        _osdsSnapshot = null;
-        foreach (var (osd, stat) in _osds.ToArray())
+        foreach (var (osd, stat) in _osds)
         {
             if (!map.Exists(osd))
             {
-                _osds.Remove(osd);
+                _osds.Set(osd, null);
                 foreach (var (_, pool) in _pools)
                 {
-                    pool.RemoveStatfs(osd);
+                    pool.SetStatfs(osd, null);
                 }
             }
             else if (!map.IsIn(osd))
             {
                 if (stat.Statfs.Total != 0)
                 {
-                    _osds[osd] = OsdStat.Zero;
+                    _osds.Set(osd, OsdStat.Zero);
                 }
             }
             else if (!map.IsUp(osd) && stat.OpQueueAgeHistogram.Count > 0)
             {
-                _osds[osd] = stat with { OpQueueAgeHistogram = [] };
+                _osds.Set(osd, stat with { OpQueueAgeHistogram = [] });
             }
         }
 
@@ -362,7 +308,7 @@ public sealed class PgMap
         _earlier = null;
         foreach (var (osd, stat) in earlier.Osds.Where(pair => map.Exists(pair.Key)))
         {
-            _osds[osd] = map.IsIn(osd) ? stat : OsdStat.Zero;
+            _osds.Set(osd, stat);
         }
 
         foreach (var ((id, osd), statfs) in earlier.PoolStatfs)
@@ -375,10 +321,7 @@ public sealed class PgMap
 
         foreach (var (id, stat) in earlier.Pgs)
         {
-            if (_pools.TryGetValue(id.Pool, out var pool) && id.Seed < pool.Pgs.Length)
-            {
-                pool.Set(id.Seed, stat);
-            }
+            PoolWith(id)?.Set((int)id.Seed, stat);
         }
     }
 
@@ -386,12 +329,12 @@ public sealed class PgMap
     {
         foreach (var (_, pool) in _pools)
         {
-            for (var seed = 0; seed < pool.Pgs.Length; seed++)
+            for (var seed = 0; seed < pool.PgCount; seed++)
             {
-                var primary = pool.CheckFields[seed].ActingPrimary;
-                if (primary != -1 && !map.IsUp(primary) && pool.Pgs[seed] is var stat && (stat.State & PgState.Stale) == 0)
+                var primary = pool.Lasting(seed).ActingPrimary;
+                if (primary != -1 && !map.IsUp(primary))
                 {
-                    pool.Set((uint)seed, stat with { State = stat.State | PgState.Stale, LastUnstale = now });
+                    pool.MarkStale(seed, now);
                 }
             }
         }
@@ -404,16 +347,18 @@ public sealed class PgMap
             && PgMapSnapshot.FindMissing(map, _osds).Any(osd => !IsReady || map.IsUp(osd));
     }
 
-    private PgMapSnapshot Snapshot(OsdMap map) => new(
+    private PgMapSnapshot Snapshot(OsdMap map, bool isCollecting, object contentToken) => new(
         map,
-        [.. _pools.Values.Select(static pool => pool.ToSnapshot())],
-        _osdsSnapshot ??= new SortedList<int, OsdStat>(_osds),
+        [.. _pools.Values.Select(pool => pool.ToSnapshot(_version)).OrderBy(static pool => pool.Id)],
+        _osds.ToSnapshot(),
         Current)
     {
         Version = _version,
         Stamp = _stamp,
         IsReady = IsReady,
-        IsCollecting = IsCollecting(map),
+        IsCollecting = isCollecting,
+        ContentToken = contentToken,
+        Index = _tally.Index(),
         PgCount = _tally.Total,
         ActivePgCount = _tally.Active,
         UnknownPgCount = _tally.Unknown,

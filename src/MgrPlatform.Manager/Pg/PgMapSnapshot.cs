@@ -1,5 +1,6 @@
 using System.Collections.ObjectModel;
 using MgrPlatform.Manager.Pg.Accounting;
+using MgrPlatform.Manager.Pg.Storage;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;
@@ -38,6 +39,14 @@ public sealed class PgMapSnapshot
 
     /// <summary>One more with each step.</summary>
     public long Version { get; init; }
+
+    /// <summary>
+    /// Consecutive snapshots share this token if they differ only in their version, their stamps, and the time that a rate of zero covers.
+    /// Results that depend on none of these can be cached under it.
+    /// </summary>
+    internal object ContentToken { get; init; } = new();
+
+    internal OsdPgIndex Index { private get; init; } = new();
 
     public UTime Stamp { get; init; }
 
@@ -88,28 +97,22 @@ public sealed class PgMapSnapshot
     /// <summary>By pool the snapshots that are purged from all of its PGs.</summary>
     public IReadOnlyDictionary<long, SnapInterval[]> PurgedSnaps => _purgedSnaps.Value;
 
-    /// <summary>All PGs, by pool and number.</summary>
-    public IEnumerable<KeyValuePair<PgId, PgStat>> Pgs
-    {
-        get
-        {
-            foreach (var pool in Pools)
-            {
-                for (var seed = 0; seed < pool.Pgs.Count; seed++)
-                {
-                    yield return new(new PgId(pool.Id, (uint)seed), pool.Pgs[seed]);
-                }
-            }
-        }
-    }
+    /// <summary>All PGs, by pool and number. Each is allocated when it is read; <see cref="LastingParts"/> is cheaper.</summary>
+    public IEnumerable<KeyValuePair<PgId, PgStat>> Pgs => EachPg(static (pgs, seed) => pgs[seed]);
+
+    /// <summary>The state and placement of all PGs, by pool and number.</summary>
+    public IEnumerable<KeyValuePair<PgId, LastingPart>> LastingParts => EachPg(static (pgs, seed) => pgs.Lasting(seed));
+
+    /// <summary>The PGs that have the OSD in their up or acting set, sorted.</summary>
+    public IReadOnlyList<PgId> PgsOf(int osd) => Index.Find(this, osd);
 
     public PoolSnapshot? PoolOf(long id)
     {
-        foreach (var pool in Pools)
+        for (var i = 0; i < Pools.Count; i++)
         {
-            if (pool.Id == id)
+            if (Pools[i].Id == id)
             {
-                return pool;
+                return Pools[i];
             }
         }
 
@@ -117,6 +120,9 @@ public sealed class PgMapSnapshot
     }
 
     public PgStat? Find(PgId id) => PoolOf(id.Pool) is { } pool && id.Seed < pool.Pgs.Count ? pool.Pgs[(int)id.Seed] : null;
+
+    public LastingPart? FindLasting(PgId id) =>
+        PoolOf(id.Pool) is { } pool && id.Seed < pool.Pgs.Count ? pool.Pgs.Lasting((int)id.Seed) : null;
 
     /// <summary>As <c>ceph pg getmap</c> hands it out.</summary>
     public PgMapImage ToImage() => new()
@@ -126,12 +132,22 @@ public sealed class PgMapSnapshot
         Osds = Osds,
         Stamp = Stamp,
         PoolStatfs = new OrderedDictionary<(long Pool, int Osd), StoreStatfs>(
-            Pools.SelectMany(static pool => pool.Statfs.OrderBy(static used => used.Key)
-                .Select(used => KeyValuePair.Create((pool.Id, used.Key), used.Value)))),
+            Pools.SelectMany(static pool => pool.Statfs.Select(used => KeyValuePair.Create((pool.Id, used.Key), used.Value)))),
     };
 
     internal static IEnumerable<int> FindMissing(OsdMap map, IReadOnlyDictionary<int, OsdStat> reported) =>
         Enumerable.Range(0, map.Client.OsdStates.Count).Where(osd => (map.IsUp(osd) || map.IsIn(osd)) && !reported.ContainsKey(osd));
+
+    private IEnumerable<KeyValuePair<PgId, T>> EachPg<T>(Func<PgList, int, T> read)
+    {
+        foreach (var pool in Pools)
+        {
+            for (var seed = 0; seed < pool.Pgs.Count; seed++)
+            {
+                yield return new(new PgId(pool.Id, (uint)seed), read(pool.Pgs, seed));
+            }
+        }
+    }
 
     private static PoolStat SumOf(IReadOnlyList<PoolSnapshot> pools)
     {

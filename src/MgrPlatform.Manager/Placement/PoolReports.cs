@@ -8,7 +8,7 @@ namespace MgrPlatform.Manager.Placement;
 /// <summary>What the OSDs have reported about the PGs of one pool.</summary>
 internal sealed class PoolReports
 {
-    private readonly IReadOnlyList<PgStat> _pgs = [];
+    private readonly PgList? _pgs;
     private readonly double _shardBytesPerByte;
 
     public PoolReports(OsdMap map, long id, PgMapSnapshot statistics)
@@ -26,15 +26,26 @@ internal sealed class PoolReports
 
     public int DataShards { get; }
 
-    public PgStat? Find(uint seed) => seed < _pgs.Count && _pgs[(int)seed] is { State: not PgState.Unknown } stat ? stat : null;
+    public PgStat? Find(uint seed) => FindLasting(seed) is null ? null : _pgs![(int)seed];
 
-    public long? ShardBytes(uint seed) => Find(seed) is { } stat
-        ? Math.Max(0, (long)Math.Round(stat.Stats[ObjectStat.Bytes] * _shardBytesPerByte) + stat.Stats[ObjectStat.OmapBytes])
-        : null;
+    public long? ShardBytes(uint seed)
+    {
+        if (FindLasting(seed) is null)
+        {
+            return null;
+        }
+
+        var counters = _pgs!.Counters((int)seed);
+        var data = (long)Math.Round(counters.CountOf(ObjectStat.Bytes) * _shardBytesPerByte);
+        return Math.Max(0, data + counters.CountOf(ObjectStat.OmapBytes));
+    }
 
     /// <summary>Where the data is. The map's own acting set jumps to the new OSDs until the primary has asked for a pg_temp.</summary>
     public ReadOnlySpan<int> Acting(uint seed, PgCursor cursor) =>
-        Find(seed) is { Acting: var reported } ? reported as int[] ?? [.. reported] : cursor.Acting;
+        FindLasting(seed) is { Acting: var reported } ? reported as int[] ?? [.. reported] : cursor.Acting;
+
+    private LastingPart? FindLasting(uint seed) =>
+        seed < _pgs?.Count && _pgs.Lasting((int)seed) is { State: not PgState.Unknown } part ? part : null;
 
     private static int CountDataShards(OsdMap map, PgPool pool)
     {
@@ -53,11 +64,12 @@ internal sealed class PoolReports
     /// <summary>The space that a shard takes for each byte of its PG, with compression and allocation overhead.</summary>
     private static double? MeasureAllocation(PoolSnapshot pool)
     {
-        var stores = pool.Statfs.ToDictionary();
         HashSet<int> counted = [];
         double allocated = 0, stored = 0;
-        foreach (var pg in pool.Pgs)
+        for (var seed = 0; seed < pool.Pgs.Count; seed++)
         {
+            var pg = pool.Pgs.Lasting(seed);
+            var bytes = pool.Pgs.Counters(seed).CountOf(ObjectStat.Bytes);
             if (pg.State == PgState.Unknown)
             {
                 return null;
@@ -65,10 +77,10 @@ internal sealed class PoolReports
 
             for (var position = 0; position < pg.Acting.Count; position++)
             {
-                if (stores.TryGetValue(pg.Acting[position], out var store))
+                if (pool.Statfs.TryGetValue(pg.Acting[position], out var store))
                 {
                     allocated += counted.Add(pg.Acting[position]) ? store.Allocated : 0;
-                    stored += pg.Stats[ObjectStat.Bytes];
+                    stored += bytes;
                 }
             }
         }

@@ -98,12 +98,12 @@ public sealed partial class DaemonServer(
         return ValueTask.CompletedTask;
     }
 
-    public async ValueTask OnMessageAsync(PeerConnection connection, IncomingMessage message)
+    public ValueTask OnMessageAsync(PeerConnection connection, IncomingMessage message)
     {
         var peer = (ServerPeer)connection.Tag!;
         try
         {
-            await HandleAsync(connection, peer, message);
+            Handle(connection, peer, message);
         }
         catch (WireFormatException error)
         {
@@ -115,6 +115,8 @@ public sealed partial class DaemonServer(
 
             connection.Close(error.Message);
         }
+
+        return ValueTask.CompletedTask;
     }
 
     public ValueTask OnInterruptedAsync(PeerConnection connection, CloseReason reason) => ValueTask.CompletedTask;
@@ -155,14 +157,26 @@ public sealed partial class DaemonServer(
 
     private static string Name(ServerPeer peer) => peer.Session.Key?.ToString() ?? peer.Identity.Name.ToString();
 
-    private async ValueTask HandleAsync(PeerConnection connection, ServerPeer peer, IncomingMessage incoming)
+    private void Trace(ServerPeer peer, Type message)
     {
-        var message = MessageCodec.Decode(incoming.Header, incoming.Front, incoming.Middle, incoming.Data);
         if (logger.IsEnabled(LogLevel.Trace))
         {
-            Log.Received(logger, Name(peer), message.GetType().Name);
+            Log.Received(logger, Name(peer), message.Name);
+        }
+    }
+
+    private void Handle(PeerConnection connection, ServerPeer peer, IncomingMessage incoming)
+    {
+        // The PG map decodes these into its own storage. One that is too new is rejected below, like any other message.
+        if ((MessageType)incoming.Header.Type == MessageType.PgStats && incoming.Header.OldestReader <= MPGStats.KindOf.Version)
+        {
+            Trace(peer, typeof(MPGStats));
+            TakeStats(connection, peer, incoming);
+            return;
         }
 
+        var message = incoming.Decode();
+        Trace(peer, message.GetType());
         switch (message)
         {
             case MMgrReport report:
@@ -173,12 +187,9 @@ public sealed partial class DaemonServer(
 
                 incoming.Recycle(); // Not before: the report's values stand on it.
                 break;
-            case MPGStats stats:
-                incoming.Recycle();
-                await TakeStatsAsync(connection, peer, stats);
-                break;
             case MMgrOpen open:
                 Open(connection, peer, open);
+                incoming.Recycle();
                 break;
             case MMgrUpdate update:
                 Accept(connection, peer, daemons.Update(peer.Session, update, Now()));
@@ -258,12 +269,13 @@ public sealed partial class DaemonServer(
         return true;
     }
 
-    private async ValueTask TakeStatsAsync(PeerConnection connection, ServerPeer peer, MPGStats stats)
+    private void TakeStats(PeerConnection connection, ServerPeer peer, IncomingMessage stats)
     {
         var name = peer.Identity.Name;
         if (name.Type == EntityType.Osd && int.TryParse(name.Id, NumberStyles.None, CultureInfo.InvariantCulture, out var osd))
         {
-            await owner.OnPgStatsAsync(osd, stats);
+            owner.OnPgStats(osd, stats.Front.Span, stats.Header.Version);
+            stats.Recycle();
             Counters.CountPgReport();
         }
         else

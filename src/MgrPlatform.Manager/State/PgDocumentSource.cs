@@ -21,12 +21,35 @@ internal sealed class PgDocumentSource(Func<Release> release, TimeProvider time)
     private readonly FrozenDictionary<string, Slot> _slots =
         PgDocuments.Names.ToFrozenDictionary(static name => name, static _ => new Slot(), StringComparer.Ordinal);
 
+    private readonly Lock _mapLock = new();
     private PgMapSnapshot _map = PgMapSnapshot.Empty;
+    private long _newestKept;
+    private int _borrowers;
 
+    /// <summary>The newest snapshot. It stays valid for as long as the caller keeps it, so its storage is not reused.</summary>
     public PgMapSnapshot Map
     {
-        get => Volatile.Read(ref _map);
-        set => Volatile.Write(ref _map, value);
+        get
+        {
+            lock (_mapLock)
+            {
+                _newestKept = _map.Version;
+                return _map;
+            }
+        }
+
+        set => Publish(value);
+    }
+
+    /// <summary>Replaces the snapshot. Returns the newest earlier version that may still have a reader.</summary>
+    public long Publish(PgMapSnapshot map)
+    {
+        lock (_mapLock)
+        {
+            _newestKept = _borrowers > 0 ? _map.Version : _newestKept;
+            _map = map;
+            return _newestKept;
+        }
     }
 
     public Document? Find(string name)
@@ -38,16 +61,14 @@ internal sealed class PgDocumentSource(Func<Release> release, TimeProvider time)
 
         lock (slot.Lock)
         {
-            var map = Map;
-            if (slot.Document is null || !slot.Source.TryGetTarget(out var source) || source != map)
+            var map = Borrow();
+            try
             {
-                var json = Serialize(name, map);
-                if (slot.Document is null || !slot.Document.Json.Span.SequenceEqual(json.Span))
-                {
-                    slot.Document = new Document(name, ++slot.Version, () => json);
-                }
-
-                slot.Source.SetTarget(map);
+                Refresh(slot, name, map);
+            }
+            finally
+            {
+                Return();
             }
 
             slot.LastRead = time.GetTimestamp();
@@ -78,6 +99,42 @@ internal sealed class PgDocumentSource(Func<Release> release, TimeProvider time)
         return hasDropped;
     }
 
+    /// <summary>The newest snapshot, which is valid until <see cref="Return"/>.</summary>
+    private PgMapSnapshot Borrow()
+    {
+        lock (_mapLock)
+        {
+            _borrowers++;
+            return _map;
+        }
+    }
+
+    private void Return()
+    {
+        lock (_mapLock)
+        {
+            _borrowers--;
+        }
+    }
+
+    private void Refresh(Slot slot, string name, PgMapSnapshot map)
+    {
+        var showsStamps = name is "pg_dump" or "io_rate";
+        var source = (map.ContentToken, showsStamps ? map.Version : 0, release());
+        if (slot.Document is not null && slot.Source == source)
+        {
+            return;
+        }
+
+        var json = Serialize(name, map);
+        if (slot.Document is null || !slot.Document.Json.Span.SequenceEqual(json.Span))
+        {
+            slot.Document = new Document(name, ++slot.Version, () => json);
+        }
+
+        slot.Source = source;
+    }
+
     private ReadOnlyMemory<byte> Serialize(string name, PgMapSnapshot map)
     {
         var shapes = release();
@@ -90,8 +147,8 @@ internal sealed class PgDocumentSource(Func<Release> release, TimeProvider time)
     {
         public Lock Lock { get; } = new();
 
-        /// <summary>Weak, because an old snapshot holds an old copy of every PG's statistics.</summary>
-        public WeakReference<PgMapSnapshot> Source { get; } = new(PgMapSnapshot.Empty);
+        /// <summary>What the document was last serialized from.</summary>
+        public (object Content, long MapVersion, Release Release) Source { get; set; }
 
         public Document? Document { get; set; }
 

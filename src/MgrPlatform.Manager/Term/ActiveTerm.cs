@@ -20,7 +20,6 @@ using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Hosting;
 using MgrPlatform.Wire.Maps.Osd;
-using MgrPlatform.Wire.Messages.Mgr;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging;
 
@@ -39,12 +38,12 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
             Unauthenticated = 8192,
             UnauthenticatedPerAddress = 4096,
             Tick = TimeSpan.FromSeconds(1), // A tick visits every session, and lossy ones have no acknowledgements to send.
+            TicksPerLossyCheck = 5,
         };
     private static readonly string[] StandbySubscriptions = ["fsmap", "servicemap", "kv:mgr/", "osdmap"];
     private static readonly string[] ActiveSubscriptions = ["mgrdigest", "log-info", "kv:device/"];
 
     private readonly InputQueue<TermInput> _inputs = TermQueue.Create();
-    private readonly StatsRoom _statsRoom = new();
     private readonly CancellationTokenSource _stopping = new();
     private readonly IAsyncDisposable _scope;
     private readonly ManagerOptions _options;
@@ -56,7 +55,6 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     private readonly ServiceRegistry _services;
     private readonly DaemonStateIndex _daemons;
     private readonly ClusterState _state;
-    private PgMap _pgMap;
     private readonly PgDocumentSource _pgDocuments;
     private readonly DaemonServer _server;
     private readonly CommandDispatcher _dispatcher;
@@ -78,9 +76,8 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     private Task _loop = Task.CompletedTask;
     private TimeSpan _tick;
     private long _daemonsVersion = -1;
-    private bool _hasNewStats;
     private bool _isTickPending;
-    private bool _isActive; // As the loop knows it.
+    private PgCollector? _pgs; // Null until the loop has begun the active term.
 
     public ActiveTerm(
         IAsyncDisposable scope, ManagerOptions options, ListenRange place, RunningOptions running, ManagerTellCommands tell,
@@ -98,7 +95,6 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         _state.AddSource(_pgDocuments.Find);
         _state.Statistics = () => _pgDocuments.Map;
         options.DataSource.PublishIn(_state);
-        _pgMap = new PgMap(new PgMapOptions(), UTime.From(_time.GetUtcNow()));
         _learner = new OptionLearner(running, options.StateDirectory, sender.SendOwnAsync, _logger);
         _commandLearner = new CommandLearner(monitors, Host, _time, _logger, _stopping.Token);
         var executor = new OwnCommandExecutor(OwnContext, Connections, sender.SendOwnAsync, new MonitorOptionFetcher(client).FetchAsync);
@@ -174,6 +170,8 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
             await _monitors.SubscribeAsync(subscription);
         }
 
+        // Reports and modules must see the maps that arrived before the failover, even if the loop was behind.
+        await _hasBegun.Task.WaitAsync(cancellationToken);
         var addresses = await _place.OpenAsync(place => _endpoint.ListenAsync(
             [place],
             new AcceptOptions(
@@ -185,9 +183,6 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         Log.Serving(_logger, addresses.ToString());
         _timer = _time.CreateTimer(_ => PostTick(), null, _tick, _tick);
         await WaitForMapsAsync(cancellationToken);
-
-        // Modules must see the maps that arrived before the failover, even if the loop was behind.
-        await _hasBegun.Task.WaitAsync(cancellationToken);
         await Host.StartAsync(cancellationToken);
         _metadata.AskAll();
         await commands;
@@ -201,20 +196,11 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         _dispatcher.MarkSettled();
     }
 
-    public async ValueTask OnPgStatsAsync(int osd, MPGStats report)
+    public void OnPgStats(int osd, ReadOnlySpan<byte> front, ushort version)
     {
-        try
+        if (_pgs!.Ingest(osd, front, version))
         {
-            await _statsRoom.EnterAsync(osd, _stopping.Token);
-        }
-        catch (OperationCanceledException)
-        {
-            return; // The term ends, and the connection with it.
-        }
-
-        if (!_inputs.Post(new TermInput.PgStats(osd, report)))
-        {
-            _statsRoom.Leave(osd);
+            Post(new TermInput.AllOsdsReported());
         }
     }
 
@@ -246,7 +232,6 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
             await _monitors.UnsubscribeAsync(subscription);
         }
 
-        _statsRoom.Dispose();
         _stopping.Dispose();
     }
 
@@ -312,21 +297,14 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
                 case TermInput.QueriesChanged:
                     SendQueries();
                     break;
-                case TermInput.PgStats stats:
-                    _statsRoom.Leave(stats.Osd);
-                    var wasReady = _pgMap.IsReady;
-                    _hasNewStats |= !_pgMap.Ingest(stats.Osd, stats.Report).IsRefused;
-                    if (_pgMap.IsReady && !wasReady)
-                    {
-                        _timer?.Change(TimeSpan.Zero, _tick); // All OSDs have reported: nobody need wait for the next tick.
-                    }
-
+                case TermInput.AllOsdsReported:
+                    _timer?.Change(TimeSpan.Zero, _tick); // Nobody need wait for the next tick.
                     break;
                 case TermInput.MetadataKnown known:
                     _metadata.TakeMetadata(known);
                     break;
                 case TermInput.Tick when !_stopping.IsCancellationRequested:
-                    await TickAsync();
+                    await (_pgs is null ? Task.CompletedTask : TickAsync(_pgs));
                     Volatile.Write(ref _isTickPending, false);
                     break;
                 default:
@@ -338,12 +316,12 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     /// <summary>Starts the per-term tracking of which daemons have reported, of rates, and of how long services have been silent.</summary>
     private void Begin()
     {
-        _isActive = true;
         var now = _time.GetUtcNow();
-        _pgMap = new PgMap(new PgMapOptions(), UTime.From(now)) { Earlier = _options.EarlierStatistics?.Invoke() };
+        var pgMap = new PgMap(new PgMapOptions(), UTime.From(now)) { Earlier = _options.EarlierStatistics?.Invoke() };
+        _pgs = new PgCollector(pgMap, _pgDocuments);
         if (_monitors.Maps.OsdMap is { } osdMap)
         {
-            _pgDocuments.Map = _pgMap.Follow(osdMap, UTime.From(now));
+            _pgs.Follow(osdMap, UTime.From(now));
         }
 
         if (_monitors.Maps.ServiceMap is { } services)
@@ -355,10 +333,10 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     private void Take(MonitorEvent told)
     {
         var now = _time.GetUtcNow();
-        if (told is MonitorEvent.OsdMapChanged osdMap && _isActive)
+        if (told is MonitorEvent.OsdMapChanged osdMap)
         {
             // First, as in ceph-mgr: a module that is notified of a new pool finds it in "df" too.
-            _pgDocuments.Map = _pgMap.Follow(osdMap.Map, UTime.From(now));
+            _pgs?.Follow(osdMap.Map, UTime.From(now));
         }
 
         Backend.Apply(told);
@@ -382,7 +360,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
                 _metadata.FollowManagers(changed.Map);
                 break;
             case MonitorEvent.ServiceMapChanged changed:
-                if (_isActive)
+                if (_pgs is not null)
                 {
                     _services.Load(changed.Map, Seconds(now));
                 }
@@ -423,7 +401,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
 
     public static double Seconds(DateTimeOffset now) => (now - DateTimeOffset.UnixEpoch).TotalSeconds;
 
-    private async Task TickAsync()
+    private async Task TickAsync(PgCollector pgs)
     {
         var now = _time.GetUtcNow();
         foreach (var silent in _daemons.DropSilentServices(Seconds(now), TermOptions.ServiceGrace(_state.Config)))
@@ -437,11 +415,10 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
             Backend.RefreshDaemons();
         }
 
-        _pgDocuments.Map = _pgMap.Advance(UTime.From(now));
-        if (_hasNewStats)
+        var map = pgs.Advance(UTime.From(now), out var hasNewReports);
+        if (hasNewReports)
         {
-            _hasNewStats = false;
-            Backend.Announce(new BackendEvent.Notified(NotifyTypes.PgSummary, JsonValue.Create(""), _pgDocuments.Map.Version));
+            Backend.Announce(new BackendEvent.Notified(NotifyTypes.PgSummary, JsonValue.Create(""), map.Version));
         }
 
         if (_pgDocuments.DropUnused() | _server.TakeLargeRepliesSent())
@@ -454,7 +431,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         _server.RemindMetadataServers(_endpoint.Connections);
         TermCounters.Publish(Counters(), _daemons, Backend.Identity.ManagerId, Seconds(now));
         _learner.Follow(_state.MonMap, _daemons, _stopping.Token);
-        await _reporter.ReportAsync(_pgDocuments.Map, now);
-        _steering.Follow(_pgDocuments.Map, new PgNumberOptions(_state.Config), _stopping.Token);
+        await _reporter.ReportAsync(map, now);
+        _steering.Follow(map, new PgNumberOptions(_state.Config), _stopping.Token);
     }
 }

@@ -11,9 +11,16 @@ namespace MgrPlatform.Manager.Term;
 internal sealed class MapLog(Action<string> write)
 {
     private string _last = "";
+    private object? _content;
 
     public void Follow(PgMapSnapshot map)
     {
+        if (_content == map.ContentToken)
+        {
+            return;
+        }
+
+        _content = map.ContentToken;
         var line = PgCommands.BriefLine(map);
         if (line != _last)
         {

@@ -6,7 +6,6 @@ using MgrPlatform.Manager.Pg.Digest;
 using MgrPlatform.Manager.Pg.Health;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Backend;
-using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Primitives;
 using Microsoft.Extensions.Logging;
 
@@ -17,6 +16,7 @@ internal sealed partial class MonitorReporter(
     MonitorClient monitors, ManagerBackend backend, ClusterState state, DaemonStateIndex daemons, ServiceRegistry services, ILogger logger)
 {
     private readonly MapLog _mapLog = new(line => backend.WriteClusterLog(new ClusterLogEntry("cluster", "debug", line)));
+    private PgEvaluation? _evaluation;
     private string _heldBack = ""; // Why the last report to the monitors was not sent.
 
     public async Task ReportAsync(PgMapSnapshot map, DateTimeOffset now)
@@ -28,8 +28,8 @@ internal sealed partial class MonitorReporter(
 
         backend.Health.Set("daemons", DaemonHealth.Checks(daemons.HealthMetrics()));
         var health = new PgHealthOptions(state.Config) { Release = state.Release };
-        var digest = DigestBuilder.Build(map, state.MonitorRelease, UTime.From(now), health.StuckThreshold);
-        if (!DigestGuard.TryEncode(digest, Features.Default, out var bytes, out var problem))
+        _evaluation = PgEvaluation.Of(map, state.MonitorRelease, health, UTime.From(now), _evaluation);
+        if (_evaluation.Problem is { } problem)
         {
             HoldBack(problem);
             return;
@@ -38,10 +38,10 @@ internal sealed partial class MonitorReporter(
         var report = ReportBuilder.Build(
             monitors.GlobalId,
             backend.Health.All,
-            PgHealth.Check(map, UTime.From(now), health),
+            _evaluation.Checks,
             services.Next(ActiveTerm.Seconds(now)),
             backend.Progress.ToWire(now),
-            bytes,
+            _evaluation.Digest,
             out problem);
         if (problem.Length > 0)
         {
@@ -50,7 +50,7 @@ internal sealed partial class MonitorReporter(
         }
 
         _heldBack = "";
-        await monitors.SendLatestAsync(report);
+        await monitors.SendLatestAsync(report); // Also if unchanged: monitors do not acknowledge it, and an election can lose it.
         _mapLog.Follow(map);
     }
 

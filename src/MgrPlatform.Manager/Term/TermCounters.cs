@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using MgrPlatform.Manager.Daemons;
 using MgrPlatform.Manager.Server;
 using MgrPlatform.Manager.Tell;
@@ -50,17 +49,13 @@ internal static class TermCounters
         OwnCounter.Count("commands_failed", server.Counters.FailedCommands, "Commands that returned an error") with { Nick = "fail" },
     ]);
 
-    public static CounterGroup OfProcess()
-    {
-        using var process = Process.GetCurrentProcess();
-        return new("process", [
-            OwnCounter.Time("cpu_time", process.TotalProcessorTime, "CPU time of the manager, excluding modules"),
-            OwnCounter.Gauge("resident_bytes", process.WorkingSet64, "Resident memory of the manager, excluding modules")
-                with { Nick = "rss" },
-            OwnCounter.Gauge("heap_bytes", GC.GetTotalMemory(forceFullCollection: false), "Managed heap size of the manager")
-                with { Nick = "heap" },
-        ]);
-    }
+    public static CounterGroup OfProcess() => new("process", [
+        OwnCounter.Time("cpu_time", Environment.CpuUsage.TotalTime, "CPU time of the manager, excluding modules"),
+        OwnCounter.Gauge("resident_bytes", Environment.WorkingSet, "Resident memory of the manager, excluding modules")
+            with { Nick = "rss" },
+        OwnCounter.Gauge("heap_bytes", GC.GetTotalMemory(forceFullCollection: false), "Managed heap size of the manager")
+            with { Nick = "heap" },
+    ]);
 
     private static CounterGroup OfModule(ModuleStatus module) => new($"module-{module.Name}", [
         OwnCounter.Time("cpu_time", module.CpuTime, "CPU time of the module's process"),

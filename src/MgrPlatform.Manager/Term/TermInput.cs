@@ -1,5 +1,4 @@
 using MgrPlatform.Client.Monitors;
-using MgrPlatform.Wire.Messages.Mgr;
 
 namespace MgrPlatform.Manager.Term;
 
@@ -18,7 +17,7 @@ internal abstract record TermInput
     /// <summary>Other options hold.</summary>
     public sealed record OptionsChanged : TermInput;
 
-    public sealed record PgStats(int Osd, MPGStats Report) : TermInput;
+    public sealed record AllOsdsReported : TermInput;
 
     public sealed record QueriesChanged : TermInput;
 

@@ -7,8 +7,8 @@ namespace MgrPlatform.Manager.Term;
 /// <summary>How the inputs of a term are merged when its loop falls behind. The newest maps and all key changes always arrive.</summary>
 internal static class TermQueue
 {
-    /// <summary>Leaves room beside the PG reports, so that modules normally see every epoch of a map.</summary>
-    public const int MergeAbove = StatsRoom.Limit + 1024;
+    /// <summary>Large enough that modules normally see every epoch of a map.</summary>
+    public const int MergeAbove = 2048;
 
     /// <summary>Cluster log lines are no state, so only the newest are kept when they are merged.</summary>
     public const int MaxLogLines = 4096;
@@ -35,9 +35,8 @@ internal static class TermQueue
         }
     }
 
-    private static object? KindOf(TermInput input) => input switch
+    private static object KindOf(TermInput input) => input switch
     {
-        TermInput.PgStats => null, // StatsRoom bounds them.
         TermInput.FromMonitor { What: MonitorEvent.KeysChanged changed } => changed.Keys.Prefix,
         TermInput.FromMonitor told => told.What.GetType(),
         TermInput.MetadataKnown known => (known.Type, known.Id),

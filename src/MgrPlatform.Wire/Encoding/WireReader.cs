@@ -194,6 +194,9 @@ public ref struct WireReader
 
     public void Skip(int count) => Take(count);
 
+    /// <summary>Returns to an earlier <see cref="Position"/> in the structure that is open.</summary>
+    internal void Rewind(int position) => Position = position;
+
     private StructScope Enter(byte version, int length)
     {
         if (++_depth > DepthLimit)

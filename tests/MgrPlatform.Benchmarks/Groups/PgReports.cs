@@ -2,8 +2,6 @@ using MgrPlatform.Benchmarks.Measuring;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.Pg.Digest;
 using MgrPlatform.Manager.Pg.Health;
-using MgrPlatform.Wire.Encoding;
-using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Mgr;
 using MgrPlatform.Wire.Primitives;
 
@@ -30,43 +28,31 @@ internal sealed class PgReports : IBenchmark
         var rounds = Enumerable.Range(1, Rounds).Select(round => scene.Reports(round)).ToArray();
         var map = new PgMap(new PgMapOptions(), now);
         map.Follow(osdMap, now);
-        Samples decoding = new(), taking = new(), stepping = new(), digests = new();
+        Samples taking = new(), stepping = new(), digests = new();
         for (var step = -1; step < pace.StartUps * 4; step++)
         {
             now = UTime.FromNanoseconds(now.ToNanoseconds() + 2_000_000_000);
-            var decoded = new List<(int Osd, MPGStats Report)>(ReportsPerStep);
             var start = Environment.CpuUsage.TotalTime;
             for (var i = 0; i < ReportsPerStep; i++)
             {
                 var osd = i % Osds;
-                var kind = MPGStats.KindOf;
-                decoded.Add(
-                    (osd, (MPGStats)MessageCodec.Decode(kind.Type, kind.Version, kind.OldestReader, rounds[i / Osds % Rounds][osd])));
-            }
-
-            var decodingTook = (Environment.CpuUsage.TotalTime - start).TotalMilliseconds / ReportsPerStep * 1000;
-            start = Environment.CpuUsage.TotalTime;
-            foreach (var (osd, sent) in decoded)
-            {
-                map.Ingest(osd, sent);
+                map.Ingest(osd, rounds[i / Osds % Rounds][osd], MPGStats.KindOf.Version);
             }
 
             var takingTook = (Environment.CpuUsage.TotalTime - start).TotalMilliseconds / ReportsPerStep * 1000;
             start = Environment.CpuUsage.TotalTime;
             map.Advance(now);
+            map.Recycle(newestKept: 0);
             var steppingTook = (Environment.CpuUsage.TotalTime - start).TotalMilliseconds;
             start = Environment.CpuUsage.TotalTime;
-            var digest = DigestBuilder.Build(map.Current, Release.Pacific, now, TimeSpan.FromSeconds(60));
-            if (!DigestGuard.TryEncode(digest, Features.Default, out _, out var problem))
+            if (PgEvaluation.Of(map.Current, Release.Pacific, new PgHealthOptions(), now).Problem is { } problem)
             {
                 throw new InvalidOperationException(problem);
             }
 
-            PgHealth.Check(map.Current, now, new PgHealthOptions());
             var digestTook = (Environment.CpuUsage.TotalTime - start).TotalMilliseconds;
             if (step >= 0)
             {
-                decoding.Add(decodingTook);
                 taking.Add(takingTook);
                 stepping.Add(steppingTook);
                 digests.Add(digestTook);
@@ -78,9 +64,8 @@ internal sealed class PgReports : IBenchmark
             throw new InvalidOperationException($"{map.Current.UnknownPgCount} groups were not taken");
         }
 
-        var perThousand = decoding.P50 + taking.P50 + ((stepping.P50 + digests.P50) / ReportsPerStep * 1000);
-        report.Add(Name, "decode 1000 reports", decoding);
-        report.Add(Name, "take 1000 reports", taking);
+        var perThousand = taking.P50 + ((stepping.P50 + digests.P50) / ReportsPerStep * 1000);
+        report.Add(Name, "decode and store 1000 reports", taking);
         report.Add(Name, "a step of the map", stepping, note: "every 2 s");
         report.Add(Name, "digest, guard and health", digests, note: "every 2 s");
         report.AddFigure(Name, "CPU for 1000 reports, all of it", perThousand, "ms", goal: 72, note: "ceph-mgr: 145, with its messenger");

@@ -18,7 +18,7 @@ public sealed class DigestTests
 
         foreach (var release in (Release[])[Release.Pacific, Release.Reef, Release.Tentacle])
         {
-            var digest = DigestBuilder.Build(map, release, scene.Now, Stuck);
+            var digest = DigestBuilder.Build(map, release, new(scene.Now), Stuck);
 
             Assert.True(DigestGuard.TryEncode(digest, Features.Default, out var bytes, out var problem), problem);
             Assert.Equal(release >= Release.Tentacle ? PgMapDigest.TentacleVersion : PgMapDigest.PacificVersion, bytes.Span[0]);
@@ -41,7 +41,7 @@ public sealed class DigestTests
     public void The_probe_finds_a_field_that_is_missing_added_or_changed()
     {
         var scene = PgScene.Load("two_down");
-        var digest = DigestBuilder.Build(scene.Play().Current, Release.Tentacle, scene.Now, Stuck);
+        var digest = DigestBuilder.Build(scene.Play().Current, Release.Tentacle, new(scene.Now), Stuck);
         var bytes = WireWriter.Encode(digest);
 
         // Four bytes less in an OSD's statistics is what once brought a monitor down.
@@ -64,7 +64,7 @@ public sealed class DigestTests
     {
         var scene = PgScene.Load(sceneName);
 
-        var digest = DigestBuilder.Build(scene.Play().Current, Release.Pacific, scene.Now, Stuck);
+        var digest = DigestBuilder.Build(scene.Play().Current, Release.Pacific, new(scene.Now), Stuck);
 
         var status = scene.Monitor("status").GetProperty("pgmap");
         Assert.Equal(status.GetProperty("num_pgs").GetInt64(), digest.PgCount);

@@ -15,7 +15,7 @@ public sealed partial class PgHealthTests
         var scene = PgScene.Load(sceneName);
         var options = new PgHealthOptions { DefaultPoolSize = 2 }; // What the cluster was configured to.
 
-        var checks = PgHealth.Check(scene.Play().Current, scene.Now, options);
+        var checks = PgHealth.Check(scene.Play().Current, new(scene.Now), options);
 
         var expected = scene.Monitor("health", "detail").GetProperty("checks").EnumerateObject()
             .Where(static check => !IsTheMonitors(check.Name)).Select(static check => Text(check.Name, check.Value)).ToArray();
@@ -39,7 +39,8 @@ public sealed partial class PgHealthTests
         Dictionary<string, string> alerts = new() { ["BLUESTORE_SLOW_OP_ALERT"] = "slow" };
         var osd = scene.Play().Current.Osds[0] with { Alerts = new Dictionary<int, IReadOnlyDictionary<string, string>> { [0] = alerts } };
 
-        var checks = PgHealth.Check(new(scene.OsdMap, [], new[] { osd }.ToDictionary(static _ => 0)), scene.Now, new PgHealthOptions());
+        var checks = PgHealth.Check(
+            new(scene.OsdMap, [], new[] { osd }.ToDictionary(static _ => 0)), new(scene.Now), new PgHealthOptions());
 
         Assert.Equal("1 OSD(s) experiencing slow operations in BlueStore", checks["BLUESTORE_SLOW_OP_ALERT"].Summary);
     }
@@ -66,9 +67,9 @@ public sealed partial class PgHealthTests
             },
             scene.Now);
 
-        var checks = PgHealth.Check(map.Current, scene.Now, new PgHealthOptions { Release = release });
+        var checks = PgHealth.Check(map.Current, new(scene.Now), new PgHealthOptions { Release = release });
         var later = PgHealth.Check(
-            map.Current, scene.Now with { Seconds = scene.Now.Seconds + 600 }, new PgHealthOptions { Release = release });
+            map.Current, new(scene.Now with { Seconds = scene.Now.Seconds + 600 }), new PgHealthOptions { Release = release });
 
         var detail = checks.TryGetValue("POOL_APP_NOT_ENABLED", out var check) ? string.Join('\n', check.Detail) : "";
         Assert.All(

@@ -1,6 +1,7 @@
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.Pg.Documents;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Messages.Mgr;
@@ -47,7 +48,7 @@ public sealed class PgMapTests
         Assert.Equal(1, map.Ingest(0, Report((new PgId(7, 0), Clean(0, 1)))).Dropped);
         map.Advance(At(4));
 
-        Assert.Equal(newer, map.Current.Find(First));
+        Assert.Equal(WireWriter.Encode(newer), WireWriter.Encode(map.Current.Find(First)!));
         Assert.Equal(2, map.Current.PgCount);
     }
 
@@ -81,7 +82,7 @@ public sealed class PgMapTests
         map.Ingest(1, Report((First, taken)));
         map.Advance(At(12));
 
-        Assert.Equal(taken, map.Current.Find(First));
+        Assert.Equal(WireWriter.Encode(taken), WireWriter.Encode(map.Current.Find(First)!));
         Assert.Equal(1, map.Current.PgsByState[taken.State]);
         Assert.Equal(1, map.Current.PgsByState[stale.State]);
     }

@@ -1,8 +1,12 @@
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.Pg.Digest;
 using MgrPlatform.Manager.Pg.Health;
+using MgrPlatform.Manager.Pg.Storage;
 using MgrPlatform.Manager.State;
+using MgrPlatform.Tests;
 using MgrPlatform.Wire.Maps.Pg;
+using MgrPlatform.Wire.Messages;
+using MgrPlatform.Wire.Messages.Mgr;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Tests.Pg;
@@ -13,36 +17,70 @@ public sealed class TickWorkTests
     private readonly PgScene _scene = PgScene.Load("healthy");
 
     [Fact]
-    public void Health_checks_and_the_digest_read_one_PG_per_pool_of_a_healthy_cluster()
+    public void Health_checks_and_the_digest_read_no_PG_of_a_healthy_cluster()
     {
-        var map = _scene.PlayAtRest().Current;
-        var lists = map.Pools.Select(static pool => new CountingList(pool.Pgs)).ToArray();
-        var counted = new PgMapSnapshot(map.OsdMap, [.. map.Pools.Select((pool, i) => pool with { Pgs = lists[i] })], map.Osds)
-        {
-            PgsByState = map.PgsByState,
-        };
+        var map = WithUnreadablePages(_scene.PlayAtRest().Current, except: -1);
 
-        PgHealth.Check(counted, _scene.Now, new PgHealthOptions());
-        DigestBuilder.Build(counted, Release.Tentacle, _scene.Now, TimeSpan.FromMinutes(1));
+        var evaluation = PgEvaluation.Of(map, Release.Tentacle, new PgHealthOptions(), _scene.Now);
 
-        Assert.All(lists, static list => Assert.InRange(list.Reads, 0, 1));
+        Assert.Null(evaluation.Problem);
+        Assert.DoesNotContain("PG_AVAILABILITY", evaluation.Checks.Keys);
     }
 
     [Fact]
-    public void The_state_checks_read_only_the_unhealthy_PGs()
+    public void The_state_checks_read_only_the_pages_with_unhealthy_PGs()
     {
-        var pgMap = _scene.PlayAtRest();
-        var (id, stat) = pgMap.Current.Pgs.Last();
-        pgMap.Ingest(stat.ActingPrimary, _scene.ReportOf(stat.ActingPrimary, [new(id, stat with { State = PgState.Down })]));
-        var map = pgMap.Advance(_scene.Now);
-        var lists = map.Pools.Select(static pool => new CountingList(pool.Pgs)).ToArray();
-        var counted = new PgMapSnapshot(map.OsdMap, [.. map.Pools.Select((pool, i) => pool with { Pgs = lists[i] })], map.Osds)
-        {
-            PgsByState = map.PgsByState,
-        };
+        var cluster = new BusyCluster(osds: 4, pgs: 4 * PgPage.Size);
+        cluster.Run(rounds: 1);
+        SetFirstPg(cluster, PgState.Down);
+        var map = WithUnreadablePages(cluster.Tick(), except: 0);
 
-        Assert.Contains("PG_AVAILABILITY", PgHealth.Check(counted, _scene.Now, new PgHealthOptions()).Keys);
-        Assert.Equal(1, lists.Sum(static list => list.Reads));
+        Assert.Equal(1, PgHealth.Check(map, new(cluster.Now), new PgHealthOptions())["PG_AVAILABILITY"].Count);
+    }
+
+    [Theory]
+    [InlineData(4, 4)]
+    [InlineData(500, 4000)]
+    public void An_idle_tick_encodes_nothing_and_its_allocations_do_not_grow_with_the_cluster(int osds, int pgs)
+    {
+        var cluster = new BusyCluster(osds, pgs);
+        var options = new PgHealthOptions();
+        cluster.Run(rounds: 2);
+        for (var tick = 0; tick < new PgMapOptions().SmoothIntervals; tick++)
+        {
+            cluster.Tick(); // The rates decay.
+        }
+
+        var evaluation = PgEvaluation.Of(cluster.Tick(), Release.Tentacle, options, cluster.Now);
+        var document = cluster.Documents.Find("osd_stats");
+
+        var before = Allocations.OfThisThread();
+        var nextEvaluation = PgEvaluation.Of(cluster.Tick(), Release.Tentacle, options, cluster.Now, evaluation);
+        var nextDocument = cluster.Documents.Find("osd_stats");
+
+        Assert.InRange(Allocations.OfThisThread() - before, 0, 6 * 1024);
+        Assert.Same(evaluation, nextEvaluation);
+        Assert.Same(document, nextDocument);
+    }
+
+    [Fact]
+    public void A_PG_becomes_stuck_and_its_age_grows_without_any_report()
+    {
+        var cluster = new BusyCluster(osds: 4, pgs: 4);
+        cluster.Run(rounds: 1);
+        SetFirstPg(cluster, PgState.Activating);
+        PgEvaluation? evaluation = null;
+
+        Assert.Null(DetailAfter(seconds: 2));
+        Assert.Null(DetailAfter(seconds: 58));
+        Assert.Contains("stuck inactive for 61s", DetailAfter(seconds: 1), StringComparison.Ordinal);
+        Assert.Contains("stuck inactive for 63s", DetailAfter(seconds: 2), StringComparison.Ordinal);
+
+        string? DetailAfter(int seconds)
+        {
+            evaluation = PgEvaluation.Of(cluster.Tick(seconds), Release.Pacific, new PgHealthOptions(), cluster.Now, evaluation);
+            return evaluation.Checks.GetValueOrDefault("PG_AVAILABILITY")?.Detail[0];
+        }
     }
 
     [Fact]
@@ -68,17 +106,16 @@ public sealed class TickWorkTests
         map.Ingest(stat.ActingPrimary, _scene.ReportOf(stat.ActingPrimary, [new(id, stat with { LastScrubStamp = new UTime(1, 0) })]));
         var after = map.Advance(_scene.Now);
 
-        Assert.DoesNotContain("PG_NOT_SCRUBBED", PgHealth.Check(before, _scene.Now, new PgHealthOptions()).Keys);
-        Assert.Equal(1, PgHealth.Check(after, _scene.Now, new PgHealthOptions())["PG_NOT_SCRUBBED"].Count);
+        Assert.DoesNotContain("PG_NOT_SCRUBBED", PgHealth.Check(before, new(_scene.Now), new PgHealthOptions()).Keys);
+        Assert.Equal(1, PgHealth.Check(after, new(_scene.Now), new PgHealthOptions())["PG_NOT_SCRUBBED"].Count);
     }
 
     [Fact]
     public void A_large_document_is_released_when_its_readers_stop_and_its_versions_go_on()
     {
         var time = new Clock();
-        var map = _scene.PlayAtRest().Current;
-        var pool = map.Pools[0] with { Pgs = [.. Enumerable.Repeat(map.Pools[0].Pgs[0], PgDocumentSource.Large / 1500)] };
-        var source = new PgDocumentSource(static () => Release.Pacific, time) { Map = new(map.OsdMap, [pool], map.Osds) };
+        var map = PgMap.Restore(BusyCluster.Map(osds: 1, pgs: PgDocumentSource.Large / 1500), new PgMapImage());
+        var source = new PgDocumentSource(static () => Release.Pacific, time) { Map = map };
         var (large, small) = (source.Find("pg_stats")!, source.Find("pg_ready"));
         Assert.False(source.DropUnused());
 
@@ -89,30 +126,24 @@ public sealed class TickWorkTests
         Assert.Equal(large.Version + 1, source.Find("pg_stats")!.Version);
     }
 
+    private static void SetFirstPg(BusyCluster cluster, PgState state)
+    {
+        var pgs = new Dictionary<PgId, PgStat> { [new PgId(BusyCluster.Pool, 0)] = cluster.Healthy(0) with { State = state } };
+        cluster.Send(0, MessageCodec.EncodeFront(new MPGStats { PgStats = pgs }));
+    }
+
+    /// <summary>Keeps only the summaries of the pages, so that reading one of their PGs throws.</summary>
+    private static PgMapSnapshot WithUnreadablePages(PgMapSnapshot map, int except)
+    {
+        PgPage Strip(PgPage page, int number) => number == except ? page : new(null!, new CounterRows(1, []), page.Summary);
+        var pools = map.Pools.Select(pool => pool with { Pgs = new PgList([.. pool.Pgs.Pages.Select(Strip)], pool.Pgs.Count) });
+        return new PgMapSnapshot(map.OsdMap, [.. pools], map.Osds) { PgsByState = map.PgsByState };
+    }
+
     private sealed class Clock : TimeProvider
     {
         public long Seconds { get; set; }
 
         public override long GetTimestamp() => Seconds * TimestampFrequency;
-    }
-
-    private sealed class CountingList(IReadOnlyList<PgStat> groups) : IReadOnlyList<PgStat>
-    {
-        public int Reads { get; private set; }
-
-        public int Count => groups.Count;
-
-        public PgStat this[int index]
-        {
-            get
-            {
-                Reads++;
-                return groups[index];
-            }
-        }
-
-        public IEnumerator<PgStat> GetEnumerator() => Enumerable.Range(0, Count).Select(index => this[index]).GetEnumerator();
-
-        System.Collections.IEnumerator System.Collections.IEnumerable.GetEnumerator() => GetEnumerator();
     }
 }

@@ -11,6 +11,7 @@ using MgrPlatform.Messenger.Protocol;
 using MgrPlatform.Messenger.Transport;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.TestKit;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Handshake;
 using MgrPlatform.Wire.Messages.Mgr;
 using MgrPlatform.Wire.Primitives;
@@ -90,7 +91,11 @@ internal sealed class ServerScene : IDaemonServerOwner, IAsyncDisposable
         $"osd.0 has reported {counter} = {value}",
         TestContext.Current.CancellationToken);
 
-    public ValueTask OnPgStatsAsync(int osd, MPGStats report) => Stats.Writer.WriteAsync((osd, report));
+    public void OnPgStats(int osd, ReadOnlySpan<byte> front, ushort version)
+    {
+        var reader = new WireReader(front);
+        Stats.Writer.TryWrite((osd, MPGStats.Decode(ref reader, version)));
+    }
 
     public void OnSchemaChanged(DaemonKey daemon)
     {

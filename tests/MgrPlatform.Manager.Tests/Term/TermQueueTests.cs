@@ -7,7 +7,6 @@ using MgrPlatform.Manager.Term;
 using MgrPlatform.Manager.Tests.Backend;
 using MgrPlatform.Modules.Storage;
 using MgrPlatform.Wire.Maps.Mgr;
-using MgrPlatform.Wire.Messages.Mgr;
 using MgrPlatform.Wire.Messages.Mon;
 
 namespace MgrPlatform.Manager.Tests.Term;
@@ -43,18 +42,15 @@ public sealed class TermQueueTests
         PostKeys("mgr/", isIncremental: true, ("mgr/a/old", null), ("mgr/a/new", "1"));
         PostKeys("device/", isIncremental: true, ("device/d", "{}"));
         PostKeys("mgr/", isIncremental: true, ("mgr/a/new", "2"));
-        _queue.Post(new TermInput.PgStats(0, new MPGStats()));
-        _queue.Post(new TermInput.PgStats(1, new MPGStats()));
         _queue.Post(new TermInput.Begun());
 
         var inputs = await DrainAsync();
         var state = Apply(inputs);
 
-        Assert.Equal(TermQueue.MergeAbove + 4, inputs.Count);
+        Assert.Equal(TermQueue.MergeAbove + 2, inputs.Count);
         Assert.Equal(20_000U, state.MgrMap!.Epoch);
         Assert.Equal(["mgr/a/kept=1", "mgr/a/new=2"], StoreOf(inputs).Select(static pair => $"{pair.Key}={pair.Value}"));
         Assert.Equal(["device/d"], state.DeviceRecords.Keys);
-        Assert.Equal([0, 1], inputs.OfType<TermInput.PgStats>().Select(static stats => stats.Osd));
         Assert.IsType<TermInput.Begun>(inputs[^1]);
     }
 

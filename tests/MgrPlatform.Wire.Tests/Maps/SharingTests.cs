@@ -1,6 +1,8 @@
 using System.Reflection;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Pg;
+using MgrPlatform.Wire.Messages;
+using MgrPlatform.Wire.Messages.Mgr;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Wire.Tests.Maps;
@@ -14,25 +16,25 @@ public sealed class SharingTests
     [Theory]
     [MemberData(nameof(GroupProperties))]
     public void A_group_that_shares_with_an_earlier_report_keeps_what_is_new(string name) =>
-        KeepsWhatIsNew<PgStat>(Newest, name, static (now, earlier) => now.Share(earlier));
+        KeepsWhatIsNew<PgStat>(Newest, name, ReadAfter);
 
     [Theory]
     [MemberData(nameof(OsdProperties))]
     public void An_OSD_that_shares_with_an_earlier_report_keeps_what_is_new(string name) =>
-        KeepsWhatIsNew<OsdStat>(new OsdStat(), name, static (now, earlier) => now.Share(earlier));
+        KeepsWhatIsNew<OsdStat>(new OsdStat(), name, static (now, earlier) =>
+        {
+            now.Share(earlier);
+            return now;
+        });
 
     [Fact]
     public void What_has_not_changed_is_in_memory_once()
     {
         var earlier = Again(Newest with { Up = [1, 2], Acting = [2, 1], Stats = ObjectStatSum.Of((ObjectStat.Objects, 3)) });
-        var now = Again(earlier with { ReportedSequence = 7 });
-        Assert.NotSame(earlier.Stats, now.Stats);
 
-        now.Share(earlier);
+        var now = ReadAfter(earlier with { ReportedSequence = 7 }, earlier);
 
-        Assert.Same(earlier.Up, now.Up);
-        Assert.Same(earlier.Acting, now.Acting);
-        Assert.Same(earlier.Stats, now.Stats);
+        Assert.Same(earlier.Lasting, now.Lasting);
         Assert.Equal(7UL, now.ReportedSequence);
     }
 
@@ -40,8 +42,7 @@ public sealed class SharingTests
     public void A_change_to_one_of_two_that_share_is_its_own()
     {
         var earlier = Again(Newest with { Created = 5 });
-        var now = Again(earlier);
-        now.Share(earlier);
+        var now = ReadAfter(earlier, earlier);
 
         var changed = now with { Created = 6 };
 
@@ -51,12 +52,24 @@ public sealed class SharingTests
 
     private static PgStat Newest => new() { StructVersion = PgStat.TentacleVersion };
 
+    private static PgStat ReadAfter(PgStat now, PgStat earlier)
+    {
+        var buffer = new PgStatsBuffer(_ => earlier.Lasting);
+        foreach (var stat in (PgStat[])[earlier, now])
+        {
+            var report = new MPGStats { PgStats = new Dictionary<PgId, PgStat> { [new PgId(1, 0)] = stat } };
+            buffer.Read(MessageCodec.EncodeFront(report), MPGStats.KindOf.Version);
+        }
+
+        return new PgStat(buffer.Pgs[0].Lasting, buffer.Pgs[0].Counters);
+    }
+
     private static IEnumerable<string> Settable<T>() => typeof(T).GetProperties(BindingFlags.Public | BindingFlags.Instance)
         .Where(static property => property.CanWrite && property.Name != nameof(PgStat.StructVersion))
         .Select(static property => property.Name);
 
     /// <summary>Both ways, by the bytes: with the property set in the newer one, and in the earlier one.</summary>
-    private static void KeepsWhatIsNew<T>(T plain, string name, Action<T, T> share)
+    private static void KeepsWhatIsNew<T>(T plain, string name, Func<T, T, T> share)
         where T : class, IWireType<T>
     {
         var changed = Again(plain);
@@ -67,8 +80,7 @@ public sealed class SharingTests
         foreach (var (now, earlier) in (ReadOnlySpan<(T, T)>)[(Again(changed), Again(plain)), (Again(plain), Again(changed))])
         {
             var before = Bytes(now);
-            share(now, earlier);
-            Assert.Equal(before, Bytes(now));
+            Assert.Equal(before, Bytes(share(now, earlier)));
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using MgrPlatform.Manager.Pg.Storage;
 using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Manager.Pg.Accounting;
@@ -10,6 +11,7 @@ internal sealed class PgTally
     private readonly Dictionary<int, OsdPgCount> _byOsd = [];
     private readonly SortedDictionary<int, int> _blockedBy = [];
     private SortedList<int, OsdPgCount>? _byOsdSnapshot; // Null after a change.
+    private OsdPgIndex? _index; // Null after a PG has moved.
 
     public int Total { get; private set; }
 
@@ -21,6 +23,8 @@ internal sealed class PgTally
 
     /// <summary>Entries stay at zero, as in Ceph, until the OSD is gone from the map.</summary>
     public SortedList<int, OsdPgCount> ByOsd() => _byOsdSnapshot ??= new(_byOsd);
+
+    public OsdPgIndex Index() => _index ??= new();
 
     public SortedList<int, int> BlockedBy() => new(_blockedBy);
 
@@ -36,7 +40,7 @@ internal sealed class PgTally
     /// <summary>
     /// Applies a change to a PG; <paramref name="before"/> is null for a new one, <paramref name="after"/> for a removed one.
     /// </summary>
-    public void Change(PgStat? before, PgStat? after)
+    public void Change(LastingPart? before, LastingPart? after)
     {
         if (before is not null)
         {
@@ -84,7 +88,7 @@ internal sealed class PgTally
         }
     }
 
-    private static bool SamePlaces(PgStat before, PgStat after) =>
+    private static bool SamePlaces(LastingPart before, LastingPart after) =>
         before.UpPrimary == after.UpPrimary
         && Same(before.Acting, after.Acting)
         && Same(before.Up, after.Up)
@@ -113,9 +117,10 @@ internal sealed class PgTally
         return true;
     }
 
-    private void CountPlaces(PgStat stat, int step)
+    private void CountPlaces(LastingPart stat, int step)
     {
         _byOsdSnapshot = null;
+        _index = null;
         foreach (var osd in stat.BlockedBy)
         {
             var blocked = _blockedBy.GetValueOrDefault(osd) + step;
@@ -129,13 +134,13 @@ internal sealed class PgTally
             }
         }
 
-        foreach (var osd in stat.Acting)
+        for (var i = 0; i < stat.Acting.Count; i++)
         {
-            var count = _byOsd.GetValueOrDefault(osd);
-            _byOsd[osd] = count with { Acting = count.Acting + step };
+            ref var count = ref CollectionsMarshal.GetValueRefOrAddDefault(_byOsd, stat.Acting[i], out _);
+            count = count with { Acting = count.Acting + step };
         }
 
-        for (var i = 0; i < stat.Up.Count; i++)
+        for (var i = 0; i < stat.Up.Count && !ReferenceEquals(stat.Up, stat.Acting); i++)
         {
             var osd = stat.Up[i];
             if (!stat.Acting.Contains(osd) && !stat.Up.Take(i).Contains(osd))

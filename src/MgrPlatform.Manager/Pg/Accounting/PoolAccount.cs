@@ -1,3 +1,4 @@
+using MgrPlatform.Manager.Pg.Storage;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;
 
@@ -6,34 +7,30 @@ namespace MgrPlatform.Manager.Pg.Accounting;
 /// <summary>A pool's placement groups and their sums, kept up with each change.</summary>
 internal sealed class PoolAccount(long id, PgMapOptions options, PgTally tally)
 {
-    private readonly long[] _counts = new long[ObjectStatSum.Count];
+    private readonly PgTable _pgs = new();
     private readonly long[] _countsBefore = new long[ObjectStatSum.Count];
     private readonly Dictionary<PgState, int> _byState = [];
-    private readonly Dictionary<int, StoreStatfs> _statfs = [];
+    private readonly OsdTable<StoreStatfs> _statfs = new();
     private readonly StatDelta _delta = new(options.SmoothIntervals);
-    private PgStat[] _pgs = [];
-    private bool _isShared; // A snapshot reads the array: the next change is made to a copy.
-    private PgCheckFields[] _checkFields = [];
-    private bool _areCheckFieldsShared;
-    private (StoreStatfs Sum, KeyValuePair<int, StoreStatfs>[] ByOsd)? _statfsSnapshot;
+    private StatfsTally _statfsSum;
     private bool _hadBefore;
     private UTime _deltaStamp;
-    private long _logSize;
-    private long _ondiskLogSize;
     private int _up;
     private int _acting;
 
-    public ReadOnlySpan<long> Counts => _counts;
+    public ReadOnlySpan<long> Counts => _pgs.Sum[..ObjectStatSum.Count];
 
-    /// <summary>Indexed by PG number.</summary>
-    public ReadOnlySpan<PgStat> Pgs => _pgs;
+    /// <summary>Whether the pool has a rate, and it is zero.</summary>
+    public bool IsQuiet => _hadBefore && _delta.IsZero;
 
-    public ReadOnlySpan<PgCheckFields> CheckFields => _checkFields;
+    public int PgCount => _pgs.Count;
+
+    public LastingPart Lasting(int seed) => _pgs.Lasting(seed);
 
     /// <summary>Notes the sums that the next delta is taken from.</summary>
     public void BeginStep()
     {
-        _counts.CopyTo(_countsBefore.AsSpan());
+        Counts.CopyTo(_countsBefore.AsSpan());
         _hadBefore = true;
     }
 
@@ -51,122 +48,110 @@ internal sealed class PoolAccount(long id, PgMapOptions options, PgTally tally)
         _deltaStamp = now;
         if (isWhole && _countsBefore.AsSpan().ContainsAnyExcept(0))
         {
-            _delta.Add(_countsBefore, _counts, elapsed);
+            _delta.Add(_countsBefore, Counts, elapsed);
         }
     }
 
-    public void Set(uint seed, PgStat stat)
+    public void Set(int seed, PgStat stat)
     {
-        Own();
-        var before = _pgs[seed];
-        _pgs[seed] = stat;
-        SetCheckFields(seed, PgCheckFields.Of(stat));
-        before.Stats.SubtractFrom(_counts);
-        stat.Stats.AddTo(_counts);
-        _logSize += stat.LogSize - before.LogSize;
-        _ondiskLogSize += stat.OndiskLogSize - before.OndiskLogSize;
-        _up += stat.Up.Count - before.Up.Count;
-        _acting += stat.Acting.Count - before.Acting.Count;
-        if (before.State != stat.State)
+        _pgs.SetCounters(seed, stat.ToCounters());
+        SetLasting(seed, stat.Lasting);
+    }
+
+    /// <summary>Returns false, and changes nothing, if a later report of the PG is stored.</summary>
+    public bool SetUnlessOlder(int seed, LastingPart part, in PgCounters counters)
+    {
+        if (!_pgs.SetCountersUnlessOlder(seed, counters))
         {
-            PgTally.Count(_byState, before.State, -1);
-            PgTally.Count(_byState, stat.State, 1);
+            return false;
         }
 
-        tally.Change(before, stat);
+        SetLasting(seed, part);
+        return true;
+    }
+
+    public void MarkStale(int seed, UTime now)
+    {
+        var part = _pgs.Lasting(seed);
+        if (!part.State.Has(PgState.Stale))
+        {
+            _pgs.Read(seed, out var counters);
+            Set(seed, new PgStat(part, counters) { State = part.State | PgState.Stale, LastUnstale = now });
+        }
     }
 
     /// <summary>Appends unknown PGs or removes PGs from the end, as a split or a merge does.</summary>
     public void Resize(int count, UTime mapModified)
     {
-        if (count == _pgs.Length)
+        if (count == _pgs.Count)
         {
             return;
         }
 
-        for (var seed = count; seed < _pgs.Length; seed++)
+        for (var seed = count; seed < _pgs.Count; seed++)
         {
-            var gone = _pgs[seed];
-            gone.Stats.SubtractFrom(_counts);
-            _logSize -= gone.LogSize;
-            _ondiskLogSize -= gone.OndiskLogSize;
-            _up -= gone.Up.Count;
-            _acting -= gone.Acting.Count;
-            PgTally.Count(_byState, gone.State, -1);
-            tally.Change(gone, null);
+            Account(_pgs.Lasting(seed), null);
         }
 
-        var had = _pgs.Length;
-        Array.Resize(ref _pgs, count); // A new array: the shared one stays as it is.
-        _isShared = false;
         var unknown = Unknown(mapModified);
-        Array.Resize(ref _checkFields, count);
-        _areCheckFieldsShared = false;
-        _checkFields.AsSpan(Math.Min(had, count)).Fill(PgCheckFields.Of(unknown));
-        for (var seed = had; seed < count; seed++)
+        for (var seed = _pgs.Count; seed < count; seed++)
         {
-            _pgs[seed] = unknown;
-            PgTally.Count(_byState, unknown.State, 1);
-            tally.Change(null, unknown);
+            Account(null, unknown.Lasting);
+        }
+
+        _pgs.Resize(count, unknown);
+    }
+
+    /// <param name="statfs">Null removes the OSD.</param>
+    public void SetStatfs(int osd, StoreStatfs? statfs)
+    {
+        var before = _statfs.Find(osd);
+        if (before != statfs)
+        {
+            _statfsSum.Add(before ?? StoreStatfs.Zero, sign: -1);
+            _statfsSum.Add(statfs ?? StoreStatfs.Zero);
+            _statfs.Set(osd, statfs);
         }
     }
 
-    public void SetStatfs(int osd, StoreStatfs statfs)
-    {
-        _statfs[osd] = statfs;
-        _statfsSnapshot = null;
-    }
+    public PoolSnapshot ToSnapshot(long version) => new(
+        id,
+        _pgs.Publish(version),
+        new PoolStat(
+            ObjectStatSum.From(Counts), _pgs.Sum.LogSize, _pgs.Sum.OndiskLogSize, _up, _acting, _statfsSum.ToStatfs(), (uint)_statfs.Count),
+        new SortedList<PgState, int>(_byState),
+        _hadBefore ? new PoolStatDelta(_delta.ToStat(), _deltaStamp) : null,
+        UTime.FromNanoseconds(_delta.Nanoseconds),
+        _statfs.ToSnapshot());
 
-    public StoreStatfs? StatfsOf(int osd) => _statfs.GetValueOrDefault(osd);
+    /// <inheritdoc cref="PgMap.Recycle"/>
+    public void Recycle(long newestKept) => _pgs.Recycle(newestKept);
 
-    public void RemoveStatfs(int osd)
+    private void SetLasting(int seed, LastingPart part)
     {
-        _statfs.Remove(osd);
-        _statfsSnapshot = null;
-    }
-
-    public PoolSnapshot ToSnapshot()
-    {
-        _isShared = true;
-        _areCheckFieldsShared = true;
-        var statfs = _statfsSnapshot ??= (SumStatfs(), [.. _statfs]);
-        return new PoolSnapshot(
-            id,
-            _pgs,
-            _checkFields,
-            new PoolStat(
-                ObjectStatSum.From(_counts), _logSize, _ondiskLogSize, _up, _acting, statfs.Sum, (uint)_statfs.Count),
-            new SortedList<PgState, int>(_byState),
-            _hadBefore ? new PoolStatDelta(_delta.ToStat(), _deltaStamp) : null,
-            UTime.FromNanoseconds(_delta.Nanoseconds),
-            statfs.ByOsd);
-    }
-
-    private StoreStatfs SumStatfs()
-    {
-        var sum = new StatfsTally();
-        foreach (var (_, used) in _statfs)
+        var before = _pgs.Lasting(seed);
+        if (!ReferenceEquals(before, part))
         {
-            sum.Add(used);
+            Account(before, part);
+            _pgs.SetLasting(seed, part);
         }
-
-        return sum.ToStatfs();
     }
 
-    private void SetCheckFields(uint seed, PgCheckFields fields)
+    private void Account(LastingPart? before, LastingPart? after)
     {
-        if (_checkFields[seed] == fields)
-        {
-            return;
-        }
+        Count(before, -1);
+        Count(after, 1);
+        tally.Change(before, after);
+    }
 
-        if (_areCheckFieldsShared)
+    private void Count(LastingPart? part, int step)
+    {
+        if (part is not null)
         {
-            _checkFields = [.. _checkFields];
-            _areCheckFieldsShared = false;
+            _up += step * part.Up.Count;
+            _acting += step * part.Acting.Count;
+            PgTally.Count(_byState, part.State, step);
         }
-
-        _checkFields[seed] = fields;
     }
 
     private static PgStat Unknown(UTime time) => new()
@@ -183,13 +168,4 @@ internal sealed class PoolAccount(long id, PgMapOptions options, PgTally tally)
         LastDeepScrubStamp = time,
         LastCleanScrubStamp = time,
     };
-
-    private void Own()
-    {
-        if (_isShared)
-        {
-            _pgs = [.. _pgs];
-            _isShared = false;
-        }
-    }
 }

@@ -13,22 +13,26 @@ internal static class SnapsPurged
         {
             if (pool.Pgs.Count > 0 && !pool.ByState.ContainsKey(PgState.Unknown))
             {
-                purged[pool.Id] = InAll(pool.Pgs);
+                purged[pool.Id] = [.. InAll(pool.Pgs.Pages.Select(static page => page.Summary.PurgedSnaps))];
             }
         }
 
         return purged;
     }
 
-    private static SnapInterval[] InAll(IReadOnlyList<PgStat> groups)
+    public static IReadOnlyList<SnapInterval> InAll(IEnumerable<IReadOnlyList<SnapInterval>> sets)
     {
-        IReadOnlyList<SnapInterval> common = groups[0].PurgedSnaps;
-        for (var i = 1; i < groups.Count && common.Count > 0; i++)
+        IReadOnlyList<SnapInterval>? common = null;
+        foreach (var set in sets)
         {
-            common = Intersect(common, groups[i].PurgedSnaps);
+            common = common is null || common.SequenceEqual(set) ? set : Intersect(common, set);
+            if (common.Count == 0)
+            {
+                break;
+            }
         }
 
-        return [.. common];
+        return common ?? [];
     }
 
     private static List<SnapInterval> Intersect(IReadOnlyList<SnapInterval> left, IReadOnlyList<SnapInterval> right)

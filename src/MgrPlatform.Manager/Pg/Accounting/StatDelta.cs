@@ -11,6 +11,8 @@ internal sealed class StatDelta(int intervals)
     /// <summary>The time that <see cref="ToStat"/> covers.</summary>
     public long Nanoseconds { get; private set; }
 
+    public bool IsZero => !_sum.AsSpan().ContainsAnyExcept(0);
+
     public void Add(ReadOnlySpan<long> before, ReadOnlySpan<long> after, long nanoseconds)
     {
         var change = new long[ObjectStatSum.Count];

@@ -16,20 +16,21 @@ internal struct StatfsTally
     private long _omapAllocated;
     private long _internalMetadata;
 
-    public void Add(StoreStatfs statfs)
+    /// <param name="sign">-1 to subtract.</param>
+    public void Add(StoreStatfs statfs, long sign = 1)
     {
         unchecked
         {
-            _total += statfs.Total;
-            _available += statfs.Available;
-            _internallyReserved += statfs.InternallyReserved;
-            _allocated += statfs.Allocated;
-            _dataStored += statfs.DataStored;
-            _dataCompressed += statfs.DataCompressed;
-            _dataCompressedAllocated += statfs.DataCompressedAllocated;
-            _dataCompressedOriginal += statfs.DataCompressedOriginal;
-            _omapAllocated += statfs.OmapAllocated;
-            _internalMetadata += statfs.InternalMetadata;
+            _total += (ulong)sign * statfs.Total;
+            _available += (ulong)sign * statfs.Available;
+            _internallyReserved += (ulong)sign * statfs.InternallyReserved;
+            _allocated += sign * statfs.Allocated;
+            _dataStored += sign * statfs.DataStored;
+            _dataCompressed += sign * statfs.DataCompressed;
+            _dataCompressedAllocated += sign * statfs.DataCompressedAllocated;
+            _dataCompressedOriginal += sign * statfs.DataCompressedOriginal;
+            _omapAllocated += sign * statfs.OmapAllocated;
+            _internalMetadata += sign * statfs.InternalMetadata;
         }
     }
 

@@ -8,7 +8,7 @@ public static class DigestBuilder
 {
     /// <param name="release">The monitors' release. Release 20 reads one additional map.</param>
     /// <param name="stuckThreshold"><c>mon_pg_stuck_threshold</c>, for that map.</param>
-    public static PgMapDigest Build(PgMapSnapshot map, Release release, UTime now, TimeSpan stuckThreshold) => Space(map) with
+    public static PgMapDigest Build(PgMapSnapshot map, Release release, CheckClock clock, TimeSpan stuckThreshold) => Space(map) with
     {
         StructVersion = release >= ReleaseTraits.UnavailablePgs ? PgMapDigest.TentacleVersion : PgMapDigest.PacificVersion,
         PgCount = map.PgCount,
@@ -28,7 +28,7 @@ public static class DigestBuilder
         DeltaDuration = map.DeltaDuration,
         PurgedSnaps = map.PurgedSnaps,
         UnavailablePgs = release >= ReleaseTraits.UnavailablePgs
-            ? Unavailable(map, now, stuckThreshold)
+            ? Unavailable(map, clock, stuckThreshold)
             : new SortedList<ulong, PgId[]>(),
     };
 
@@ -53,25 +53,23 @@ public static class DigestBuilder
     }
 
     /// <summary>By pool, also an empty one, the PGs that have been inactive or stale for too long, or miss objects.</summary>
-    private static SortedList<ulong, PgId[]> Unavailable(PgMapSnapshot map, UTime now, TimeSpan stuckThreshold)
+    private static SortedList<ulong, PgId[]> Unavailable(PgMapSnapshot map, CheckClock clock, TimeSpan stuckThreshold)
     {
-        var cutoff = UTime.FromNanoseconds(now.ToNanoseconds() - (stuckThreshold.Ticks * TimeSpan.NanosecondsPerTick));
         var unavailable = new SortedList<ulong, PgId[]>();
         foreach (var pool in map.Pools)
         {
             var isAvailable = pool.Sum.Stats[ObjectStat.ObjectsUnfound] == 0
                 && pool.ByState.Keys.All(static state => (state & (PgState.Active | PgState.Stale)) == PgState.Active);
-            unavailable[(ulong)pool.Id] = isAvailable ? [] : [.. pool.Pgs
-                .Select((stat, seed) => (Stat: stat, Id: new PgId(pool.Id, (uint)seed)))
-                .Where(group => IsUnavailable(group.Stat, cutoff))
-                .Select(static group => group.Id)];
+            unavailable[(ulong)pool.Id] = isAvailable ? [] : [.. Enumerable.Range(0, pool.Pgs.Count)
+                .Where(seed => IsUnavailable(pool.Pgs.Lasting(seed).State, pool.Pgs.Counters(seed), clock, stuckThreshold.TotalSeconds))
+                .Select(seed => new PgId(pool.Id, (uint)seed))];
         }
 
         return unavailable;
     }
 
-    private static bool IsUnavailable(PgStat stat, UTime cutoff) =>
-        ((stat.State & PgState.Active) == 0 && stat.LastActive < cutoff)
-        || ((stat.State & PgState.Stale) != 0 && stat.LastUnstale < cutoff)
-        || stat.Stats[ObjectStat.ObjectsUnfound] != 0;
+    private static bool IsUnavailable(PgState state, in PgCounters counters, CheckClock clock, double stuckSeconds) =>
+        (!state.Has(PgState.Active) && clock.IsOlder(counters.LastActive, stuckSeconds))
+        || (state.Has(PgState.Stale) && clock.IsOlder(counters.LastUnstale, stuckSeconds))
+        || counters.CountOf(ObjectStat.ObjectsUnfound) != 0;
 }

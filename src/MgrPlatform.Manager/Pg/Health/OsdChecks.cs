@@ -7,10 +7,11 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Manager.Pg.Health;
 
 /// <summary>Checks based on OSD reports: too many or too few PGs, slow heartbeats, repaired reads and store alerts.</summary>
-internal sealed class OsdChecks(PgMapSnapshot map, UTime now, PgHealthOptions options)
+internal sealed class OsdChecks(PgMapSnapshot map, CheckClock clock, PgHealthOptions options)
 {
     private const int PingDetail = 10;
     private const int StaleGraces = 60;
+    private const uint EndOfSecond = 999_999_999; // Ceph compares whole seconds.
 
     private static readonly Dictionary<string, string> AlertTexts = new()
     {
@@ -28,7 +29,6 @@ internal sealed class OsdChecks(PgMapSnapshot map, UTime now, PgHealthOptions op
         ["EXTBLKDEV"] = " reporting problems with ExtBlkDev plugin",
     };
 
-
     public void AddTo(SortedDictionary<string, HealthCheck> checks)
     {
         AddPgsPerOsd(checks);
@@ -39,7 +39,7 @@ internal sealed class OsdChecks(PgMapSnapshot map, UTime now, PgHealthOptions op
 
     private void AddPgsPerOsd(SortedDictionary<string, HealthCheck> checks)
     {
-        var osds = Enumerable.Range(0, map.OsdMap.Client.OsdStates.Count).ToArray();
+        var osds = Enumerable.Range(0, map.OsdMap.Client.OsdStates.Count);
         var copies = Math.Max(map.Sum.Up, map.PgCount);
         if (osds.Count(map.OsdMap.IsIn) is > 0 and var count)
         {
@@ -86,7 +86,7 @@ internal sealed class OsdChecks(PgMapSnapshot map, UTime now, PgHealthOptions op
         {
             foreach (var ping in stat.Pings)
             {
-                if ((long)now.Seconds - ping.LastUpdate <= (long)options.HeartbeatGraceSeconds * StaleGraces)
+                if (!clock.IsOlder(new UTime(ping.LastUpdate, EndOfSecond), (double)options.HeartbeatGraceSeconds * StaleGraces))
                 {
                     Note(back, from, ping.Osd, ping.Back, limit);
                     Note(front, from, ping.Osd, ping.Front, limit);

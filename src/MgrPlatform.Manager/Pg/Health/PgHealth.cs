@@ -8,14 +8,14 @@ namespace MgrPlatform.Manager.Pg.Health;
 public static class PgHealth
 {
     /// <summary>The checks, sorted by code. Where Ceph truncates a list, this keeps the first PGs by ID.</summary>
-    public static SortedDictionary<string, HealthCheck> Check(PgMapSnapshot map, UTime now, PgHealthOptions options)
+    public static SortedDictionary<string, HealthCheck> Check(PgMapSnapshot map, CheckClock clock, PgHealthOptions options)
     {
         var checks = new SortedDictionary<string, HealthCheck>(StringComparer.Ordinal);
-        new StateChecks(map, now, options).AddTo(checks);
+        new StateChecks(map, clock, options).AddTo(checks);
         AddObjects(map, options, checks);
-        new PoolChecks(map, now, options).AddTo(checks);
-        new OsdChecks(map, now, options).AddTo(checks);
-        new ScrubChecks(map, now, options).AddTo(checks);
+        new PoolChecks(map, clock, options).AddTo(checks);
+        new OsdChecks(map, clock, options).AddTo(checks);
+        new ScrubChecks(map, clock, options).AddTo(checks);
         AddSnapTrimming(map, options, checks);
         return checks;
     }
@@ -45,20 +45,18 @@ public static class PgHealth
     private static List<string> Unfound(PgMapSnapshot map, int limit)
     {
         var detail = new List<string>();
-        foreach (var (id, stat) in map.Pgs)
+        foreach (var pool in map.Pools)
         {
-            if (stat.Stats[ObjectStat.ObjectsUnfound] is not 0 and var count)
+            for (var seed = 0; seed < pool.Pgs.Count && detail.Count <= limit; seed++)
             {
-                detail.Add($"pg {id} has {count} unfound objects");
-                if (detail.Count > limit)
+                if (pool.Pgs.Counters(seed).CountOf(ObjectStat.ObjectsUnfound) is not 0 and var count)
                 {
-                    detail.Add("(additional pgs left out for brevity)");
-                    break;
+                    detail.Add($"pg {new PgId(pool.Id, (uint)seed)} has {count} unfound objects");
                 }
             }
         }
 
-        return detail;
+        return detail.Count > limit ? [.. detail, "(additional pgs left out for brevity)"] : detail;
     }
 
     private static void AddSnapTrimming(PgMapSnapshot map, PgHealthOptions options, SortedDictionary<string, HealthCheck> checks)
@@ -69,16 +67,12 @@ public static class PgHealth
             return;
         }
 
-        List<KeyValuePair<PgId, PgStat>> slow = [];
+        List<KeyValuePair<PgId, LastingPart>> slow = [];
         foreach (var pool in map.Pools)
         {
-            var fields = pool.CheckFields.Span;
-            for (var seed = 0; seed < fields.Length; seed++)
+            foreach (var seed in pool.Pgs.Search(page => page.MaxSnapTrimQueue >= limit, pg => pg.SnapTrimQueueLength >= limit))
             {
-                if (fields[seed].SnapTrimQueueLength >= limit)
-                {
-                    slow.Add(new(new PgId(pool.Id, (uint)seed), pool.Pgs[seed]));
-                }
+                slow.Add(new(new PgId(pool.Id, (uint)seed), pool.Pgs.Lasting(seed)));
             }
         }
 

@@ -7,7 +7,7 @@ using MgrPlatform.Wire.Text;
 namespace MgrPlatform.Manager.Pg.Health;
 
 /// <summary>What pools hold, against what they are set to.</summary>
-internal sealed class PoolChecks(PgMapSnapshot map, UTime now, PgHealthOptions options)
+internal sealed class PoolChecks(PgMapSnapshot map, CheckClock clock, PgHealthOptions options)
 {
     private const double Million = 1_000_000;
 
@@ -187,8 +187,7 @@ internal sealed class PoolChecks(PgMapSnapshot map, UTime now, PgHealthOptions o
 
     private bool ShouldHaveOne(PoolSnapshot pool, PgPool settings) => options.Release switch
     {
-        >= ReleaseTraits.ApplicationGrace =>
-            (now.ToNanoseconds() - settings.CreateTime.ToNanoseconds()) / TimeSpan.NanosecondsPerTick > options.PoolApplicationGrace.Ticks,
+        >= ReleaseTraits.ApplicationGrace => clock.IsOlder(settings.CreateTime, options.PoolApplicationGrace.TotalSeconds),
         >= ReleaseTraits.EmptyPoolsNeedApplication => true,
         _ => pool.Sum.Stats[ObjectStat.Objects] > 0,
     };

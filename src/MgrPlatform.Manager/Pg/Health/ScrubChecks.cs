@@ -1,11 +1,13 @@
+using MgrPlatform.Manager.Pg.Storage;
 using MgrPlatform.Wire.Maps.Health;
 using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Pg.Health;
 
 /// <summary>PGs that have not been scrubbed for longer than they should.</summary>
-internal sealed class ScrubChecks(PgMapSnapshot map, UTime now, PgHealthOptions options)
+internal sealed class ScrubChecks(PgMapSnapshot map, CheckClock clock, PgHealthOptions options)
 {
     // Numbers of pool options.
     private const int ScrubMaxInterval = 1;
@@ -15,10 +17,10 @@ internal sealed class ScrubChecks(PgMapSnapshot map, UTime now, PgHealthOptions 
     {
         Add(
             checks, "PG_NOT_SCRUBBED", "scrubbed", options.NotScrubbedRatio, ScrubMaxInterval, options.ScrubMaxInterval,
-            static stat => stat.LastScrubStamp);
+            static page => page.OldestScrub, static pg => pg.LastScrubStamp);
         Add(
             checks, "PG_NOT_DEEP_SCRUBBED", "deep-scrubbed", options.NotDeepScrubbedRatio, DeepScrubInterval, options.DeepScrubInterval,
-            static stat => stat.LastDeepScrubStamp);
+            static page => page.OldestDeepScrub, static pg => pg.LastDeepScrubStamp);
     }
 
     private void Add(
@@ -28,7 +30,8 @@ internal sealed class ScrubChecks(PgMapSnapshot map, UTime now, PgHealthOptions 
         double ratio,
         int option,
         TimeSpan interval,
-        Func<PgCheckFields, UTime> stampOf)
+        Func<PageSummary, UTime> oldestOf,
+        Func<LastingPart, UTime> stampOf)
     {
         if (ratio == 0)
         {
@@ -45,18 +48,13 @@ internal sealed class ScrubChecks(PgMapSnapshot map, UTime now, PgHealthOptions 
             }
 
             var seconds = SecondsOf(settings, option) is > 0 and var own ? own : interval.TotalSeconds;
-            var cutoff = UTime.FromNanoseconds(now.ToNanoseconds() - (long)((seconds + (seconds * ratio)) * 1e9));
-            var fields = pool.CheckFields.Span;
-            for (var seed = 0; seed < fields.Length; seed++)
+            var limit = seconds + (seconds * ratio);
+            foreach (var seed in pool.Pgs.Search(page => clock.IsOlder(oldestOf(page), limit), pg => clock.IsOlder(stampOf(pg), limit)))
             {
-                var stamp = stampOf(fields[seed]);
-                if (stamp < cutoff)
+                total++;
+                if (detail.Count < options.MaxDetail)
                 {
-                    total++;
-                    if (detail.Count < options.MaxDetail)
-                    {
-                        detail.Add($"pg {new PgId(pool.Id, (uint)seed)} not {what} since {stamp}");
-                    }
+                    detail.Add($"pg {new PgId(pool.Id, (uint)seed)} not {what} since {stampOf(pool.Pgs.Lasting(seed))}");
                 }
             }
         }

@@ -1,3 +1,4 @@
+using MgrPlatform.Manager.Pg.Storage;
 using MgrPlatform.Wire.Maps.Health;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;
@@ -6,7 +7,7 @@ using MgrPlatform.Wire.Text;
 namespace MgrPlatform.Manager.Pg.Health;
 
 /// <summary>Checks based on PG states: data that is unavailable, degraded, damaged, or stuck for lack of space.</summary>
-internal sealed class StateChecks(PgMapSnapshot map, UTime now, PgHealthOptions options)
+internal sealed class StateChecks(PgMapSnapshot map, CheckClock clock, PgHealthOptions options)
 {
     private static readonly Dictionary<string, (HealthSeverity Severity, string Text)> Consequences = new()
     {
@@ -18,19 +19,19 @@ internal sealed class StateChecks(PgMapSnapshot map, UTime now, PgHealthOptions 
     };
 
     // In the order of their bits. With a time a state counts only when it has lasted; of Active the absence counts.
-    private static readonly (PgState State, string Code, Func<PgStat, UTime>? Since)[] Responses =
+    private static readonly (PgState State, string Code, StampOf? Since)[] Responses =
     [
-        (PgState.Active, "PG_AVAILABILITY", static stat => stat.LastActive),
+        (PgState.Active, "PG_AVAILABILITY", static (in pg) => pg.LastActive),
         (PgState.Down, "PG_AVAILABILITY", null),
         (PgState.RecoveryUnfound, "PG_DAMAGED", null),
         (PgState.BackfillUnfound, "PG_DAMAGED", null),
         (PgState.Degraded, "PG_DEGRADED", null),
         (PgState.Inconsistent, "PG_DAMAGED", null),
-        (PgState.Peering, "PG_AVAILABILITY", static stat => stat.LastActive > stat.LastPeered ? stat.LastActive : stat.LastPeered),
+        (PgState.Peering, "PG_AVAILABILITY", static (in pg) => pg.LastActive > pg.LastPeered ? pg.LastActive : pg.LastPeered),
         (PgState.Incomplete, "PG_AVAILABILITY", null),
-        (PgState.Stale, "PG_AVAILABILITY", static stat => stat.LastUnstale),
+        (PgState.Stale, "PG_AVAILABILITY", static (in pg) => pg.LastUnstale),
         (PgState.BackfillTooFull, "PG_BACKFILL_FULL", null),
-        (PgState.Undersized, "PG_DEGRADED", static stat => stat.LastFullsized),
+        (PgState.Undersized, "PG_DEGRADED", static (in pg) => pg.LastFullsized),
         (PgState.RecoveryTooFull, "PG_RECOVERY_FULL", null),
         (PgState.SnapTrimError, "PG_DAMAGED", null),
     ];
@@ -40,10 +41,9 @@ internal sealed class StateChecks(PgMapSnapshot map, UTime now, PgHealthOptions 
             .Where(static response => response.State != PgState.Active)
             .Aggregate(PgState.Unknown, static (all, next) => all | next.State);
 
-    private readonly UTime _cutoff = UTime.FromNanoseconds(
-        now.ToNanoseconds() - (options.StuckThreshold.Ticks * TimeSpan.NanosecondsPerTick));
-
     private readonly SortedDictionary<string, Causes> _detected = new(StringComparer.Ordinal);
+
+    private delegate UTime StampOf(in PgCounters pg);
 
     public void AddTo(SortedDictionary<string, HealthCheck> checks)
     {
@@ -55,13 +55,9 @@ internal sealed class StateChecks(PgMapSnapshot map, UTime now, PgHealthOptions 
 
         foreach (var pool in map.Pools)
         {
-            var fields = pool.CheckFields.Span;
-            for (var seed = 0; seed < fields.Length; seed++)
+            foreach (var seed in pool.Pgs.Search(HasUnhealthy, static pg => !IsHealthy(pg.State)))
             {
-                if (!IsHealthy(fields[seed].State))
-                {
-                    Examine(new PgId(pool.Id, (uint)seed), pool.Pgs[seed]);
-                }
+                Examine(new PgId(pool.Id, (uint)seed), pool.Pgs.Lasting(seed), pool.Pgs.Counters(seed));
             }
         }
 
@@ -82,13 +78,15 @@ internal sealed class StateChecks(PgMapSnapshot map, UTime now, PgHealthOptions 
 
     private static bool IsHealthy(PgState state) => (state & PgState.Active) != 0 && (state & Troubles) == 0;
 
+    private static bool HasUnhealthy(PageSummary page) => !page.AreAllActive || !IsHealthy(page.States);
+
     private static string NameOf(PgState state) => state == PgState.Active ? "inactive" : state.ToName();
 
-    private void Examine(PgId id, PgStat stat)
+    private void Examine(PgId id, LastingPart stat, in PgCounters counters)
     {
         foreach (var (state, code, since) in Responses)
         {
-            if ((stat.State & state) != 0 == (state == PgState.Active) || (since is not null && !IsStuck(stat, since(stat))))
+            if ((stat.State & state) != 0 == (state == PgState.Active) || (since is not null && !IsStuck(stat, since(counters))))
             {
                 continue;
             }
@@ -102,28 +100,30 @@ internal sealed class StateChecks(PgMapSnapshot map, UTime now, PgHealthOptions 
             if (causes.Messages.Count <= options.MaxDetail)
             {
                 // A PG with two problems is reported once, with the later one.
-                causes.Messages[id] = Message(id, stat, state, since) + Advice(id, stat);
+                causes.Messages[id] = Message(id, stat, counters, state, since) + Advice(id, stat);
             }
         }
     }
 
-    private bool IsStuck(PgStat stat, UTime since) => since < _cutoff && !(since.IsZero && stat.LastChange >= _cutoff);
+    private bool IsStuck(LastingPart stat, UTime since) => IsLongAgo(since) && (!since.IsZero || IsLongAgo(stat.LastChange));
 
-    private string Message(PgId id, PgStat stat, PgState state, Func<PgStat, UTime>? since)
+    private bool IsLongAgo(UTime stamp) => clock.IsOlder(stamp, options.StuckThreshold.TotalSeconds);
+
+    private string Message(PgId id, LastingPart stat, in PgCounters counters, PgState state, StampOf? since)
     {
         var acting = $"[{string.Join(',', stat.Acting)}]";
         if (since is null)
         {
-            var unfound = stat.Stats[ObjectStat.ObjectsUnfound];
+            var unfound = counters.CountOf(ObjectStat.ObjectsUnfound);
             return $"pg {id} is {stat.State.ToName()}, acting {acting}{(unfound != 0 ? $", {unfound} unfound" : "")}";
         }
 
-        var time = since(stat);
-        var howLong = time.IsZero ? "since forever" : $"for {Ages.Short(now.ToNanoseconds() - time.ToNanoseconds())}";
+        var time = since(counters);
+        var howLong = time.IsZero ? "since forever" : $"for {Ages.Short(clock.NanosecondsSince(time))}";
         return $"pg {id} is stuck {NameOf(state)} {howLong}, current state {stat.State.ToName()}, last acting {acting}";
     }
 
-    private string Advice(PgId id, PgStat stat) =>
+    private string Advice(PgId id, LastingPart stat) =>
         (stat.State & PgState.Incomplete) != 0 && map.OsdMap.Client.Pools.TryGetValue(id.Pool, out var pool) && pool.MinSize > 1
             ? $" (reducing pool {map.OsdMap.Client.PoolNames.GetValueOrDefault(id.Pool)} min_size from {pool.MinSize} may help; "
                 + "search ceph.com/docs for 'incomplete')"

@@ -3,76 +3,90 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Wire.Maps.Pg;
 
 /// <summary>
-/// What is the same in one report of a group after the other, until it moves, is scrubbed or fails. Many reports share one, so it is
-/// written to only by who has just made it.
+/// The part of a <see cref="PgStat"/> that stays the same until the PG moves, changes state or is scrubbed. Reports and snapshots share one
+/// instance, so only the code that has just created it may set its properties.
 /// </summary>
-internal sealed record LastingPart
+public sealed record LastingPart
 {
-    public static readonly LastingPart None = new();
+    internal static readonly LastingPart None = new();
 
-    public uint Created { get; set; }
+    public byte StructVersion { get; internal set; } = PgStat.PacificVersion;
 
-    public uint LastEpochClean { get; set; }
+    public PgState State { get; internal set; }
 
-    public PgId Parent { get; set; }
+    public IReadOnlyList<int> Up { get; internal set; } = [];
 
-    public uint ParentSplitBits { get; set; }
+    public IReadOnlyList<int> Acting { get; internal set; } = [];
 
-    public EVersion LastScrub { get; set; }
+    public IReadOnlyList<int> BlockedBy { get; internal set; } = [];
 
-    public UTime LastScrubStamp { get; set; }
+    public IReadOnlyList<SnapInterval> PurgedSnaps { get; internal set; } = [];
 
-    public UTime LastChange { get; set; }
+    public IReadOnlyList<PgShard> AvailableNoMissing { get; internal set; } = [];
 
-    public uint MappingEpoch { get; set; }
+    public IReadOnlyList<PgLocation> ObjectLocations { get; internal set; } = [];
 
-    public EVersion LastDeepScrub { get; set; }
+    public uint Created { get; internal set; }
 
-    public UTime LastDeepScrubStamp { get; set; }
+    public uint LastEpochClean { get; internal set; }
 
-    public bool StatsInvalid { get; set; }
+    public PgId Parent { get; internal set; }
 
-    public UTime LastCleanScrubStamp { get; set; }
+    public uint ParentSplitBits { get; internal set; }
 
-    public UTime LastBecameActive { get; set; }
+    public EVersion LastScrub { get; internal set; }
 
-    public bool DirtyStatsInvalid { get; set; }
+    public UTime LastScrubStamp { get; internal set; }
 
-    public int UpPrimary { get; set; } = -1;
+    public UTime LastChange { get; internal set; }
 
-    public int ActingPrimary { get; set; } = -1;
+    public uint MappingEpoch { get; internal set; }
 
-    public bool OmapStatsInvalid { get; set; }
+    public EVersion LastDeepScrub { get; internal set; }
 
-    public bool HitsetStatsInvalid { get; set; }
+    public UTime LastDeepScrubStamp { get; internal set; }
 
-    public bool HitsetBytesStatsInvalid { get; set; }
+    public bool StatsInvalid { get; internal set; }
 
-    public UTime LastBecamePeered { get; set; }
+    public UTime LastCleanScrubStamp { get; internal set; }
 
-    public bool PinStatsInvalid { get; set; }
+    public UTime LastBecameActive { get; internal set; }
 
-    public uint SnapTrimQueueLength { get; set; }
+    public bool DirtyStatsInvalid { get; internal set; }
 
-    public bool ManifestStatsInvalid { get; set; }
+    public int UpPrimary { get; internal set; } = -1;
 
-    public int LastScrubDuration { get; set; }
+    public int ActingPrimary { get; internal set; } = -1;
 
-    public ScrubSchedule Schedule { get; set; } = ScrubSchedule.Unknown;
+    public bool OmapStatsInvalid { get; internal set; }
 
-    public long ObjectsScrubbed { get; set; }
+    public bool HitsetStatsInvalid { get; internal set; }
 
-    public double ScrubDuration { get; set; }
+    public bool HitsetBytesStatsInvalid { get; internal set; }
 
-    public long ObjectsTrimmed { get; set; }
+    public UTime LastBecamePeered { get; internal set; }
 
-    public double SnapTrimDuration { get; set; }
+    public bool PinStatsInvalid { get; internal set; }
 
-    public long LogDupsSize { get; set; }
+    public uint SnapTrimQueueLength { get; internal set; }
 
-    public ushort OsdToRespond { get; set; }
+    public bool ManifestStatsInvalid { get; internal set; }
 
-    public byte ReservationOrdinal { get; set; }
+    public int LastScrubDuration { get; internal set; }
 
-    public byte ReservationCount { get; set; }
+    public ScrubSchedule Schedule { get; internal set; } = ScrubSchedule.Unknown;
+
+    public long ObjectsScrubbed { get; internal set; }
+
+    public double ScrubDuration { get; internal set; }
+
+    public long ObjectsTrimmed { get; internal set; }
+
+    public double SnapTrimDuration { get; internal set; }
+
+    public ushort OsdToRespond { get; internal set; }
+
+    public byte ReservationOrdinal { get; internal set; }
+
+    public byte ReservationCount { get; internal set; }
 }

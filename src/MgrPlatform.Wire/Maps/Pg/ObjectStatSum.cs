@@ -115,17 +115,22 @@ public sealed record ObjectStatSum : IWireType<ObjectStatSum>
 
     public static ObjectStatSum Decode(ref WireReader reader)
     {
-        var scope = reader.BeginStruct(Version, Version);
         Span<long> values = stackalloc long[Count];
+        Decode(ref reader, values);
+        return new ObjectStatSum(values);
+    }
+
+    private static void Decode(ref WireReader reader, scoped Span<long> values)
+    {
+        var scope = reader.BeginStruct(Version, Version);
         reader.ReadInt64s(values[..FirstNarrow]);
         for (var i = FirstNarrow; i <= LastNarrow; i++)
         {
             values[i] = reader.ReadInt32();
         }
 
-        reader.ReadInt64s(values[(LastNarrow + 1)..]);
+        reader.ReadInt64s(values[(LastNarrow + 1)..Count]);
         reader.EndStruct(scope);
-        return new ObjectStatSum(values);
     }
 
     public void Encode(WireWriter writer)
@@ -152,10 +157,16 @@ public sealed record ObjectStatSum : IWireType<ObjectStatSum>
     /// <summary>The same inside a collection, where once a map of further sums followed.</summary>
     public static ObjectStatSum DecodeCollection(ref WireReader reader)
     {
+        Span<long> values = stackalloc long[Count];
+        DecodeCollection(ref reader, values);
+        return new ObjectStatSum(values);
+    }
+
+    internal static void DecodeCollection(ref WireReader reader, scoped Span<long> values)
+    {
         var scope = reader.BeginStruct(CollectionVersion, CollectionVersion);
-        var sum = Decode(ref reader);
+        Decode(ref reader, values);
         reader.EndStruct(scope);
-        return sum;
     }
 
     public void EncodeCollection(WireWriter writer)
@@ -184,9 +195,6 @@ public sealed record ObjectStatSum : IWireType<ObjectStatSum>
 
     /// <summary>Adds the counts to a sum that is kept elsewhere.</summary>
     public void AddTo(Span<long> counts) => Accumulate(counts, 1);
-
-    /// <inheritdoc cref="AddTo"/>
-    public void SubtractFrom(Span<long> counts) => Accumulate(counts, -1);
 
     public ObjectStatSum Add(ObjectStatSum other) => Combine(other, 1);
 

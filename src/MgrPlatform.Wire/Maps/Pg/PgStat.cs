@@ -13,97 +13,38 @@ public sealed partial record PgStat : IWireType<PgStat>
     public const byte TentacleVersion = 30;
     private const byte OldestReader = 22;
 
-    private IReadOnlyList<int> _up = [];
-    private IReadOnlyList<int> _acting = [];
-    private ObjectStatSum _stats = ObjectStatSum.Zero;
-    private LastingPart _lasting = LastingPart.None;
+    private readonly LastingPart _lasting = LastingPart.None;
 
     public PgStat()
     {
     }
 
-    // In the order of the bytes.
-    private PgStat(ref WireReader reader, byte version)
+    public PgStat(LastingPart lasting, in PgCounters counters)
     {
-        StructVersion = Math.Min(version, TentacleVersion);
-        _lasting = new LastingPart();
-        Version = reader.Read<EVersion>();
-        ReportedSequence = reader.ReadUInt64();
-        ReportedEpoch = reader.ReadUInt32();
-        ulong lowState = reader.ReadUInt32(); // The upper half comes below.
-        LogStart = reader.Read<EVersion>();
-        OndiskLogStart = reader.Read<EVersion>();
-        _lasting.Created = reader.ReadUInt32();
-        _lasting.LastEpochClean = reader.ReadUInt32();
-        _lasting.Parent = reader.Read<PgId>();
-        _lasting.ParentSplitBits = reader.ReadUInt32();
-        _lasting.LastScrub = reader.Read<EVersion>();
-        _lasting.LastScrubStamp = reader.Read<UTime>();
-        _stats = ObjectStatSum.DecodeCollection(ref reader);
-        LogSize = reader.ReadInt64();
-        OndiskLogSize = reader.ReadInt64();
-        var up = reader.ReadList(Codecs.Int32);
-        _up = up;
-        _acting = ReadOrReuse(ref reader, up);
-        LastFresh = reader.Read<UTime>();
-        _lasting.LastChange = reader.Read<UTime>();
-        LastActive = reader.Read<UTime>();
-        LastClean = reader.Read<UTime>();
-        LastUnstale = reader.Read<UTime>();
-        _lasting.MappingEpoch = reader.ReadUInt32();
-        _lasting.LastDeepScrub = reader.Read<EVersion>();
-        _lasting.LastDeepScrubStamp = reader.Read<UTime>();
-        _lasting.StatsInvalid = reader.ReadBool();
-        _lasting.LastCleanScrubStamp = reader.Read<UTime>();
-        _lasting.LastBecameActive = reader.Read<UTime>();
-        _lasting.DirtyStatsInvalid = reader.ReadBool();
-        _lasting.UpPrimary = reader.ReadInt32();
-        _lasting.ActingPrimary = reader.ReadInt32();
-        _lasting.OmapStatsInvalid = reader.ReadBool();
-        _lasting.HitsetStatsInvalid = reader.ReadBool();
-        BlockedBy = reader.ReadList(Codecs.Int32);
-        LastUndegraded = reader.Read<UTime>();
-        LastFullsized = reader.Read<UTime>();
-        _lasting.HitsetBytesStatsInvalid = reader.ReadBool();
-        LastPeered = reader.Read<UTime>();
-        _lasting.LastBecamePeered = reader.Read<UTime>();
-        _lasting.PinStatsInvalid = reader.ReadBool();
-        _lasting.SnapTrimQueueLength = reader.ReadUInt32();
-        State = (PgState)(lowState | ((ulong)reader.ReadUInt32() << 32));
-        PurgedSnaps = reader.ReadList<SnapInterval>();
-        _lasting.ManifestStatsInvalid = reader.ReadBool();
-        AvailableNoMissing = reader.ReadList<PgShard>();
-        ObjectLocations = reader.ReadList<PgLocation>();
-        if (version >= ScrubScheduleVersion)
-        {
-            _lasting.LastScrubDuration = reader.ReadInt32();
-            _lasting.Schedule = reader.Read<ScrubSchedule>();
-            _lasting.ObjectsScrubbed = reader.ReadInt64();
-        }
-
-        if (version >= SnapTrimVersion)
-        {
-            _lasting.ScrubDuration = reader.ReadDouble();
-            _lasting.ObjectsTrimmed = reader.ReadInt64();
-            _lasting.SnapTrimDuration = reader.ReadDouble();
-        }
-
-        if (version >= ReefVersion)
-        {
-            _lasting.LogDupsSize = reader.ReadInt64();
-        }
-
-        if (version >= TentacleVersion)
-        {
-            _lasting.OsdToRespond = reader.ReadUInt16();
-            _lasting.ReservationOrdinal = reader.ReadByte();
-            _lasting.ReservationCount = reader.ReadByte();
-        }
+        _lasting = lasting;
+        Stats = ObjectStatSum.From(counters);
+        Version = counters.Version;
+        LogStart = counters.LogStart;
+        OndiskLogStart = counters.OndiskLogStart;
+        ReportedSequence = counters.ReportedSequence;
+        ReportedEpoch = counters.ReportedEpoch;
+        LogSize = counters.LogSize;
+        OndiskLogSize = counters.OndiskLogSize;
+        LogDupsSize = counters.LogDupsSize;
+        LastFresh = counters.LastFresh;
+        LastActive = counters.LastActive;
+        LastClean = counters.LastClean;
+        LastUnstale = counters.LastUnstale;
+        LastUndegraded = counters.LastUndegraded;
+        LastFullsized = counters.LastFullsized;
+        LastPeered = counters.LastPeered;
     }
 
     public static int MinimumSize => 6;
 
-    public byte StructVersion { get; init; } = PacificVersion;
+    public LastingPart Lasting => _lasting;
+
+    public byte StructVersion { get => _lasting.StructVersion; init => _lasting = _lasting with { StructVersion = value }; }
 
     public EVersion Version { get; init; }
 
@@ -111,7 +52,7 @@ public sealed partial record PgStat : IWireType<PgStat>
 
     public uint ReportedEpoch { get; init; }
 
-    public PgState State { get; init; }
+    public PgState State { get => _lasting.State; init => _lasting = _lasting with { State = value }; }
 
     public EVersion LogStart { get; init; }
 
@@ -129,17 +70,17 @@ public sealed partial record PgStat : IWireType<PgStat>
 
     public UTime LastScrubStamp { get => _lasting.LastScrubStamp; init => _lasting = _lasting with { LastScrubStamp = value }; }
 
-    public ObjectStatSum Stats { get => _stats; init => _stats = value; }
+    public ObjectStatSum Stats { get; init; } = ObjectStatSum.Zero;
 
     public long LogSize { get; init; }
 
     public long OndiskLogSize { get; init; }
 
     /// <summary>OSDs by CRUSH; 2147483647 stands for none.</summary>
-    public IReadOnlyList<int> Up { get => _up; init => _up = value; }
+    public IReadOnlyList<int> Up { get => _lasting.Up; init => _lasting = _lasting with { Up = value }; }
 
     /// <summary>OSDs that serve.</summary>
-    public IReadOnlyList<int> Acting { get => _acting; init => _acting = value; }
+    public IReadOnlyList<int> Acting { get => _lasting.Acting; init => _lasting = _lasting with { Acting = value }; }
 
     public UTime LastFresh { get; init; }
 
@@ -177,7 +118,7 @@ public sealed partial record PgStat : IWireType<PgStat>
 
     public bool HitsetStatsInvalid { get => _lasting.HitsetStatsInvalid; init => _lasting = _lasting with { HitsetStatsInvalid = value }; }
 
-    public IReadOnlyList<int> BlockedBy { get; init; } = [];
+    public IReadOnlyList<int> BlockedBy { get => _lasting.BlockedBy; init => _lasting = _lasting with { BlockedBy = value }; }
 
     public UTime LastUndegraded { get; init; }
 
@@ -201,7 +142,11 @@ public sealed partial record PgStat : IWireType<PgStat>
         init => _lasting = _lasting with { SnapTrimQueueLength = value };
     }
 
-    public IReadOnlyList<SnapInterval> PurgedSnaps { get; init; } = [];
+    public IReadOnlyList<SnapInterval> PurgedSnaps
+    {
+        get => _lasting.PurgedSnaps;
+        init => _lasting = _lasting with { PurgedSnaps = value };
+    }
 
     public bool ManifestStatsInvalid
     {
@@ -209,9 +154,17 @@ public sealed partial record PgStat : IWireType<PgStat>
         init => _lasting = _lasting with { ManifestStatsInvalid = value };
     }
 
-    public IReadOnlyList<PgShard> AvailableNoMissing { get; init; } = [];
+    public IReadOnlyList<PgShard> AvailableNoMissing
+    {
+        get => _lasting.AvailableNoMissing;
+        init => _lasting = _lasting with { AvailableNoMissing = value };
+    }
 
-    public IReadOnlyList<PgLocation> ObjectLocations { get; init; } = [];
+    public IReadOnlyList<PgLocation> ObjectLocations
+    {
+        get => _lasting.ObjectLocations;
+        init => _lasting = _lasting with { ObjectLocations = value };
+    }
 
     public int LastScrubDuration { get => _lasting.LastScrubDuration; init => _lasting = _lasting with { LastScrubDuration = value }; }
 
@@ -225,7 +178,7 @@ public sealed partial record PgStat : IWireType<PgStat>
 
     public double SnapTrimDuration { get => _lasting.SnapTrimDuration; init => _lasting = _lasting with { SnapTrimDuration = value }; }
 
-    public long LogDupsSize { get => _lasting.LogDupsSize; init => _lasting = _lasting with { LogDupsSize = value }; }
+    public long LogDupsSize { get; init; }
 
     public ushort OsdToRespond { get => _lasting.OsdToRespond; init => _lasting = _lasting with { OsdToRespond = value }; }
 
@@ -235,27 +188,36 @@ public sealed partial record PgStat : IWireType<PgStat>
 
     public static PgStat Decode(ref WireReader reader)
     {
-        var scope = reader.BeginStruct(PacificVersion, TentacleVersion);
-        var stat = new PgStat(ref reader, scope.Version);
-        reader.EndStruct(scope);
-        return stat;
+        var lasting = new LastingPart();
+        var counters = default(PgCounters);
+        PgStatDecoder.Read(ref reader, LastingPart.None, lasting, ref counters);
+        return new PgStat(lasting, counters);
     }
 
-    /// <summary>
-    /// Takes from an earlier report of the group what has not changed since, so that it is in memory once: a group is reported for years,
-    /// and most of what is said of it stays.
-    /// </summary>
-    public void Share(PgStat earlier)
+    /// <summary>Everything that is not in <see cref="Lasting"/>.</summary>
+    public PgCounters ToCounters()
     {
-        var isInPlace = ReferenceEquals(_up, _acting) && ReferenceEquals(earlier._up, earlier._acting);
-        _up = Same(earlier._up, _up);
-        _acting = isInPlace ? _up : Same(earlier._acting, _acting);
-        _lasting = _lasting == earlier._lasting ? earlier._lasting : _lasting;
-        _stats = _stats == earlier._stats ? earlier._stats : _stats;
+        var counters = new PgCounters
+        {
+            Version = Version,
+            LogStart = LogStart,
+            OndiskLogStart = OndiskLogStart,
+            ReportedSequence = ReportedSequence,
+            ReportedEpoch = ReportedEpoch,
+            LogSize = LogSize,
+            OndiskLogSize = OndiskLogSize,
+            LogDupsSize = LogDupsSize,
+            LastFresh = LastFresh,
+            LastActive = LastActive,
+            LastClean = LastClean,
+            LastUnstale = LastUnstale,
+            LastUndegraded = LastUndegraded,
+            LastFullsized = LastFullsized,
+            LastPeered = LastPeered,
+        };
+        Stats.AddTo(counters);
+        return counters;
     }
-
-    private static IReadOnlyList<int> Same(IReadOnlyList<int> earlier, IReadOnlyList<int> now) =>
-        earlier.SequenceEqual(now) ? earlier : now;
 
     public void Encode(WireWriter writer)
     {
@@ -303,27 +265,6 @@ public sealed partial record PgStat : IWireType<PgStat>
         writer.WriteUInt32(SnapTrimQueueLength);
         EncodeTail(writer);
         writer.EndStruct(scope);
-    }
-
-    /// <summary>The same list twice while all is well; there are thousands of groups, and more in their reports each second.</summary>
-    private static int[] ReadOrReuse(ref WireReader reader, int[] known)
-    {
-        var ahead = reader;
-        if (ahead.ReadCount(sizeof(int)) != known.Length)
-        {
-            return reader.ReadList(Codecs.Int32);
-        }
-
-        foreach (var item in known)
-        {
-            if (ahead.ReadInt32() != item)
-            {
-                return reader.ReadList(Codecs.Int32);
-            }
-        }
-
-        reader = ahead;
-        return known;
     }
 
     private void EncodeTail(WireWriter writer)

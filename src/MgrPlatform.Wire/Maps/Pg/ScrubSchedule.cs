@@ -5,7 +5,7 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Wire.Maps.Pg;
 
 /// <summary>When a placement group will be scrubbed, or for how long it has been at it. Sent since Quincy.</summary>
-public sealed record ScrubSchedule(
+public readonly record struct ScrubSchedule(
     UTime ScheduledAt, int DurationSeconds, ScrubStatus Status, bool IsActive, bool IsDeep, bool IsPeriodic)
     : IWireType<ScrubSchedule>
 {

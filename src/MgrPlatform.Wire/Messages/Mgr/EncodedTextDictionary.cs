@@ -43,6 +43,9 @@ public sealed class EncodedTextDictionary : IReadOnlyDictionary<string, string>
         return new EncodedTextDictionary(bytes);
     }
 
+    /// <summary>A copy that does not refer to the message's memory.</summary>
+    public EncodedTextDictionary Copy() => new(Bytes.ToArray());
+
     public bool ContainsKey(string key) => Decoded.ContainsKey(key);
 
     public bool TryGetValue(string key, [MaybeNullWhen(false)] out string value) => Decoded.TryGetValue(key, out value);

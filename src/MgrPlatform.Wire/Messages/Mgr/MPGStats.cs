@@ -8,7 +8,7 @@ namespace MgrPlatform.Wire.Messages.Mgr;
 /// <summary>An OSD's own state, and of the placement groups that it leads those that have changed.</summary>
 public sealed record MPGStats : Message, IMessage<MPGStats>
 {
-    private const ushort PoolsVersion = 2;
+    internal const ushort PoolsVersion = 2;
 
     public static MessageKind KindOf => new(MessageType.PgStats, PoolsVersion);
 

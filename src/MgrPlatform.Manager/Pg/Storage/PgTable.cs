@@ -1,0 +1,113 @@
+using System.Numerics;
+using MgrPlatform.Wire.Maps.Pg;
+
+namespace MgrPlatform.Manager.Pg.Storage;
+
+/// <summary>The newest statistics of a pool's PGs by PG number, and the sum of their counters.</summary>
+internal sealed class PgTable
+{
+    private PageWriter[] _pages = [];
+    private PgCounters _sum;
+    private PgList? _published; // Null after a change.
+    private bool _hasRetiredPages;
+
+    public int Count { get; private set; }
+
+    /// <summary>Only the object counts and the log sizes are meaningful.</summary>
+    public ref readonly PgCounters Sum => ref _sum;
+
+    public LastingPart Lasting(int seed) => _pages[seed / PgPage.Size].Lasting(seed % PgPage.Size);
+
+    public void Read(int seed, out PgCounters counters) => _pages[seed / PgPage.Size].Read(seed % PgPage.Size, out counters);
+
+    public void SetLasting(int seed, LastingPart part)
+    {
+        _pages[seed / PgPage.Size].SetLasting(seed % PgPage.Size, part);
+        _published = null;
+    }
+
+    public void SetCounters(int seed, in PgCounters counters)
+    {
+        Read(seed, out var stored);
+        Replace(seed, stored, counters);
+    }
+
+    /// <summary>Returns false, and changes nothing, if the stored counters come from a later report.</summary>
+    public bool SetCountersUnlessOlder(int seed, in PgCounters counters)
+    {
+        Read(seed, out var stored);
+        var isOlder = counters.ReportedEpoch == stored.ReportedEpoch
+            ? counters.ReportedSequence < stored.ReportedSequence
+            : counters.ReportedEpoch < stored.ReportedEpoch;
+        if (!isOlder)
+        {
+            Replace(seed, stored, counters);
+        }
+
+        return !isOlder;
+    }
+
+    /// <summary>Removes PGs from the end, or appends copies of <paramref name="added"/>.</summary>
+    public void Resize(int count, PgStat added)
+    {
+        for (var seed = count; seed < Count; seed++)
+        {
+            SetCounters(seed, default);
+        }
+
+        Array.Resize(ref _pages, (count + PgPage.Size - 1) / PgPage.Size);
+        for (var i = 0; i < _pages.Length; i++)
+        {
+            _pages[i] ??= new PageWriter();
+            _pages[i].Resize(Math.Min(PgPage.Size, count - (i * PgPage.Size)), added.Lasting);
+        }
+
+        var counters = added.ToCounters();
+        for (var seed = Count; seed < count; seed++)
+        {
+            SetCounters(seed, counters);
+        }
+
+        Count = count;
+        _published = null;
+    }
+
+    public PgList Publish(long version)
+    {
+        _hasRetiredPages |= _published is null;
+        return _published ??= new PgList(Array.ConvertAll(_pages, page => page.Publish(version)), Count);
+    }
+
+    /// <inheritdoc cref="PgMap.Recycle"/>
+    public void Recycle(long newestKept)
+    {
+        if (!_hasRetiredPages)
+        {
+            return;
+        }
+
+        _hasRetiredPages = false;
+        foreach (var page in _pages)
+        {
+            page.Recycle(newestKept);
+        }
+    }
+
+    private void Replace(int seed, in PgCounters stored, in PgCounters counters)
+    {
+        var changed = CounterRows.Differences(stored, counters);
+        if (changed == 0)
+        {
+            return; // An OSD repeats the report of an idle PG.
+        }
+
+        for (var left = changed; left != 0; left &= left - 1)
+        {
+            var column = BitOperations.TrailingZeroCount(left);
+            _sum[column] = unchecked(_sum[column] + counters[column] - stored[column]);
+        }
+
+        _pages[seed / PgPage.Size].SetCounters(seed % PgPage.Size, counters, changed);
+        _published = null;
+    }
+}
