@@ -3,6 +3,9 @@
 The host writes a JSON line for each: `{"id", "environment", "stdout", "stderr", "sandbox"}`, with the paths of its pipes. It reads
 `{"id", "pid"}` and later `{"id", "exit"}`, or `{"id", "refused"}` if this Python cannot set up a sandbox. This process ends with its stdin,
 and never has a second thread: a fork would copy that one's locks.
+
+With the directory of Ceph's modules as its argument, it also loads their common libraries. It exits with 0 when those have changed on
+disk, or when it has had no runner for a while. The host then starts another fork server when it needs one.
 """
 
 from __future__ import annotations
@@ -16,12 +19,16 @@ import signal
 import sys
 
 import mgrp_runner
+from mgrp_runtime.ceph_libraries import CephLibraries
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any
 
     from mgrp_runtime.sandbox import Sandbox
+
+_IDLE_SECONDS = 10
+_CEPH_MODULES = sys.argv[1] if len(sys.argv) > 1 else None
 
 
 def _overwrite(field: int, words: list[str]) -> None:
@@ -54,6 +61,18 @@ def _grant(sandbox: Sandbox, child: int, stderr: int) -> None:
         os.kill(child, signal.SIGKILL)
 
 
+def _unload_shadowed(folder: str, ahead: set[str]) -> None:
+    """What was loaded ahead must not hide the plugin's file of that name: Ceph's modules have an mgr_module of their own."""
+    places = [folder, os.path.join(folder, "site-packages")]
+    if os.path.exists(os.path.join(folder, "__init__.py")) and os.path.dirname(folder) != _CEPH_MODULES:
+        places.append(os.path.dirname(folder))
+    own = {file.removesuffix(".py") for place in places if os.path.isdir(place) for file in os.listdir(place)}
+    for package in own & ahead:
+        for name in ahead:
+            if name.partition(".")[0] == package:
+                del sys.modules[name]
+
+
 def _become_runner(environment: dict[str, str], outputs: list[int], ahead: set[str], sandbox: Sandbox | None) -> None:
     os.setsid()
     signal.set_wakeup_fd(-1)
@@ -68,11 +87,7 @@ def _become_runner(environment: dict[str, str], outputs: list[int], ahead: set[s
     os.chdir(folder)
     _set_environment(environment)
     _overwrite(48, ["mgrp_runner.py", environment["MGRP_MODULE"]])
-
-    # What was loaded ahead must not hide the plugin's file of that name: Ceph's modules have an mgr_module of their own.
-    places = filter(os.path.isdir, [".", "site-packages"] + ([os.path.dirname(folder)] if os.path.exists("__init__.py") else []))
-    for name in ahead & {file.removesuffix(".py") for place in places for file in os.listdir(place)}:
-        del sys.modules[name]
+    _unload_shadowed(folder, ahead)
     gc.enable()
     mgrp_runner.main(sandbox)
 
@@ -87,8 +102,10 @@ def main() -> None:
     importlib.import_module("mgrp_runtime.runner")
     importlib.import_module("mgrp_runtime.shared_memory")
     needed = set(sys.modules)
-    for name in ("mgr_module", "inspect"):
-        importlib.import_module(name)
+    libraries = CephLibraries(_CEPH_MODULES, mgrp_runner.SDK) if _CEPH_MODULES else None
+    if libraries is None:
+        importlib.import_module("mgr_module")
+    importlib.import_module("inspect")
     ahead = set(sys.modules) - needed
     gc.freeze()  # A collection would write to every object, and each child would get a copy of it.
 
@@ -98,13 +115,16 @@ def main() -> None:
     runs: dict[int, int] = {}
     rest = b""
     while True:
-        if woken in select.select([0, woken], [], [])[0]:
+        ready = select.select([0, woken], [], [], None if runs else _IDLE_SECONDS)[0]
+        if woken in ready:
             os.read(woken, 4096)
             while runs and (ended := os.waitpid(-1, os.WNOHANG))[0]:
                 code = os.waitstatus_to_exitcode(ended[1])
                 _tell(id=runs.pop(ended[0]), exit=code if code >= 0 else 128 - code)
             continue
-        if not (more := os.read(0, 65536)):
+        if not ready or not (more := os.read(0, 65536)):
+            return
+        if libraries is not None and libraries.have_changed():
             return
         *lines, rest = (rest + more).split(b"\n")
         for order in map(json.loads, lines):

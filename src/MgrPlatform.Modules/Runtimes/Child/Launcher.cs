@@ -46,6 +46,8 @@ internal sealed class Launcher : IAsyncDisposable
 
     public bool HasExited => _exited.IsCompleted;
 
+    public bool HasFailed => _exited.IsCompletedSuccessfully && _exited.Result != IRunProcess.Describe(0);
+
     public static long NextId() => Interlocked.Increment(ref _lastId);
 
     /// <param name="onEvent">Receives the run's events up to its <c>exit</c> or <c>refused</c>, in order.</param>

@@ -8,7 +8,9 @@ using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Runtimes.Python;
 
-/// <summary>For each interpreter one <c>mgrp_parent.py</c>, which forks the runners. Its children outlive it.</summary>
+/// <summary>
+/// For each interpreter one <c>mgrp_parent.py</c>, which forks the runners, and a second one for Ceph's modules. Its children outlive it.
+/// </summary>
 internal sealed class PythonParents(HostEnvironment env, string runDirectory) : IAsyncDisposable
 {
     private const int Refused = 0;
@@ -16,12 +18,12 @@ internal sealed class PythonParents(HostEnvironment env, string runDirectory) : 
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RetryAfter = TimeSpan.FromMinutes(1);
 
-    private readonly Dictionary<string, (Launcher Launcher, DateTime Installed, TimeSpan Started)> _parents = [];
+    private readonly Dictionary<Kind, (Launcher Launcher, DateTime Installed, TimeSpan Started)> _parents = [];
 
     /// <returns>Null when there is no parent that does it.</returns>
     public async Task<IRunProcess?> TryForkAsync(RunLaunch launch)
     {
-        if (ParentOf(launch.Plan) is not { HasExited: false } parent)
+        if (ParentOf(launch) is not { HasExited: false } parent)
         {
             return null;
         }
@@ -84,25 +86,40 @@ internal sealed class PythonParents(HostEnvironment env, string runDirectory) : 
         return told.IsCompleted ? IRunProcess.Describe(await told) : "it exited";
     }
 
-    private Launcher ParentOf(LaunchPlan plan)
+    /// <summary>Null unless the plugin is a package among Ceph's modules. A sandboxed one must import its libraries itself.</summary>
+    private static string? CephModulesOf(RunLaunch launch)
     {
+        var directory = launch.Plan.Environment.GetValueOrDefault(PythonPlanner.CephModulesVariable);
+        var folder = launch.Start.Plugin.Folder;
+        var isCephPackage = Path.GetDirectoryName(folder) == directory && File.Exists(Path.Combine(folder, "__init__.py"));
+        return isCephPackage && launch.Start is { Confinement: null, Plugin.Manifest: null } ? directory : null;
+    }
+
+    private Launcher ParentOf(RunLaunch launch)
+    {
+        var plan = launch.Plan;
+        var kind = new Kind(plan.Program, CephModulesOf(launch));
+
         // An interpreter that was upgraded must not meet its new library.
         var installed = (File.ResolveLinkTarget(plan.Program, returnFinalTarget: true) ?? new FileInfo(plan.Program)).LastWriteTimeUtc;
         lock (_parents)
         {
-            if (!_parents.TryGetValue(plan.Program, out var known) || known.Installed != installed
-                || (known.Launcher.HasExited && env.Clock() - known.Started > RetryAfter))
+            if (!_parents.TryGetValue(kind, out var known) || known.Installed != installed
+                || (known.Launcher.HasExited && (!known.Launcher.HasFailed || env.Clock() - known.Started > RetryAfter)))
             {
                 known.Launcher?.Kill();
+                var script = Path.Combine(env.Options.SdkDirectory, "python", "mgrp_parent.py");
                 var parent = plan with
                 {
-                    Arguments = [Path.Combine(env.Options.SdkDirectory, "python", "mgrp_parent.py")],
+                    Arguments = kind.CephModules is { } directory ? [script, directory] : [script],
                     Environment = plan.Environment.Add("MGRP_ROOM", new string(' ', 8192)), // A child writes its own variables over it.
                 };
-                _parents[plan.Program] = known = (new Launcher(parent, runDirectory, new(static _ => { })), installed, env.Clock());
+                _parents[kind] = known = (new Launcher(parent, runDirectory, new(static _ => { })), installed, env.Clock());
             }
 
             return known.Launcher;
         }
     }
+
+    private sealed record Kind(string Program, string? CephModules);
 }

@@ -9,6 +9,8 @@ namespace MgrPlatform.Modules.Runtimes.Python;
 /// <summary>Starts Python modules: the plugin's own interpreter or the host's, with the SDK's runner.</summary>
 internal sealed class PythonPlanner(ModuleHostOptions options) : ILaunchPlanner
 {
+    public const string CephModulesVariable = "MGRP_CEPH_MODULES";
+
     private static readonly Version Oldest = new(3, 9);
     public static readonly ImmutableArray<string> Question =
         ["-c", "import sys; print(sys.executable); print('.'.join(str(n) for n in sys.version_info[:3]))"];
@@ -41,7 +43,7 @@ internal sealed class PythonPlanner(ModuleHostOptions options) : ILaunchPlanner
     {
         var variables = ImmutableDictionary<string, string>.Empty.Add("PYTHONUNBUFFERED", "1").Add("PYTHONDONTWRITEBYTECODE", "1");
         return options.PluginPaths.FirstOrDefault(static path => File.Exists(Path.Combine(path, "mgr_module.py"))) is { } ceph
-            ? variables.Add("MGRP_CEPH_MODULES", Path.TrimEndingDirectorySeparator(Path.GetFullPath(ceph)))
+            ? variables.Add(CephModulesVariable, Path.TrimEndingDirectorySeparator(Path.GetFullPath(ceph)))
             : variables;
     }
 
