@@ -21,7 +21,10 @@ _DATABASE = MARK.encode()
 
 
 class _SourceLoader(importlib.machinery.SourceFileLoader):
-    """Compiles the plugin's own files every time: a cached .pyc is trusted by the second, an edit may be quicker."""
+    """Compiles the plugin's own files every time: a cached .pyc is trusted by the second, an edit may be quicker.
+
+    Ceph's modules use the bytecode that was installed with them, as in ceph-mgr.
+    """
 
     opens_databases = False
     """Whether one of the files opens a database in the cluster."""
@@ -33,6 +36,9 @@ class _SourceLoader(importlib.machinery.SourceFileLoader):
         return data
 
     def path_stats(self, path: str) -> "Any":
+        ceph = os.environ.get("MGRP_CEPH_MODULES")
+        if ceph and path.startswith(ceph + os.sep):
+            return super().path_stats(path)
         raise OSError("plugin files are not cached")
 
     def set_data(self, path: str, data: bytes, *, _mode: int = 0o666) -> None:
