@@ -22,18 +22,22 @@ _HUGE = 32 * 1024 * 1024
 _decode_huge = json.JSONDecoder(object_hook=lambda members: members).decode
 
 
-def read_json(path: str) -> "Any":
-    """Parse a file. The collector would walk every object again and again while a large one is built, so it waits."""
-    with open(path, "rb") as f:
-        text = f.read().decode()
-    pause = len(text) > _LARGE and gc.isenabled()
+def _build(parse: "Callable[[Any], Any]", data: "str | bytes") -> "Any":
+    """The collector would walk every object again and again while a large document is built, so it waits."""
+    pause = len(data) > _LARGE and gc.isenabled()
     if pause:
         gc.disable()
     try:
-        return _decode_huge(text) if len(text) > _HUGE else decode(text)
+        return parse(data)
     finally:
         if pause:
             gc.enable()
+
+
+def read_json(path: str) -> "Any":
+    with open(path, "rb") as f:
+        text = f.read().decode()
+    return _build(_decode_huge if len(text) > _HUGE else decode, text)
 
 
 def with_changes(value: "Dict[str, Any]", changes: "Dict[str, Any]") -> "Dict[str, Any]":
@@ -108,7 +112,7 @@ class Documents:
         if packed is None:
             packed = marshal.dumps(kept[1])
             self._keep(key, (kept[0], kept[1], packed))
-        return marshal.loads(packed)
+        return _build(marshal.loads, packed)
 
     def _keep(self, key: "Any", entry: "Tuple[int, Any, Optional[bytes]]") -> None:
         with self._lock:
