@@ -5,11 +5,12 @@ using MgrPlatform.Modules.Basics;
 namespace MgrPlatform.Modules.Catalog;
 
 /// <summary>
-/// Scans the plugin paths repeatedly, and reads a folder again only if one of its entries has changed. An unchanged folder costs one
-/// <c>statx</c> per entry; a directory's own entry shows added and removed files. Not thread-safe.
+/// Scans the plugin paths repeatedly, and reads a folder again only if one of its entries has changed. Checking a folder costs one
+/// <c>statx</c> per entry; a directory's own entry shows added and removed files. Most checks are skipped while the kernel reports no
+/// change. Not thread-safe.
 /// </summary>
 /// <param name="time">Compared with the times of files.</param>
-internal sealed class CachedCatalog(TimeProvider time)
+internal sealed class CachedCatalog(TimeProvider time, DirectoryEvents events)
 {
     /// <summary>File times are coarse, so a file that changed this recently could change again and keep its time.</summary>
     private const int SettleSeconds = 2;
@@ -19,6 +20,9 @@ internal sealed class CachedCatalog(TimeProvider time)
 
     private const int MaxInterval = 10;
 
+    /// <summary>A watched folder is still checked this often: a write through a hard link or a bind mount causes no event.</summary>
+    private const int WatchedInterval = 20;
+
     /// <summary>Every folder is read again after this many scans, in case the file system's times cannot be relied on.</summary>
     private const int ScansPerRead = 120;
 
@@ -27,22 +31,59 @@ internal sealed class CachedCatalog(TimeProvider time)
     /// <summary>How many times a folder was read instead of checked.</summary>
     public long Reads { get; private set; }
 
+    /// <summary>How many times an entry was checked.</summary>
+    public long Checks { get; private set; }
+
     /// <summary>Makes the next scan read every folder.</summary>
     public void Clear() => _folders.Clear();
 
     /// <inheritdoc cref="PluginCatalog.Scan(IEnumerable{string})"/>
     public ImmutableSortedDictionary<string, Plugin> Scan(IEnumerable<string> paths)
     {
+        var eventVersion = events.ReadVersion();
         var seen = new Dictionary<string, Folder>(_folders.Count, StringComparer.Ordinal);
         var found = PluginCatalog.Scan(paths, path =>
         {
-            var folder = _folders.TryGetValue(path, out var known) && known.IsUnchanged() ? known : Read(path);
+            var folder = _folders.TryGetValue(path, out var known) && IsUnchanged(known, eventVersion) ? known : Read(path);
             seen[path] = folder;
             return folder.Plugin;
         });
         _folders = seen;
         return found;
     }
+
+    private bool IsUnchanged(Folder folder, long eventVersion)
+    {
+        if (folder.Entries is not { } entries || ++folder.Scans >= ScansPerRead)
+        {
+            return false;
+        }
+
+        var isQuiet = folder.IsWatched == true && folder.EventVersion == eventVersion;
+        var interval = isQuiet ? WatchedInterval : Math.Min(1 + (entries.Length / EntriesPerScan), MaxInterval);
+        if (folder.Scans % interval != 0)
+        {
+            return IsUnchanged(entries[0]); // A link in the folder's path can be changed without an event.
+        }
+
+        // Before the check, so that no change is missed. A large tree would use up the user's inotify watches.
+        folder.IsWatched ??= entries.Length < EntriesPerScan && Array.TrueForAll(entries, TryWatch);
+        folder.EventVersion = eventVersion;
+        return Array.TrueForAll(entries, IsUnchanged);
+    }
+
+    private bool IsUnchanged(Entry entry)
+    {
+        Checks++;
+        return Posix.VersionOf(entry.Path) == entry.Version;
+    }
+
+    private bool TryWatch(Entry entry) => Posix.TryStat(Encoding.UTF8.GetString(entry.Path.AsSpan(..^1))) switch
+    {
+        { IsLink: true } => false,
+        { IsDirectory: true } => events.TryWatch(entry.Path),
+        _ => true, // Its directory is watched.
+    };
 
     private Folder Read(string path)
     {
@@ -76,7 +117,7 @@ internal sealed class CachedCatalog(TimeProvider time)
         }
     }
 
-    /// <summary>Everything that <see cref="PluginCatalog.ReadIfPlugin"/> depends on.</summary>
+    /// <summary>Everything that <see cref="PluginCatalog.ReadIfPlugin"/> depends on, beginning with the folder.</summary>
     private static IEnumerable<string> EntriesOf(string path, bool isPlugin)
     {
         string[] own = [path, Path.Combine(path, "..")];
@@ -97,19 +138,16 @@ internal sealed class CachedCatalog(TimeProvider time)
     /// <param name="entries">Null if the folder must be read again in the next scan.</param>
     private sealed class Folder(Plugin? plugin, Entry[]? entries)
     {
-        private int _scans;
-
         public Plugin? Plugin { get; } = plugin;
 
-        public bool IsUnchanged()
-        {
-            if (entries is null || ++_scans >= ScansPerRead)
-            {
-                return false;
-            }
+        public Entry[]? Entries { get; } = entries;
 
-            var interval = Math.Min(1 + (entries.Length / EntriesPerScan), MaxInterval);
-            return _scans % interval != 0 || Array.TrueForAll(entries, static entry => Posix.VersionOf(entry.Path) == entry.Version);
-        }
+        public int Scans { get; set; }
+
+        /// <summary>Null before the first check.</summary>
+        public bool? IsWatched { get; set; }
+
+        /// <summary>That of <see cref="DirectoryEvents"/> before the last check.</summary>
+        public long EventVersion { get; set; }
     }
 }

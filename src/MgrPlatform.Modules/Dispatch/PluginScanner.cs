@@ -16,7 +16,7 @@ internal sealed partial class PluginScanner(HostEnvironment env, FeatureRegistry
     private readonly Dictionary<string, ulong> _changing = new(StringComparer.Ordinal);
     private readonly Dictionary<string, TimeSpan> _absentSince = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, Task<string?>> _loads = new(StringComparer.Ordinal);
-    private readonly CachedCatalog _folders = new(TimeProvider.System); // Files have the real time, whatever the host's clock.
+    private readonly CachedCatalog _folders = new(TimeProvider.System, DirectoryEvents.Shared); // Files have the real time.
     private ImmutableDictionary<string, string> _packages = [];
     private ImmutableSortedDictionary<string, Plugin> _catalog = ImmutableSortedDictionary<string, Plugin>.Empty;
 

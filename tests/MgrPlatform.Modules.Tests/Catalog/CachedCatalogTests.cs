@@ -5,16 +5,22 @@ namespace MgrPlatform.Modules.Tests.Catalog;
 public sealed class CachedCatalogTests : IDisposable
 {
     private readonly PluginFolder _folder = new();
-    private readonly CachedCatalog _catalog = new(new AnHourLater());
+    private readonly DirectoryEvents _events = new();
+    private readonly CachedCatalog _catalog;
 
     public CachedCatalogTests()
     {
+        _catalog = new CachedCatalog(new AnHourLater(), _events);
         _folder.Write("plugins/hello/module.py", "");
         _folder.Write("plugins/hello/node_modules/a.js", "");
         _folder.Write("plugins/library/__init__.py", "");
     }
 
-    public void Dispose() => _folder.Dispose();
+    public void Dispose()
+    {
+        _events.Dispose();
+        _folder.Dispose();
+    }
 
     [Fact]
     public void Unchanged_folders_are_read_once()
@@ -32,7 +38,7 @@ public sealed class CachedCatalogTests : IDisposable
     [Fact]
     public void A_folder_that_has_just_changed_is_read_in_every_scan()
     {
-        var catalog = new CachedCatalog(new Frozen(File.GetLastWriteTimeUtc(_folder.At("plugins/hello/module.py"))));
+        var catalog = new CachedCatalog(new Frozen(File.GetLastWriteTimeUtc(_folder.At("plugins/hello/module.py"))), _events);
 
         catalog.Scan([_folder.At("plugins")]);
         catalog.Scan([_folder.At("plugins")]);
@@ -47,7 +53,7 @@ public sealed class CachedCatalogTests : IDisposable
     public void A_changed_or_added_file_is_noticed_in_the_next_scan(string file)
     {
         WaitForNextFileTime();
-        var before = Scan();
+        var before = Watch();
 
         _folder.Write($"plugins/{file}", "changed");
 
@@ -58,7 +64,7 @@ public sealed class CachedCatalogTests : IDisposable
     public void A_file_that_becomes_writable_by_anybody_is_noticed_in_the_next_scan()
     {
         WaitForNextFileTime();
-        Assert.Null(Scan().Problem);
+        Assert.Null(Watch().Problem);
 
         File.SetUnixFileMode(_folder.At("plugins/hello/node_modules/a.js"), UnixFileMode.UserRead | UnixFileMode.OtherWrite);
 
@@ -68,11 +74,53 @@ public sealed class CachedCatalogTests : IDisposable
     [Fact]
     public void A_folder_that_becomes_a_plugin_is_found_in_the_next_scan()
     {
-        Scan();
+        Watch();
 
         _folder.Write("plugins/library/__init__.py", "from .code import Module");
 
         Assert.Contains("library", _catalog.Scan([_folder.At("plugins")]).Keys);
+    }
+
+    [Fact]
+    public void An_idle_scan_checks_one_entry_per_folder()
+    {
+        Assert.SkipUnless(new DriveInfo(_folder.At("plugins")).DriveType is DriveType.Fixed or DriveType.Ram, "needs a local file system");
+        Watch();
+        var before = _catalog.Checks;
+
+        Scan();
+
+        Assert.Equal(2, _catalog.Checks - before);
+    }
+
+    [Fact]
+    public void A_change_before_the_folder_is_watched_is_noticed_in_the_next_scan()
+    {
+        var before = Scan();
+
+        _folder.Write("plugins/hello/module.py", "changed");
+
+        Assert.NotEqual(before.Stamp, Scan().Stamp);
+    }
+
+    [Fact]
+    public void A_change_behind_a_link_is_noticed_in_the_next_scan()
+    {
+        var target = _folder.Write("elsewhere/code.py", "");
+        File.CreateSymbolicLink(_folder.At("plugins/hello/code.py"), target);
+        WaitForNextFileTime();
+        Assert.Null(Watch().Problem);
+
+        File.SetUnixFileMode(target, UnixFileMode.UserRead | UnixFileMode.OtherWrite);
+
+        Assert.NotNull(Scan().Problem);
+    }
+
+    /// <summary>The first scan reads a folder, and the second starts to watch it.</summary>
+    private Plugin Watch()
+    {
+        Scan();
+        return Scan();
     }
 
     private Plugin Scan() => _catalog.Scan([_folder.At("plugins")])["hello"];

@@ -1,0 +1,66 @@
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
+namespace MgrPlatform.Modules.Catalog;
+
+/// <summary>Finds out with one system call whether anything has changed in the watched directories (inotify). Thread-safe.</summary>
+internal sealed partial class DirectoryEvents : IDisposable
+{
+    private const int NonBlockingCloseOnExec = 0x80800;
+
+    /// <summary>IN_MODIFY, IN_ATTRIB, IN_CLOSE_WRITE, IN_MOVE, IN_CREATE, IN_DELETE, IN_DELETE_SELF and IN_MOVE_SELF.</summary>
+    private const uint AnyChange = 0xFCE;
+
+    private const int StatfsLength = 256;
+    private const int MaxReads = 64;
+
+    /// <summary>ext4, XFS, Btrfs, ZFS, tmpfs and overlayfs. A network file system does not report what other machines write.</summary>
+    private static readonly uint[] LocalFileSystems = [0xEF53, 0x58465342, 0x9123683E, 0x2FC12FC1, 0x01021994, 0x794C7630];
+
+    private readonly Lock _lock = new();
+    private readonly SafeFileHandle _queue = new(CreateQueue(NonBlockingCloseOnExec), ownsHandle: true);
+    private long _version;
+
+    /// <summary>All hosts of a process share it, because a user can have only 128 inotify instances by default.</summary>
+    public static DirectoryEvents Shared { get; } = new();
+
+    /// <summary>Watches a directory and its direct entries until it is deleted.</summary>
+    /// <param name="directory">UTF-8, with a terminating zero.</param>
+    /// <returns>False if its changes will not be reported.</returns>
+    public bool TryWatch(byte[] directory)
+    {
+        Span<byte> status = stackalloc byte[StatfsLength];
+        return Statfs(directory, status) == 0
+            && LocalFileSystems.Contains(MemoryMarshal.Read<uint>(status))
+            && AddWatch(_queue, directory, AnyChange) >= 0;
+    }
+
+    /// <summary>A number that grows with every change. An overflow of the kernel's queue counts as a change.</summary>
+    public long ReadVersion()
+    {
+        Span<byte> events = stackalloc byte[4096];
+        lock (_lock)
+        {
+            for (var reads = 0; reads < MaxReads && Read(_queue, events, events.Length) > 0; reads++)
+            {
+                _version++;
+            }
+
+            return _version;
+        }
+    }
+
+    public void Dispose() => _queue.Dispose();
+
+    [LibraryImport("libc", EntryPoint = "inotify_init1")]
+    private static partial int CreateQueue(int flags);
+
+    [LibraryImport("libc", EntryPoint = "inotify_add_watch")]
+    private static partial int AddWatch(SafeFileHandle queue, ReadOnlySpan<byte> path, uint mask);
+
+    [LibraryImport("libc", EntryPoint = "statfs")]
+    private static partial int Statfs(ReadOnlySpan<byte> path, Span<byte> status);
+
+    [LibraryImport("libc", EntryPoint = "read")]
+    private static partial nint Read(SafeFileHandle file, Span<byte> buffer, nint length);
+}
