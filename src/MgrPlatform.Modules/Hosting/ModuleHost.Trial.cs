@@ -69,8 +69,8 @@ public sealed partial class ModuleHost
         }
 
         // Two turns, because one may be in progress.
-        var wanted = Interlocked.Read(ref _turns) + 2;
-        while (Interlocked.Read(ref _turns) < wanted)
+        var wanted = Interlocked.Read(ref _checkedTurns) + 2;
+        while (Interlocked.Read(ref _checkedTurns) < wanted)
         {
             _signals.Wake();
             await Task.Delay(pause, _env.Time, cancellationToken);

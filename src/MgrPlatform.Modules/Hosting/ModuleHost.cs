@@ -16,6 +16,9 @@ public sealed partial class ModuleHost : IAsyncDisposable
     /// <summary>Scans take a tenth of the time at most: a plugin with a large node_modules is looked at less often.</summary>
     private const int PausePerScan = 9;
 
+    /// <summary>A module's change of state wakes the loop. The other causes of health checks can wait for a second.</summary>
+    private const int IdleTurnsPerCheck = 4;
+
     private readonly HostEnvironment _env;
     private readonly FeatureRegistry _features;
     private readonly ModuleDirectory _modules;
@@ -27,7 +30,7 @@ public sealed partial class ModuleHost : IAsyncDisposable
     private readonly HostSignals _signals;
     private readonly HostReports _reports;
     private readonly RunFolder _runFolder;
-    private long _turns;
+    private long _checkedTurns;
     private Task? _stopped;
     private IDisposable? _subscription;
     private Task _loop = Task.CompletedTask;
@@ -130,9 +133,9 @@ public sealed partial class ModuleHost : IAsyncDisposable
         var options = _env.Options;
         using var guard = new LoopGuard(_env.Backend, _env.Time, _env.Logger);
         var nextScan = _env.Clock() + options.ScanInterval;
-        while (!_signals.Stopping.IsCancellationRequested)
+        for (long turn = 0; !_signals.Stopping.IsCancellationRequested; turn++)
         {
-            await _signals.WaitForWakeAsync(options.AccountInterval);
+            var isWoken = await _signals.WaitForWakeAsync(options.AccountInterval);
             var now = _env.Clock();
             if (options.ScanInterval > TimeSpan.Zero && now >= nextScan)
             {
@@ -152,8 +155,12 @@ public sealed partial class ModuleHost : IAsyncDisposable
 
             _signals.SignalChange(); // A package that fails to come changes no module.
             DescribeDisabled();
-            _reports.PublishChecks(guard);
-            Interlocked.Increment(ref _turns);
+            if (isWoken || turn % IdleTurnsPerCheck == 0)
+            {
+                _reports.PublishChecks(guard);
+                Interlocked.Increment(ref _checkedTurns);
+            }
+
             if (_signals.TakeReportRequest())
             {
                 _reports.ReportModules();

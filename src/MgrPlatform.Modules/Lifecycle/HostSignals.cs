@@ -38,12 +38,13 @@ internal sealed class HostSignals(TimeProvider time) : IDisposable
         }
     }
 
-    public async Task WaitForWakeAsync(TimeSpan timeout)
+    /// <returns>False after the timeout.</returns>
+    public async Task<bool> WaitForWakeAsync(TimeSpan timeout)
     {
         using var tick = CancellationTokenSource.CreateLinkedTokenSource(Stopping);
         await Task.WhenAny(Task.Delay(timeout, time, tick.Token), _wake.Reader.WaitToReadAsync(tick.Token).AsTask());
         await tick.CancelAsync();
-        _wake.Reader.TryRead(out _);
+        return _wake.Reader.TryRead(out _);
     }
 
     public void Dispose() => _stopping.Dispose();

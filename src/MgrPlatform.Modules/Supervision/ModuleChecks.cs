@@ -41,7 +41,8 @@ internal sealed class ModuleChecks(HostEnvironment env, ModuleDirectory modules,
         registry.AddCheck(new("MGR_MODULE_LEAK", "could not be unloaded"), () => runtimes.Leaks);
         var records = new RecordCheck(registry.Records);
         registry.AddCheck(new("MGR_MODULE_RECORD", "have an unreadable record"), () => records.FindProblems(env.Backend.Store));
-        registry.AddStep("statuses", () => _statuses = [.. modules.All.Select(static agent => agent.Status())]);
+        registry.AddStep("statuses", () => _statuses =
+            [.. from agent in modules.All where agent.State != ModuleState.Disabled select agent.Status()]);
     }
 
     private static IEnumerable<string> FailedDependencies(ModuleAgent agent)
