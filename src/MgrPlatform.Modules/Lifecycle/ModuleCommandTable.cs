@@ -158,7 +158,10 @@ internal sealed partial class ModuleCommandTable(TimeProvider time, ILogger logg
     {
         foreach (var (module, commands) in _declared)
         {
-            _answered = _answered.With(module, commands).Table;
+            if (_answered.Entries.Count(entry => entry.Owner == module) < commands.Length)
+            {
+                _answered = _answered.With(module, commands).Table;
+            }
         }
     }
 

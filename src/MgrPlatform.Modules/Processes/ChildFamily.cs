@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using MgrPlatform.Modules.Basics;
 
 namespace MgrPlatform.Modules.Processes;
@@ -47,16 +46,15 @@ internal static class ChildFamily
     /// </summary>
     public static int KillMarked(string markPrefix, int? session = null)
     {
-        var wanted = Encoding.UTF8.GetBytes($"{Mark}={markPrefix}");
         if (session is { } ended && Directory.Exists($"/proc/{ended}"))
         {
             session = null; // Its number is another process's already: nobody was left who kept it taken.
         }
 
         var killed = 0;
-        foreach (var processId in AllProcesses().Where(id => id != Environment.ProcessId))
+        foreach (var processId in ProcessTable.Numbers("/proc").Where(id => id != Environment.ProcessId))
         {
-            if (HasMark(processId, wanted) || (session is { } leader && IsInSession(processId, leader)))
+            if (HasMark(processId, markPrefix) || (session is { } leader && IsInSession(processId, leader)))
             {
                 Posix.Signal(processId, Posix.SignalKill);
                 killed++;
@@ -66,50 +64,12 @@ internal static class ChildFamily
         return killed;
     }
 
-    private static bool HasMark(int processId, byte[] wanted)
-    {
-        try
-        {
-            var environment = File.ReadAllBytes($"/proc/{processId}/environ").AsSpan();
-            while (!environment.IsEmpty)
-            {
-                var end = environment.IndexOf((byte)0);
-                var variable = end < 0 ? environment : environment[..end];
-                if (variable.StartsWith(wanted))
-                {
-                    return true;
-                }
+    /// <summary>A zombie has already exited, and does not count.</summary>
+    public static bool IsInSession(int processId, int leader) =>
+        ProcessTable.SessionOf(processId) == leader && ProcessTable.Stat(processId) is { State: not 'Z' };
 
-                environment = end < 0 ? [] : environment[(end + 1)..];
-            }
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            // The process has exited or belongs to another user.
-        }
-
-        return false;
-    }
-
-    public static bool IsInSession(int processId, int leader)
-    {
-        try
-        {
-            // The name in parentheses may contain anything. State, parent, group and session follow it. A zombie has already exited.
-            var stat = File.ReadAllText($"/proc/{processId}/stat");
-            return stat[(stat.LastIndexOf(')') + 2)..].Split(' ', 5) is [not "Z", _, _, var session, _]
-                && session == leader.ToString(CultureInfo.InvariantCulture);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            return false; // It ended, or belongs to somebody else.
-        }
-    }
-
-    private static IEnumerable<int> AllProcesses() =>
-        Directory.EnumerateDirectories("/proc")
-            .Select(path => int.TryParse(Path.GetFileName(path), NumberStyles.None, CultureInfo.InvariantCulture, out var id) ? id : 0)
-            .Where(id => id > 0);
+    private static bool HasMark(int processId, string prefix) =>
+        ProcessTable.Variable(processId, Mark)?.StartsWith(prefix, StringComparison.Ordinal) == true;
 
     private static void AddChildren(int processId, List<int> found)
     {

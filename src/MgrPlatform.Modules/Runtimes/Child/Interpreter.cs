@@ -48,7 +48,9 @@ internal sealed record Interpreter(string Path, Version Version)
     {
         try
         {
-            using var process = Process.Start(new ProcessStartInfo(path, question) { RedirectStandardOutput = true });
+            var start = new ProcessStartInfo(path, question) { RedirectStandardOutput = true };
+            start.Environment.Remove("NODE_EXTRA_CA_CERTS"); // Parsing the certificates triples Node's start-up time.
+            using var process = Process.Start(start);
             if (process is null || !process.WaitForExit(ProbeTimeout))
             {
                 process?.Kill(entireProcessTree: true);
