@@ -28,7 +28,10 @@ internal abstract class RecordSet(string prefix)
 
     public IEnumerable<string> Names(KeySnapshot keys) => keys.Below(prefix).Select(static pair => pair.Key).Where(Includes);
 
-    public IEnumerable<string> NamesOf(KeySnapshot keys, string module) => Names(keys).Where(name => name.Split('/')[0] == module);
+    public IEnumerable<string> NamesOf(KeySnapshot keys, string module) => keys.Below(prefix + module)
+        .Where(static rest => rest.Key is "" or ['/', ..])
+        .Select(rest => module + rest.Key)
+        .Where(Includes);
 
     public abstract string? FindProblem(KeySnapshot keys, string name);
 
