@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Actions;
@@ -19,6 +18,5 @@ public static class FenceRules
     private static bool StoresScheduleResult(CommandRequest request) =>
         request.Prefix is "config-key set" or "config-key rm"
         && request.Command["key"]?.ToString() is { } key
-        && key.StartsWith(ScheduleStore.Prefix, StringComparison.Ordinal)
-        && uint.TryParse(key.AsSpan(key.LastIndexOf('/') + 1), NumberStyles.None, CultureInfo.InvariantCulture, out _);
+        && ScheduleStore.IsRunKey(key);
 }

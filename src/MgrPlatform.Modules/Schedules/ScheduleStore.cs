@@ -1,3 +1,4 @@
+using System.Globalization;
 using MgrPlatform.Modules.Background;
 using MgrPlatform.Modules.Storage;
 
@@ -35,6 +36,9 @@ internal sealed class ScheduleStore(IClusterStore backend, string module, string
     public PauseRecord? Pause => Pauses.Find(backend.Store, _name + PauseKey) is { Exists: true } stored
         ? stored.Value ?? new PauseRecord(PauseRecord.CurrentFormat, IsPaused: true, default)
         : null;
+
+    public static bool IsRunKey(string key) => key.StartsWith(Prefix, StringComparison.Ordinal)
+        && uint.TryParse(key.AsSpan(key.LastIndexOf('/') + 1), NumberStyles.None, CultureInfo.InvariantCulture, out _);
 
     public static bool IsPauseKey(string key) =>
         key.StartsWith(Prefix, StringComparison.Ordinal) && key.EndsWith($"/{PauseKey}", StringComparison.Ordinal);
