@@ -7,6 +7,7 @@ using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Options;
 using MgrPlatform.Modules.Secrets;
 using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Storage;
 using MgrPlatform.PluginSdk;
 using static MgrPlatform.Modules.Basics.CallParameters;
 
@@ -34,7 +35,7 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
 
         var isHidden = module != caller.Agent.Name && secrets.IsSecret(module, modules.Find(module)?.Declarations, name);
         var options = module == caller.Agent.Name ? secrets.GetOptions() : env.Backend.Options;
-        var value = isHidden ? null : options.GetValueOrDefault($"mgr/{module}/{name}");
+        var value = isHidden ? null : options.GetValueOrDefault(StoreKey.Of(module, name));
         var type = modules.Find(module)?.Options?.Find(name)?.Type;
         return writer =>
         {
@@ -88,7 +89,7 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
         }
 
         caller.Agent.Runs.Retirement.NoteStoreWrite(caller.Run, key);
-        await env.Backend.SetStoreAsync($"mgr/{caller.Agent.Name}/{key}", value, cancellationToken);
+        await env.Backend.SetStoreAsync(StoreKey.Of(caller.Agent.Name, key), value, cancellationToken);
         return null;
     }
 
@@ -105,7 +106,7 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
             return writer => writer.WriteString("value", stored);
         }
 
-        var text = DescribeOptionChange($"mgr/{module}/{(localized ? $"{env.Backend.Identity.ManagerId}/" : "")}{name}", value);
+        var text = DescribeOptionChange(StoreKey.Of(module, localized ? $"{env.Backend.Identity.ManagerId}/{name}" : name), value);
         if (!caller.Plugin.Capabilities.AllowsOptionsOf(module))
         {
             gate.RecordDenied(caller, text, parameters, ActionGate.NotInManifest);
@@ -143,7 +144,7 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
         if (!isLoading)
         {
             var agent = modules.Find(module) ?? throw OptionChange.NotKnown(module);
-            var stored = env.Backend.Options.GetValueOrDefault($"mgr/{module}/{option}");
+            var stored = env.Backend.Options.GetValueOrDefault(StoreKey.Of(module, option));
             var change = OptionChange.Of(module, agent.Options, name, value, stored);
             value = change.Text;
             if (change.IsRedundant)
@@ -154,7 +155,7 @@ internal sealed class SettingCalls(HostEnvironment env, ModuleDirectory modules,
 
         await (secrets.IsSecret(module, modules.Find(module)?.Declarations, option)
             ? secrets.SetAsync(module, option, value, env.Time.GetUtcNow(), cancellationToken)
-            : env.Backend.SetOptionAsync($"mgr/{module}/{option}", value, cancellationToken));
+            : env.Backend.SetOptionAsync(StoreKey.Of(module, option), value, cancellationToken));
         return value;
     }
 }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using MgrPlatform.Modules.Options;
+using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Catalog;
 
@@ -50,7 +51,7 @@ internal static class OperatorLimits
         PluginLimits limits, string module, ImmutableArray<OptionDeclaration> own, IReadOnlyDictionary<string, string> stored)
     {
         double? Read(string name, int largest) =>
-            stored.TryGetValue($"mgr/{module}/{name}", out var text) && !IsDeclared(own, name)
+            stored.TryGetValue(StoreKey.Of(module, name), out var text) && !IsDeclared(own, name)
                 && double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) && number >= 0
                 ? Math.Min(number, largest)
                 : null;

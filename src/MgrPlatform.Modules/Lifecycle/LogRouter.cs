@@ -3,6 +3,7 @@ using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Options;
 using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Lifecycle;
@@ -15,7 +16,7 @@ internal sealed class LogRouter(HostEnvironment env) : IDisposable
     public void Route(ModuleAgent agent, ModuleLogLine line)
     {
         static bool IsTrue(string? text) => OptionText.Read("bool", text ?? "")?.Text == "true";
-        var prefix = $"mgr/{agent.Name}/";
+        var prefix = StoreKey.PrefixOf(agent.Name);
         if (IsTrue(env.Backend.Options.GetValueOrDefault(prefix + "log_to_file")))
         {
             _files.Write(agent.Name, line);

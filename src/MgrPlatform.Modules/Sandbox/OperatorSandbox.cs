@@ -2,6 +2,7 @@ using System.Text.Json;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Options;
+using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Sandbox;
 
@@ -38,7 +39,7 @@ public sealed record OperatorSandbox(string? Text)
     /// <summary>Any other value has no effect, because a module may have an option of this name itself.</summary>
     public bool IsIgnored => Text is not null && !IsOff && Grants is null && Problem is null;
 
-    public static string KeyOf(string module) => $"mgr/{module}/{OptionName}";
+    public static string KeyOf(string module) => StoreKey.Of(module, OptionName);
 
     /// <param name="options">All options of modules, as the cluster has them.</param>
     public static OperatorSandbox Of(string module, IReadOnlyDictionary<string, string> options) =>

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using MgrPlatform.Modules.Catalog;
+using MgrPlatform.Modules.Storage;
 
 namespace MgrPlatform.Modules.Sandbox;
 
@@ -64,7 +65,7 @@ internal sealed record SandboxPolicy(OperatorSandbox Operator)
 
         // Both, because only the module knows whether it reads the option per manager.
         IEnumerable<string> ValuesOf(string option) => ((string[])[$"{managerId}/{option}", option])
-            .Select(name => options.GetValueOrDefault($"mgr/{plugin.Name}/{name}", "").Trim())
+            .Select(name => options.GetValueOrDefault(StoreKey.Of(plugin.Name, name), "").Trim())
             .Where(static value => value.Length > 0);
         if (sandbox.UnlessOption is { } unless && ValuesOf(unless).Any(static value => value is not ("false" or "False" or "0")))
         {

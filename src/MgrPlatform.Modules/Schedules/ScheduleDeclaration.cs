@@ -4,6 +4,7 @@ using MgrPlatform.Modules.Background;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.Modules.Declarations;
 using MgrPlatform.Modules.Options;
+using MgrPlatform.Modules.Storage;
 using static MgrPlatform.Modules.Basics.DeclarationFields;
 
 namespace MgrPlatform.Modules.Schedules;
@@ -50,7 +51,7 @@ internal sealed record ScheduleDeclaration(
         }
 
         // As in the SDKs, a stored text that is not of the option's type gives way to the default.
-        var key = $"mgr/{module}/{option.Name}";
+        var key = StoreKey.Of(module, option.Name);
         var stored = options.TryGetValue(key, out var text) ? OptionText.Read(option.Type, text) : null;
         var value = (stored ?? OptionText.Read(option.Type, $"{option.Default}"))?.Text ?? "";
         var seconds = value.Length == 0 ? 0 : IntervalTiming.ParseSeconds(value) / (option.Type == "millisecs" ? 1000 : 1);

@@ -28,9 +28,9 @@ internal sealed class ModuleSecrets(IModuleBackend backend)
 
     /// <summary>The key of the option that a key of the store holds; null for any other key.</summary>
     public static string? OptionKeyOf(string storeKey) =>
-        storeKey.StartsWith(Prefix, StringComparison.Ordinal) ? $"mgr/{storeKey[Prefix.Length..]}" : null;
+        storeKey.StartsWith(Prefix, StringComparison.Ordinal) ? StoreKey.Root + storeKey[Prefix.Length..] : null;
 
-    public StoredSecret? Find(string module, string option) => Current.Secrets.GetValueOrDefault($"mgr/{module}/{option}");
+    public StoredSecret? Find(string module, string option) => Current.Secrets.GetValueOrDefault(StoreKey.Of(module, option));
 
     /// <summary>A stored secret stays one after a rollback to a version that did not mark the option.</summary>
     /// <param name="option">It may begin with a manager's name and a slash.</param>
@@ -42,17 +42,17 @@ internal sealed class ModuleSecrets(IModuleBackend backend)
     }
 
     /// <summary>The keys under which the configuration database has a value for a secret option, for all managers or for one.</summary>
-    public IEnumerable<string> ExposedKeys(string module, string option) => backend.Options.Below($"mgr/{module}/")
+    public IEnumerable<string> ExposedKeys(string module, string option) => backend.Options.Below(StoreKey.PrefixOf(module))
         .Where(pair => pair.Key == option || pair.Key.EndsWith($"/{option}", StringComparison.Ordinal))
-        .Select(pair => $"mgr/{module}/{pair.Key}");
+        .Select(pair => StoreKey.Of(module, pair.Key));
 
     /// <summary>Every value that must not appear in the module's logs.</summary>
     public IEnumerable<string> ValuesOf(string module, ModuleDeclarations declarations)
     {
         var view = Current;
-        var stored = view.Secrets.Where(secret => secret.Key.StartsWith($"mgr/{module}/", StringComparison.Ordinal));
+        var stored = view.Secrets.Where(secret => secret.Key.StartsWith(StoreKey.PrefixOf(module), StringComparison.Ordinal));
         var exposed = declarations.Options.Where(static option => option.IsSecret)
-            .Select(option => view.Plain.GetValueOrDefault($"mgr/{module}/{option.Name}"));
+            .Select(option => view.Plain.GetValueOrDefault(StoreKey.Of(module, option.Name)));
         return stored.Select(static secret => secret.Value.Value).Concat(exposed.OfType<string>());
     }
 

@@ -18,5 +18,7 @@ public readonly record struct StoreKey(string Owner, string Name)
         return hasOwner;
     }
 
-    public override string ToString() => PrefixOf(Owner) + Name;
+    public override string ToString() => Of(Owner, Name);
+
+    internal static string Of(string owner, string name) => $"{Root}{owner}/{name}";
 }
