@@ -77,15 +77,12 @@ internal sealed partial class ActionLog(IModuleBackend backend, TimeProvider tim
         await saving.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    /// <summary>Deletes the log of a module that is not running.</summary>
-    public async Task PurgeAsync(string module, CancellationToken cancellationToken)
-    {
-        await SaveNext().WaitAsync(cancellationToken); // A write in progress would bring a page back.
-        foreach (var name in ActionPage.Records.NamesOf(backend.Store, module))
-        {
-            await ActionPage.Records.RemoveAsync(backend, name, cancellationToken);
-        }
+    /// <summary>Completes when no write is in progress, however long that takes.</summary>
+    public Task WhenSavedAsync(CancellationToken cancellationToken) => SaveNext().WaitAsync(cancellationToken);
 
+    /// <summary>Drops the entries in memory, after the stored ones were deleted.</summary>
+    public void Forget(string module)
+    {
         lock (_lock)
         {
             _rings.Remove(module);

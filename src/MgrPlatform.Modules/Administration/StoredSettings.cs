@@ -7,6 +7,7 @@ using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Options;
 using MgrPlatform.Modules.Secrets;
 using MgrPlatform.Modules.Settings;
+using MgrPlatform.Modules.Storage;
 using MgrPlatform.Modules.Tables;
 
 namespace MgrPlatform.Modules.Administration;
@@ -45,7 +46,7 @@ internal sealed class StoredSettings(
             return CommandResult.Failure(Errno.Busy, $"module '{module}' is enabled; run 'ceph mgr module disable {module}' first");
         }
 
-        bool IsIts(string key) => key.StartsWith($"mgr/{module}/", StringComparison.Ordinal);
+        bool IsIts(string key) => key.StartsWith(StoreKey.PrefixOf(module), StringComparison.Ordinal);
         var (options, keys) = (backend.Options.Keys.Where(IsIts).ToList(), backend.Store.Keys.Where(IsIts).ToList());
         var what = $"{options.Count + StoredSecret.Records.NamesOf(backend.Store, module).Count()} option(s) "
             + $"and {keys.Count} key(s) of module '{module}'";
@@ -59,7 +60,7 @@ internal sealed class StoredSettings(
             await backend.SetOptionAsync(option, null, cancellationToken);
         }
 
-        await actionLog.PurgeAsync(module, cancellationToken); // It also has entries in memory.
+        await actionLog.WhenSavedAsync(cancellationToken); // A write in progress would bring a page back.
         var records = features.Records.Where(static set => set.IsPurged)
             .SelectMany(set => set.NamesOf(backend.Store, module).Select(name => set.Prefix + name));
         foreach (var key in keys.Concat(records))
@@ -67,6 +68,7 @@ internal sealed class StoredSettings(
             await backend.SetStoreAsync(key, null, cancellationToken);
         }
 
+        actionLog.Forget(module);
         return CommandResult.Success($"deleted {what}\n");
     }
 
@@ -120,5 +122,5 @@ internal sealed class StoredSettings(
     private bool IsSet(ModuleAgent agent, OptionDeclaration option) =>
         secrets.GetOptions().ContainsKey(KeyOf(agent, option));
 
-    private static string KeyOf(ModuleAgent agent, OptionDeclaration option) => $"mgr/{agent.Name}/{option.Name}";
+    private static string KeyOf(ModuleAgent agent, OptionDeclaration option) => StoreKey.Of(agent.Name, option.Name);
 }

@@ -1,10 +1,13 @@
 using System.Text;
 using MgrPlatform.Commands;
 using MgrPlatform.Modules.Actions;
+using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Basics;
 using MgrPlatform.PluginSdk.Testing;
 using MgrPlatform.TestKit;
 using MgrPlatform.TestKit.Backend;
+using MgrPlatform.TestKit.Hosting;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MgrPlatform.Modules.Tests.Actions;
@@ -87,10 +90,12 @@ public sealed class ActionLogTests
     public async Task A_purge_deletes_only_that_modules_log()
     {
         using var log = NewLog();
+        await using var test = await TestModuleHost.StartAsync(
+            static (_, _) => { }, configure: services => services.AddSingleton<IModuleBackend>(_backend).AddSingleton(log));
         log.Add("a", "serve", "osd set", ModuleAction.Observed);
         log.Add("ab", "serve", "osd set", ModuleAction.Observed);
 
-        await log.PurgeAsync("a", Token);
+        await test.CallAsync("module purge", ("module", "a"), ("yes_i_really_mean_it", true));
 
         Assert.Equal(["mgr/.actions/ab/0"], _backend.Store.Keys);
         Assert.Empty(log.Of("a"));
