@@ -20,7 +20,9 @@ internal sealed record SdkUnderTest(
     /// <summary>Jint, in the host too, and the launchers, which are told on their stdin what to run.</summary>
     public static IReadOnlyList<SdkUnderTest> Others { get; } =
     [
-        All[0] with { Name = "jint", Interpreter = "dotnet", Runner = Built("Script.Native", "mgrp-js") },
+        FindNativeJint() is { } native
+            ? All[0] with { Name = "jint", Interpreter = "env", Runner = native }
+            : All[0] with { Name = "jint", Interpreter = "dotnet", Runner = Built("Script.Native", "mgrp-js") },
         All[1] with { Name = "python, forked", Runner = InSdk("python", "mgrp_parent.py"), IsLauncher = true },
         .. All.Select(static sdk => sdk with
         {
@@ -46,6 +48,11 @@ internal sealed record SdkUnderTest(
             $"there is no {Interpreter} on this machine's PATH");
         return found ?? throw new Xunit.Sdk.XunitException($"there is no {Interpreter} on PATH, and this is CI: install it");
     }
+
+    /// <summary>The <c>mgrp-js</c> of the installation that <c>MGRP</c> names, if that one is NativeAOT.</summary>
+    private static string? FindNativeJint() => Environment.GetEnvironmentVariable("MGRP") is { } mgrp && File.Exists($"{mgrp}-native")
+        ? Path.Combine(Path.GetDirectoryName(mgrp)!, "sdk", "jint", "mgrp-js")
+        : null;
 
     private static string Built(string room, string program) => Path.Combine(Repository.OutputOf($"MgrPlatform.{room}"), program + ".dll");
 
