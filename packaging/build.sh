@@ -55,7 +55,7 @@ index() {
   cp -rT "$work/index" "$out/index"
 }
 
-# tree ARCH FOLDER: all of mgrp with a .NET of its own, which the manager and the runner of .NET modules share.
+# tree ARCH FOLDER: all of mgrp with a .NET of its own, which mgrp-host and the runners of .NET modules share.
 tree() {
   local own=(-r "${rid[$1]}" --no-self-contained -p:AppHostDotNetSearch=AppRelative) tools=${triplet[$1]}
   net publish src/MgrPlatform.Cli "${own[@]}" -p:AppHostRelativeDotNet=runtime -p:MgrpNative=false -o "$2"
@@ -71,11 +71,12 @@ for word; do shift; case \$word in --target=*) ;; *) set -- "\$@" "\$word" ;; es
 exec $tools-gcc "\$@"
 END
   chmod +x "$work/$tools-gcc"
-  for program in Cli Check Monitor Script; do
+  for program in Cli Host Script; do
     net publish "src/MgrPlatform.$program.Native" -r "${rid[$1]}" -p:CppCompilerAndLinker="$work/$tools-gcc" \
       -p:ObjCopyName="$tools-objcopy" -o "$work/$program-$1"
   done
-  cp "$work/Cli-$1/mgrp" "$work/Check-$1/mgrp-check" "$work/Monitor-$1/mgrp-mon" "$2"
+  cp "$work/Cli-$1/mgrp" "$work/Host-$1/mgrp-native" "$2"
+  for name in mgrp-mon mgrp-check; do ln -s mgrp-native "$2/$name"; done
   cp "$work/Script-$1/mgrp-js" "$2/sdk/jint"
   net build packaging/Runtime.proj -t:LayOut -p:Machine="${rid[$1]}" -p:Folder="$2/runtime"
   cp -r "$work/index" LICENSE packaging/NOTICE "$2"
@@ -86,7 +87,7 @@ END
   rm -f "$2"/*.xml "$2"/sdk/shared/*.{xml,Runner}
   find "$2" -name __pycache__ -prune -exec rm -r {} +
   find "$2" -type f -exec chmod 644 {} +
-  chmod 755 "$2"/{mgrp,mgrp-check,mgrp-mon,mgrp-host}
+  chmod 755 "$2"/{mgrp,mgrp-native,mgrp-host}
   chmod 755 "$2"/sdk/{dotnet/*.Runner,jint/mgrp-js,shared/mgrp-shared} "$2"/runtime/shared/*/*/createdump
   "$tools-strip" --strip-unneeded "$2/libe_sqlite3.so"
   mkdir "$2/bin"

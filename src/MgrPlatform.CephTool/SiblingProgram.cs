@@ -6,15 +6,17 @@ namespace MgrPlatform.CephTool;
 public static partial class SiblingProgram
 {
     public const string Host = "mgrp-host";
-    public const string Check = "mgrp-check";
-    public const string Monitor = "mgrp-mon";
+    private const string Native = "mgrp-native";
+
+    /// <summary>A link to <see cref="Native"/>, so that <c>ps</c> and <c>pgrep</c> tell a monitor from a manager.</summary>
+    private const string Monitor = "mgrp-mon";
 
     /// <summary>The executable that runs a command line, as <see cref="ProgramName.AsVerb"/> returns it.</summary>
     public static string For(string[] args) => args switch
     {
-        ["module", "check" or "test-cluster", ..] or ["run", ..] => Check,
+        ["module", "new", ..] or [ProgramName.Tool, ..] => Host, // They use Handlebars. The launcher runs other ceph commands itself.
         ["mon", "run", ..] or [ProgramName.Monitor, ..] => Monitor,
-        _ => Host,
+        _ => Native,
     };
 
     /// <summary>Puts it in the place of this process: same id, same terminal, same open files, and its exit code is the answer.</summary>

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using MgrPlatform.CephTool.Clusters;
 using MgrPlatform.Cli.AsCeph;
 using MgrPlatform.Cli.Completion;
@@ -29,8 +30,9 @@ internal static class CommandLine
 
         // These parse their own arguments and must start quickly, so the subcommand parser is not loaded.
         ["ceph", .. var words] => CephVerb.RunAsync(words, TemplateAnswer.Render, token),
-        _ when RunVerb.Handles(args) => RunVerb.RunAsync(args, TemplateAnswer.Render, token),
+        _ when RunVerb.Handles(args) => RunVerb.RunAsync(args, token),
         [CephCompletion.Hidden, .. var words] => CompletionVerb.CompleteAsync(words, Console.Out, token),
+        [TemplateProcess.Subcommand] when RuntimeFeature.IsDynamicCodeSupported => Task.FromResult(TemplateProcess.Serve()),
         ["help", "ceph", ..] => RunAsync(["ceph", "--help", .. args[2..]], token),
         ["help", .. var subcommand] => Verbs.RunAsync([.. subcommand, "--help"], token),
         _ => Verbs.RunAsync(args, token),

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using HandlebarsDotNet;
 using HandlebarsDotNet.IO;
@@ -8,7 +9,11 @@ namespace MgrPlatform.Cli;
 internal static class TemplateAnswer
 {
     /// <exception cref="CommandLineException">The template is not a Handlebars template.</exception>
-    public static string Render(string template, JsonElement answer)
+    public static string Render(string template, JsonElement answer) => RuntimeFeature.IsDynamicCodeSupported
+        ? RenderInProcess(template, answer)
+        : TemplateProcess.Render(Path.Combine(AppContext.BaseDirectory, SiblingProgram.Host), template, answer);
+
+    private static string RenderInProcess(string template, JsonElement answer)
     {
         try
         {

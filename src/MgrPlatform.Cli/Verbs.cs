@@ -42,7 +42,7 @@ internal static partial class Verbs
             CompletionVerb.Create(),
             new Command("help", "Show the help of a subcommand: mgrp help module new"),
         };
-        root.HelpName = "mgrp"; // The executable of a published installation is mgrp-host, which users never type.
+        root.HelpName = "mgrp"; // The executable of a published installation is mgrp-native, which users never type.
         root.Options.OfType<VersionOption>().Single().Action = new VersionAction();
         var help = root.Options.OfType<HelpOption>().Single();
         help.Action = new HelpWithExamples((HelpAction)help.Action!);
@@ -62,7 +62,7 @@ internal static partial class Verbs
     }
 
     /// <summary>Errors and signals are left to <see cref="ToolProcess"/>.</summary>
-    public static Task<int> InvokeAsync(ParseResult parsed, CancellationToken cancellationToken) => parsed.InvokeAsync(
+    private static Task<int> InvokeAsync(ParseResult parsed, CancellationToken cancellationToken) => parsed.InvokeAsync(
         new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null }, cancellationToken);
 
     /// <summary>The library writes what is possible line by line, and names .NET's types.</summary>

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace MgrPlatform.Script;
 
 /// <param name="Sdk">The folder of the JavaScript SDK.</param>
@@ -5,6 +7,9 @@ namespace MgrPlatform.Script;
 /// <param name="Print">Takes what is written to stdout (1) and stderr (2).</param>
 public sealed record ScriptOptions(string Sdk, IReadOnlyDictionary<string, string> Environment, Action<int, string> Print)
 {
+    public const string TurnMibVariable = "MGRP_TURN_MIB";
+
     /// <summary>What the engine may allocate before it next waits; null where a process has the limit.</summary>
-    public long? TurnBytes { get; init; }
+    public long? TurnBytes =>
+        long.TryParse(Environment.GetValueOrDefault(TurnMibVariable), CultureInfo.InvariantCulture, out var mib) ? mib << 20 : null;
 }

@@ -29,8 +29,7 @@ public sealed class ReferenceTests
             ["MgrPlatform.Client", "MgrPlatform.Commands", "MgrPlatform.Messenger", "MgrPlatform.Snapshots", "MgrPlatform.Wire"],
         ["MgrPlatform.CephTool"] = ["MgrPlatform.Client", "MgrPlatform.Commands", "MgrPlatform.Configuration", "MgrPlatform.Wire"],
         ["MgrPlatform.Cli.Native"] = ["MgrPlatform.CephTool"],
-        ["MgrPlatform.Check.Native"] = ["MgrPlatform.CephTool", "MgrPlatform.Cli"],
-        ["MgrPlatform.Monitor.Native"] = ["MgrPlatform.CephTool", "MgrPlatform.Cli"],
+        ["MgrPlatform.Host.Native"] = ["MgrPlatform.CephTool", "MgrPlatform.Cli"],
         ["MgrPlatform.Cli"] =
         [
             "MgrPlatform.CephTool", "MgrPlatform.Client", "MgrPlatform.Commands", "MgrPlatform.DevCluster", "MgrPlatform.Manager",

@@ -25,23 +25,6 @@ internal static class CheckVerb
     private static readonly TimeSpan MinObservationTime = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxObservationTime = TimeSpan.FromSeconds(5);
 
-    /// <summary>For <c>mgrp-check</c>, which cannot load a plugin into itself and knows only this and <c>test-cluster</c>.</summary>
-    /// <param name="args">All words of <c>mgrp</c>.</param>
-    /// <returns>Null when they are for the whole program: a plugin that runs in the host, a question for help, a mistake.</returns>
-    public static ParseResult? ParseUnhosted(string[] args)
-    {
-        if (args is not ["module", "check" or "test-cluster", ..])
-        {
-            return null;
-        }
-
-        var parsed = (args[1] == "check" ? Create() : TestClusterVerb.Create()).Parse(args[1..]);
-        return parsed.Errors is [] && parsed.GetRequiredValue<string>("path") is var folder && Directory.Exists(folder)
-            && !PluginCatalog.Read(folder).IsInHost
-                ? parsed
-                : null;
-    }
-
     public static Command Create()
     {
         var path = new Argument<string>("path") { Description = "The plugin's folder" };

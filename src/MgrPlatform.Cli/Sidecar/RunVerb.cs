@@ -10,7 +10,6 @@ using MgrPlatform.Manager.Hosting;
 using MgrPlatform.Manager.Sidecar;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
-using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.Snapshots;
@@ -49,23 +48,9 @@ internal static class RunVerb
     /// <summary>False for other subcommands and for the help.</summary>
     public static bool Handles(string[] args) => args is ["run", _, ..] and not [_, "--help" or "-h"];
 
-    /// <summary>Whether <c>mgrp-check</c> can run it, which has neither Handlebars nor a plugin loader.</summary>
-    public static bool IsUnhosted(string[] args)
+    public static async Task<int> RunAsync(string[] args, CancellationToken cancellationToken)
     {
-        try
-        {
-            return Handles(args) && !args.Any(static word => word.Contains("template=", StringComparison.Ordinal))
-                && !Parse(args).ValuesOf("module").Any(IsInHost);
-        }
-        catch (Exception error) when (error is CommandLineException || SidecarVerb.IsExpected(error))
-        {
-            return true; // The run reports it.
-        }
-    }
-
-    public static async Task<int> RunAsync(string[] args, TemplateRenderer? templates, CancellationToken cancellationToken)
-    {
-        var arguments = Parse(args) with { Templates = templates };
+        var arguments = Parse(args) with { Templates = TemplateAnswer.Render };
         DirectoryInfo? scratch = null;
         try
         {
@@ -93,12 +78,6 @@ internal static class RunVerb
         return arguments.ValuesOf("from").Any() && (arguments.ValuesOf("act").Any() || arguments.Connection.NamesCluster)
             ? throw new CommandLineException("--from uses no cluster, so it cannot be combined with --act or with connection options")
             : arguments;
-    }
-
-    private static bool IsInHost(string path)
-    {
-        using var package = File.Exists(path) ? PackageReader.Open(path) : null;
-        return package?.ReadManifest(CancellationToken.None).IsInHost ?? (Directory.Exists(path) && PluginCatalog.Read(path).IsInHost);
     }
 
     private static async Task<int> RunAsync(CephArguments arguments, string scratch, CancellationToken cancellationToken)

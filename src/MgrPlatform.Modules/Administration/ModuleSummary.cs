@@ -45,6 +45,11 @@ internal sealed class ModuleSummary(FeatureRegistry features, SandboxPlanner san
         yield return ("Description:", agent.Plugin?.Manifest?.Description ?? "");
         yield return ("Language:", status.IsShared ? $"{status.Kind} (shared)" : status.Kind);
         yield return ("Engine:", status.Engine);
+        if (agent.Loaded is { Plugin.IsInHost: true, Runner.ProcessId: not null })
+        {
+            yield return ("Isolation:", "host, in a separate process without memory or process limits");
+        }
+
         yield return ("Folder:", status.Folder);
         yield return ("State:", $"{status.State.ToString().ToLowerInvariant()} since {Time(status.Since)}");
         yield return ("Mode:", modes.IsObserved(status.Name) ? "observe (changes are recorded and not sent)" : "act");

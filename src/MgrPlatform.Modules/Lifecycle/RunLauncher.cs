@@ -56,7 +56,7 @@ internal sealed class RunLauncher(HostEnvironment env, ModuleSecrets secrets, Do
         var remaining = WriteStore(writer, plugin);
         writer.WriteString("documents", plugin.IsCephPlugin ? "private" : "shared");
         writer.WriteStartObject("limits");
-        writer.WriteNumber("message_bytes", env.Options.Connection.MessageBytes);
+        writer.WriteNumber("message_bytes", env.Options.ConnectionOf(plugin).MessageBytes);
         writer.WriteNumber("reply_bytes", env.Options.Connection.MessageBytes - (64 * 1024));
         writer.WriteNumber("concurrency", plugin.Limits.Concurrency);
         writer.WriteNumber("metric_series", plugin.Limits.MetricSeries);

@@ -9,7 +9,7 @@ public static class ModuleProcesses
 {
     private const int MaxAncestors = 1024;
 
-    private static readonly ConcurrentDictionary<ProcessFamily, string> Families = new();
+    private static readonly ConcurrentDictionary<ProcessFamily, (string Name, bool IsTrusted)> Families = new();
 
     /// <summary>For <see cref="AdminSocketOptions.FindRefusal"/>: the socket gives its clients more than any manifest does.</summary>
     public static string? FindRefusal(AdminSocketPeer peer)
@@ -29,7 +29,8 @@ public static class ModuleProcesses
         return FindOwner(peer.ProcessId, stat) is { } owner ? $"the process belongs to {owner}" : null;
     }
 
-    internal static void Add(ProcessFamily family, string module) => Families[family] = module;
+    /// <param name="isTrusted">It may use this manager's admin socket, as code inside the manager can.</param>
+    internal static void Add(ProcessFamily family, string module, bool isTrusted) => Families[family] = (module, isTrusted);
 
     internal static void Remove(ProcessFamily family) => Families.TryRemove(family, out _);
 
@@ -41,7 +42,7 @@ public static class ModuleProcesses
             {
                 if (family.Root == stat.Session || family.Contains(processId, stat.Started))
                 {
-                    return $"module '{module}'";
+                    return module.IsTrusted ? null : $"module '{module.Name}'";
                 }
             }
 

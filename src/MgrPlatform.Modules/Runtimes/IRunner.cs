@@ -18,6 +18,9 @@ public interface IRunner : IAsyncDisposable
     /// <summary>Its process is mgrp-shared, which has one limit of memory for all.</summary>
     bool IsShared => false;
 
+    /// <summary>Its memory and processes are limited, which they are only with <c>child</c> isolation.</summary>
+    bool HasOwnLimits => !IsShared;
+
     /// <summary>Its sandbox; null when it is unconfined.</summary>
     Confinement? Confinement => null;
 

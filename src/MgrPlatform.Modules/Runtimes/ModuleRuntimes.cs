@@ -24,26 +24,30 @@ internal sealed class ModuleRuntimes(HostEnvironment env, string runDirectory, S
     /// <summary>The runs inside the manager that could not be unloaded.</summary>
     public IEnumerable<string> Leaks => _leaks;
 
-    /// <summary><c>mgrp-check</c> has neither a loader nor Jint, and hands on the plugins that it knows to need them.</summary>
-    public static RunnerStartException NoLoader() =>
-        new("its isolation became 'host' during the check; check it again", isPermanent: true);
-
-    public IRuntime For(RunnerStart start) => start.Plugin.Language switch
+    public IRuntime For(RunnerStart start)
     {
-        // A module that is not enabled must not load its code into the manager.
-        PluginLanguage.DotNet when start.Plugin.IsInHost && start.Run != RunnerStart.DescribingRun =>
-            new HostedRuntime(_builds, AddLeak),
-        PluginLanguage.DotNet => With(new DotNetPlanner(env.Options, _builds)),
-        PluginLanguage.JavaScript => With(new ScriptPlanner(env.Options)),
-        PluginLanguage.Python => With(new PythonPlanner(env.Options)),
-        _ => With(new ExecutablePlanner()),
-    };
+        // NativeAOT removes the code behind this feature check: the assembly loader here, and Jint below.
+        if (RuntimeFeature.IsDynamicCodeSupported && IsInProcess(start) && start.Plugin.Language == PluginLanguage.DotNet)
+        {
+            return new HostedRuntime(_builds, AddLeak);
+        }
+
+        return With(start.Plugin.Language switch
+        {
+            PluginLanguage.DotNet => new DotNetPlanner(env.Options, _builds),
+            PluginLanguage.JavaScript => new ScriptPlanner(env.Options),
+            PluginLanguage.Python => new PythonPlanner(env.Options),
+            _ => new ExecutablePlanner(),
+        });
+    }
 
     public async ValueTask DisposeAsync()
     {
         await _parents.DisposeAsync();
         _builds.Dispose();
     }
+
+    private bool IsInProcess(RunnerStart start) => start.HasHostIsolation && env.Options.LoadsInProcess;
 
     private ChildRuntime With(ILaunchPlanner planner) => new(planner, env.Options, runDirectory, PlaceAsync);
 
@@ -61,9 +65,9 @@ internal sealed class ModuleRuntimes(HostEnvironment env, string runDirectory, S
             return forked ?? await ConfinedProcess.StartAsync(launch, confinement);
         }
 
-        if (manifest is { IsInHost: true })
+        if (RuntimeFeature.IsDynamicCodeSupported && IsInProcess(launch.Start))
         {
-            return RuntimeFeature.IsDynamicCodeSupported ? new HostedScript(launch, env.Options, AddLeak) : throw NoLoader();
+            return new HostedScript(launch, env.Options, AddLeak);
         }
 
         return (manifest is { IsShared: true } ? await group.TryJoinAsync(launch, cancellationToken) : null)

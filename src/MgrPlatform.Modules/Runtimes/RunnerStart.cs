@@ -23,4 +23,7 @@ public sealed record RunnerStart(
 
     /// <summary>Null for an unconfined run.</summary>
     public Confinement? Confinement { get; init; }
+
+    /// <summary>The run is trusted like the manager's own code. That of a module that is not enabled never is.</summary>
+    internal bool HasHostIsolation => Plugin.IsInHost && Run != DescribingRun && Confinement is null;
 }

@@ -29,6 +29,12 @@ public sealed record ModuleHostOptions
     /// <summary>Python modules without an interpreter of their own are forked from one parent.</summary>
     public bool ForksPython { get; init; } = true;
 
+    /// <summary>
+    /// Modules with <c>"isolation": "host"</c> are loaded into this process. Otherwise, and always under NativeAOT, each runs in a child
+    /// that has the freedoms of the manager's process.
+    /// </summary>
+    public bool LoadsInProcess { get; init; } = true;
+
     /// <summary>Limits sandboxes to what an older kernel has; 0 is a kernel without Landlock.</summary>
     public int? HighestLandlockAbi { get; init; } =
         int.TryParse(Environment.GetEnvironmentVariable("MGRP_LANDLOCK_ABI"), CultureInfo.InvariantCulture, out var abi) ? abi : null;
@@ -116,6 +122,9 @@ public sealed record ModuleHostOptions
     public OfflineMode? Offline { get; init; }
 
     internal string PackageDirectory => Path.GetFullPath(Path.Combine(StateDirectory, "packages"));
+
+    internal RpcLimits ConnectionOf(Plugin plugin) =>
+        plugin is { IsInHost: true, Language: PluginLanguage.DotNet } ? RpcLimits.ForHostIsolation : Connection;
 
     internal string DataFolderOf(string module) => Path.Combine(StateDirectory, "data", module);
 }

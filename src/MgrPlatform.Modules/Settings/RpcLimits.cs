@@ -3,6 +3,15 @@ namespace MgrPlatform.Modules.Settings;
 /// <summary>What one connection may cost the host.</summary>
 public sealed record RpcLimits
 {
+    /// <summary>Calls of a .NET module inside the manager have no such limits, so it must not meet them in a child either.</summary>
+    internal static RpcLimits ForHostIsolation { get; } = new()
+    {
+        MessageBytes = 256 << 20,
+        OutboxBytes = 1 << 30,
+        OutboxMessages = 131_072,
+        RequestsInFlight = 65_536,
+    };
+
     /// <summary>Longest line, in bytes, either way.</summary>
     public int MessageBytes { get; init; } = 16 * 1024 * 1024;
 

@@ -68,10 +68,9 @@ internal sealed class ModuleWatchdog(HostEnvironment env, ModuleDirectory module
         env.Clock() - lastWatch > env.Options.AccountInterval + MaxPause
         || ThreadPool.PendingWorkItemCount > OverloadedWorkItems;
 
-    /// <summary>mgrp-shared has one limit for all its modules.</summary>
     private static string? FindExcess(string module, IRunner runner, ProcessUsage? usage, PluginLimits limits, string when)
     {
-        if (runner.IsShared || usage is not { } used)
+        if (!runner.HasOwnLimits || usage is not { } used)
         {
             return null;
         }

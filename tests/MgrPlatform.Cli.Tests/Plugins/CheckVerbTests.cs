@@ -218,7 +218,7 @@ public sealed class CheckVerbTests
     }
 
     [Fact]
-    public async Task A_plugin_that_runs_inside_the_host_is_checked_by_the_whole_program()
+    public async Task A_plugin_with_host_isolation_is_checked()
     {
         Directory.Delete(_folder, recursive: true);
         PluginScaffold.Write(_folder, "javascript", SdkDirectory.Of("javascript"));
@@ -229,24 +229,9 @@ public sealed class CheckVerbTests
 
         var run = await CheckAsync();
 
-        Assert.Null(CheckVerb.ParseUnhosted(["module", "check", _folder]));
         Assert.True(run.ExitCode == 0, run.Everything);
         Assert.Contains("(javascript (in host)) runs.", run.Output, StringComparison.Ordinal);
     }
-
-    [Theory]
-    [InlineData("module check FOLDER", true)]
-    [InlineData("module check --python /usr/bin/python3 FOLDER", true)]
-    [InlineData("module test-cluster FOLDER --osds 24", true)]
-    [InlineData("module check", false)]
-    [InlineData("module check --help", false)]
-    [InlineData("module check FOLDER --help", false)]
-    [InlineData("module check FOLDER FOLDER", false)]
-    [InlineData("module check FOLDER/nowhere", false)]
-    [InlineData("module dev FOLDER", false)]
-    public void Help_and_mistaken_words_are_left_to_the_whole_program(string words, bool isTaken) => Assert.Equal(
-        isTaken,
-        CheckVerb.ParseUnhosted([.. words.Split(' ').Select(word => word.Replace("FOLDER", _folder, StringComparison.Ordinal))]) != null);
 
     private Task<ToolRun> CheckAsync() =>
         ToolRun.RunMgrpAsync(_folder, "module", "check", _folder);

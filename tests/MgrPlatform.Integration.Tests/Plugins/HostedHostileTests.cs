@@ -23,7 +23,13 @@ public sealed class HostedHostileTests
         var language = runtime.Split(' ')[1];
         (await HostileTable.PrepareAsync(attack, runtime))(folder);
         var log = new ProcessLog(100);
-        using var dev = log.Start(Mgrp.StartInfo(folder, "dev", "--mgrs", "1", "--plugin-path", folder), "dev");
+        var start = Mgrp.StartInfo(folder, "dev", "--mgrs", "1", "--plugin-path", folder);
+        if (File.Exists($"{start.FileName}-host"))
+        {
+            start.FileName += "-host"; // The NativeAOT manager would run the module in a child.
+        }
+
+        using var dev = log.Start(start, "dev");
         try
         {
             await UntilAsync(() => log.Count("dev", "READY") > 0);

@@ -1,5 +1,5 @@
 #!/bin/bash
-# published.sh MGRP: runs three monitors, a manager, the CLI and a module of each language on a published mgrp.
+# published.sh MGRP: runs three monitors, two managers, the CLI and a module of each language on a published mgrp.
 # shellcheck source=steps.sh
 . "$(dirname "$0")/steps.sh"
 mgrp=$(realpath "$1")
@@ -31,20 +31,35 @@ for id in a b c; do
   monitors[$id]=$!
 done
 soon says 'quorum a,b,c' ceph -s
-if [ -e "$mgrp-mon" ]; then
-  says '/mgrp-mon$' readlink "/proc/${monitors[a]}/exe"
+if [ -e "$mgrp-native" ]; then
+  says '/mgrp-native$' readlink "/proc/${monitors[a]}/exe"
+  says '^mgrp-mon$' cat "/proc/${monitors[a]}/comm"
 fi
 
+# start_manager PROGRAM ID
+start_manager() {
+  ceph auth get-or-create "mgr.$2" mon 'profile mgr' osd 'allow *' mds 'allow *' > "mgr.$2.keyring"
+  "$1" mgr run --id "$2" -c ceph.conf -k "mgr.$2.keyring" --state "$work/mgr.$2" > "mgr.$2.log" 2>&1 &
+}
+
 step "a manager becomes active"
-ceph auth get-or-create mgr.x mon 'profile mgr' osd 'allow *' mds 'allow *' > mgr.keyring
-"$mgrp" mgr run --id x -c ceph.conf -k mgr.keyring --state "$work/mgr.x" > mgr.x.log 2>&1 &
+start_manager "$mgrp" x
 soon says 'mgr: x\(active, since' ceph -s
+jit=$mgrp host_pid=null
+if [ -e "$mgrp-native" ]; then
+  says '/mgrp-native$' readlink "/proc/$!/exe"
+  jit=$mgrp-host host_pid='[0-9]'
+fi
 
 for language in python javascript typescript dotnet; do
   "$mgrp" module new "in_$language" --lang "$language" > /dev/null
 done
 "$mgrp" module new in_jint --lang javascript > /dev/null
 sed -i 's/"language"/"engine": "jint", &/' in_jint/plugin.json
+for language in javascript dotnet; do
+  "$mgrp" module new "in_host_$language" --lang "$language" > /dev/null
+  sed -i 's/"sandbox": {}/"isolation": "host"/' "in_host_$language/plugin.json"
+done
 modules=(in_*)
 for module in "${modules[@]}"; do
   step "$module is checked, packed, run and installed"
@@ -56,6 +71,35 @@ for module in "${modules[@]}"; do
 done
 says '"engine": *"jint"' ceph module info in_jint -f json
 says '"engine": *"node' ceph module info in_javascript -f json
+
+step "Handlebars templates are rendered"
+says "^$fsid" ceph -f 'template={{fsid}}' status
+says '^rendered' "$mgrp" run -c ceph.conf -f template=rendered osd status
+
+# host_modules_reload PID: they work before and after a reload, and their PID matches that pattern.
+host_modules_reload() {
+  for module in in_host_{javascript,dotnet}; do
+    soon says 'Hello, Ada' ceph "$module" Ada
+    ceph module reload "$module"
+    says 'Hello, Ada' ceph "$module" Ada
+    says "\(in host\).*\"pid\": *$1" ceph module info "$module" -f json
+  done
+}
+
+# fail_over FROM TO
+fail_over() {
+  soon says "standbys: $2" ceph -s
+  ceph mgr fail "$1"
+  soon says "mgr: $2\(active, since" ceph -s
+}
+
+step "modules with host isolation reload, and fail over to the JIT manager and back"
+host_modules_reload "$host_pid"
+start_manager "$jit" y
+fail_over x y
+host_modules_reload null
+fail_over y x
+host_modules_reload "$host_pid"
 
 step "the cluster survives the loss of its leader"
 ceph config-key set sample kept

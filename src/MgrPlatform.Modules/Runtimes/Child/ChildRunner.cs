@@ -43,6 +43,8 @@ internal sealed class ChildRunner(RunLaunch launch, string folder) : IRunner, IR
 
     public bool IsShared => _process is SharedTenant;
 
+    public bool HasOwnLimits => !IsShared && !launch.Start.HasHostIsolation;
+
     public bool IsBlameless => _process is SharedTenant { IsBlameless: true };
 
     public ProcessUsage? Usage => _process is null ? _attached?.Measure() : _process.Usage;

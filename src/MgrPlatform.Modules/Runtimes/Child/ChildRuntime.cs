@@ -44,8 +44,9 @@ internal sealed class ChildRuntime(
         }
 
         var launch = new RunLaunch(start, plan, environment
-            .Add("MGRP_SOCKET", path).Add("MGRP_TOKEN", token).Add("MGRP_MODULE", start.Plugin.Name).Add("MGRP_PATH", start.Plugin.Folder)
-            .Add(ChildFamily.Mark, ChildFamily.MarkOf(runDirectory, Path.GetFileName(folder))));
+            .SetItem("MGRP_SOCKET", path).SetItem("MGRP_TOKEN", token)
+            .SetItem("MGRP_MODULE", start.Plugin.Name).SetItem("MGRP_PATH", start.Plugin.Folder)
+            .SetItem(ChildFamily.Mark, ChildFamily.MarkOf(runDirectory, Path.GetFileName(folder))));
         var runner = new ChildRunner(launch, folder);
         try
         {
@@ -65,7 +66,7 @@ internal sealed class ChildRuntime(
                 runner.Own(await place(launch, deadline.Token));
             }
 
-            await runner.ConnectAsync(listener, token, options.Connection, deadline.Token);
+            await runner.ConnectAsync(listener, token, options.ConnectionOf(start.Plugin), deadline.Token);
             return runner;
         }
         catch (OperationCanceledException) when (start.Attach && !cancellationToken.IsCancellationRequested)

@@ -21,7 +21,7 @@ internal sealed class OwnProcess : IRunProcess
     {
         (_launch, _id, _pipes, Exited) = (launch, id, [output, errors], exited);
         _family = new ProcessFamily(id, launch.Environment[ChildFamily.Mark]);
-        ModuleProcesses.Add(_family, launch.Start.Plugin.Name);
+        ModuleProcesses.Add(_family, launch.Start.Plugin.Name, isTrusted: launch.Start.HasHostIsolation);
         OrphanReaper.Add(id);
         Drained = Task.WhenAll(launch.Output.PumpAsync(output), launch.Errors.PumpAsync(errors));
     }
@@ -57,7 +57,8 @@ internal sealed class OwnProcess : IRunProcess
 
     public static OwnProcess Start(RunLaunch launch)
     {
-        var process = Spawn(launch.Plan.Program, launch.Plan.Arguments, launch.Environment, launch.Start.Plugin.Folder);
+        var folder = launch.Start.HasHostIsolation ? "" : launch.Start.Plugin.Folder; // Empty is the manager's working directory.
+        var process = Spawn(launch.Plan.Program, launch.Plan.Arguments, launch.Environment, folder);
         process.StandardInput.Close();
         var (id, output, errors) = (process.Id, process.StandardOutput.BaseStream, process.StandardError.BaseStream);
         return new OwnProcess(launch, id, ExitOfAsync(process), output, errors);

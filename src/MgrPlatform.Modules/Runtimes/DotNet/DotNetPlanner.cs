@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Collections.Immutable;
 using System.Globalization;
 using MgrPlatform.Modules.Processes;
@@ -21,6 +22,11 @@ internal sealed class DotNetPlanner(ModuleHostOptions options, PluginBuilds buil
     public async Task<LaunchPlan> PlanAsync(RunnerStart start, CancellationToken cancellationToken)
     {
         var assembly = await builds.PrepareAsync(start, cancellationToken);
+        if (start.HasHostIsolation)
+        {
+            return Plan(start) with { Environment = ManagerEnvironment(), Entry = assembly, Engine = "dotnet" };
+        }
+
         var limit = (long)start.Plugin.Limits.MemoryMib * 1024 * 1024 * 9 / 10;
         var environment = ImmutableDictionary<string, string>.Empty
             .Add("DOTNET_GCHeapHardLimit", limit.ToString("X", CultureInfo.InvariantCulture))
@@ -30,7 +36,20 @@ internal sealed class DotNetPlanner(ModuleHostOptions options, PluginBuilds buil
         return Plan(start) with { Environment = environment, Entry = assembly, Engine = "dotnet" };
     }
 
-    private LaunchPlan Plan(RunnerStart start) => start.Plugin.Manifest?.Interpreter is { } dotnet
-        ? new LaunchPlan(dotnet, ["exec", Runner], [], null, CanDumpStacks: false)
-        : LaunchPlan.OfOwn(options, "dotnet/MgrPlatform.PluginSdk.Runner");
+    private static ImmutableDictionary<string, string> ManagerEnvironment() => Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
+        .ToImmutableDictionary(static variable => (string)variable.Key, static variable => (string)variable.Value!);
+
+    private LaunchPlan Plan(RunnerStart start)
+    {
+        // The runner's executable finds the runtime as mgrp-host does, so host isolation needs no dotnet in PATH.
+        var executable = Path.ChangeExtension(Runner, null);
+        if (start.HasHostIsolation && ProgramPath.IsExecutable(executable))
+        {
+            return new LaunchPlan(executable, [], [], null, CanDumpStacks: false);
+        }
+
+        return start.Plugin.Manifest?.Interpreter is { } dotnet
+            ? new LaunchPlan(dotnet, ["exec", Runner], [], null, CanDumpStacks: false)
+            : LaunchPlan.OfOwn(options, "dotnet/MgrPlatform.PluginSdk.Runner");
+    }
 }

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using MgrPlatform.Modules.Basics;
 
 namespace MgrPlatform.Modules.Runtimes.DotNet;
@@ -17,8 +16,6 @@ internal sealed class HostedRuntime(PluginBuilds builds, Action<string> reportLe
         }
 
         var assembly = await builds.PrepareAsync(start, cancellationToken);
-        return await Task.Run(
-            () => RuntimeFeature.IsDynamicCodeSupported ? HostedRunner.Load(start, assembly, reportLeak) : throw ModuleRuntimes.NoLoader(),
-            cancellationToken);
+        return await Task.Run(() => HostedRunner.Load(start, assembly, reportLeak), cancellationToken);
     }
 }

@@ -8,10 +8,7 @@ namespace MgrPlatform.Modules.Runtimes.JavaScript;
 internal sealed class HostedScript(RunLaunch launch, ModuleHostOptions options, Action<string> reportLeak) : IRunProcess
 {
     private readonly ScriptRun _run = ScriptRun.Start(
-        new ScriptOptions(Path.Combine(options.SdkDirectory, "javascript"), launch.Environment, launch.Print)
-        {
-            TurnBytes = (long)launch.Start.Plugin.Limits.MemoryMib << 20,
-        });
+        new ScriptOptions(Path.Combine(options.SdkDirectory, "javascript"), launch.Environment, launch.Print));
 
     public int? Id => null;
 

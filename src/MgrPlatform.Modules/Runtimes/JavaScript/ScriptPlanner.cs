@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Runtimes.Child;
 using MgrPlatform.Modules.Settings;
+using MgrPlatform.Script;
 
 namespace MgrPlatform.Modules.Runtimes.JavaScript;
 
@@ -19,11 +21,16 @@ internal sealed class ScriptPlanner(ModuleHostOptions options) : ILaunchPlanner
         {
             Entry = start.Plugin.Manifest?.Entry,
             Engine = "jint",
-            Environment = ImmutableDictionary<string, string>.Empty
+            Environment = TurnLimit(start)
                 .Add("DOTNET_GCgen0size", "100000") // 1 MiB. By itself it takes as much as the processor's cache.
                 .Add("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1")
                 .Add("DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT", "1"),
         });
+
+    /// <summary>With host isolation, <c>memory_mib</c> limits what a module allocates without yielding.</summary>
+    private static ImmutableDictionary<string, string> TurnLimit(RunnerStart start) => start.HasHostIsolation
+        ? [new(ScriptOptions.TurnMibVariable, start.Plugin.Limits.MemoryMib.ToString(CultureInfo.InvariantCulture))]
+        : [];
 
     private bool IsJint(RunnerStart start) => start.Plugin.Manifest is { Engine: ScriptEngine.Jint }
         || (start.Plugin.Manifest is { Engine: ScriptEngine.Auto, Interpreter: null } && _node.FindObstacle(start) is not null);
