@@ -1,6 +1,5 @@
 using System.Text.Json;
 using MgrPlatform.Manager.Pg;
-using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;
 
@@ -10,7 +9,6 @@ namespace MgrPlatform.Manager.Commands;
 internal sealed class OfflinePgs
 {
     private const int NoOsd = int.MaxValue;
-    private const int DepthLimit = 64;
 
     private readonly List<PgId> _unknown = [];
     private readonly List<PgId> _noPool = [];
@@ -18,8 +16,17 @@ internal sealed class OfflinePgs
     private readonly List<PgId> _becomeInactive = [];
     private readonly List<PgId> _becomeDegraded = [];
     private readonly List<PgId> _becomeMoreDegraded = [];
+    private readonly HashSet<int> _left = []; // Of the PG that is being examined.
 
-    private OfflinePgs(IReadOnlySet<int> osds) => Osds = osds;
+    /// <param name="pgs">The PGs to examine, in the order of the report.</param>
+    public OfflinePgs(PgMapSnapshot map, IReadOnlySet<int> osds, IEnumerable<PgId> pgs)
+    {
+        Osds = osds;
+        foreach (var id in pgs)
+        {
+            Add(map, id, map.FindLasting(id)!);
+        }
+    }
 
     public IReadOnlySet<int> Osds { get; }
 
@@ -31,66 +38,12 @@ internal sealed class OfflinePgs
 
     private int GoodCount => _becomeDegraded.Count + _becomeMoreDegraded.Count;
 
-    public static OfflinePgs Of(PgMapSnapshot map, IReadOnlySet<int> osds)
-    {
-        var report = new OfflinePgs(osds);
-        foreach (var (id, stat) in map.Pgs)
-        {
-            report.Add(map, id, stat);
-        }
-
-        return report;
-    }
-
-    /// <summary>
-    /// The report on these OSDs, and, as long as all stays safe, on as many of their neighbours in the CRUSH tree as may stop with them.
-    /// </summary>
-    public static OfflinePgs OfLargestSafeSet(PgMapSnapshot map, SortedSet<int> osds, int max)
-    {
-        var best = Of(map, osds);
-        if (!best.IsSafe || osds.Count >= max || osds.Count == 0 || map.OsdMap.Client.Crush is not { } crush)
-        {
-            return best;
-        }
-
-        var tree = CrushIndex.Of(crush);
-        var chosen = new SortedSet<int>(osds);
-        int? parent = chosen.Min;
-        for (var depth = 0; depth < DepthLimit && (parent = tree.ParentOf(parent.Value)?.Id) is { } found; depth++)
-        {
-            var failed = false;
-            foreach (var osd in tree.Below(found).Where(id => id >= 0 && map.OsdMap.IsUp(id) && !chosen.Contains(id)).Order().ToArray())
-            {
-                var report = Of(map, new SortedSet<int>(chosen) { osd });
-                if (!report.IsSafe)
-                {
-                    failed = true;
-                    continue;
-                }
-
-                chosen.Add(osd);
-                best = report;
-                if (chosen.Count == max)
-                {
-                    return best;
-                }
-            }
-
-            if (failed)
-            {
-                return best;
-            }
-        }
-
-        return best;
-    }
-
     public void Write(Utf8JsonWriter json)
     {
         json.WriteStartObject();
         json.WriteBoolean("ok_to_stop", IsSafe);
         json.WriteStartArray("osds");
-        foreach (var osd in Osds)
+        foreach (var osd in Osds.Order())
         {
             json.WriteNumberValue(osd);
         }
@@ -123,7 +76,7 @@ internal sealed class OfflinePgs
         json.WriteEndArray();
     }
 
-    private void Add(PgMapSnapshot map, PgId id, PgStat stat)
+    private void Add(PgMapSnapshot map, PgId id, LastingPart stat)
     {
         if (stat.State == PgState.Unknown)
         {
@@ -134,7 +87,7 @@ internal sealed class OfflinePgs
         // Of a degraded PG only the OSDs that miss nothing count.
         var isDegraded = (stat.State & PgState.Degraded) != 0;
         var holders = isDegraded ? stat.AvailableNoMissing.Select(static shard => shard.Osd) : stat.Acting;
-        var left = new HashSet<int>();
+        _left.Clear();
         var isHit = false;
         foreach (var osd in holders)
         {
@@ -144,7 +97,7 @@ internal sealed class OfflinePgs
             }
             else if (osd != NoOsd)
             {
-                left.Add(osd);
+                _left.Add(osd);
             }
         }
 
@@ -166,7 +119,7 @@ internal sealed class OfflinePgs
             isBad = true;
         }
 
-        if (pool is not null && left.Count < pool.MinSize)
+        if (pool is not null && _left.Count < pool.MinSize)
         {
             _becomeInactive.Add(id);
             isBad = true;

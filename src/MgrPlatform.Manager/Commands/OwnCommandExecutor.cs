@@ -1,4 +1,5 @@
 using MgrPlatform.Commands;
+using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Messenger;
 
@@ -7,7 +8,8 @@ namespace MgrPlatform.Manager.Commands;
 /// <summary>Runs the manager's built-in commands (<c>pg dump</c>, <c>osd df</c> …) and carries out their effects.</summary>
 /// <param name="connectionsOf">The connections of an OSD.</param>
 internal sealed class OwnCommandExecutor(
-    Func<OwnContext> context,
+    PgDocumentSource pgs,
+    Func<PgMapSnapshot, OwnContext> context,
     Func<int, IEnumerable<PeerConnection>> connectionsOf,
     Func<string, CancellationToken, Task<CommandResult>> askMonitors,
     Func<string, CancellationToken, Task<DaemonOptions?>> fetchMonitorOptions)
@@ -43,7 +45,7 @@ internal sealed class OwnCommandExecutor(
                 case OwnEffect.FetchMonitorOptions fetch:
                     if (await fetchMonitorOptions(fetch.Monitor, cancellationToken) is { } options)
                     {
-                        result = OwnCommands.Answer(admitted.Command, context() with { OptionsOf = (_, _) => options })?.Result;
+                        result = OwnCommands.Answer(admitted.Command, context(pgs.Map) with { OptionsOf = (_, _) => options })?.Result;
                     }
 
                     break;
@@ -67,7 +69,11 @@ internal sealed class OwnCommandExecutor(
             _ => Task.Run(Answer, cancellationToken),
         };
 
-        OwnAnswer? Answer() => OwnCommands.Answer(request.Command, context());
+        OwnAnswer? Answer()
+        {
+            using var lease = pgs.Borrow(); // So that later reports can reuse the snapshot's storage.
+            return OwnCommands.Answer(request.Command, context(lease.Map));
+        }
 
         OwnAnswer? AnswerIfWanted() => request.HasClientGone() ? OwnAnswer.Refuse(Errno.Canceled, "the client has disconnected") : Answer();
     }

@@ -5,7 +5,6 @@ using MgrPlatform.Configuration;
 using MgrPlatform.Manager.Basics;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.Pg.Documents;
-using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Pg;
 using MgrPlatform.Wire.Primitives;
 using MgrPlatform.Wire.Text;
@@ -32,8 +31,13 @@ internal static class PgCommands
             })
             : Plain(context, BriefLine(context.Map) + "\n");
 
-    public static OwnAnswer GetMap(CommandCall call, OwnContext context) =>
-        OwnAnswer.Coded(0, WireWriter.Encode(context.Map.ToImage()), $"{Warning(context)}got pgmap version {context.Map.Version}");
+    public static OwnAnswer GetMap(CommandCall call, OwnContext context)
+    {
+        var map = context.Map;
+        var encoded = ReplyOutput.Collect(output => map.ToImageWithoutPgs().EncodeWith(map.Pgs, map.PgCount, output));
+        PgMapImage.SetLength(encoded.Span);
+        return OwnAnswer.Coded(0, encoded, $"{Warning(context)}got pgmap version {map.Version}");
+    }
 
     public static OwnAnswer Dump(CommandCall call, OwnContext context)
     {
@@ -84,26 +88,19 @@ internal static class PgCommands
                 call, context, Errno.Invalid, $"'{unknown}' is not a valid pg state, available choices: {OfferedStates.ToName()}");
         }
 
-        var byPrimary = call.Prefix == "pg ls-by-primary";
-        var groups = map.Pgs
-            .Where(group => pool < 0 || group.Key.Pool == pool)
-            .Where(group => osd is not { } id || (byPrimary ? group.Value.ActingPrimary == id : group.Value.Acting.Contains(id)))
-            .Where(group => states == AllStates || (group.Value.State & states) != 0 || (states == 0 && group.Value.State == 0))
-            .ToList();
+        var groups = Select(map, pool, osd, byPrimary: call.Prefix == "pg ls-by-primary", states).WithStats(map);
         if (call.WantsJson)
         {
             return Json(call, context, 0, "", json =>
             {
-                if (groups.Count > 0)
+                if (groups.Any())
                 {
                     PgDump.WritePgs(json, "pg_stats", groups, context.Release);
                 }
             });
         }
 
-        return groups.Count == 0
-            ? Plain(context, "")
-            : Plain(context, output => PgTables.List(output, groups, context.Now, context.Release));
+        return groups.Any() ? Plain(context, output => PgTables.List(output, groups, context.Now, context.Release)) : Plain(context, "");
     }
 
     public static OwnAnswer DumpStuck(CommandCall call, OwnContext context)
@@ -117,11 +114,14 @@ internal static class PgCommands
         var threshold = call.Arguments.FindInteger("threshold") is { } seconds
             ? TimeSpan.FromSeconds(seconds)
             : context.Config.GetOrDefault(ManagerKeys.StuckThreshold);
-        var groups = StuckPgs.Of(context.Map, kinds, context.Now, threshold).ToList();
-        return call.WantsJson
-            ? Json(call, context, 0, "ok", json => PgDump.WritePgs(json, "stuck_pg_stats", groups, context.Release))
-            : groups.Count == 0 ? Plain(context, "", "ok")
-            : Plain(context, output => PgTables.PgsBrief(output, groups), "ok");
+        var groups = StuckPgs.Of(context.Map, kinds, context.Now, threshold);
+        if (call.WantsJson)
+        {
+            return Json(call, context, 0, "ok", json => PgDump.WritePgs(json, "stuck_pg_stats", groups, context.Release));
+        }
+
+        var rows = groups.Select(static pg => KeyValuePair.Create(pg.Key, pg.Value.Lasting)).ToList();
+        return rows.Count == 0 ? Plain(context, "", "ok") : Plain(context, output => PgTables.PgsBrief(output, rows), "ok");
     }
 
     public static OwnAnswer Debug(CommandCall call, OwnContext context)
@@ -132,7 +132,7 @@ internal static class PgCommands
             "degraded_pgs_exist" => ObjectStat.ObjectsDegraded,
             var other => throw new CommandException(Errno.Invalid, $"'{other}' is not a valid debugop"),
         };
-        var answer = context.Map.Pgs.Any(group => group.Value.Stats[stat] > 0) ? "TRUE" : "FALSE";
+        var answer = context.Map.Sum.Stats[stat] > 0 ? "TRUE" : "FALSE";
 
         // Ceph prints the word even where JSON was asked for, and then the JSON.
         return call.WantsJson
@@ -163,6 +163,20 @@ internal static class PgCommands
             : OwnAnswer.Refuse(errno, Warning(context) + status);
 
     private static string Warning(OwnContext context) => context.Map.IsReady ? "" : NotReady;
+
+    /// <param name="pool">Negative for all pools.</param>
+    private static IEnumerable<PgId> Select(PgMapSnapshot map, long pool, int? osd, bool byPrimary, PgState states)
+    {
+        return osd is { } wanted
+            ? map.PgsOf(wanted).Where(id => IsPool(id.Pool) && IsOnOsd(map.FindLasting(id)!, wanted))
+            : PgSearch.InState(map.Pools.Where(other => IsPool(other.Id)), IsState);
+
+        bool IsPool(long id) => pool < 0 || id == pool;
+
+        bool IsState(PgState state) => states == AllStates || (state & states) != 0 || (states == 0 && state == 0);
+
+        bool IsOnOsd(LastingPart pg, int id) => IsState(pg.State) && (byPrimary ? pg.ActingPrimary == id : pg.Acting.Contains(id));
+    }
 
     private static PgState? StatesOf(CommandCall call, out string unknown)
     {
@@ -265,7 +279,7 @@ internal static class PgCommands
     {
         if (parts.Contains("pgs_brief"))
         {
-            PgTables.PgsBrief(output, map.Pgs);
+            PgTables.PgsBrief(output, map.LastingParts);
         }
 
         if (parts.Contains("pgs"))

@@ -138,18 +138,19 @@ internal sealed class Reweight(PgMapSnapshot map, ReweightOptions bounds)
         var groups = new Dictionary<int, int>();
         var weights = new Dictionary<int, double>();
         var copies = 0;
-        foreach (var (id, stat) in map.Pgs)
+        foreach (var (id, stat) in map.LastingParts)
         {
             if (Pools is not null && !Pools.Contains(id.Pool))
             {
                 continue;
             }
 
-            foreach (var osd in stat.Acting.Where(map.OsdMap.Exists))
+            for (var at = 0; at < stat.Acting.Count; at++)
             {
+                var osd = stat.Acting[at];
                 if (!weights.TryGetValue(osd, out var weight))
                 {
-                    weights[osd] = weight = tree.WeightOf(osd) / (float)0x10000;
+                    weights[osd] = weight = map.OsdMap.Exists(osd) ? tree.WeightOf(osd) / (float)0x10000 : 0;
                 }
 
                 if (weight > 0)

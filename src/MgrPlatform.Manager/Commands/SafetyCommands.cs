@@ -20,8 +20,8 @@ internal static class SafetyCommands
             return OwnAnswer.Refuse(Errno.Invalid, "must specify one or more OSDs");
         }
 
-        var report = OfflinePgs.OfLargestSafeSet(
-            context.Map, osds, (int)Math.Clamp(call.Arguments.FindInteger("max") ?? 1, osds.Count, int.MaxValue));
+        var max = (int)Math.Clamp(call.Arguments.FindInteger("max") ?? 1, osds.Count, int.MaxValue);
+        var report = new StopCheck(context.Map).ReportLargestSafeSet(osds, max);
         byte[] output = [.. call.Json(report.Write).Span, (byte)'\n'];
         if (report.UnknownCount > 0)
         {

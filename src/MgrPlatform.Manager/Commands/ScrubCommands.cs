@@ -70,7 +70,7 @@ internal static class ScrubCommands
         }
 
         var shards = new PrimaryShards(map);
-        var led = context.Map.Pgs
+        var led = context.Map.LastingParts
             .Select(group => shards.Of(group.Key))
             .ToLookup(static shard => shard.Primary, static shard => shard.Pg);
         var lost = osds.Except(connected).ToArray();

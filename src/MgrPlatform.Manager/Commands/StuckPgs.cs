@@ -7,13 +7,13 @@ namespace MgrPlatform.Manager.Commands;
 /// <summary>PGs that have been in a bad state for longer than a threshold.</summary>
 internal static class StuckPgs
 {
-    private static readonly Dictionary<string, (Func<PgStat, bool> Is, Func<PgStat, UTime> Since)> Kinds = new()
+    private static readonly Dictionary<string, (Func<PgState, bool> Is, Func<PgStat, UTime> Since)> Kinds = new()
     {
-        ["inactive"] = (static stat => (stat.State & PgState.Active) == 0, static stat => stat.LastActive),
-        ["unclean"] = (static stat => (stat.State & PgState.Clean) == 0, static stat => stat.LastClean),
-        ["undersized"] = (static stat => (stat.State & PgState.Undersized) != 0, static stat => stat.LastFullsized),
-        ["degraded"] = (static stat => (stat.State & PgState.Degraded) != 0, static stat => stat.LastUndegraded),
-        ["stale"] = (static stat => (stat.State & PgState.Stale) != 0, static stat => stat.LastUnstale),
+        ["inactive"] = (static state => (state & PgState.Active) == 0, static stat => stat.LastActive),
+        ["unclean"] = (static state => (state & PgState.Clean) == 0, static stat => stat.LastClean),
+        ["undersized"] = (static state => (state & PgState.Undersized) != 0, static stat => stat.LastFullsized),
+        ["degraded"] = (static state => (state & PgState.Degraded) != 0, static stat => stat.LastUndegraded),
+        ["stale"] = (static state => (state & PgState.Stale) != 0, static stat => stat.LastUnstale),
     };
 
     public static bool IsKnown(string kind) => Kinds.ContainsKey(kind);
@@ -22,6 +22,10 @@ internal static class StuckPgs
         PgMapSnapshot map, IReadOnlyCollection<string> kinds, UTime now, TimeSpan threshold)
     {
         var cutoff = UTime.FromNanoseconds(now.ToNanoseconds() - (threshold.Ticks * TimeSpan.NanosecondsPerTick));
-        return map.Pgs.Where(group => kinds.Any(kind => Kinds[kind].Is(group.Value) && Kinds[kind].Since(group.Value) < cutoff));
+        var wanted = kinds.Distinct().Select(static kind => Kinds[kind]).ToArray();
+        var states = map.PgsByState.Keys.Where(state => Array.Exists(wanted, kind => kind.Is(state))).ToHashSet();
+        return PgSearch.InState(map.Pools, states.Contains).WithStats(map).Where(pg => IsStuck(pg.Value));
+
+        bool IsStuck(PgStat stat) => Array.Exists(wanted, kind => kind.Is(stat.State) && kind.Since(stat) < cutoff);
     }
 }

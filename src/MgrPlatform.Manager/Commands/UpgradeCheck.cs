@@ -60,21 +60,9 @@ internal static partial class UpgradeCheck
 
     private static List<int> Choose(List<int> candidates, long max, PgMapSnapshot map)
     {
-        if (candidates.Count <= max && OfflinePgs.Of(map, candidates.ToHashSet()).IsSafe)
-        {
-            return candidates; // As it is for a failure domain: one walk over the groups, not one for each OSD.
-        }
-
-        List<int> chosen = [];
-        foreach (var osd in candidates)
-        {
-            if (chosen.Count < max && OfflinePgs.Of(map, chosen.Append(osd).ToHashSet()).IsSafe)
-            {
-                chosen.Add(osd);
-            }
-        }
-
-        return chosen;
+        var check = new StopCheck(map);
+        HashSet<int> safe = [];
+        return candidates.FindAll(osd => safe.Count < max && check.TryAdd(safe, osd));
     }
 
     [GeneratedRegex(@"\A\d+\.\d+\.\d+(-[\w.+-]+)?\z")]

@@ -125,10 +125,11 @@ public sealed class PgMapSnapshot
         PoolOf(id.Pool) is { } pool && id.Seed < pool.Pgs.Count ? pool.Pgs.Lasting((int)id.Seed) : null;
 
     /// <summary>As <c>ceph pg getmap</c> hands it out.</summary>
-    public PgMapImage ToImage() => new()
+    public PgMapImage ToImage() => ToImageWithoutPgs() with { Pgs = new OrderedDictionary<PgId, PgStat>(Pgs) };
+
+    internal PgMapImage ToImageWithoutPgs() => new()
     {
         MapVersion = (ulong)Version,
-        Pgs = new OrderedDictionary<PgId, PgStat>(Pgs),
         Osds = Osds,
         Stamp = Stamp,
         PoolStatfs = new OrderedDictionary<(long Pool, int Osd), StoreStatfs>(

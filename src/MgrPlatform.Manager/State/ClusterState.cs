@@ -275,8 +275,8 @@ public sealed class ClusterState
         OsdMap = map;
         OsdMaps.Add(map);
         var release = Release;
-        var document = Documents.Replace("osd_map", () => RealNumbers.Restore(JsonBytes.Write(json => map.Dump(json, release))));
-        Documents.Replace("osd_map_tree", () => RealNumbers.Restore(JsonBytes.Write(json => new OsdTree(map, []).Write(json))));
+        var document = Documents.Replace("osd_map", () => RealNumbers.Write(json => map.Dump(json, release)));
+        Documents.Replace("osd_map_tree", () => RealNumbers.Write(json => new OsdTree(map, []).Write(json)));
         if (before is null || !ReferenceEquals(before.Client.Crush, map.Client.Crush))
         {
             Documents.Replace("osd_map_crush", () => JsonBytes.Write(json => (map.Client.Crush ?? new CrushMap()).Dump(json, release)));

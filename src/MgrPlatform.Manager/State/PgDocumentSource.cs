@@ -1,4 +1,6 @@
+using System.Buffers;
 using System.Collections.Frozen;
+using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.Pg.Documents;
@@ -15,6 +17,10 @@ internal sealed class PgDocumentSource(Func<Release> release, TimeProvider time)
 {
     /// <summary>A document of this size is not kept for comparison once its readers have stopped asking.</summary>
     public const int Large = 16 * 1024 * 1024;
+
+    public const int MinPgsToStream = 16 * 1024;
+
+    private const int MinOsdsToStream = 512;
 
     private static readonly TimeSpan KeepLarge = TimeSpan.FromSeconds(10);
 
@@ -61,16 +67,8 @@ internal sealed class PgDocumentSource(Func<Release> release, TimeProvider time)
 
         lock (slot.Lock)
         {
-            var map = Borrow();
-            try
-            {
-                Refresh(slot, name, map);
-            }
-            finally
-            {
-                Return();
-            }
-
+            using var lease = Borrow();
+            Refresh(slot, name, lease.Map);
             slot.LastRead = time.GetTimestamp();
             return slot.Document;
         }
@@ -87,7 +85,7 @@ internal sealed class PgDocumentSource(Func<Release> release, TimeProvider time)
                 continue;
             }
 
-            if (slot.Document is { Json.Length: >= Large } && time.GetElapsedTime(slot.LastRead) > KeepLarge)
+            if (slot.Document is { IsStreamed: false, Json.Length: >= Large } && time.GetElapsedTime(slot.LastRead) > KeepLarge)
             {
                 slot.Document = null;
                 hasDropped = true;
@@ -99,13 +97,13 @@ internal sealed class PgDocumentSource(Func<Release> release, TimeProvider time)
         return hasDropped;
     }
 
-    /// <summary>The newest snapshot, which is valid until <see cref="Return"/>.</summary>
-    private PgMapSnapshot Borrow()
+    /// <summary>The newest snapshot, which is valid until the lease is disposed.</summary>
+    public Lease Borrow()
     {
         lock (_mapLock)
         {
             _borrowers++;
-            return _map;
+            return new Lease(this, _map);
         }
     }
 
@@ -126,8 +124,16 @@ internal sealed class PgDocumentSource(Func<Release> release, TimeProvider time)
             return;
         }
 
-        var json = Serialize(name, map);
-        if (slot.Document is null || !slot.Document.Json.Span.SequenceEqual(json.Span))
+        if (IsTooLargeToKeep(name, map))
+        {
+            // It reads the newest snapshot when its file is written, because keeping this one would keep a copy of all statistics.
+            slot.Document = Document.Streamed(name, ++slot.Version, output => WriteNewest(output, name));
+            slot.Source = source;
+            return;
+        }
+
+        var json = OutputBuffer.Collect(output => Write(output, name, map));
+        if (slot.Document is not { IsStreamed: false } kept || !kept.Json.Span.SequenceEqual(json))
         {
             slot.Document = new Document(name, ++slot.Version, () => json);
         }
@@ -135,12 +141,41 @@ internal sealed class PgDocumentSource(Func<Release> release, TimeProvider time)
         slot.Source = source;
     }
 
-    private ReadOnlyMemory<byte> Serialize(string name, PgMapSnapshot map)
+    /// <summary>These sizes give about 32 MiB, above which modules receive no differences between versions anyway.</summary>
+    private static bool IsTooLargeToKeep(string name, PgMapSnapshot map) => name switch
+    {
+        "pg_dump" or "pg_stats" => map.PgCount >= MinPgsToStream,
+        "osd_ping_times" => map.Osds.Count >= MinOsdsToStream,
+        _ => false,
+    };
+
+    private void WriteNewest(IBufferWriter<byte> output, string name)
+    {
+        using var lease = Borrow();
+        Write(output, name, lease.Map);
+    }
+
+    private void Write(IBufferWriter<byte> output, string name, PgMapSnapshot map)
     {
         var shapes = release();
-        var json = JsonBytes.Write(writer => PgDocuments.TryWrite(name, writer, map, shapes));
         var hasNoReals = name is "pg_progress" or "active_clean_pgs" || (name == "pg_stats" && shapes < ReleaseTraits.ScrubSchedule);
-        return hasNoReals ? json : RealNumbers.Restore(json);
+        if (hasNoReals)
+        {
+            JsonBytes.WriteTo(output, WriteJson);
+        }
+        else
+        {
+            RealNumbers.WriteTo(output, WriteJson);
+        }
+
+        void WriteJson(Utf8JsonWriter json) => PgDocuments.TryWrite(name, json, map, shapes);
+    }
+
+    public readonly struct Lease(PgDocumentSource source, PgMapSnapshot map) : IDisposable
+    {
+        public PgMapSnapshot Map => map;
+
+        public void Dispose() => source.Return();
     }
 
     private sealed class Slot

@@ -1,5 +1,6 @@
 using System.Globalization;
 using MgrPlatform.Manager.Commands;
+using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Messenger;
 using MgrPlatform.Modules.Backend;
@@ -10,7 +11,7 @@ namespace MgrPlatform.Manager.Term;
 /// <summary>The data sources and targets of the manager's built-in commands.</summary>
 internal sealed partial class ActiveTerm
 {
-    private OwnContext OwnContext() => new(_pgDocuments.Map, UTime.From(_time.GetUtcNow()))
+    private OwnContext OwnContext(PgMapSnapshot map) => new(map, UTime.From(_time.GetUtcNow()))
     {
         Release = _state.Release,
         Config = _state.Config,

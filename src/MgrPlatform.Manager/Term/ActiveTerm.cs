@@ -97,7 +97,8 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         options.DataSource.PublishIn(_state);
         _learner = new OptionLearner(running, options.StateDirectory, sender.SendOwnAsync, _logger);
         _commandLearner = new CommandLearner(monitors, Host, _time, _logger, _stopping.Token);
-        var executor = new OwnCommandExecutor(OwnContext, Connections, sender.SendOwnAsync, new MonitorOptionFetcher(client).FetchAsync);
+        var executor = new OwnCommandExecutor(
+            _pgDocuments, OwnContext, Connections, sender.SendOwnAsync, new MonitorOptionFetcher(client).FetchAsync);
         _dispatcher = sender.Dispatcher = new CommandDispatcher(Host, executor, options.CommandTimeout, _time);
         _audit = new CommandAudit(line => sender.Log(new ClusterLogEntry("audit", "info", line)));
         _builtins = new AdminSocketBuiltins(() => backend.Identity.CephVersion, () => ManagerTellCommands.With(_dispatcher.Table));

@@ -145,7 +145,8 @@ public sealed class DaemonCommandTests
         var scene = PgScene.Load("healthy");
         var context = new OwnContext(scene.PlayAtRest().Current, scene.Now);
         var executor = new OwnCommandExecutor(
-            () => context, static _ => [], static (_, _) => Task.FromResult(CommandResult.Success("", "from the monitors")),
+            new(static () => default, TimeProvider.System),
+            _ => context, static _ => [], static (_, _) => Task.FromResult(CommandResult.Success("", "from the monitors")),
             static (_, _) => Task.FromResult<DaemonOptions?>(null));
 
         var real = await RunAsync("osd reweight-by-pg");

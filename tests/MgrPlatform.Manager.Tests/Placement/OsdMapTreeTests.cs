@@ -1,5 +1,4 @@
 using System.Text;
-using MgrPlatform.Commands;
 using MgrPlatform.Manager.Placement;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Backend;
@@ -15,7 +14,7 @@ public sealed class OsdMapTreeTests
     {
         var map = DraftedMap.Of(RackMap.Load(), new OsdMapDraft { CompatWeights = new Dictionary<int, double> { [0] = 77 } });
 
-        var tree = Encoding.UTF8.GetString(RealNumbers.Restore(JsonBytes.Write(new OsdTree(map, []).Write)).Span);
+        var tree = Encoding.UTF8.GetString(RealNumbers.Write(new OsdTree(map, []).Write).Span);
 
         Assert.Contains("\"pool_weights\":{\"(compat)\":[77.0]},\"exists\":1,", tree, StringComparison.Ordinal);
     }

@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Manager.Commands;
-using MgrPlatform.Manager.Pg;
 using MgrPlatform.Manager.State;
 using MgrPlatform.Modules.Hosting;
 using MgrPlatform.Modules.Settings;
@@ -150,7 +149,8 @@ public sealed class CommandDispatcherTests : IAsyncDisposable
     private CommandDispatcher CreateDispatcher(TimeSpan timeout)
     {
         var own = new OwnCommandExecutor(
-            static () => new OwnContext(PgMapSnapshot.Empty, UTime.Zero),
+            new(static () => default, TimeProvider.System),
+            static map => new OwnContext(map, UTime.Zero),
             static _ => [],
             static (_, _) => Task.FromResult(CommandResult.Success("")),
             static (_, _) => Task.FromResult<DaemonOptions?>(null));

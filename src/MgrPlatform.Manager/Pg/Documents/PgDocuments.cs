@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using MgrPlatform.Manager.Pg.Digest;
 using MgrPlatform.Wire.Maps.Pg;
@@ -54,24 +55,25 @@ public static class PgDocuments
 
     private static void WriteSummary(Utf8JsonWriter json, PgMapSnapshot map)
     {
-        var byOsd = new SortedDictionary<int, Dictionary<PgState, int>>();
-        foreach (var (_, stat) in map.Pgs)
+        var byOsd = new Dictionary<int, Dictionary<PgState, int>>();
+        foreach (var (_, stat) in map.LastingParts)
         {
             // An OSD that is missing twice in an erasure-coded PG counts once more, as in Ceph.
-            foreach (var osd in stat.Acting)
+            for (var at = 0; at < stat.Acting.Count; at++)
             {
+                var osd = stat.Acting[at];
                 if (!byOsd.TryGetValue(osd, out var counts))
                 {
                     byOsd[osd] = counts = [];
                 }
 
-                counts[stat.State] = counts.GetValueOrDefault(stat.State) + 1;
+                CollectionsMarshal.GetValueRefOrAddDefault(counts, stat.State, out _)++;
             }
         }
 
         json.WriteStartObject();
         json.WriteStartObject("by_osd");
-        foreach (var (osd, counts) in byOsd)
+        foreach (var (osd, counts) in byOsd.OrderBy(static pair => pair.Key))
         {
             WriteCounts(json, Text(osd), counts);
         }

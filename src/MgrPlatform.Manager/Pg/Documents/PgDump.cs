@@ -97,7 +97,7 @@ public static class PgDump
         json.WriteStartArray("pool_statfs");
         foreach (var pool in map.Pools)
         {
-            foreach (var (osd, statfs) in pool.Statfs.OrderBy(static used => used.Key))
+            foreach (var (osd, statfs) in pool.Statfs)
             {
                 json.WriteStartObject();
                 json.WriteNumber("poolid", pool.Id);

@@ -1,3 +1,5 @@
+using System.Buffers;
+using System.Buffers.Binary;
 using System.Collections.ObjectModel;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Primitives;
@@ -52,11 +54,41 @@ public sealed record PgMapImage : IWireType<PgMapImage>
         var scope = writer.BeginStruct(Version, Version);
         writer.WriteUInt64(MapVersion);
         writer.WriteMap(Pgs, Codecs.Of<PgId>(), Codecs.Of<PgStat>());
+        EncodeAfterPgs(writer);
+        writer.EndStruct(scope);
+    }
+
+    /// <summary>
+    /// Encodes the image with other PGs, one at a time, so that they are never all in memory. <see cref="SetLength"/> completes the output.
+    /// </summary>
+    public void EncodeWith(IEnumerable<KeyValuePair<PgId, PgStat>> pgs, int count, IBufferWriter<byte> output)
+    {
+        var writer = new WireWriter();
+        writer.BeginStruct(Version, Version);
+        writer.WriteUInt64(MapVersion);
+        writer.WriteUInt32((uint)count);
+        foreach (var (id, stat) in pgs)
+        {
+            writer.Write(id);
+            writer.Write(stat);
+            output.Write(writer.Written);
+            writer.Clear();
+        }
+
+        EncodeAfterPgs(writer);
+        output.Write(writer.Written);
+    }
+
+    /// <summary>Fills in the length field of what <see cref="EncodeWith"/> wrote.</summary>
+    public static void SetLength(Span<byte> encoded) =>
+        BinaryPrimitives.WriteInt32LittleEndian(encoded[(MinimumSize - sizeof(int))..], encoded.Length - MinimumSize);
+
+    private void EncodeAfterPgs(WireWriter writer)
+    {
         writer.WriteMap(Osds, Codecs.Int32, Codecs.Of<OsdStat>());
         writer.WriteUInt32(LastOsdMapEpoch);
         writer.WriteUInt32(LastScan);
         writer.Write(Stamp);
         writer.WriteMap(PoolStatfs, PoolAndOsd, Codecs.Of<StoreStatfs>());
-        writer.EndStruct(scope);
     }
 }
