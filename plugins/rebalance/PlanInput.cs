@@ -1,3 +1,4 @@
+using MgrPlatform.Plugins.Rebalance.Jobs;
 using MgrPlatform.Plugins.Rebalance.Planning;
 using MgrPlatform.PluginSdk;
 using MgrPlatform.PluginSdk.Placement;
@@ -16,6 +17,7 @@ internal static class PlanInput
         {
             FullRatio = Ratio("full_ratio") ?? defaults.FullRatio,
             BackfillFullRatio = Ratio("backfillfull_ratio") ?? defaults.BackfillFullRatio,
+            Excluded = await DrainedOsds.ReadAsync(host, cancellationToken),
         };
 
         // A map that osdmaptool created has ratios of 0.

@@ -1,0 +1,62 @@
+using System.Text.Json.Nodes;
+using MgrPlatform.Plugins.Rebalance.Planning;
+using MgrPlatform.Plugins.Rebalance.Steps;
+using MgrPlatform.PluginSdk;
+using MgrPlatform.PluginSdk.Placement;
+
+namespace MgrPlatform.Plugins.Rebalance.Jobs;
+
+/// <summary>Sets upmaps. The manager checks each against the CRUSH rule and computes the PG's whole list of pairs.</summary>
+internal static class Upmaps
+{
+    // The monitors commit commands that arrive together in one epoch.
+    private const int BatchSize = 128;
+
+    public static ValueTask<WhatIfResult> CheckAsync(PlacementModel model, IEnumerable<Remap> remaps, CancellationToken cancellationToken)
+    {
+        var mapped = remaps.ToDictionary(static remap => remap.Pg, static IReadOnlyList<int> (remap) => remap.To);
+        return model.WhatIfAsync(new PlacementChange { Mapped = mapped }, cancellationToken);
+    }
+
+    /// <returns>The PGs that do not have their new OSDs afterwards, with the reason.</returns>
+    public static async Task<Dictionary<string, string>> ApplyAsync(
+        ModuleHost host, PlacementModel model, IReadOnlyList<Remap> remaps, CancellationToken cancellationToken)
+    {
+        if (remaps.Count == 0)
+        {
+            return [];
+        }
+
+        var change = await CheckAsync(model, remaps, cancellationToken);
+        var failures = change.Refused.ToDictionary();
+        foreach (var batch in change.Commands.Chunk(BatchSize))
+        {
+            foreach (var (pg, reply) in await Task.WhenAll(batch.Select(SendAsync)))
+            {
+                if (!reply.IsSuccess)
+                {
+                    failures[pg] = reply.Status;
+                }
+            }
+        }
+
+        // The monitors acknowledge an upmap even if they drop it in the same epoch.
+        var wanted = remaps.ToDictionary(static remap => remap.Pg, static remap => remap.To);
+        var after = await host.GetPlacementModelAsync(cancellationToken);
+        foreach (var pg in after.Pgs.Where(pg => wanted.TryGetValue(pg.Id, out var osds) && !pg.IsMappedTo(osds)))
+        {
+            failures.TryAdd(pg.Id, "the OSD map does not show the change; to leave observe mode, run 'module mode rebalance act'");
+        }
+
+        return failures;
+
+        async Task<(string Pg, CommandReply Reply)> SendAsync(JsonObject command) =>
+            ($"{command["pgid"]}", await host.SendCommandAsync(CephTarget.Mon, command, cancellationToken));
+    }
+
+    public static string Describe(Dictionary<string, string> failures)
+    {
+        var (pg, reason) = failures.First();
+        return $"{Wording.Count(failures.Count, "PG")} could not be remapped, such as {pg}: {reason}";
+    }
+}

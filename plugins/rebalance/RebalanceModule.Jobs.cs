@@ -1,0 +1,144 @@
+using System.Text.Json.Nodes;
+using MgrPlatform.Plugins.Rebalance.Jobs;
+using MgrPlatform.Plugins.Rebalance.Planning;
+using MgrPlatform.Plugins.Rebalance.Steps;
+using MgrPlatform.PluginSdk;
+
+namespace MgrPlatform.Plugins.Rebalance;
+
+// The options, commands and jobs that move data.
+public sealed partial class RebalanceModule : IDisposable
+{
+    private const string BalanceJob = "balance";
+    private const string DrainJob = "drain";
+
+    // Steps and commands take turns, so that none of them acts on a map that another is changing.
+    private readonly SemaphoreSlim _turn = new(1);
+    private readonly JobRunner _balance = new(BalanceJob);
+    private readonly JobRunner _drain = new(DrainJob);
+    private readonly PreviewCache _previews = new();
+
+    [ModuleOption(Description = "PGs that may move to or from one OSD at a time", Min = 1)]
+    public int MaxBackfills { get; private set; } = 2;
+
+    [ModuleOption(Description = "Share of the cluster's data that may be moving", Min = 0, Max = 1)]
+    public double MaxMisplaced { get; private set; } = 0.05;
+
+    [ModuleOption(Description = "When moves may start, such as '22:00-06:00' (UTC) or '22:00-06:00 Europe/Berlin'; empty for any time")]
+    public string Window { get; private set; } = "";
+
+    [ModuleOption(Description = "Time between the steps of a job", Min = 1, Max = 3600)]
+    public TimeSpan Interval { get; private set; } = TimeSpan.FromSeconds(15);
+
+    private DrainCommands Drains => new(Host, _drain);
+
+    public void Dispose() => _turn.Dispose();
+
+    [ModuleCommand("rebalance start", Description = "Balance the OSDs gradually; with --continuous, keep them balanced")]
+    public Task<string> StartAsync(
+        [Argument(Name = "class")] string? deviceClass = null,
+        string? pool = null,
+        string? maxBytes = null,
+        bool continuous = false,
+        CancellationToken cancellationToken = default)
+    {
+        var state = new JobState { DeviceClass = deviceClass, Pool = pool, MaxBytes = ByteSize.Parse(maxBytes), Continuous = continuous };
+        return InTurnAsync(() => StartBalanceAsync(state, cancellationToken), cancellationToken);
+    }
+
+    [ModuleCommand("rebalance drain", Description = "Move all data off OSDs or CRUSH buckets; with --dry-run, only check that it fits")]
+    public Task<string> DrainAsync(string[] names, bool dryRun = false, CancellationToken cancellationToken = default) =>
+        InTurnAsync(() => Drains.DrainAsync(names, dryRun, cancellationToken), cancellationToken);
+
+    [ModuleCommand("rebalance undrain", Description = "Let balancing fill drained OSDs or CRUSH buckets again")]
+    public Task<string> UndrainAsync(string[] names, CancellationToken cancellationToken) =>
+        InTurnAsync(() => Drains.UndrainAsync(names, cancellationToken), cancellationToken);
+
+    [ModuleCommand("rebalance hold", Description = "Cancel backfill by pinning remapped PGs where their data is")]
+    public Task<CommandReply> HoldAsync(CancellationToken cancellationToken) =>
+        InTurnAsync(() => HoldCommand.RunAsync(Host, cancellationToken), cancellationToken);
+
+    [ModuleCommand("rebalance stop", Description = "Cancel the jobs; PGs that are already moving continue")]
+    public async Task<CommandReply> StopAsync(CancellationToken cancellationToken)
+    {
+        var jobs = (await Host.Jobs.ListAsync(cancellationToken)).Where(static job => !job.IsFinished).ToList();
+        foreach (var job in jobs)
+        {
+            var cancel = new JsonObject { ["prefix"] = "module job cancel", ["module"] = "rebalance", ["job"] = job.Name };
+            if (await Host.SendCommandAsync(CephTarget.Mgr, cancel, cancellationToken) is { IsSuccess: false } failure)
+            {
+                return failure;
+            }
+        }
+
+        var after = await Host.Jobs.ListAsync(cancellationToken);
+        if (after.FirstOrDefault(static job => !job.IsFinished && job.Status != "cancelling") is { } left)
+        {
+            return CommandReply.Failure(ErrorCode.PermissionDenied, $"in observe mode, run 'module job cancel rebalance {left.Name}'");
+        }
+
+        return CommandReply.Success(
+            jobs.Count == 0 ? "No job is running.\n" : "Stopped. PGs that are moving continue, unless you run 'rebalance hold'.\n");
+    }
+
+    [ModuleCommand("rebalance status", Permission = "r", Description = "Show the progress of the jobs, and why they wait")]
+    public async Task<object> StatusAsync(CommandContext context, CancellationToken cancellationToken)
+    {
+        var report = await StatusReport.ReadAsync(Host, await DrainedOsds.ReadAsync(Host, cancellationToken), cancellationToken);
+        return context.WantsData ? report : report.ToText();
+    }
+
+    [ModuleCommand("rebalance usage", Permission = "r", Description = "Show each OSD's usage now and after the job or the plan")]
+    public async Task<ResultTable> UsageAsync(bool summary = false, CancellationToken cancellationToken = default)
+    {
+        var preview = await InTurnAsync(() => _previews.GetAsync(Host, [_drain, _balance], cancellationToken), cancellationToken);
+        return summary ? preview.ToSummary() : preview.ToTable();
+    }
+
+    [Job(Name = BalanceJob, Description = "Balance the OSDs by bytes")]
+    public async Task<JobStep> StepBalanceAsync(Job job, CancellationToken cancellationToken) =>
+        await _drain.FindUnfinishedAsync(Host, cancellationToken) is { Status: "running" }
+            ? JobStep.Next(message: "waiting for the drain to finish", after: Interval)
+            : await StepAsync(_balance, job, cancellationToken);
+
+    [Job(Name = DrainJob, Description = "Move all data off some OSDs", Cleanup = nameof(CancelDrainAsync))]
+    public Task<JobStep> StepDrainAsync(Job job, CancellationToken cancellationToken) => StepAsync(_drain, job, cancellationToken);
+
+    public async Task CancelDrainAsync(Job job, CancellationToken cancellationToken)
+    {
+        var state = JobRunner.StateOf(job);
+        await InTurnAsync(() => Drains.ReleaseAsync(state.Drain!.Except(state.DrainedBefore), cancellationToken), cancellationToken);
+    }
+
+    private async Task<string> StartBalanceAsync(JobState state, CancellationToken cancellationToken)
+    {
+        if (state is { Continuous: true, MaxBytes: not null })
+        {
+            throw new CommandException(ErrorCode.Invalid, "--max-bytes ends a job, so it cannot be combined with --continuous");
+        }
+
+        PlanInput.Validate(await Host.GetPlacementModelAsync(cancellationToken), state.Restrict(new PlanOptions()));
+        await Preconditions.RequireAllAsync(Host, cancellationToken);
+        var title = "Balancing" + (state.Pool is null ? "" : $" pool {state.Pool} on") + $" {state.DeviceClass ?? "all"} OSDs";
+        await _balance.StartAsync(Host, state.Continuous ? $"{title} continuously" : title, state, cancellationToken);
+        return StatusReport.Started;
+    }
+
+    private StepLimits ReadLimits() => new(MaxBackfills, MaxMisplaced, TimeWindow.Parse(Window));
+
+    private Task<JobStep> StepAsync(JobRunner runner, Job job, CancellationToken cancellationToken) =>
+        InTurnAsync(() => runner.StepAsync(Host, job, ReadLimits, Interval, cancellationToken), cancellationToken);
+
+    private async Task<T> InTurnAsync<T>(Func<Task<T>> work, CancellationToken cancellationToken)
+    {
+        await _turn.WaitAsync(cancellationToken);
+        try
+        {
+            return await work();
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+}

@@ -1,0 +1,13 @@
+namespace MgrPlatform.Plugins.Rebalance.Steps;
+
+/// <summary>What one step passes to the next within a process. A job can continue without it.</summary>
+internal sealed record JobMemory
+{
+    public MoveQueue? Queue { get; init; }
+
+    /// <summary>Since when a new plan has waited for the usage to settle.</summary>
+    public DateTimeOffset? UnsettledSince { get; init; }
+
+    /// <inheritdoc cref="BackfillLoad.GetPeaks"/>
+    public IReadOnlyDictionary<int, long> Peaks { get; init; } = new Dictionary<int, long>();
+}

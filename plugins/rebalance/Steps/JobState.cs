@@ -1,0 +1,49 @@
+using MgrPlatform.Plugins.Rebalance.Planning;
+
+namespace MgrPlatform.Plugins.Rebalance.Steps;
+
+/// <summary>What the manager stores for a job. The plan is too large for that, and is made again after a failover.</summary>
+internal sealed record JobState
+{
+    public const int CurrentFormat = 1;
+
+    public int Format { get; init; } = CurrentFormat;
+
+    /// <summary>The OSDs to empty; null for a job that balances.</summary>
+    public IReadOnlySet<int>? Drain { get; init; }
+
+    /// <summary>Those of them that stay excluded if this drain is cancelled.</summary>
+    public IReadOnlyList<int> DrainedBefore { get; init; } = [];
+
+    public string? DeviceClass { get; init; }
+
+    public string? Pool { get; init; }
+
+    /// <summary>What is left of <c>--max-bytes</c>.</summary>
+    public long? MaxBytes { get; init; }
+
+    public bool Continuous { get; init; }
+
+    /// <summary>Whether the last plan has moves that have not started.</summary>
+    public bool HasPendingMoves { get; init; }
+
+    /// <summary>Null before the first plan.</summary>
+    public long? BytesLeft { get; init; }
+
+    /// <summary>Null before the first plan, and for a continuous job.</summary>
+    public double? Progress { get; init; }
+
+    public PlanOptions Restrict(PlanOptions options) => options with { DeviceClass = DeviceClass, Pool = Pool, MaxBytes = MaxBytes };
+
+    /// <summary>Additional work slows the progress down, but never takes any back.</summary>
+    public JobState WithBytesLeft(long left)
+    {
+        var progress = Progress ?? 0;
+        if (BytesLeft is { } before && left < before && left > 0)
+        {
+            progress += (1 - progress) * (before - left) / before;
+        }
+
+        return this with { BytesLeft = left, Progress = Continuous ? null : progress };
+    }
+}
