@@ -36,7 +36,8 @@ internal static class ByteSize
 
         var power = (int)long.Log2(Math.Abs(known)) / 10;
         var number = known / Math.Pow(1024, power);
-        return $"{number.ToString(power == 0 ? "0" : "0.0", CultureInfo.InvariantCulture)} {Units[power]}";
+        var format = Units[power] switch { "B" => "0", "PiB" => "0.00", _ => "0.0" };
+        return $"{number.ToString(format, CultureInfo.InvariantCulture)} {Units[power]}";
     }
 
     private static bool IsSpellingOf(string unit, string suffix) =>

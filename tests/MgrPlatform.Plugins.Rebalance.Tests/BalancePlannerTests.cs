@@ -119,6 +119,15 @@ public sealed class BalancePlannerTests
     }
 
     [Fact]
+    public void An_empty_host_in_a_level_cluster_is_filled()
+    {
+        var cluster = Level(FakeCluster.Uniform(12).AddPool("data", 1024, new FakeRule()).Fill(0.7));
+        cluster.AddHost(0, "hdd", 4, 4);
+
+        cluster.BalanceFully();
+    }
+
+    [Fact]
     public void Excluded_osds_stay_empty_and_do_not_count_as_capacity()
     {
         var cluster = FakeCluster.Uniform(6).AddPool("data", 256, new FakeRule()).Fill(0.7);

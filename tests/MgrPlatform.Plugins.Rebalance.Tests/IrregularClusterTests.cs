@@ -62,6 +62,19 @@ public sealed class IrregularClusterTests
         Assert.Equal(3, FakeCluster.Mixed(4).AddPool(".mgr", 1, new FakeRule(), shardWeight: 0.01).BalanceFully().Space.Count);
 
     [Fact]
+    public void A_large_pool_without_a_class_does_not_take_the_space_of_an_ssd_pool()
+    {
+        _cluster.AddHost(0, "ssd", 2, 2, 2);
+        _cluster.AddHost(0, "ssd", 2, 2, 2);
+        _cluster.AddPool("any", 128, new FakeRule()).AddPool("fast", 32, new FakeRule("ssd", Size: 2));
+        var before = AddData(new FakeRule("hdd")).Fullest("ssd");
+
+        _cluster.Balance().AssertLimit("leave a pool less room to grow");
+
+        Assert.InRange(_cluster.Fullest("ssd"), 0, before);
+    }
+
+    [Fact]
     public void Pgs_that_have_split_but_still_share_their_parents_osds_are_balanced()
     {
         AddData();

@@ -6,6 +6,10 @@ namespace MgrPlatform.Plugins.Rebalance.Planning;
 internal sealed class DrainPlanner(Layout layout, List<OsdGroup> groups, CancellationToken cancellationToken)
 {
     private const int MaxCandidates = 16;
+    private const int MaxCandidatesIfTiny = 256;
+
+    /// <summary>A shard is tiny below this share of an OSD.</summary>
+    private const double Tiny = 0.0001;
 
     public static DrainPlan Plan(PlacementModel model, IReadOnlySet<int> osds, PlanOptions options, CancellationToken cancellationToken)
     {
@@ -87,9 +91,8 @@ internal sealed class DrainPlanner(Layout layout, List<OsdGroup> groups, Cancell
         var targets = layout.EmptiestFirst.Where(osd => layout.HasSpace(osd, shard) && Layout.IsLegal(shard, osd, mapped));
 
         // A tiny shard does not change which OSD is the emptiest, so all of them would go to the same one.
-        const double Tiny = 0.0001;
         return shard.Bytes < Tiny * targets.FirstOrDefault()?.Size
-            ? targets.Take(MaxCandidates * MaxCandidates).MinBy(static osd => (osd.ShardCount + 1) / osd.Size)
+            ? targets.Take(MaxCandidatesIfTiny).MinBy(static osd => (osd.ShardCount + 1) / osd.Size)
             : targets.Take(MaxCandidates).MinBy(osd => osd.UtilizationWith(shard.Bytes));
     }
 

@@ -46,26 +46,28 @@ internal static class GainLimits
         var fullest = group.Fullest();
         var rest = (fullest.Utilization / ideal.Utilization) - 1;
         yield return rest > Leveler.Tolerance + layout.Options.MinGain
-            ? $"{fullest.Name} stays {Wording.Percent(fullest.Utilization)} full, because {WhyStuck(layout, group, fullest)}."
+            ? $"{fullest.Name} stays {Wording.Percent(fullest.Utilization)} full, because {WhyStuck(layout, group, ideal)}."
             : $"The last {Wording.Percent(rest)} is not worth the data that it would move.";
     }
 
-    private static string WhyStuck(Layout layout, OsdGroup group, OsdLoad fullest)
+    private static string WhyStuck(Layout layout, OsdGroup group, IdealLevel ideal)
     {
+        var fullest = group.Fullest();
         var movable = fullest.Shards.FindAll(static shard => shard.Bytes > 0);
         if (movable.Sum(static shard => shard.Bytes) <= fullest.Used / 2)
         {
             return "this plan may not move most of its data";
         }
 
-        var typical = movable[movable.Count / 2];
+        // Weighted by size, because an OSD may have many tiny shards that do not matter.
+        var typicalBytes = movable.Sum(static shard => Math.Pow(shard.Bytes, 2)) / movable.Sum(static shard => shard.Bytes);
+        var typical = movable.MinBy(shard => Math.Abs(shard.Bytes - typicalBytes))!;
         if (group.Osds.Count(osd => osd != fullest && !layout.HasSpace(osd, typical)) >= group.Osds.Count / 2)
         {
-            return "other OSDs would reach backfillfull";
+            return "other OSDs would reach backfillfull while the data moves";
         }
 
-        var lower = group.Osds.Where(osd => osd.UtilizationWith(typical.Bytes) < fullest.Utilization);
-        if (lower.Any(osd => layout.CanMove(typical, osd)))
+        if (group.Osds.Except(ideal.Unfillable).Any(osd => osd.CanReceive && osd.UtilizationWith(typical.Bytes) < ideal.Utilization))
         {
             return "further moves would gain too little or leave a pool less room to grow";
         }

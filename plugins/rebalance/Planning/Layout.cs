@@ -54,10 +54,6 @@ internal sealed class Layout
     public bool IsSelected(OsdLoad osd) =>
         !Options.Excluded.Contains(osd.Id) && (Options.DeviceClass is null || Options.DeviceClass == osd.Info.DeviceClass);
 
-    public ReadOnlySpan<int> Mapped(PlacementPg pg) => _mapped.TryGetValue(pg, out var osds) ? osds : pg.Mapped.AsSpan();
-
-    public bool CanMove(Shard shard, OsdLoad target) => HasSpace(target, shard) && IsLegal(shard, target, Mapped(shard.Pg));
-
     /// <param name="leaving">A shard that the same step takes from the target. It makes space only if it has not arrived yet.</param>
     public bool HasSpace(OsdLoad target, Shard shard, Shard? leaving = null)
     {
@@ -65,6 +61,9 @@ internal sealed class Layout
         return target.Id == shard.Origin || (target.CanReceive && used < Options.BackfillFullRatio * target.Size);
     }
 
+    public bool IsLegal(Shard shard, OsdLoad target) => IsLegal(shard, target, _mapped.GetValueOrDefault(shard.Pg));
+
+    /// <param name="mapped">The PG's OSDs; empty for those before the plan.</param>
     public static bool IsLegal(Shard shard, OsdLoad target, ReadOnlySpan<int> mapped)
     {
         var pg = shard.Pg;

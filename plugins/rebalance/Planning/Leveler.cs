@@ -6,10 +6,12 @@ internal sealed class Leveler(Layout layout, OsdGroup group, PoolGuard? guard, C
     /// <summary>How far above the ideal level the search stops. Getting closer takes many moves and gains almost nothing.</summary>
     public const double Tolerance = 0.003;
 
-    /// <summary>A gain of 1% is worth moving at most 5% of the data.</summary>
-    private const double MinGainPerShareMoved = 0.2;
+    // The yield is the relative gain for each share of the data that moves; filling new OSDs yields about 1. Starting needs a higher
+    // yield than continuing, so that what one plan leaves over does not start the next.
+    private const double MinYieldToStart = 0.6;
+    private const double MinYieldToContinue = 0.2;
 
-    /// <summary>Bounds the run time. Searches take fewer than one step for each shard.</summary>
+    /// <summary>Bounds the run time.</summary>
     private const int MaxStepsPerShard = 4;
 
     private readonly double _goal = IdealLevel.Of(layout, group).Utilization * (1 + Tolerance);
@@ -24,14 +26,16 @@ internal sealed class Leveler(Layout layout, OsdGroup group, PoolGuard? guard, C
             return;
         }
 
-        var pricePerByte = MinGainPerShareMoved / group.Osds.Sum(static osd => osd.Used);
-        var (bestCheckpoint, bestProfit) = (layout.Checkpoint, 0.0);
+        double used = group.Osds.Sum(static osd => osd.Used);
+        var (bestCheckpoint, bestProfit, isWorthStarting) = (layout.Checkpoint, 0.0, false);
         foreach (var step in Steps(long.MaxValue))
         {
             step.Apply(layout);
             var gain = (startPeak / group.Fullest().Utilization) - 1;
-            var price = (layout.MovedBytes - startBytes) * pricePerByte;
-            if (gain >= minGain && gain - price > bestProfit)
+            var shareMoved = (layout.MovedBytes - startBytes) / used;
+            isWorthStarting |= gain >= Math.Max(minGain, MinYieldToStart * shareMoved);
+            var price = shareMoved * (isWorthStarting ? MinYieldToContinue : MinYieldToStart);
+            if (isWorthStarting && gain - price > bestProfit)
             {
                 (bestCheckpoint, bestProfit) = (layout.Checkpoint, gain - price);
             }

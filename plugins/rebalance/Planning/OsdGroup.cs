@@ -25,7 +25,7 @@ internal sealed class OsdGroup
             .Distinct()
             .MinBy(limit => osds.DistinctBy(osd => limit.BucketOf[osd.Id]).Count());
         _domainOf = [.. Enumerable.Repeat(NoDomain, layout.Osds.Max(static osd => osd.Id) + 1)];
-        foreach (var domain in osds.GroupBy(osd => widest?.BucketOf[osd.Id] ?? 0))
+        foreach (var domain in osds.GroupBy(osd => (widest?.BucketOf[osd.Id], osd.Info.DeviceClass)))
         {
             foreach (var osd in domain)
             {
@@ -56,6 +56,9 @@ internal sealed class OsdGroup
     ];
 
     public bool Contains(int id) => id < _domainOf.Length && _domainOf[id] != NoDomain;
+
+    /// <summary>A number for the OSD's device class and its bucket at the outermost level that a rule uses.</summary>
+    public int DomainOf(OsdLoad osd) => _domainOf[osd.Id];
 
     public OsdLoad Fullest() => _layout.EmptiestFirst.FindLast(osd => Contains(osd.Id))!;
 

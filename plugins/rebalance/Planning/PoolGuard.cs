@@ -1,8 +1,8 @@
 namespace MgrPlatform.Plugins.Rebalance.Planning;
 
 /// <summary>
-/// Keeps a plan from leaving any pool less room to grow by itself. Equal usage alone does not ensure that: an OSD that is filled with
-/// shards of one pool becomes that pool's bottleneck.
+/// Keeps a plan from leaving any pool less room to grow. Equal usage alone does not ensure that: an OSD that is filled with shards of
+/// one pool becomes that pool's bottleneck, and a pool without a device class could take the SSDs' space.
 /// </summary>
 internal sealed class PoolGuard
 {
@@ -11,6 +11,7 @@ internal sealed class PoolGuard
 
     private readonly double _fullRatio;
     private readonly List<(int Part, double Growth)> _protected = [];
+    private readonly Dictionary<OsdLoad, double> _maxUtilization = [];
 
     public PoolGuard(Layout layout)
     {
@@ -23,7 +24,8 @@ internal sealed class PoolGuard
 
     public bool Allows(OsdLoad osd, Shard arriving, Shard? leaving = null)
     {
-        var free = Free(osd) - arriving.Bytes + (leaving?.Bytes ?? 0);
+        var added = arriving.Bytes - (leaving?.Bytes ?? 0);
+        var free = Free(osd) - added;
         foreach (var (part, growth) in _protected)
         {
             var bytes = osd.PartBytes[part] + BytesOf(arriving, part) - BytesOf(leaving, part);
@@ -33,8 +35,10 @@ internal sealed class PoolGuard
             }
         }
 
-        return true;
+        return osd.UtilizationWith(added) <= MaxUtilization(osd);
     }
+
+    private double MaxUtilization(OsdLoad osd) => _maxUtilization.GetValueOrDefault(osd, double.MaxValue);
 
     private static long BytesOf(Shard? shard, int part) => shard?.Part == part ? shard.Bytes : 0;
 
@@ -46,6 +50,8 @@ internal sealed class PoolGuard
         if (osds.Sum(osd => osd.PartBytes[part]) > MinShare * osds.Sum(static osd => osd.Used))
         {
             _protected.Add((part, osds.Where(osd => osd.PartBytes[part] > 0).Min(osd => Free(osd) / osd.PartBytes[part])));
+            var fullest = osds[^1].Utilization;
+            osds.ForEach(osd => _maxUtilization[osd] = Math.Min(MaxUtilization(osd), fullest));
         }
     }
 }

@@ -19,6 +19,7 @@ internal sealed class StepSearch(Layout layout, OsdGroup group, PoolGuard? guard
     // Each step counts as some extra bytes. Otherwise many tiny moves would beat one large move, and each needs an upmap.
     private readonly double _overhead = 1 + (0.25 * source.Used / Math.Max(1, source.ShardCount));
 
+    private readonly HashSet<int> _closedDomains = [];
     private Step? _best;
     private double _bestScore;
 
@@ -35,7 +36,7 @@ internal sealed class StepSearch(Layout layout, OsdGroup group, PoolGuard? guard
             }
         }
 
-        foreach (var partner in group.Emptiest(QuickPartners))
+        foreach (var partner in group.Emptiest(QuickPartners).Where(IsWithinReach))
         {
             TryMoves(partner);
             if (WastesNothing)
@@ -44,12 +45,24 @@ internal sealed class StepSearch(Layout layout, OsdGroup group, PoolGuard? guard
             }
         }
 
-        foreach (var partner in Eligible(group.Emptiest(QuickPartners).Concat(PlannedPartners())))
+        foreach (var partner in Eligible(group.Emptiest(QuickPartners).Where(IsWithinReach).Concat(PlannedPartners())))
         {
             TryRevisions(partner);
         }
 
         return _best ?? Widen(TryMovesAndRevisions) ?? Widen(TryAllPairs);
+    }
+
+    // With three racks and three replicas, no shard can leave its rack. Trying one OSD of each other rack is enough to see that.
+    private bool IsWithinReach(OsdLoad partner)
+    {
+        var domain = group.DomainOf(partner);
+        if (!_closedDomains.Contains(domain) && !source.Shards.Exists(shard => layout.IsLegal(shard, partner)))
+        {
+            _closedDomains.Add(domain);
+        }
+
+        return !_closedDomains.Contains(domain);
     }
 
     private IEnumerable<OsdLoad> PlannedPartners() =>
@@ -105,8 +118,7 @@ internal sealed class StepSearch(Layout layout, OsdGroup group, PoolGuard? guard
         }
     }
 
-    private List<Shard> Legal(List<Shard> shards, OsdLoad target) =>
-        shards.FindAll(shard => Layout.IsLegal(shard, target, layout.Mapped(shard.Pg)));
+    private List<Shard> Legal(List<Shard> shards, OsdLoad target) => shards.FindAll(shard => layout.IsLegal(shard, target));
 
     /// <summary>Pairs each shard with the partner's shards that are closest to the ideal size. Both lists are sorted by size.</summary>
     private void TryPairs(List<Shard> shards, OsdLoad partner, List<Shard> passable, OsdLoad passedTo)
@@ -170,7 +182,5 @@ internal sealed class StepSearch(Layout layout, OsdGroup group, PoolGuard? guard
     }
 
     private bool CanTake(OsdLoad osd, Shard shard, Shard? leaving) =>
-        layout.HasSpace(osd, shard, leaving)
-        && Layout.IsLegal(shard, osd, layout.Mapped(shard.Pg))
-        && (guard is null || guard.Allows(osd, shard, leaving));
+        layout.HasSpace(osd, shard, leaving) && layout.IsLegal(shard, osd) && (guard is null || guard.Allows(osd, shard, leaving));
 }
