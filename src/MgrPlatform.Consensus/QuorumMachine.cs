@@ -391,6 +391,9 @@ public sealed class QuorumMachine
             case QuorumTimer.Sync:
                 _context.FailRound(timer, "the sync provider did not respond in time");
                 break;
+            case QuorumTimer.SyncRetry:
+                _context.Want(Transition.Bootstrap, "retrying the sync");
+                break;
             case QuorumTimer.ProviderSweep:
                 _provider.Sweep();
                 break;

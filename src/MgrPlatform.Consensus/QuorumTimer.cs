@@ -24,4 +24,7 @@ public enum QuorumTimer
 
     /// <summary>A member waits until the long lease that it promised to an earlier quorum has expired.</summary>
     LeaseHold,
+
+    /// <summary>The pause after a provider has refused a sync.</summary>
+    SyncRetry,
 }

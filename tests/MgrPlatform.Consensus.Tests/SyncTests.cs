@@ -43,6 +43,29 @@ public sealed class SyncTests
     }
 
     [Fact]
+    public void A_refused_sync_is_retried_with_a_backoff_until_it_succeeds()
+    {
+        var rig = Away(5);
+        var wiped = rig["c"];
+        rig.Alter = static (_, message) =>
+            message is SyncMessage { Operation: SyncOperation.Cookie } ? new SyncMessage { Operation = SyncOperation.NoCookie } : message;
+        wiped.Wipe();
+        wiped.Forget();
+        wiped.Start();
+        rig.Settle();
+        rig.Advance(TimeSpan.FromSeconds(1));
+        Assert.Equal(7, wiped.Sent<SyncMessage>().Count()); // After 0, 10, 30, 70, 150, 310 and 630 ms.
+
+        wiped.Forget();
+        rig.Advance(TimeSpan.FromSeconds(10));
+        Assert.Equal(10, wiped.Sent<SyncMessage>().Count());
+
+        rig.Alter = static (_, message) => message;
+        rig.Advance(TimeSpan.FromSeconds(3));
+        AssertWhole(rig);
+    }
+
+    [Fact]
     public void What_is_committed_while_it_copies_is_not_missed()
     {
         var rig = Away(200);

@@ -152,7 +152,7 @@ internal sealed class ProbeRoutes(
             // We forget what we accepted: only a quorum that has recovered without us is sure to have it.
             if (reply.Quorum.Count > 0 && reply.PaxosLast >= log.Last)
             {
-                machine.BecomeSynchronizing(from, isFull: true, known: 0);
+                StartSync(from, isFull: true, known: 0);
             }
 
             return true;
@@ -165,13 +165,13 @@ internal sealed class ProbeRoutes(
 
         if (log.Last + 1 < reply.PaxosFirst && reply.PaxosFirst > 1)
         {
-            machine.BecomeSynchronizing(from, isFull: true, EverHad);
+            StartSync(from, isFull: true, EverHad);
             return true;
         }
 
         if (log.Last + context.Options.PaxosMaxJoinDrift < reply.PaxosLast)
         {
-            machine.BecomeSynchronizing(from, isFull: false, log.Last);
+            StartSync(from, isFull: false, log.Last);
             return true;
         }
 
@@ -189,10 +189,22 @@ internal sealed class ProbeRoutes(
         var mayProvide = reply.PaxosLast > 0 && (membership.HasJoined ? reply.PaxosLast >= requester.Floor : reply.Quorum.Count > 0);
         if (mayProvide)
         {
-            machine.BecomeSynchronizing(from, isFull: true, EverHad);
+            StartSync(from, isFull: true, EverHad);
         }
 
         return true;
+    }
+
+    private void StartSync(string provider, bool isFull, ulong known)
+    {
+        if (context.Now < requester.RetryAt)
+        {
+            context.SetTimer(QuorumTimer.SyncRetry, requester.RetryAt - context.Now);
+        }
+        else
+        {
+            machine.BecomeSynchronizing(provider, isFull, known);
+        }
     }
 
     private void SeekQuorum(string from, int rank, ProbeMessage reply)

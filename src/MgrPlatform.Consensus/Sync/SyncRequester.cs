@@ -11,6 +11,10 @@ namespace MgrPlatform.Consensus.Sync;
 /// </summary>
 internal sealed class SyncRequester(MachineContext context, PaxosLog log)
 {
+    // Most refusals end with the provider's next lease, so the first pauses are short.
+    private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(10);
+
+    private TimeSpan _backoff = FirstBackoff;
     private string _provider = "";
     private bool _isFull;
     private ulong _cookie;
@@ -28,6 +32,9 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
     public ulong Floor => context.Store.GetNumber(StoreKeys.MonSync, StoreKeys.LastCommittedFloor);
 
     public bool IsForced => context.Now < _forcedUntil;
+
+    /// <summary>After a refusal, no sync starts before this time.</summary>
+    public TimeSpan RetryAt { get; private set; }
 
     public bool IsProvider(string address) => IsActive && _provider == address;
 
@@ -71,7 +78,7 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
                 OnChunk(message);
                 break;
             case SyncOperation.NoCookie:
-                context.Want(Transition.Bootstrap, "the sync provider refused the request");
+                BackOff("the sync provider refused the request");
                 break;
             case SyncOperation.Cookie or SyncOperation.Chunk or SyncOperation.LastChunk:
                 context.Drop(DropReason.WrongRole);
@@ -90,10 +97,11 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
         context.Pass(Failpoint.SyncRequester3CookieGot);
         if (message.Cookie == 0 || message.LastCommitted < Floor)
         {
-            context.Want(Transition.Bootstrap, "the sync provider is older than this monitor's previous store");
+            BackOff("the sync provider is older than this monitor's previous store");
             return;
         }
 
+        _backoff = FirstBackoff;
         _cookie = message.Cookie;
         _start = message.LastCommitted;
         if (_isFull)
@@ -104,6 +112,13 @@ internal sealed class SyncRequester(MachineContext context, PaxosLog log)
         }
 
         AskForChunk(new SyncMessage { Operation = SyncOperation.Chunk });
+    }
+
+    private void BackOff(string reason)
+    {
+        RetryAt = context.Now + _backoff;
+        _backoff = 2 * _backoff < context.Options.ProbeTimeout ? 2 * _backoff : context.Options.ProbeTimeout;
+        context.Want(Transition.Bootstrap, reason);
     }
 
     private void Flag()
