@@ -10,9 +10,10 @@ namespace MgrPlatform.Benchmarks.Scale;
 /// </remarks>
 internal sealed class CommandSteps(ScaleCluster cluster, ScaleManager manager, ManagerSteps reports, StepMeter meter)
 {
-    private const double ShortSeconds = 0.001;
+    private const double ShortSeconds = 0.002;
+    private const double QuietSeconds = 0.001;
     private const int Batches = 3;
-    private const int CallsPerBatch = 10;
+    private const int CallsPerBatch = 6;
     private const int MaxQuietPolls = 50;
     private static readonly TimeSpan QuietPoll = TimeSpan.FromMilliseconds(2);
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
@@ -45,7 +46,7 @@ internal sealed class CommandSteps(ScaleCluster cluster, ScaleManager manager, M
             var before = seconds;
             await Task.Delay(QuietPoll);
             seconds = clock();
-            if (seconds - before < ShortSeconds)
+            if (seconds - before < QuietSeconds)
             {
                 break;
             }
@@ -92,8 +93,8 @@ internal sealed class CommandSteps(ScaleCluster cluster, ScaleManager manager, M
 
         Check(command, reply);
         var first = await ReadWhenQuietAsync(clock) - before;
-        var seconds = first < ShortSeconds ? await RepeatAsync(command, clock) : first;
-        meter.Add(new StepResult(command.Name) { CpuSeconds = seconds, FirstCallSeconds = first, ReplyBytes = reply.Output.Length });
+        double? repeated = first < ShortSeconds ? await RepeatAsync(command, clock) : null;
+        meter.Add(new StepResult(command.Name) { CpuSeconds = first, RepeatedSeconds = repeated, ReplyBytes = reply.Output.Length });
     }
 
     /// <summary>The median drops a batch that coincided with a daemon's periodic work.</summary>

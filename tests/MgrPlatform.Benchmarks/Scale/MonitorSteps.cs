@@ -10,6 +10,7 @@ internal sealed class MonitorSteps(ScaleCluster cluster, StepMeter meter)
     private const int FullMapRequests = 200;
     private const int HandshakesAtOnce = 40;
     private const int BootsAtOnce = 200;
+    private const int UnmeasuredBootsAtOnce = 1000;
     private const int ReportersPerFailure = 100;
     private const ulong CreatingFlag = 1 << 15;
 
@@ -32,6 +33,15 @@ internal sealed class MonitorSteps(ScaleCluster cluster, StepMeter meter)
         }
 
         await meter.MeasureAsync("split all pools", _monitors, SplitPoolsAsync);
+    }
+
+    /// <summary>Reaches the same state as <see cref="BootAndCreatePoolsAsync"/> sooner, and measures nothing.</summary>
+    public async Task PrepareAsync()
+    {
+        await ConnectAsync();
+        await BootAsync(cluster.Osds, UnmeasuredBootsAtOnce);
+        await Task.WhenAll(Enumerable.Range(0, cluster.Size.Pools).Select(CreatePoolAsync));
+        await SplitPoolsAsync();
     }
 
     public async Task FetchFullMapsAsync()
@@ -69,9 +79,9 @@ internal sealed class MonitorSteps(ScaleCluster cluster, StepMeter meter)
 
     private Task ConfirmLocationsAsync() => ScaleCluster.ForEachAsync(cluster.Osds, BootsAtOnce, static osd => osd.ConfirmLocationAsync());
 
-    private async Task BootAsync(IReadOnlyList<SimulatedOsd> osds)
+    private async Task BootAsync(IReadOnlyList<SimulatedOsd> osds, int atOnce = BootsAtOnce)
     {
-        await ScaleCluster.ForEachAsync(osds, BootsAtOnce, osd => osd.BootAsync(() => cluster.Map.Epoch));
+        await ScaleCluster.ForEachAsync(osds, atOnce, osd => osd.BootAsync(() => cluster.Map.Epoch));
         await cluster.UntilMapAsync(map => osds.All(osd => map.IsUp(osd.Id)));
     }
 

@@ -86,7 +86,7 @@ internal sealed class ScaleComparison(string name, ClusterSize size, Func<ScaleC
     private static async Task RunManagerStepsAsync(ScaleCluster cluster, StepMeter meter)
     {
         var monitors = new MonitorSteps(cluster, meter);
-        await monitors.BootAndCreatePoolsAsync();
+        await monitors.PrepareAsync();
         await RunPartAsync(ScalePart.Maps, () => StepMeter.RepeatAsync(monitors.FetchFullMapsAsync));
         await RunPartAsync(ScalePart.Restarts, () => StartAndKillManagersAsync(cluster, meter));
         await using (var daemon = await ScaleManager.StartAsync(cluster))
@@ -137,14 +137,18 @@ internal sealed class ScaleComparison(string name, ClusterSize size, Func<ScaleC
         }
         else if ((mgrp ?? ceph) is { IsUnsupported: false } alone)
         {
-            report.Add(new Measurement(Name, step, alone.Runs, alone.CpuSeconds * 1000, null, "CPU ms", null, note, null));
+            var seconds = alone.RepeatedSeconds ?? alone.CpuSeconds;
+            report.Add(new Measurement(Name, step, alone.Runs, seconds * 1000, null, "CPU ms", null, note, null));
         }
     }
 
     private void ReportRatios(Report report, StepResult mgrp, StepResult ceph, string note)
     {
         var runs = Math.Min(mgrp.Runs, ceph.Runs);
-        report.Add(new Measurement(Name, mgrp.Name, runs, mgrp.CpuSeconds / ceph.CpuSeconds, null, "x Ceph", GoalOf(mgrp), note, null));
+
+        // A first call finds cold CPU caches, so it is never compared with a repeated one.
+        var ratio = (mgrp.RepeatedSeconds / ceph.RepeatedSeconds) ?? (mgrp.CpuSeconds / ceph.CpuSeconds);
+        report.Add(new Measurement(Name, mgrp.Name, runs, ratio, null, "x Ceph", GoalOf(mgrp), note, null));
         if (mgrp.Name == ManagerSteps.Reporting)
         {
             report.AddFigure(Name, "memory with modules, during reports", mgrp.MemoryMib / ceph.MemoryMib, "x Ceph", goal: 0.5);

@@ -32,7 +32,7 @@ internal sealed class ScaleMemory : IBenchmark
 
     private async Task StepsAsync(ScaleCluster cluster, StepMeter meter, Report report)
     {
-        await new MonitorSteps(cluster, meter).BootAndCreatePoolsAsync();
+        await new MonitorSteps(cluster, meter).PrepareAsync();
         await using var daemon = await ScaleManager.StartAsync(cluster);
         var manager = new ManagerSteps(cluster, daemon, meter);
         await manager.StartAndConnectAsync();

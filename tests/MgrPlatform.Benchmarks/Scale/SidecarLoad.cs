@@ -37,7 +37,7 @@ internal sealed class SidecarLoad : IBenchmark
 
     private static async Task MeasureAsync(ScaleCluster cluster, StepMeter meter, int periods)
     {
-        await new MonitorSteps(cluster, meter).BootAndCreatePoolsAsync();
+        await new MonitorSteps(cluster, meter).PrepareAsync();
         await using var manager = await ScaleManager.StartAsync(cluster);
         var steps = new ManagerSteps(cluster, manager, meter);
         await steps.StartAndConnectAsync();

@@ -33,7 +33,8 @@ internal sealed record StepResult(string Name)
     /// <summary>Null unless the step is a read command.</summary>
     public int? ReplyBytes { get; init; }
 
-    public double FirstCallSeconds { get; init; }
+    /// <summary>The cost of each further call of a short command; <see cref="CpuSeconds"/> is that of the first.</summary>
+    public double? RepeatedSeconds { get; init; }
 
     private string Mean => Runs > 1 ? FormattableString.Invariant($", mean total {MeanCpuSeconds:0.000}") : "";
 
@@ -45,14 +46,16 @@ internal sealed record StepResult(string Name)
     {
         { Error: not null } => $"FAILED: {Error}",
         { IsUnsupported: true } => "no such command",
-        { ReplyBytes: not null } =>
-            FormattableString.Invariant($"{CpuSeconds * 1000:0.000} ms (first call {FirstCallSeconds * 1000:0.00}), {ReplyBytes} bytes"),
+        { RepeatedSeconds: { } repeated } =>
+            FormattableString.Invariant($"{repeated * 1000:0.000} ms (first call {CpuSeconds * 1000:0.00}), {ReplyBytes} bytes"),
+        { ReplyBytes: not null } => FormattableString.Invariant($"{CpuSeconds * 1000:0.000} ms, {ReplyBytes} bytes"),
         _ => FormattableString.Invariant(
             $"{CpuSeconds:0.000} s (own {OwnCpuSeconds:0.000}{Mean}), {MemoryMib:0} MiB (own {OwnMemoryMib:0}), {Epochs} epochs"),
     };
 
     private static StepResult Median(List<StepResult> runs)
     {
+        var isShort = 2 * runs.Count(static run => run.RepeatedSeconds is not null) > runs.Count;
         return runs.Find(static run => run.Error is not null) ?? runs[^1] with
         {
             Runs = runs.Count,
@@ -61,7 +64,7 @@ internal sealed record StepResult(string Name)
             OwnCpuSeconds = Of(static run => run.OwnCpuSeconds),
             MemoryMib = Of(static run => run.MemoryMib),
             OwnMemoryMib = Of(static run => run.OwnMemoryMib),
-            FirstCallSeconds = Of(static run => run.FirstCallSeconds),
+            RepeatedSeconds = isShort ? Of(static run => run.RepeatedSeconds ?? run.CpuSeconds) : null,
         };
 
         double Of(Func<StepResult, double> cost)
