@@ -19,8 +19,11 @@ internal static class OptionDocument
 
     private static readonly OptionTableFile Help = new("pacific-help.tsv");
 
+    private static Dictionary<string, string> Summaries =>
+        field ??= Help.Rows().ToDictionary(static row => row[0], static row => OptionTableFile.Cell(row, Summary));
+
     /// <summary>Empty for an option that 16.2 does not have.</summary>
-    public static string FindSummary(string name) => OptionTableFile.Cell(Help.FindRow(name) ?? [], Summary);
+    public static string FindSummary(string name) => Summaries.GetValueOrDefault(name, "");
 
     public static List<ConfigOption> Read(ReadOnlyMemory<byte> json)
     {

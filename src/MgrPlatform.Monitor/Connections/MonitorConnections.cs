@@ -24,6 +24,7 @@ internal sealed class MonitorConnections(
     private readonly ConcurrentDictionary<long, PeerConnection> _clients = [];
     private readonly ConcurrentDictionary<string, PeerConnection> _monitors = [];
     private readonly HashSet<PeerConnection> _queued = [];
+    private readonly FullMapCache _fullMaps = new();
     private readonly Dictionary<string, RequestLane> _lanes = [];
     private MessengerEndpoint? _endpoint;
     private long _last;
@@ -245,6 +246,13 @@ internal sealed class MonitorConnections(
     private bool Queue(PeerConnection connection, Message message, ulong transactionId)
     {
         _queued.Add(connection);
+        if (connection.Peer is { } peer && _fullMaps.Encode(message, peer.Features) is { } front)
+        {
+            var (type, version, oldestReader) = message.Kind;
+            return connection.Send(
+                new OutgoingMessage((ushort)type, version, oldestReader, front, default, default, transactionId, HighPriority));
+        }
+
         return connection.Queue(message, transactionId, HighPriority);
     }
 

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
@@ -6,6 +7,7 @@ using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services;
 using MgrPlatform.Monitor.Services.Config;
+using MgrPlatform.Wire.Primitives;
 using MgrPlatform.Wire.Text;
 
 namespace MgrPlatform.Monitor.Dispatch;
@@ -13,19 +15,19 @@ namespace MgrPlatform.Monitor.Dispatch;
 /// <summary><c>ceph tell mon.a config …</c>: the options of this one process.</summary>
 internal sealed class TellConfigCommands(MonitorContext monitor)
 {
+    private readonly Dictionary<Release, List<ConfigOption>> _shown = [];
+
     private ConfigSnapshot Config => monitor.Config;
 
     public static IReadOnlyList<MonitorCommand> Of(MonitorContext monitor)
     {
         var words = new TellConfigCommands(monitor);
         return new CommandHandlers(CommandCatalog.MonitorTell)
-            .Read("config get", call => call.Json(words.Values([Named(call)], [])))
-            .Read("config show", call => call.Json(words.Values(words.Chosen(call), new() { ["name"] = $"mon.{monitor.Name}" })))
+            .Read("config get", call => words.Values(call, [Named(call)], withName: false))
+            .Read("config show", call => words.Values(call, words.Chosen(call), withName: true))
             .Read("config diff", words.Diff)
             .Read("config diff get", words.Diff)
-            .Read("config help", call => call.Json(call.Arguments.Has("var")
-                ? ConfigShowCommands.Describe(Named(call))
-                : new JsonArray([.. words.Chosen(call).Select(ConfigShowCommands.Describe)])))
+            .Read("config help", call => call.Json(json => words.WriteHelp(json, call), prettyByDefault: true))
             .Read("config set", words.Set)
             .Read("config unset", words.Unset)
             .Read("injectargs", words.Inject)
@@ -47,21 +49,53 @@ internal sealed class TellConfigCommands(MonitorContext monitor)
             : throw new CommandException(Errno.Invalid, $"Parse error setting {option.Name} to '{text}': {error}");
     }
 
-    private IEnumerable<ConfigOption> Chosen(CommandCall call) => call.Arguments.Has("var")
-        ? [Named(call)]
-        : ConfigReport.ShownNames(Config, OptionSchema.Of(monitor.Release))
-            .Select(name => ConfigSchema.Find(name, monitor.Release))
-            .OfType<ConfigOption>();
-
-    private JsonObject Values(IEnumerable<ConfigOption> options, JsonObject into)
+    private List<ConfigOption> Chosen(CommandCall call)
     {
-        foreach (var option in options)
+        if (call.Arguments.Has("var"))
         {
-            into[option.Name] = option.Name == "fsid" ? $"{monitor.Fsid}" : Config.Find(option.Name);
+            return [Named(call)];
         }
 
-        return into;
+        var release = monitor.Release;
+        if (!_shown.TryGetValue(release, out var options))
+        {
+            var names = ConfigReport.ShownNames(Config, OptionSchema.Of(release));
+            _shown[release] = options = [.. names.Select(name => ConfigSchema.Find(name, release)).OfType<ConfigOption>()];
+        }
+
+        return options;
     }
+
+    private void WriteHelp(Utf8JsonWriter json, CommandCall call)
+    {
+        if (call.Arguments.Has("var"))
+        {
+            ConfigShowCommands.Describe(json, Named(call));
+            return;
+        }
+
+        json.WriteStartArray();
+        Chosen(call).ForEach(option => ConfigShowCommands.Describe(json, option));
+        json.WriteEndArray();
+    }
+
+    private CommandResult Values(CommandCall call, List<ConfigOption> options, bool withName) => call.Json(
+        json =>
+        {
+            json.WriteStartObject();
+            if (withName)
+            {
+                json.WriteString("name", $"mon.{monitor.Name}");
+            }
+
+            foreach (var option in options)
+            {
+                json.WriteString(option.Name, option.Name == "fsid" ? $"{monitor.Fsid}" : Config.Find(option.Name));
+            }
+
+            json.WriteEndObject();
+        },
+        prettyByDefault: true);
 
     private CommandResult Diff(CommandCall call)
     {

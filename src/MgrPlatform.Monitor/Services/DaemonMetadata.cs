@@ -1,6 +1,7 @@
 using System.Text.Json;
 using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Commands;
+using MgrPlatform.Wire.Messages.Mgr;
 
 namespace MgrPlatform.Monitor.Services;
 
@@ -20,12 +21,22 @@ public static class DaemonMetadata
             json.WriteString(label, name);
         }
 
-        foreach (var (key, value) in values.OrderBy(static pair => pair.Key, StringComparer.Ordinal))
+        WriteValues(json, values.SortedByKey());
+        json.WriteEndObject();
+    }
+
+    internal static void WriteValues(Utf8JsonWriter json, IReadOnlyDictionary<string, string> values)
+    {
+        if (values is EncodedTextDictionary encoded)
+        {
+            encoded.WriteMembers(json);
+            return;
+        }
+
+        foreach (var (key, value) in values)
         {
             json.WriteString(key, value);
         }
-
-        json.WriteEndObject();
     }
 
     /// <summary>How many daemons have each value of a property.</summary>

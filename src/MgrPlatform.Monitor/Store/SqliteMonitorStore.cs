@@ -15,6 +15,7 @@ public sealed class SqliteMonitorStore : IMonitorStore
     // More than this does not stay in memory: some hundred commits, and a pause of some 10 ms to write them.
     private const long GatheredLimit = 1024 * 1024;
 
+    private const int FirstPieceEntries = 4;
     private const int PieceEntries = 256;
     private const long PieceBytes = 1024 * 1024;
 
@@ -26,6 +27,7 @@ public sealed class SqliteMonitorStore : IMonitorStore
     private readonly string _path;
     private readonly SqliteConnection _connection;
     private readonly SqliteCommand _get;
+    private readonly SqliteCommand _scan;
     private readonly SqliteCommand _put;
     private readonly SqliteCommand _erase;
     private readonly SqliteCommand _eraseRange;
@@ -49,6 +51,11 @@ public sealed class SqliteMonitorStore : IMonitorStore
         EntriesTable.Prepare(_connection);
         Execute("CREATE TABLE IF NOT EXISTS commits (number INTEGER PRIMARY KEY, operations BLOB NOT NULL);");
         _get = Prepare("SELECT value FROM entries WHERE prefix = $prefix AND key = $key", "$prefix", "$key");
+        _scan = Prepare(
+            "SELECT key, value FROM entries WHERE prefix = $prefix AND key >= $key AND ($inclusive OR key <> $key) ORDER BY key",
+            "$prefix",
+            "$key",
+            "$inclusive");
         _put = Prepare(
             "INSERT INTO entries (prefix, key, value) VALUES ($prefix, $key, $value) "
             + "ON CONFLICT (prefix, key) DO UPDATE SET value = excluded.value",
@@ -128,11 +135,12 @@ public sealed class SqliteMonitorStore : IMonitorStore
     public IEnumerable<KeyValuePair<string, byte[]>> Read(string prefix, string from = "")
     {
         // Read in batches: the caller may write in between, and the whole store may not fit in memory.
+        // The first batches are small, because many callers stop after a few entries.
         var after = from;
         var inclusive = true;
-        while (true)
+        for (var limit = FirstPieceEntries; ; limit = Math.Min(4 * limit, PieceEntries))
         {
-            var (entries, isLast) = ReadPiece(prefix, after, inclusive);
+            var (entries, isLast) = ReadPiece(prefix, after, inclusive, limit);
             foreach (var entry in entries)
             {
                 yield return entry;
@@ -233,6 +241,7 @@ public sealed class SqliteMonitorStore : IMonitorStore
     {
         _open?.Dispose();
         _get.Dispose();
+        _scan.Dispose();
         _put.Dispose();
         _erase.Dispose();
         _eraseRange.Dispose();
@@ -280,27 +289,23 @@ public sealed class SqliteMonitorStore : IMonitorStore
     }
 
     private (List<KeyValuePair<string, byte[]>> Entries, bool IsLast) ReadPiece(
-        string prefix, string after, bool inclusive) => Guard(_path, () =>
+        string prefix, string after, bool inclusive, int limit) => Guard(_path, () =>
     {
         WriteGathered();
-        using var command = _connection.CreateCommand();
-        command.Transaction = _open;
-        command.CommandText = inclusive
-            ? "SELECT key, value FROM entries WHERE prefix = $prefix AND key >= $after ORDER BY key LIMIT $limit"
-            : "SELECT key, value FROM entries WHERE prefix = $prefix AND key > $after ORDER BY key LIMIT $limit";
-        command.Parameters.AddWithValue("$prefix", prefix);
-        command.Parameters.AddWithValue("$after", after);
-        command.Parameters.AddWithValue("$limit", PieceEntries);
-        using var reader = command.ExecuteReader();
+        _scan.Parameters[0].Value = prefix;
+        _scan.Parameters[1].Value = after;
+        _scan.Parameters[2].Value = inclusive;
+        _scan.Transaction = _open;
+        using var reader = _scan.ExecuteReader();
         List<KeyValuePair<string, byte[]>> entries = [];
         long bytes = 0;
-        while (bytes < PieceBytes && reader.Read())
+        while (entries.Count < limit && bytes < PieceBytes && reader.Read())
         {
             entries.Add(new(reader.GetString(0), (byte[])reader.GetValue(1)));
             bytes += entries[^1].Value.Length;
         }
 
-        return (entries, entries.Count < PieceEntries && bytes < PieceBytes);
+        return (entries, entries.Count < limit && bytes < PieceBytes);
     });
 
     private void Gather(StoreOperation operation)

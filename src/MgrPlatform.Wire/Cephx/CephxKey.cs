@@ -63,7 +63,12 @@ public sealed record CephxKey(KeyType Type, UTime Created, Secret Secret) : IWir
     }
 
     /// <summary>The secret itself, for a keyring.</summary>
-    public string ToBase64() => Convert.ToBase64String(WireWriter.Encode(this));
+    public string ToBase64()
+    {
+        var writer = new WireWriter(capacity: MinimumSize + Secret.Length);
+        Encode(writer);
+        return Convert.ToBase64String(writer.Written);
+    }
 
     public override string ToString() => $"{Type.ToName()} key {Secret}";
 }

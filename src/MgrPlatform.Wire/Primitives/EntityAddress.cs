@@ -93,12 +93,11 @@ public sealed record EntityAddress(
     }
 
     /// <summary>As Ceph prints it: <c>v2:127.0.0.1:6800/123</c>, <c>v2:[::1]:6800/123</c>, <c>-</c> for none.</summary>
-    public override string ToString() => Type switch
+    public override string ToString()
     {
-        EntityAddressType.None => "-",
-        EntityAddressType.Any => ToAddressAndNonce(),
-        _ => $"{ToTypeName(Type)}:{ToAddressAndNonce()}",
-    };
+        Span<byte> text = stackalloc byte[MaxTextLength];
+        return System.Text.Encoding.UTF8.GetString(text[..Format(text)]);
+    }
 
     /// <summary><c>127.0.0.1:6800</c>: the form of the key <c>addr</c> in Ceph's JSON.</summary>
     public string ToAddress() => EndPoint is null ? "(unrecognized address family 0)" : EndPoint.ToString();
@@ -106,8 +105,30 @@ public sealed record EntityAddress(
     /// <summary><c>127.0.0.1:6800/123</c>: the form from before there were protocols, still in use in many places of Ceph's JSON.</summary>
     public string ToAddressAndNonce() => string.Create(CultureInfo.InvariantCulture, $"{ToAddress()}/{Nonce}");
 
-    /// <summary>The most bytes that <see cref="FormatAddress"/> writes, with room for a slash and a nonce.</summary>
+    /// <summary>The most bytes that <see cref="Format"/> writes.</summary>
     internal const int MaxTextLength = 96;
+
+    /// <summary>Writes the text of <see cref="ToString"/> as UTF-8, and returns its length.</summary>
+    internal int Format(Span<byte> text)
+    {
+        if (Type == EntityAddressType.None)
+        {
+            text[0] = (byte)'-';
+            return 1;
+        }
+
+        var length = 0;
+        if (Type != EntityAddressType.Any)
+        {
+            length = System.Text.Encoding.UTF8.GetBytes(ToTypeName(Type), text);
+            text[length++] = (byte)':';
+        }
+
+        length += FormatAddress(text[length..]);
+        text[length++] = (byte)'/';
+        Utf8Formatter.TryFormat(Nonce, text[length..], out var digits);
+        return length + digits;
+    }
 
     /// <summary><see cref="ToAddress"/> as UTF-8, without a string.</summary>
     /// <returns>How many bytes were written.</returns>

@@ -1,3 +1,4 @@
+using System.Buffers;
 using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Primitives;
@@ -56,4 +57,24 @@ public sealed record EntityAddressVector(IReadOnlyList<EntityAddress> Addresses)
         1 => Addresses[0].ToString(),
         _ => $"[{string.Join(',', Addresses)}]",
     };
+
+    /// <summary>Writes the text of <see cref="ToString"/> as UTF-8.</summary>
+    public void WriteText(IBufferWriter<byte> output)
+    {
+        var isList = Addresses.Count > 1;
+        for (var index = 0; index < Addresses.Count; index++)
+        {
+            if (isList)
+            {
+                output.Write(index == 0 ? "["u8 : ","u8);
+            }
+
+            output.Advance(Addresses[index].Format(output.GetSpan(EntityAddress.MaxTextLength)));
+        }
+
+        if (isList)
+        {
+            output.Write("]"u8);
+        }
+    }
 }

@@ -40,6 +40,9 @@ internal sealed class ManyOsds
 
     public IReadOnlyList<TestClient> Osds { get; }
 
+    /// <summary>What each OSD reports when it boots, besides its host.</summary>
+    public Dictionary<string, string> Metadata { get; init; } = [];
+
     public OsdMapService Service => Cluster.Leader.Service<OsdMapService>();
 
     public OsdMap Map => Service.Map;
@@ -82,7 +85,7 @@ internal sealed class ManyOsds
                 NewestMap = Map.Epoch,
             },
             ClusterAddresses = AddressOf(osd),
-            Metadata = new SortedDictionary<string, string> { ["hostname"] = HostOf(osd) },
+            Metadata = new SortedDictionary<string, string>(Metadata) { ["hostname"] = HostOf(osd) },
             Features = Features.Default,
         },
         transaction: 0);

@@ -74,17 +74,18 @@ internal static class AuthCommands
             });
         }
 
-        var text = new StringBuilder();
-        foreach (var (name, entity) in Listed(auth))
+        var output = OutputBuffer.Collect(text =>
         {
-            text.Append(name).Append("\n\tkey: ").Append(entity.Key.ToBase64()).Append('\n');
-            foreach (var (service, caps) in entity.Caps.OrderBy(static cap => cap.Key, StringComparer.Ordinal))
+            foreach (var (name, entity) in Listed(auth))
             {
-                text.Append("\tcaps: [").Append(service).Append("] ").Append(caps).Append('\n');
+                text.Append($"{name.Type.ToName()}.{name.Id}\n\tkey: {entity.Key.ToBase64()}\n");
+                foreach (var (service, caps) in entity.Caps.SortedByKey())
+                {
+                    text.Append($"\tcaps: [{service}] {caps}\n");
+                }
             }
-        }
-
-        return CommandResult.Success(text.ToString(), "installed auth entries:\n");
+        });
+        return new CommandResult(0, output, "installed auth entries:\n");
     }
 
     // The monitors' own key lives in their keyrings: it is shown to who asks for it by name, and cannot be taken away.
@@ -385,7 +386,7 @@ internal static class AuthCommands
             }
 
             json.WriteStartObject("caps");
-            foreach (var (service, caps) in entity.Caps.OrderBy(static cap => cap.Key, StringComparer.Ordinal))
+            foreach (var (service, caps) in entity.Caps.SortedByKey())
             {
                 json.WriteString(service, caps);
             }

@@ -36,7 +36,7 @@ public static class AuthKeyring
             return;
         }
 
-        foreach (var (service, caps) in auth.Caps.OrderBy(static cap => cap.Key, StringComparer.Ordinal))
+        foreach (var (service, caps) in auth.Caps.SortedByKey())
         {
             var quoted = caps.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal);
             text.Append("\tcaps ").Append(service).Append(" = \"").Append(quoted).Append("\"\n");

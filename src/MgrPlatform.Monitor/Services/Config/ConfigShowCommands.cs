@@ -7,6 +7,7 @@ using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Commands;
 using MgrPlatform.Monitor.Configuration;
 using MgrPlatform.Monitor.Services.Mgr;
+using MgrPlatform.Wire.Maps;
 using MgrPlatform.Wire.Primitives;
 using MgrPlatform.Wire.Text;
 
@@ -26,14 +27,32 @@ internal static class ConfigShowCommands
         .Read("config generate-minimal-conf", call => MinimalConf(config))
         .Commands;
 
-    public static JsonObject Describe(ConfigOption option) => new()
+    public static void Describe(Utf8JsonWriter json, ConfigOption option)
     {
-        ["name"] = option.Name, ["type"] = option.Type, ["level"] = option.Level, ["desc"] = Summary(option),
-        ["default"] = option.Default,
-        ["enum_values"] = new JsonArray([.. option.Choices]), ["min"] = (JsonNode?)option.Minimum ?? "",
-        ["max"] = (JsonNode?)option.Maximum ?? "",
-        ["can_update_at_runtime"] = option.CanUpdate,
-    };
+        json.WriteStartObject();
+        json.WriteString("name"u8, option.Name);
+        json.WriteString("type"u8, option.Type);
+        json.WriteString("level"u8, option.Level);
+        json.WriteString("desc"u8, Summary(option));
+        json.WriteString("default"u8, option.Default);
+        json.WriteStrings("enum_values", option.Choices);
+        WriteBound(json, "min"u8, option.Minimum);
+        WriteBound(json, "max"u8, option.Maximum);
+        json.WriteBoolean("can_update_at_runtime"u8, option.CanUpdate);
+        json.WriteEndObject();
+    }
+
+    private static void WriteBound(Utf8JsonWriter json, ReadOnlySpan<byte> name, decimal? bound)
+    {
+        if (bound is { } number)
+        {
+            json.WriteNumber(name, number);
+        }
+        else
+        {
+            json.WriteString(name, "");
+        }
+    }
 
     private static string Summary(ConfigOption option) =>
         option.Description.Length > 0 ? option.Description : OptionSchema.FindSummary(option.Name);
@@ -155,7 +174,7 @@ internal static class ConfigShowCommands
                 $"  Can update at runtime: {(option.CanUpdate ? "true" : "false")}\n");
         }
 
-        return call.Json(Describe(option));
+        return call.Json(json => Describe(json, option), prettyByDefault: true);
     }
 
     private static CommandResult List(MonitorContext monitor, CommandCall call)

@@ -75,20 +75,20 @@ internal sealed class OsdCommands(OsdMapService service)
     {
         var map = MapOf(call);
         return call.IsPlain
-            ? CommandResult.Success(OsdMapText.Of(map))
+            ? new CommandResult(0, OsdMapText.Of(map), "")
             : call.Json(json => map.Dump(json, service.Context.Release));
     }
 
     private CommandResult Info(CommandCall call)
     {
         IReadOnlyList<int> osds = call.Arguments.Has("id") ? [call.Arguments.Osd()] : [.. Existing()];
-        foreach (var osd in osds)
+        if (osds is [var osd])
         {
             Refuse.If(!service.Map.Exists(osd), Errno.Invalid, $"osd.{osd} does not exist");
         }
 
         return call.IsPlain
-            ? CommandResult.Success(string.Concat(osds.Select(osd => OsdMapText.OsdLine(service.Map, osd) + "\n")))
+            ? new CommandResult(0, OsdMapText.Of(service.Map, osds), "")
             : call.Json(json => WriteOsds(json, osds, isList: !call.Arguments.Has("id")));
     }
 

@@ -77,11 +77,7 @@ internal static class OsdMetadataCommands
     {
         json.WriteStartObject();
         json.WriteNumber("id", osd);
-        foreach (var (key, value) in metadata)
-        {
-            json.WriteString(key, value);
-        }
-
+        DaemonMetadata.WriteValues(json, metadata);
         json.WriteEndObject();
     }
 }

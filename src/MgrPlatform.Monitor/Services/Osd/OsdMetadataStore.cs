@@ -1,6 +1,7 @@
 using System.Globalization;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Encoding;
+using MgrPlatform.Wire.Messages.Mgr;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Osd;
@@ -76,32 +77,15 @@ internal sealed class OsdMetadataStore(IMonitorStore store)
             }
 
             writer.Clear();
-            writer.WriteMap(Sorted(metadata), Codecs.String, Codecs.String);
+            writer.WriteMap(metadata.SortedByKey(), Codecs.String, Codecs.String);
             transaction.Put(Prefix, Key(osd), writer.ToArray());
         }
-    }
-
-    // OSDs send it sorted.
-    private static IReadOnlyDictionary<string, string> Sorted(IReadOnlyDictionary<string, string> metadata)
-    {
-        string? previous = null;
-        foreach (var (key, _) in metadata)
-        {
-            if (string.CompareOrdinal(previous, key) > 0)
-            {
-                return new SortedDictionary<string, string>(metadata.ToDictionary(), StringComparer.Ordinal);
-            }
-
-            previous = key;
-        }
-
-        return metadata;
     }
 
     private static string Key(int osd) => MonitorTransaction.Version((ulong)osd);
 
     private static int? ParseId(string key) => int.TryParse(key, NumberStyles.None, CultureInfo.InvariantCulture, out var osd) ? osd : null;
 
-    private static OrderedDictionary<string, string> Decode(string key, byte[] bytes) =>
-        StoreReading.Decode(Prefix, key, bytes, static (ref reader) => reader.ReadMap(Codecs.String, Codecs.String));
+    private static EncodedTextDictionary Decode(string key, byte[] bytes) =>
+        StoreReading.Decode(Prefix, key, bytes, (ref _) => EncodedTextDictionary.Of(bytes));
 }

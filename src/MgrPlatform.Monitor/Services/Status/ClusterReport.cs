@@ -42,7 +42,7 @@ internal static class ClusterReport
             WriteList(json, "osd_metadata", metadata, osd =>
             {
                 json.WriteNumber("id", OsdArguments.Id(osd.Key));
-                osd.Value.ToList().ForEach(said => json.WriteString(said.Key, said.Value));
+                DaemonMetadata.WriteValues(json, osd.Value);
             });
             WriteCleanEpochs(json, clean);
             map.Client.Crush?.Dump(Member(json, "crushmap"), release);

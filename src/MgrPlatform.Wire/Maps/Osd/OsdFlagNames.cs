@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace MgrPlatform.Wire.Maps.Osd;
 
 /// <summary>Ceph's words for flags of OSD maps, of OSDs and of pools.</summary>
@@ -46,11 +48,15 @@ public static class OsdFlagNames
         "crimson", "ec_optimizations",
     ];
 
+    // Thousands of OSDs share a few states. The key has only known bits, which bounds the size.
+    private static readonly ConcurrentDictionary<uint, IReadOnlyList<string>> NamesByState = [];
+
     public static IReadOnlyList<string> ToNames(this OsdMapFlags flags) =>
         [.. MapFlags.Where(pair => flags.HasFlag(pair.Flag)).Select(static pair => pair.Name)];
 
     /// <summary>The names of <see cref="OsdState"/> bits, sorted.</summary>
-    public static IReadOnlyList<string> ToStateNames(uint states) => [.. ByBit(states, States).Order(StringComparer.Ordinal)];
+    public static IReadOnlyList<string> ToStateNames(uint states) =>
+        NamesByState.GetOrAdd(states & ((1u << States.Length) - 1), static bits => [.. ByBit(bits, States).Order(StringComparer.Ordinal)]);
 
     public static IReadOnlyList<string> ToPoolFlagNames(PoolFlags flags) => ByBit((ulong)flags, Pools);
 

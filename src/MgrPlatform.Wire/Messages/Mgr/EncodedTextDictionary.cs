@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
 using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Wire.Messages.Mgr;
@@ -10,6 +11,9 @@ namespace MgrPlatform.Wire.Messages.Mgr;
 /// </summary>
 public sealed class EncodedTextDictionary : IReadOnlyDictionary<string, string>
 {
+    // A daemon's metadata is smaller than this. A few searches in its bytes cost less than decoding it.
+    private const int MaxSearchedLength = 8 * 1024;
+
     private EncodedTextDictionary(ReadOnlyMemory<byte> bytes) => Bytes = bytes;
 
     /// <summary>Part of the message's memory.</summary>
@@ -23,17 +27,18 @@ public sealed class EncodedTextDictionary : IReadOnlyDictionary<string, string>
 
     private OrderedDictionary<string, string> Decoded => field ??= Decode();
 
-    public string this[string key] => Decoded[key];
+    public string this[string key] => TryGetValue(key, out var value) ? value : throw new KeyNotFoundException($"no key '{key}'");
 
     /// <summary>Reads a blob that holds a map. Returns null for an empty blob.</summary>
     public static EncodedTextDictionary? ReadOptionalBlob(ref WireReader reader)
     {
         var bytes = reader.ReadBlobMemory();
-        if (bytes.IsEmpty)
-        {
-            return null;
-        }
+        return bytes.IsEmpty ? null : Of(bytes);
+    }
 
+    /// <exception cref="WireFormatException">The bytes are not a map of strings.</exception>
+    public static EncodedTextDictionary Of(ReadOnlyMemory<byte> bytes)
+    {
         var content = new WireReader(bytes.Span);
         for (var left = 2 * content.ReadCount(2 * sizeof(uint)); left > 0; left--)
         {
@@ -46,9 +51,39 @@ public sealed class EncodedTextDictionary : IReadOnlyDictionary<string, string>
     /// <summary>A copy that does not refer to the message's memory.</summary>
     public EncodedTextDictionary Copy() => new(Bytes.ToArray());
 
-    public bool ContainsKey(string key) => Decoded.ContainsKey(key);
+    public bool ContainsKey(string key) => TryGetValue(key, out _);
 
-    public bool TryGetValue(string key, [MaybeNullWhen(false)] out string value) => Decoded.TryGetValue(key, out value);
+    public bool TryGetValue(string key, [MaybeNullWhen(false)] out string value)
+    {
+        if (Bytes.Length > MaxSearchedLength || !System.Text.Ascii.IsValid(key))
+        {
+            return Decoded.TryGetValue(key, out value);
+        }
+
+        value = null;
+        var reader = new WireReader(Bytes.Span);
+        for (var left = reader.ReadUInt32(); left > 0; left--)
+        {
+            var name = reader.ReadBlobSpan();
+            var text = reader.ReadBlobSpan();
+            if (System.Text.Ascii.Equals(name, key))
+            {
+                value = System.Text.Encoding.UTF8.GetString(text); // As in decoding, the last of equal keys applies.
+            }
+        }
+
+        return value is not null;
+    }
+
+    /// <summary>Writes the entries as members of the current JSON object, without decoding them.</summary>
+    public void WriteMembers(Utf8JsonWriter json)
+    {
+        var reader = new WireReader(Bytes.Span);
+        for (var left = reader.ReadUInt32(); left > 0; left--)
+        {
+            json.WriteString(reader.ReadBlobSpan(), reader.ReadBlobSpan());
+        }
+    }
 
     public IEnumerator<KeyValuePair<string, string>> GetEnumerator() => Decoded.GetEnumerator();
 
