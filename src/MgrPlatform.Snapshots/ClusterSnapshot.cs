@@ -22,6 +22,16 @@ public sealed record ClusterSnapshot
     /// <summary>The JSON of <c>health detail</c> in a file that was read; empty if unknown. It is written only as a document.</summary>
     public string Health { get; init; } = "";
 
+    /// <summary>The document <c>mgr_map</c> in a file that was read; null if unknown. It is written only as a document.</summary>
+    public string? MgrMapJson { get; init; }
+
+    /// <summary>The oldest OSD map that the monitors kept. Only a report has it, and it is not written.</summary>
+    public uint? OldestOsdEpoch { get; init; }
+
+    /// <summary>False if <see cref="Options"/> is empty because they could not be read.</summary>
+    public bool HasOptions =>
+        !IsFromReport && !Omissions.Any(static line => line.StartsWith(MissingOutput("config dump"), StringComparison.Ordinal));
+
     /// <summary>OSDs, pools, upmaps and CRUSH. In a snapshot that was read from a file, the CRUSH map is never null.</summary>
     public required OsdMap OsdMap { get; init; }
 
@@ -44,4 +54,7 @@ public sealed record ClusterSnapshot
 
     /// <summary>What the source cluster has and the snapshot lacks, one sentence each, to be shown to the user.</summary>
     public IReadOnlyList<string> Omissions { get; init; } = [];
+
+    /// <summary>How the omission for a failed command begins. Stored files have this text, so it must not change.</summary>
+    public static string MissingOutput(string command) => $"The output of '{command}' is missing";
 }

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Serialization;
 
 namespace MgrPlatform.Snapshots;
@@ -7,6 +8,7 @@ namespace MgrPlatform.Snapshots;
     WriteIndented = true,
     RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(JsonElement))]
 [JsonSerializable(typeof(SnapshotManifest))]
 [JsonSerializable(typeof(IReadOnlyList<SnapshotOption>), TypeInfoPropertyName = "OptionList")]
 [JsonSerializable(typeof(IReadOnlyDictionary<string, IReadOnlyDictionary<string, string>>), TypeInfoPropertyName = "DaemonMetadata")]

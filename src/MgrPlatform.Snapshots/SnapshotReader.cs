@@ -11,11 +11,12 @@ namespace MgrPlatform.Snapshots;
 
 /// <summary>
 /// Reads a snapshot file or the saved output of <c>ceph report</c>. Callers show the user <see cref="ClusterSnapshot.Omissions"/>.
-/// A snapshot's documents are verified by the archive's checksum, but only the health is kept in memory.
+/// A snapshot's documents are verified by the archive's checksum, but only the health and the manager map are kept in memory.
 /// </summary>
 public static class SnapshotReader
 {
     private const string HealthEntry = SnapshotFormat.DocumentFolder + "health.json";
+    private const string MgrMapEntry = SnapshotFormat.DocumentFolder + "mgr_map.json";
     private const int MaxOmissionLength = 8000;
 
     private static readonly string[] Required =
@@ -49,9 +50,13 @@ public static class SnapshotReader
     public static ClusterSnapshot Read(Stream file, string name) =>
         ReportText.IsReport(file) ? ReportReader.Read(file, name) : ReadArchive(file, name);
 
+    // A document is sent to a module as part of one line.
+    private static string Compact(JsonElement json) => json.GetRawText().ReplaceLineEndings("");
+
     private static ClusterSnapshot ReadArchive(Stream file, string name)
     {
-        var (manifest, entries) = SnapshotArchive.Read(file, name, static entry => entry == HealthEntry || Required.Contains(entry));
+        var (manifest, entries) =
+            SnapshotArchive.Read(file, name, static entry => entry is HealthEntry or MgrMapEntry || Required.Contains(entry));
         if (Required.FirstOrDefault(entry => !entries.ContainsKey(entry)) is { } missing)
         {
             throw new SnapshotException($"{name} is incomplete: it lacks {missing}");
@@ -64,6 +69,7 @@ public static class SnapshotReader
             IsAnonymized = manifest.Anonymized,
             IsFromReport = manifest.FromReport,
             Health = entries.ContainsKey(HealthEntry) ? Parse(HealthEntry, SnapshotJson.Default.Texts).GetValueOrDefault("json") ?? "" : "",
+            MgrMapJson = entries.ContainsKey(MgrMapEntry) ? Compact(Parse(MgrMapEntry, SnapshotJson.Default.JsonElement)) : null,
             OsdMap = Decode<OsdMap>(SnapshotFormat.OsdMapEntry),
             PgMap = Decode<PgMapImage>(SnapshotFormat.PgMapEntry),
             FsMap = Decode<FsMap>(SnapshotFormat.FsMapEntry),

@@ -139,6 +139,6 @@ internal static class RunVerb
         });
         return new SavedCluster(
             snapshot.MonMap, snapshot.OsdMap, snapshot.FsMap, snapshot.PgMap, snapshot.Metadata, new([.. options]), snapshot.Health,
-            SnapshotContent.SourceOf(snapshot));
+            SnapshotContent.SourceOf(snapshot), snapshot.MgrMapJson);
     }
 }

@@ -203,7 +203,7 @@ internal sealed class ClusterCapture(ClusterClient client, TimeSpan timeout, Act
         {
             // The monitor's own text is not stored, because it can contain names.
             var reason = result.Code == -Errno.AccessDenied ? NeededCaps : $"it failed with error {-result.Code}";
-            _omissions.Add($"The output of '{prefix}' is missing: {reason}.");
+            _omissions.Add($"{ClusterSnapshot.MissingOutput(prefix)}: {reason}.");
             return null;
         }
 
@@ -213,7 +213,7 @@ internal sealed class ClusterCapture(ClusterClient client, TimeSpan timeout, Act
         }
         catch (JsonException)
         {
-            _omissions.Add($"The output of '{prefix}' is missing: it is not valid JSON.");
+            _omissions.Add($"{ClusterSnapshot.MissingOutput(prefix)}: it is not valid JSON.");
             return null;
         }
     }

@@ -55,7 +55,12 @@ internal sealed record SnapshotContent(ClusterSnapshot Snapshot, IReadOnlyDictio
     }
 
     /// <summary>What a module is told about the limits of this file.</summary>
-    public static DataSource SourceOf(ClusterSnapshot snapshot) => snapshot.IsFromReport ? DataSource.Report : DataSource.Snapshot;
+    public static DataSource SourceOf(ClusterSnapshot snapshot) => snapshot switch
+    {
+        { IsFromReport: true } => DataSource.Report with { OldestOsdEpoch = snapshot.OldestOsdEpoch },
+        { HasOptions: false } => DataSource.Snapshot with { Options = "none" },
+        _ => DataSource.Snapshot,
+    };
 
     private static OfflineDocuments DocumentsOf(CapturedCluster cluster)
     {

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json.Nodes;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
@@ -30,6 +31,11 @@ internal sealed class FileSource(SavedCluster cluster, TimeProvider time) : IClu
         backend.Apply(new MonitorEvent.OsdMapChanged(cluster.OsdMap, IsWhole: true));
         backend.Apply(new MonitorEvent.DigestArrived(MonStatus: "", cluster.Health));
         cluster.Source.PublishIn(View.State);
+        if (cluster.MgrMap is { } managers)
+        {
+            View.State.Documents.Publish("mgr_map", Encoding.UTF8.GetBytes(managers));
+        }
+
         foreach (var (name, metadata) in cluster.Metadata)
         {
             var parts = name.Split('.', 2);
@@ -44,7 +50,8 @@ internal sealed class FileSource(SavedCluster cluster, TimeProvider time) : IClu
 
     public Task PrepareAsync(string name, CancellationToken cancellationToken) =>
         (name == "health" && cluster.Health.Length == 0)
-        || name is "mon_status" or "mgr_map" or "service_map" or "io_rate" or "osd_pool_stats"
+        || (name == "mgr_map" && cluster.MgrMap is null)
+        || name is "mon_status" or "service_map" or "io_rate" or "osd_pool_stats"
             ? throw new ModuleCallException(-Errno.NotSupported, Unavailable(name))
             : Task.CompletedTask;
 
@@ -55,7 +62,7 @@ internal sealed class FileSource(SavedCluster cluster, TimeProvider time) : IClu
         var isJson = $"{command["format"]}".StartsWith("json", StringComparison.Ordinal);
         var result = prefix switch
         {
-            "config dump" when isJson && cluster.Options.Count > 0 => CommandResult.Success(cluster.Options.ToJsonString()),
+            "config dump" when isJson && cluster.Source.Options != "none" => CommandResult.Success(cluster.Options.ToJsonString()),
             "osd df" or "pg stat" or "pg dump" or "pg ls" or "pg ls-by-pool" or "pg ls-by-osd" =>
                 OwnCommands.Answer(command, new OwnContext(View.Pgs.Map, View.Pgs.Map.Stamp) { Release = View.State.Release })?.Result,
             _ => null,

@@ -11,6 +11,8 @@ namespace MgrPlatform.Manager.Sidecar;
 /// <param name="Metadata">By daemon name, such as <c>osd.3</c>.</param>
 /// <param name="Options">The rows of <c>config dump</c>.</param>
 /// <param name="Health">The JSON of <c>health detail</c>; empty if the file lacks it.</param>
+/// <param name="MgrMap">The document <c>mgr_map</c>; null if the file lacks it.</param>
 public sealed record SavedCluster(
     MonMap MonMap, OsdMap OsdMap, FsMap FsMap, PgMapImage Statistics,
-    IReadOnlyDictionary<string, IReadOnlyDictionary<string, string>> Metadata, JsonArray Options, string Health, DataSource Source);
+    IReadOnlyDictionary<string, IReadOnlyDictionary<string, string>> Metadata, JsonArray Options, string Health, DataSource Source,
+    string? MgrMap);

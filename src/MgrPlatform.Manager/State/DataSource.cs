@@ -13,6 +13,9 @@ public sealed record DataSource(string Kind, string Options, bool AreSizesEstima
 
     public static DataSource Report { get; } = new("report", "none", AreSizesEstimated: true);
 
+    /// <summary>The oldest OSD map that the monitors kept, if the file records it.</summary>
+    public uint? OldestOsdEpoch { get; init; }
+
     public void PublishIn(ClusterState state) => state.Documents.Publish("data_source", JsonBytes.Write(json =>
     {
         json.WriteStartObject();
@@ -20,6 +23,11 @@ public sealed record DataSource(string Kind, string Options, bool AreSizesEstima
         json.WriteBoolean("replica", IsReplica);
         json.WriteBoolean("sizes_estimated", AreSizesEstimated);
         json.WriteString("known_options", Options);
+        if (OldestOsdEpoch is { } epoch)
+        {
+            json.WriteNumber("oldest_osd_epoch", epoch);
+        }
+
         json.WriteEndObject();
     }));
 }

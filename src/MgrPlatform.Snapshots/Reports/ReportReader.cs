@@ -48,6 +48,7 @@ internal static class ReportReader
             FsMap = FsMapJson.Read(report["fsmap"].Required),
             MonMap = MonMapJson.Read(report["monmap"].Required),
             Health = report["health"].Text(""),
+            OldestOsdEpoch = report["osdmap_first_committed"] is { Exists: true } oldest ? oldest.Number<uint>() : null,
             Metadata = metadata.Where(osd => map.Exists(osd.Key))
                 .ToDictionary(static osd => $"osd.{osd.Key}", static IReadOnlyDictionary<string, string> (osd) => FieldsOf(osd.Value)),
         };
