@@ -26,11 +26,13 @@ public sealed class ModuleListTests
             await cluster.UntilAsync(name, status => status.ResidentBytes > 0 && status.CpuTime > TimeSpan.Zero, "measured");
         }
 
-        var list = await cluster.JsonAsync("module ls");
+        var all = (await cluster.JsonAsync("module ls")).AsArray();
+        var list = all.Where(module => Text(module, "state") != "disabled").ToList();
 
-        Assert.Equal(["fsstatus", "prometheus", "rest", "webhook"], list.AsArray().Select(module => Text(module, "name")));
-        Assert.Equal(["python", "dotnet", "dotnet", "javascript"], list.AsArray().Select(module => Text(module, "language")));
-        foreach (var module in list.AsArray().Where(module => Text(module, "name") != "prometheus")) // It is not enabled.
+        Assert.Equal(cluster.Dev.Managers.Modules.Select(module => module.Name), all.Select(module => Text(module, "name")));
+        Assert.Equal(["fsstatus", "rest", "webhook"], list.Select(module => Text(module, "name")));
+        Assert.Equal(["python", "dotnet", "javascript"], list.Select(module => Text(module, "language")));
+        foreach (var module in list)
         {
             var pid = module!["pid"]!.GetValue<int>();
             var environment = await File.ReadAllTextAsync($"/proc/{pid}/environ", TestContext.Current.CancellationToken);
@@ -54,13 +56,14 @@ public sealed class ModuleListTests
         await cluster.AskAsync("osd status");
 
         var lines = (await cluster.AskAsync("module ls")).TrimEnd('\n').Split('\n');
-        var json = (await cluster.JsonAsync("module ls"))[0]!;
+        var all = (await cluster.JsonAsync("module ls")).AsArray();
+        var json = all.Single(module => Text(module, "name") == "fsstatus")!;
 
-        Assert.Equal(5, lines.Length);
+        Assert.Equal(all.Count + 1, lines.Length);
         Assert.Equal(
             ["NAME", "LANGUAGE", "STATE", "SINCE", "PID", "CPU", "MEMORY", "CALLS", "P99", "RESTARTS", "DENIED", "VERSION", "LAST ERROR"],
             Cells(lines[0]));
-        var cells = Cells(lines[1]);
+        var cells = Cells(lines[all.IndexOf(json) + 1]);
         Assert.Equal(["fsstatus", "python", "running"], cells[..3]);
         Assert.Equal((Text(json, "pid"), "1"), (cells[4], cells[7]));
         Assert.Equal(["0", "0", Text(json, "version"), "-"], cells[9..]);

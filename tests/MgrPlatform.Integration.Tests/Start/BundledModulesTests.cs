@@ -14,7 +14,10 @@ public sealed class BundledModulesTests
         await using var cluster = await TestCluster.StartAsync();
 
         Assert.Equal(
-            ["fsstatus python Running", "prometheus dotnet Disabled", "rest dotnet Running", "webhook javascript Running"],
+            [
+                "checkup python Disabled", "fsstatus python Running", "prometheus dotnet Disabled",
+                "rest dotnet Running", "webhook javascript Running",
+            ],
             cluster.Dev.Managers.Modules.Select(module => $"{module.Name} {module.Kind} {module.State}"));
         await AssertAnswersAsync(cluster, "fs status", "webhook ls", "auth_key_list", "status", "osd tree");
 

@@ -16,7 +16,8 @@ public sealed class DevProcessTests : IDisposable
         await using var dev = await DevProcess.StartAsync(_folder);
         Assert.DoesNotContain("READY, but", dev.Printed, StringComparison.Ordinal);
         var modules = (await DevProcess.JsonAsync(_folder, "module", "ls")).AsArray();
-        Assert.Equal(1, modules.RemoveAll(static module => $"{module!["name"]} {module["state"]}" == "prometheus disabled"));
+        modules.RemoveAll(static module => $"{module!["state"]}" == "disabled");
+        Assert.Equal(["fsstatus", "rest", "webhook"], modules.Select(static module => $"{module!["name"]}"));
         Assert.All(modules, module => Assert.Equal("running", module!["state"]!.ToString()));
         var children = dev.Children();
         Assert.All(modules, module => Assert.Contains(module!["pid"]!.GetValue<int>(), children));

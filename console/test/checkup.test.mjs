@@ -1,0 +1,20 @@
+import assert from 'node:assert/strict';
+import { rowsOf, section, see, submit, testPage } from './kit.mjs';
+
+testPage('checkup', { dev: ['--osds', '24', '--pgs', '1024'] }, async (page, dev) => {
+  const findings = section(page, 'Findings');
+  await see(findings, 'Select the check HDD_NO_FLASH to see 5 more.');
+  assert.ok((await rowsOf(page, 'Skipped checks')).some(([check]) => check === 'MON_COUNT'));
+
+  await dev.ceph('osd', 'pool', 'set', 'rbd', 'min_size', '1');
+  await dev.ceph('osd', 'set', 'noout');
+  await submit(page, 'checkup');
+  await see(findings, 'ceph osd pool set rbd min_size 2');
+
+  await page.locator('[href^="#pages/checkup/mutes"]').click();
+  await submit(page, 'checkup mute', { check: 'HDD_NO_FLASH', subject: 'node-001' });
+  assert.deepEqual(await rowsOf(page, 'Muted findings'), [['HDD_NO_FLASH', 'node-001']]);
+
+  await page.goBack();
+  await see(findings, 'Select the check HDD_NO_FLASH to see 4 more.');
+});

@@ -1,0 +1,115 @@
+"""Weights, and what the balancer needs."""
+
+from statistics import median
+from typing import NamedTuple, Optional
+
+from mgrp import PlacementOsd
+
+from ..cluster import Cluster
+from ..findings import INFO, WARNING, Finding, Findings, SkipForNow, ceph, chain, check, count
+from .pgs import pg_counts
+
+TIB = 1 << 40
+WEIGHT_TOLERANCE = 1.15  # A weight in TB is 10% above the same weight in TiB.
+COMPAT_WEIGHT_SET = "-1"
+
+
+class DeviceSize(NamedTuple):
+    """In TiB. The weight that Ceph gives a new OSD can include its DB device."""
+
+    data: float
+    db: float
+
+    def matches(self, weight: float) -> bool:
+        return self.data / WEIGHT_TOLERANCE <= weight <= (self.data + self.db) * WEIGHT_TOLERANCE
+
+
+@check("OSD_WEIGHT", "An OSD whose CRUSH weight does not match its size fills early or stays underused.")
+def osd_weight(cluster: Cluster) -> Findings:
+    unknown = 0
+    for group in cluster.osd_groups.values():
+        weighted = [osd for osd in group if osd.crush_weight]  # Weight 0 is how an OSD is drained.
+        sizes = {osd: size for osd in weighted if (size := _size_of(cluster, osd))}
+        unknown += len(weighted) - len(sizes)
+        unit = 1.0
+        if sizes and not any(size.matches(osd.crush_weight) for osd, size in sizes.items()):
+            unit = median(osd.crush_weight / size.data for osd, size in sizes.items())  # Only the proportions matter.
+        for osd, size in sizes.items():
+            if not size.matches(osd.crush_weight / unit):
+                fact = f"the weight is {osd.crush_weight:.3g} for {size.data:.3g} TiB"
+                fix = ceph("osd crush reweight", f"osd.{osd.id}", f"{size.data * unit:.5f}")
+                yield Finding(WARNING, f"osd.{osd.id}", fact, fix, moves_data=True)
+    if unknown:
+        raise SkipForNow(f"the size of {count(unknown, 'OSD')} is unknown")
+
+
+@check("OSD_REWEIGHT", "A reweight below 1 lowers the upmap balancer's target for the OSD.")
+def osd_reweight(cluster: Cluster) -> Findings:
+    osd_map = cluster.get("osd_map")
+    severity = WARNING if osd_map["pg_upmap_items"] else INFO
+    for osd in osd_map["osds"]:
+        if 0 < osd["weight"] < 1:
+            fix = ceph("osd reweight", osd["osd"], "1.0")
+            advice = "The OSD receives more data, so check its usage first."
+            yield Finding(severity, f"osd.{osd['osd']}", f"the reweight is {osd['weight']:.4g}", fix, moves_data=True, advice=advice)
+
+
+@check("WEIGHT_SET", "A weight set left by the crush-compat balancer still overrides the CRUSH weights.")
+def weight_set(cluster: Cluster) -> Findings:
+    if COMPAT_WEIGHT_SET not in cluster.get("osd_map_crush").get("choose_args", {}):
+        return
+    if not cluster.get("osd_map")["pg_upmap_items"]:
+        cluster.options.require()  # Without upmaps, only the options show the balancer's mode.
+    if cluster.options.get("mgr", "mgr/balancer/mode") != "crush-compat":
+        yield Finding(WARNING, "cluster", "a compat weight set exists", ceph("osd crush weight-set rm-compat"), moves_data=True)
+
+
+@check("MIN_CLIENT", "The monitors refuse upmaps while clients older than luminous are allowed.")
+def min_client(cluster: Cluster) -> Findings:
+    release = cluster.get("osd_map").get("require_min_compat_client") or "unknown"
+    if release == "unknown" or release < "luminous":  # Releases are named in alphabetical order.
+        fix = ceph("osd set-require-min-compat-client luminous")
+        advice = "Older clients can then no longer connect; 'ceph features' lists the connected ones."
+        yield Finding(WARNING, "cluster", f"require_min_compat_client is {release}", fix, advice=advice)
+
+
+@check("BALANCER_OFF", "Without a balancer, the fullest OSD limits the usable space early.")
+def balancer_off(cluster: Cluster) -> Findings:
+    if _is_balancer_on(cluster) or "rebalance" in cluster.get("mgr_map")["modules"]:
+        return
+    if _has_balancer(cluster):
+        fix = chain(ceph("balancer mode upmap"), ceph("balancer on"))
+        advice = "Leave it off if another tool manages the upmaps."
+        yield Finding(INFO, "cluster", "the balancer is off", fix, moves_data=True, advice=advice)
+    else:
+        yield Finding(INFO, "cluster", "the manager has no balancer", advice="Enable the module 'rebalance', or load Ceph's modules.")
+
+
+@check("BALANCER_DEVIATION", "The balancer tolerates a difference that is large for OSDs with few PGs.")
+def balancer_deviation(cluster: Cluster) -> Findings:
+    if not _is_balancer_on(cluster) or "upmap" not in cluster.options.get("mgr", "mgr/balancer/mode"):
+        return
+    option = "mgr/balancer/upmap_max_deviation"
+    deviation = int(cluster.options.get("mgr", option))
+    for group in pg_counts(cluster):
+        if 1 < deviation < group.mean <= 10 * deviation:
+            fact = f"{deviation} PGs are {deviation / group.mean:.0%} of an average OSD"
+            yield Finding(INFO, group.name, fact, ceph("config set mgr", option, 1), moves_data=True)
+
+
+def _has_balancer(cluster: Cluster) -> bool:
+    return any(module["name"] == "balancer" for module in cluster.get("mgr_map")["available_modules"])
+
+
+def _is_balancer_on(cluster: Cluster) -> bool:
+    cluster.require_original()
+    options = cluster.options
+    options.require()
+    return _has_balancer(cluster) and options.is_on("mgr", "mgr/balancer/active") and options.get("mgr", "mgr/balancer/mode") != "none"
+
+
+def _size_of(cluster: Cluster, osd: PlacementOsd) -> Optional[DeviceSize]:
+    metadata = cluster.osd_metadata(osd)
+    reported = None if cluster.get("data_source")["sizes_estimated"] else osd.size
+    data = int(metadata.get("bluestore_bdev_size") or reported or 0)
+    return DeviceSize(data / TIB, int(metadata.get("bluefs_db_size") or 0) / TIB) if data else None

@@ -1,0 +1,63 @@
+"""What a check is written with."""
+
+import shlex
+from typing import TYPE_CHECKING, Callable, Dict, Iterator, NamedTuple, Optional
+
+if TYPE_CHECKING:
+    from .cluster import Cluster
+
+CRITICAL, WARNING, INFO = "critical", "warning", "info"
+SEVERITIES = (CRITICAL, WARNING, INFO)
+
+
+class Finding(NamedTuple):
+    """`fix` is a shell command line. `advice` says what to consider before running it, or what to do if no command helps."""
+
+    severity: str
+    subject: str
+    fact: str
+    fix: Optional[str] = None
+    moves_data: bool = False
+    advice: Optional[str] = None
+
+
+class Skip(Exception):
+    """The check lacks data, so it has not passed. The findings that it has already yielded are kept."""
+
+
+class SkipForNow(Skip):
+    """The data is expected to arrive, so the module tries again."""
+
+
+Findings = Iterator[Finding]
+CheckFunction = Callable[["Cluster"], Findings]
+
+
+class Check(NamedTuple):
+    risk: str
+    run: CheckFunction
+
+
+CHECKS: Dict[str, Check] = {}
+
+
+def check(check_id: str, risk: str) -> Callable[[CheckFunction], CheckFunction]:
+    """Registers a check. Mutes and alerts refer to the ID, so it must never change."""
+    def register(function: CheckFunction) -> CheckFunction:
+        if check_id in CHECKS:
+            raise ValueError(f"two checks have the ID {check_id}")
+        CHECKS[check_id] = Check(risk, function)
+        return function
+    return register
+
+
+def ceph(prefix: str, *arguments: object) -> str:
+    return shlex.join(["ceph", *prefix.split(), *map(str, arguments)])
+
+
+def chain(*commands: str) -> str:
+    return " && ".join(commands)
+
+
+def count(number: int, noun: str) -> str:
+    return f"{number} {noun}" if number == 1 else f"{number} {noun}s"

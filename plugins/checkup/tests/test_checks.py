@@ -1,0 +1,271 @@
+"""Each check passes, is triggered and is cleared. test_ceph.py runs the printed commands on a real cluster."""
+
+import shlex
+import unittest
+from typing import Callable, NamedTuple, Optional
+from unittest.mock import patch
+
+from support import PLUGIN
+from world import TIB, World
+
+from checkup import output
+from checkup.findings import CHECKS
+
+
+class Case(NamedTuple):
+    """`expected` is the ID, the severity and the first subject. `repair` does what the fix or the advice says."""
+
+    expected: str
+    damage: Callable
+    fix: Optional[str]
+    repair: Callable
+
+
+def few_pgs(world):
+    world.rbd.update(pg_num=64)
+
+
+CASES = [
+    Case("POOL_SIZE warning rbd", lambda w: w.rbd.update(size=2), "ceph osd pool set rbd size 3", lambda w: w.rbd.update(size=3)),
+    Case("POOL_MIN_SIZE critical rbd", lambda w: w.rbd.update(min_size=1),
+         "ceph osd pool set rbd min_size 2", lambda w: w.rbd.update(min_size=2)),
+    Case("POOL_MIN_SIZE critical rbd", lambda w: w.rbd.update(size=2, min_size=1),
+         "ceph osd pool set rbd size 3 && ceph osd pool set rbd min_size 2", lambda w: w.rbd.update(size=3, min_size=2)),
+    Case("EC_MIN_SIZE critical ec", lambda w: w.ec.update(min_size=2),
+         "ceph osd pool set ec min_size 3", lambda w: w.ec.update(min_size=3)),
+    Case("EC_MIN_SIZE warning ec", lambda w: w.ec.update(k=3), None, lambda w: w.ec.update(size=5, min_size=4)),
+    Case("DOMAIN_OSD warning rbd", lambda w: w.rbd.update(domain="osd"),
+         "ceph osd crush rule create-replicated default-host-hdd default host hdd && ceph osd pool set rbd crush_rule default-host-hdd",
+         lambda w: w.rbd.update(domain="host")),
+    Case("DOMAIN_OSD warning ec", lambda w: w.ec.update(domain="osd", size=8), None, lambda w: w.ec.update(domain="host")),
+    Case("DOMAIN_COUNT warning ec", lambda w: w.ec.update(size=6), None, lambda w: w.add_hosts(1)),
+    Case("DOMAIN_COUNT critical ec", lambda w: w.ec.update(size=7), None, lambda w: w.add_hosts(2)),
+    Case("DOMAIN_WEIGHT warning h0", lambda w: w.osds[0].set(crush_weight=30), None, lambda w: w.add_hosts(8)),
+    Case("RULE_OVERLAP warning .mgr", lambda w: w.pools[".mgr"].update(take="default"),
+         "ceph osd crush rule create-replicated default-host-hdd default host hdd && ceph osd pool set .mgr crush_rule default-host-hdd",
+         lambda w: w.pools[".mgr"].update(take="default~hdd")),
+    Case("CRUSH_TUNABLES warning cluster", lambda w: w.crush["tunables"].update(chooseleaf_stable=0),
+         "ceph osd crush tunables jewel", lambda w: w.crush["tunables"].update(chooseleaf_stable=1)),
+    Case("LOSS_INACTIVE warning h0", lambda w: w.rbd.update(domain="osd"), None, lambda w: w.rbd.update(domain="host")),
+    Case("LOSS_INACTIVE warning h0", lambda w: w.ec.update(min_size=4), None, lambda w: w.ec.update(size=5)),
+    Case("LOSS_INACTIVE info r0", lambda w: w.set_racks(2), None, lambda w: w.set_racks(6)),
+    Case("LOSS_FULL warning h0", lambda w: w.set_osds(used=3.1 * TIB), None, lambda w: w.add_hosts(2)),
+    Case("LOSS_FULL info r0", lambda w: w.set_racks(2), None, lambda w: w.set_osds(used=TIB)),
+    Case("OSD_WEIGHT warning osd.3", lambda w: w.osds[3].set(crush_weight=8),
+         "ceph osd crush reweight osd.3 4.00000", lambda w: w.osds[3].set(crush_weight=4)),
+    Case("OSD_REWEIGHT info osd.3", lambda w: w.osds[3].set(reweight=0.8), "ceph osd reweight 3 1.0", lambda w: w.osds[3].set(reweight=1)),
+    Case("WEIGHT_SET warning cluster", lambda w: w.crush.update(choose_args={"-1": []}),
+         "ceph osd crush weight-set rm-compat", lambda w: w.crush.update(choose_args={})),
+    Case("MIN_CLIENT warning cluster", lambda w: w.osd_map.update(require_min_compat_client="jewel"),
+         "ceph osd set-require-min-compat-client luminous", lambda w: w.osd_map.update(require_min_compat_client="luminous")),
+    Case("BALANCER_OFF info cluster", lambda w: w.set_option("mgr", "mgr/balancer/active", "false"),
+         "ceph balancer mode upmap && ceph balancer on", lambda w: w.set_option("mgr", "mgr/balancer/active", "true")),
+    Case("BALANCER_OFF info cluster", lambda w: w.mgr_map.update(available_modules=[]),
+         None, lambda w: w.mgr_map.update(modules=["rebalance"])),
+    Case("BALANCER_DEVIATION info default~hdd", few_pgs,
+         "ceph config set mgr mgr/balancer/upmap_max_deviation 1", lambda w: w.set_option("mgr", "mgr/balancer/upmap_max_deviation", 1)),
+    Case("PG_POWER_OF_TWO warning rbd", lambda w: w.rbd.update(pg_num=200),
+         "ceph osd pool set rbd pg_num 256", lambda w: w.rbd.update(pg_num_target=256)),
+    Case("PG_TOO_FEW warning default~hdd", few_pgs, "ceph osd pool set rbd pg_num 512", lambda w: w.rbd.update(pg_num_target=512)),
+    Case("PG_TOO_MANY warning osd.0", lambda w: w.rbd.update(pg_num=2048), None, lambda w: w.rbd.update(pg_num_target=1024)),
+    Case("FULL_RATIO warning cluster", lambda w: w.osd_map.update(full_ratio=0.97, backfillfull_ratio=0.96),
+         "ceph osd set-backfillfull-ratio 0.9 && ceph osd set-full-ratio 0.95", lambda w: w.osd_map.update(full_ratio=0.95)),
+    Case("FLAG_SET warning noout", lambda w: w.osd_map.update(flags="noout"), "ceph osd unset noout", lambda w: w.osd_map.update(flags="")),
+    Case("FLAG_SET warning osd.1", lambda w: w.osds[1].state.append("noout"),
+         "ceph osd unset-group noout osd.1", lambda w: w.osds[1].state.remove("noout")),
+    Case("POOL_NO_SCRUB warning rbd", lambda w: w.rbd.update(flags_names="noscrub"),
+         "ceph osd pool set rbd noscrub false", lambda w: w.rbd.update(flags_names="")),
+    Case("SCRUB_INTERVAL warning cluster", lambda w: w.set_option("osd/class:hdd", "osd_deep_scrub_interval", 2419200.0),
+         "ceph config set mgr osd_deep_scrub_interval 2419200", lambda w: w.set_option("mgr", "osd_deep_scrub_interval", 2419200)),
+    Case("INSECURE_GLOBAL_ID warning cluster", lambda w: setattr(w, "running_reclaim", "true"),
+         "ceph config set mon auth_allow_insecure_global_id_reclaim false",
+         lambda w: w.set_option("mon", "auth_allow_insecure_global_id_reclaim", "false")),
+    Case("HOST_MEMORY warning h1", lambda w: w.set_option("osd/host:h1", "osd_memory_target", 9 << 30),
+         "ceph config set osd/host:h1 osd_memory_target 5734M", lambda w: w.set_option("osd/host:h1", "osd_memory_target", 5734 << 20)),
+    Case("HOST_MEMORY warning h0", lambda w: w.set_metadata(mem_total_kb="4000000"),
+         None, lambda w: w.set_metadata(mem_total_kb="9000000")),
+    Case("HDD_NO_FLASH info h0", lambda w: w.set_metadata(journal_rotational="1"), None, lambda w: w.set_metadata(journal_rotational="0")),
+    Case("MON_COUNT warning cluster", lambda w: w.monitors.pop(), None, lambda w: w.monitors.append("d")),
+    Case("MON_COUNT info cluster", lambda w: w.monitors.append("d"), None, lambda w: w.monitors.append("e")),
+    Case("MGR_STANDBY warning cluster", lambda w: w.host_of.update(y="x"), None, lambda w: w.mgr_map["standbys"].append({"name": "z"})),
+    Case("MDS_STANDBY warning fs", lambda w: w.host_of.update(n="m"), None, lambda w: w.mds_standbys.append({"name": "o"})),
+    Case("MDS_STANDBY warning fs", lambda w: w.mds_standbys.clear(),
+         None, lambda w: w.ranks.append({"name": "o", "rank": 0, "state": "up:standby-replay"})),
+    Case("OSD_MAPS_KEPT warning cluster", lambda w: setattr(w, "oldest_epoch", 4000), None, lambda w: setattr(w, "oldest_epoch", 4001)),
+    Case("BAD_RELEASE critical 18.2.6", lambda w: w.set_version("18.2.6", "reef"), None, lambda w: w.set_version("18.2.7", "reef")),
+    Case("BAD_RELEASE info 16.2.10-9.el8cp", lambda w: w.set_version("16.2.10-9.el8cp", "pacific"),
+         None, lambda w: w.set_version("16.2.15", "pacific")),
+    Case("UPGRADE_UNFINISHED warning cluster", lambda w: w.set_version("20.2.0", "tentacle"),
+         "ceph osd require-osd-release tentacle", lambda w: w.osd_map.update(require_osd_release="tentacle")),
+]
+
+
+class CheckTests(unittest.TestCase):
+    def test_each_check_passes_is_triggered_and_is_cleared(self):
+        for case in CASES:
+            with self.subTest(case.expected):
+                check_id, severity, subject = case.expected.split()
+                world = World()
+                self.assertTrue(world.run(check_id).has_passed)
+                case.damage(world)
+                finding = world.run(check_id).findings[0]
+                self.assertEqual((severity, subject, case.fix), (finding.severity, finding.subject, finding.fix))
+                self.assertTrue(finding.fix or finding.advice)
+                case.repair(world)
+                self.assertTrue(world.run(check_id).has_passed)
+
+    def test_each_check_has_a_case_and_is_in_the_readme(self):
+        self.assertEqual(set(CHECKS), {case.expected.split()[0] for case in CASES})
+        readme = (PLUGIN / "README.md").read_text()
+        self.assertEqual([], [check_id for check_id in CHECKS if f"`{check_id}`" not in readme])
+
+    def test_a_large_cluster_needs_few_simulations_to_find_its_one_critical_host(self):
+        world = World(hosts=256)
+        world.osds[77].set(used=1000 * TIB, size=2000 * TIB)
+        self.assertEqual(["h38"], [finding.subject for finding in world.run("LOSS_FULL").findings])
+        self.assertLess(world.simulations, 64)
+
+
+class FalseAlarmTests(unittest.TestCase):
+    def assert_no_warning(self, world):
+        findings = output.as_json(world.run_all())["findings"]
+        self.assertEqual([], [finding for finding in findings if finding["severity"] != "info"])
+        world.log.exception.assert_not_called()
+
+    def test_a_well_configured_cluster_passes_everything(self):
+        self.assertEqual(f"{len(CHECKS)} of {len(CHECKS)} checks passed, 0 skipped.\n", output.as_text(World().run_all()))
+
+    def test_a_cluster_without_osds_or_pools(self):
+        world = World(hosts=0)
+        self.assert_no_warning(world)
+        world.pools.clear()
+        self.assert_no_warning(world)
+
+    def test_a_new_cluster_with_only_the_mgr_pool(self):
+        world = World()
+        world.pools.clear()
+        world.add_pool(".mgr", pg_num=1, take="default")
+        self.assert_no_warning(world)
+
+    def test_three_hosts(self):
+        world = World(hosts=3)
+        del world.pools["ec"]
+        self.assert_no_warning(world)
+
+    def test_a_single_host(self):
+        world = World(hosts=3)
+        world.set_osds(location={"host": "h0", "root": "default"})
+        world.set_metadata(hostname="h0", mem_total_kb=str(64 << 20))
+        world.monitors, world.mds_standbys, world.mgr_map["standbys"] = ["a"], [], []
+        for pool in world.pools.values():
+            pool.update(domain="osd")
+        self.assert_no_warning(world)
+
+    def test_a_stretch_cluster_even_when_a_site_is_down(self):
+        world = World()
+        world.set_racks(2)
+        world.pools.clear()
+        pool = world.add_pool("rbd", pg_num=256, size=4, domain="rack", per_domain=2)
+        self.assert_no_warning(world)
+        self.assertTrue(world.run("DOMAIN_COUNT").has_passed)
+        pool.update(min_size=1)
+        world.osd_map.update(stretch_mode={"degraded_stretch_mode": 1})
+        self.assert_no_warning(world)
+
+    def test_intended_states(self):
+        changes = {
+            "a split in progress": lambda w: w.rbd.update(pg_num=37, pg_num_target=256),
+            "a small autoscaled pool": lambda w: w.rbd.update(pg_num=64, pg_autoscale_mode="on"),
+            "weights in another unit": lambda w: w.set_osds(crush_weight=1),
+            "a drained OSD": lambda w: w.osds[0].set(crush_weight=0),
+            "a weight that includes the DB": lambda w: w.osds[0].metadata.update(bluestore_bdev_size=3 * TIB, bluefs_db_size=TIB),
+            "more CRUSH tries": lambda w: w.crush["tunables"].update(choose_total_tries=100, profile="unknown"),
+            "a global scrub interval": lambda w: w.set_option("global", "osd_deep_scrub_interval", 2419200),
+            "an upgrade in progress": lambda w: w.osds[0].metadata.update(ceph_version="ceph version 20.2.0 (abc) tentacle (stable)"),
+            "a copy that only pg_temp keeps": lambda w: w.rbd.update(mapped=2),
+        }
+        for name, change in changes.items():
+            with self.subTest(name):
+                world = World()
+                change(world)
+                self.assert_no_warning(world)
+
+    def test_a_weight_set_that_the_balancer_uses(self):
+        world = World()
+        world.crush.update(choose_args={"-1": []})
+        world.set_option("mgr", "mgr/balancer/mode", "crush-compat")
+        self.assert_no_warning(world)
+
+    def test_no_split_overloads_the_other_osds_of_the_pool(self):
+        world = World()
+        few_pgs(world)
+        with patch("checkup.checks.pgs.MAX_PGS_AFTER_SPLIT", 60):
+            self.assertEqual("ceph osd pool set rbd pg_num 128", world.run("PG_TOO_FEW").findings[0].fix)
+
+
+class MissingDataTests(unittest.TestCase):
+    def test_checks_that_lack_data_are_skipped(self):
+        cases = [
+            (lambda w: setattr(w, "has_monitors", False), " ".join(CHECKS)),
+            (lambda w: setattr(w, "is_complete", False), "LOSS_FULL LOSS_INACTIVE"),
+            (lambda w: w.source.update(sizes_estimated=True), "LOSS_FULL"),
+            (lambda w: w.source.update(kind="snapshot"), "INSECURE_GLOBAL_ID OSD_MAPS_KEPT"),
+            (lambda w: w.source.update(known_options="none"),
+             "BALANCER_OFF BALANCER_DEVIATION HOST_MEMORY INSECURE_GLOBAL_ID PG_TOO_MANY SCRUB_INTERVAL"),
+            (lambda w: w.source.update(replica=True),
+             "BALANCER_OFF BALANCER_DEVIATION INSECURE_GLOBAL_ID MGR_STANDBY MON_COUNT OSD_MAPS_KEPT"),
+            (lambda w: w.osds[0].set(metadata={}, size=None),
+             "BAD_RELEASE HDD_NO_FLASH HOST_MEMORY LOSS_FULL OSD_WEIGHT UPGRADE_UNFINISHED"),
+            (lambda w: w.ec.update(unsupported="it uses MSR"), "DOMAIN_COUNT DOMAIN_OSD DOMAIN_WEIGHT"),
+            (lambda w: w.rbd.update(acting=2), "LOSS_INACTIVE"),
+            (lambda w: w.set_version("18.2.99", "reef"), "BAD_RELEASE"),
+        ]
+        for change, expected in cases:
+            with self.subTest(expected):
+                world = World()
+                change(world)
+                self.assertCountEqual(expected.split(), [result.id for result in world.run_all() if result.skipped])
+                world.log.exception.assert_not_called()
+
+    def test_simulations_that_time_out_are_skipped(self):
+        with patch("checkup.checks.losses.SIMULATION_TIMEOUT_S", -1):
+            self.assertIn("not every host", World().run("LOSS_FULL").skipped)
+
+    def test_a_failing_check_does_not_hide_the_others(self):
+        world = World()
+        del world.crush["tunables"]
+        world.rbd.update(min_size=1)
+        report = output.as_json(world.run_all())
+        self.assertEqual([{"id": "CRUSH_TUNABLES", "reason": "the check failed with KeyError: 'tunables'"}], report["skipped"])
+        self.assertEqual(["POOL_MIN_SIZE"], [finding["id"] for finding in report["findings"]])
+
+    def test_totals_are_unknown_if_nothing_was_checked(self):
+        world = World()
+        world.has_monitors = False
+        self.assertEqual([[None] * 5 + [len(CHECKS), None]], output.summary_table(world.run_all(), None).rows)
+
+
+class OutputTests(unittest.TestCase):
+    def test_500_findings_take_a_few_lines_unless_their_check_is_selected(self):
+        world = World(hosts=250)
+        world.set_osds(reweight=0.9)
+        results = [world.run("OSD_REWEIGHT"), world.run("POOL_SIZE")]
+        self.assertIn("... and 497 more", output.as_text(results))
+        self.assertLess(len(output.as_text(results).splitlines()), 12)
+        self.assertEqual(500, output.as_text(results[:1]).count("# moves data"))
+        self.assertEqual(500, len(output.as_json(results)["findings"]))
+
+    def test_names_are_quoted_and_cannot_control_the_terminal(self):
+        world = World()
+        name = "it's $HOME; \x1b[2J"
+        world.add_pool(name, size=2)
+        result = world.run("POOL_SIZE")
+        self.assertEqual(["ceph", "osd", "pool", "set", name, "size", "3"], shlex.split(result.findings[0].fix))
+        self.assertNotIn("\x1b", output.as_text([result]))
+
+    def test_a_muted_check_has_not_passed(self):
+        world = World()
+        world.set_osds(reweight=0.9)
+        result = world.run("OSD_REWEIGHT")
+        self.assertEqual(11, len(result.without({"OSD_REWEIGHT:osd.1"}).findings))
+        self.assertEqual("0 of 1 check passed, 0 skipped. Findings: 12 muted.\n", output.as_text([result.without({"OSD_REWEIGHT"})]))

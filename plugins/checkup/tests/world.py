@@ -1,0 +1,171 @@
+"""A well-configured cluster as plain data, which a test then changes."""
+
+import errno
+import json
+from types import SimpleNamespace
+from unittest.mock import Mock
+
+import support  # noqa: F401
+from checkup.checks.crush import JEWEL_TUNABLES
+from checkup.cluster import Cluster
+from checkup.findings import CHECKS
+from checkup.report import run_check
+
+TIB = 1 << 40
+
+
+class Item:
+    """Hashable, unlike SimpleNamespace."""
+
+    def __init__(self, **fields):
+        self.set(**fields)
+
+    def set(self, **fields):
+        vars(self).update(fields)
+
+
+class World:
+    def __init__(self, hosts=6):
+        self.osds = []
+        self.add_hosts(hosts)
+        self.pools = {}
+        self.rbd = self.add_pool("rbd", pg_num=256)
+        self.ec = self.add_pool("ec", type=3, size=4, min_size=3, k=2, pg_num=32)
+        self.add_pool(".mgr", pg_num=1, pg_autoscale_mode="on")
+        self.osd_map = {
+            "epoch": 5000, "flags": "sortbitwise", "nearfull_ratio": 0.85000002, "backfillfull_ratio": 0.89999997, "full_ratio": 0.94999998,
+            "require_min_compat_client": "luminous", "require_osd_release": "reef", "pg_upmap_items": [],
+        }
+        self.crush = {"tunables": dict(JEWEL_TUNABLES), "choose_args": {}}
+        self.source = {"kind": "cluster", "replica": False, "sizes_estimated": False, "known_options": "all"}
+        self.mgr_map = {"active_name": "x", "standbys": [{"name": "y"}], "modules": [], "available_modules": [{"name": "balancer"}]}
+        self.monitors = ["a", "b", "c"]
+        self.ranks = [{"name": "m", "rank": 0, "state": "up:active"}]
+        self.mds_standbys = [{"name": "n"}]
+        self.host_of = {}
+        self.health = {}
+        self.options = {}
+        self.running_reclaim = "false"
+        self.oldest_epoch = 4400
+        self.is_complete = True
+        self.has_monitors = True
+        self.simulations = 0
+        self.log = Mock()
+
+    def add_hosts(self, number):
+        for osd in range(len(self.osds), len(self.osds) + 2 * number):
+            host = f"h{osd // 2}"
+            metadata = {
+                "hostname": host, "mem_total_kb": str(16 << 20), "rotational": "1", "journal_rotational": "0",
+                "bluestore_bdev_size": str(4 * TIB), "ceph_version": "ceph version 18.2.7 (abc) reef (stable)",
+            }
+            self.osds.append(Item(
+                id=osd, is_in=True, reweight=1, crush_weight=4.0, device_class="hdd", size=4 * TIB, used=2 * TIB, state=["up"],
+                location={"host": host, "root": "default"}, metadata=metadata))
+
+    def add_pool(self, name, **fields):
+        self.pools[name] = {
+            "pool_name": name, "type": 1, "size": 3, "min_size": 2, "k": 1, "pg_num": 8, "flags_names": "hashpspool",
+            "pg_autoscale_mode": "off", "take": "default~hdd", "domain": "host", "per_domain": 1, "shard_bytes": 1, **fields,
+        }
+        return self.pools[name]
+
+    def set_osds(self, **fields):
+        for osd in self.osds:
+            osd.set(**fields)
+
+    def set_metadata(self, **fields):
+        for osd in self.osds:
+            osd.metadata.update(fields)
+
+    def set_version(self, number, release):
+        self.set_metadata(ceph_version=f"ceph version {number} (abc) {release} (stable)")
+
+    def set_option(self, who, name, value):
+        section, _, mask = who.partition("/")
+        self.options[who, name] = {"section": section, "mask": mask, "name": name, "value": str(value)}
+
+    def set_racks(self, number):
+        for osd in self.osds:
+            osd.location = {"host": osd.location["host"], "rack": f"r{osd.id // 2 % number}", "root": "default"}
+
+    def run(self, check_id):
+        return run_check(check_id, Cluster(self, self._model), self.log)
+
+    def run_all(self):
+        cluster = Cluster(self, self._model)
+        return [run_check(check_id, cluster, self.log) for check_id in CHECKS]
+
+    # The methods of MgrModule that checks use.
+
+    def get(self, name):
+        osds = [{"osd": osd.id, "weight": osd.reweight, "state": osd.state} for osd in self.osds]
+        rules = [
+            {"rule_name": rule, "steps": [{"op": "take", "item_name": pool["take"]}, {"op": "chooseleaf_firstn", "type": pool["domain"]}]}
+            for rule, pool in self.pools.items()]
+        filesystem = {"mdsmap": {"fs_name": "fs", "info": dict(enumerate(self.ranks))}}
+        return {
+            "data_source": self.source,
+            "health": {"json": json.dumps({"checks": self.health})},
+            "osd_map": {**self.osd_map, "pools": list(self.pools.values()), "osds": osds},
+            "osd_map_crush": {**self.crush, "rules": rules, "buckets": [{"id": bucket, "name": bucket} for bucket in self._buckets()]},
+            "osd_metadata": {str(osd.id): osd.metadata for osd in self.osds},
+            "mon_map": {"mons": [{"name": monitor} for monitor in self.monitors]},
+            "mgr_map": self.mgr_map,
+            "fs_map": {"standbys": self.mds_standbys, "filesystems": [filesystem]},
+        }[name]
+
+    def get_metadata(self, daemon_type, name):
+        return {"hostname": self.host_of.get(name, name)}
+
+    def send_command(self, result, target, daemon, text, tag):
+        command = json.loads(text)
+        if not self.has_monitors:
+            result.complete(-errno.ETIMEDOUT, "", "")
+        elif command["prefix"] == "osd ls":
+            result.complete(0 if command["epoch"] >= self.oldest_epoch else -errno.ENOENT, "", "")
+        elif command["prefix"] == "config show":
+            result.complete(0, self.running_reclaim + "\n", "")
+        else:
+            result.complete(0, json.dumps(list(self.options.values())), "")
+
+    def _buckets(self):
+        buckets = {"default": Item(name="default", type="root", crush_weight=0, osds=[])}
+        for osd in self.osds:
+            for bucket_type, name in osd.location.items():
+                bucket = buckets.setdefault(name, Item(name=name, type=bucket_type, crush_weight=0, osds=[]))
+                bucket.osds.append(osd.id)
+                bucket.crush_weight += osd.crush_weight
+        return buckets
+
+    def _model(self):
+        pools = {name: self._place(name, pool) for name, pool in self.pools.items()}
+        return SimpleNamespace(
+            is_complete=self.is_complete, osds=dict(enumerate(self.osds)), buckets=self._buckets(), pools=pools,
+            pgs=[pg for pool in pools.values() for pg in pool.pgs], what_if=self._what_if)
+
+    def _place(self, name, fields):
+        """Deals the PGs to consecutive hosts, or to consecutive OSDs for the failure domain 'osd'."""
+        size, domain, per_domain = fields["size"], fields["domain"], fields["per_domain"]
+        limit = Item(
+            type=domain, first=0, count=size, max_shards=per_domain, max_buckets=size // per_domain,
+            bucket_of=[osd.location.get(domain) for osd in self.osds])
+        pool = Item(
+            name=name, rule=name, size=size, min_size=fields["min_size"], is_erasure=fields["type"] == 3, data_shards=fields["k"], pgs=[],
+            unsupported=fields.get("unsupported"), limits=[] if domain == "osd" else [limit],
+            allowed=[frozenset(range(len(self.osds)))] * size)
+        step = 1 if domain == "osd" else 2
+        for seed in range(fields["pg_num"]):
+            osds = [(seed + step * shard) % len(self.osds) for shard in range(min(size, len(self.osds) // step))]
+            mapped, acting = osds[:fields.get("mapped")], osds[:fields.get("acting")]
+            pool.pgs.append(Item(pool=pool, mapped=mapped, acting=acting, shard_bytes=fields["shard_bytes"]))
+        return pool
+
+    def _what_if(self, out):
+        """Spreads the lost data evenly."""
+        self.simulations += 1
+        lost = set(out)
+        left = [osd for osd in self.osds if osd.id not in lost]
+        share = sum(self.osds[osd].used for osd in lost) / len(left)
+        moves = [SimpleNamespace(target=osd.id) for osd in left]
+        return SimpleNamespace(moves=moves, projected={osd.id: osd.used + share for osd in left})
