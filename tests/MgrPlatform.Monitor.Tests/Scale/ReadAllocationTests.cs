@@ -1,4 +1,5 @@
 using MgrPlatform.Monitor.Connections;
+using MgrPlatform.Monitor.Services.Log;
 using MgrPlatform.Monitor.Tests.Harness;
 using MgrPlatform.Tests;
 using MgrPlatform.Wire.Encoding;
@@ -39,6 +40,16 @@ public sealed class ReadAllocationTests
 
         Assert.Equal(0, Osds.Admin.All<MCommandReply>()[^1].Result);
         Assert.InRange(allocated / 1024, 0, 200);
+    }
+
+    [Fact]
+    public void The_last_log_lines_are_found_without_reading_older_ones()
+    {
+        var visited = 0;
+
+        var lines = Osds.Cluster.Leader.Service<LogService>().History.Last(5, _ => ++visited > 0, "cluster").ToList();
+
+        Assert.Equal((5, 5), (lines.Count, visited));
     }
 
     [Fact]

@@ -51,7 +51,8 @@ public sealed class MomentTests
         var moment = new Moment(name);
         var map = moment.OsdMap;
 
-        Assert.Equal(SortedBlocklist(moment.Text("osd_dump.txt")), SortedBlocklist(System.Text.Encoding.UTF8.GetString(OsdMapText.Of(map))));
+        var dump = System.Text.Encoding.UTF8.GetString(OsdMapText.Of(map));
+        Assert.Equal(SortedBlocklist(moment.Text("osd_dump.txt")), SortedBlocklist(dump));
         Assert.Equal(moment.Text("osd_tree.txt"), new OsdTree(map, []).ToText());
         Assert.Equal(moment.Text("crush_tree.txt"), new OsdTree(map, []) { IsCrushOnly = true }.ToText());
         Assert.Equal(

@@ -31,7 +31,8 @@ internal static class LogCommands
         var channel = call.Arguments.String("channel", DefaultChannel);
         var entries = log.History.Last(
             (int)Math.Clamp(count, 1, int.MaxValue),
-            entry => entry.Level >= level && (channel == AllChannels || entry.Channel == channel)).ToList();
+            entry => entry.Level >= level,
+            channel == AllChannels ? null : channel).ToList();
         if (!call.IsPlain)
         {
             return call.Json(json =>

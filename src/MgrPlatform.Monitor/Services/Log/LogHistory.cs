@@ -27,26 +27,31 @@ internal sealed class LogHistory
     public void Add(LogEntry entry)
     {
         var ring = RingOf(entry);
-        ring.Lines.Enqueue((_added++, entry));
+        ring.Lines.AddFirst((_added++, entry));
         ring.Characters += LengthOf(entry);
         _ids.Add(LogLineId.Of(entry));
         while (ring.Lines.Count > MaxLines || ring.Characters > ring.MaxCharacters)
         {
-            var oldest = ring.Lines.Dequeue().Entry;
+            var oldest = ring.Lines.Last!.Value.Entry;
+            ring.Lines.RemoveLast();
             ring.Characters -= LengthOf(oldest);
             _ids.Remove(LogLineId.Of(oldest));
         }
     }
 
     /// <summary>The newest lines that match, in the order of the log.</summary>
-    public IEnumerable<LogEntry> Last(int count, Func<LogEntry, bool> matches)
+    /// <param name="channel">Null for all channels.</param>
+    public IEnumerable<LogEntry> Last(int count, Func<LogEntry, bool> matches, string? channel = null)
     {
         Ring[] rings = [_cluster, _audit, _auditOfReads, _auditOfModules, _overflow, .. _others.Values];
         return rings
-            .SelectMany(ring => ring.Lines.Where(line => matches(line.Entry)).TakeLast(count))
+            .Where(ring => ring == _overflow || (ring.Lines.First is { } newest && IsInChannel(newest.Value.Entry)))
+            .SelectMany(ring => ring.Lines.Where(line => IsInChannel(line.Entry) && matches(line.Entry)).Take(count))
             .OrderBy(static line => line.Position)
             .Select(static line => line.Entry)
             .TakeLast(count);
+
+        bool IsInChannel(LogEntry entry) => channel is null || entry.Channel == channel;
     }
 
     private static int LengthOf(LogEntry entry) => entry.Message.Length + entry.Channel.Length;
@@ -78,7 +83,8 @@ internal sealed class LogHistory
 
     private sealed record Ring(int MaxCharacters)
     {
-        public Queue<(long Position, LogEntry Entry)> Lines { get; } = [];
+        /// <summary>The newest first, so that a search can stop early.</summary>
+        public LinkedList<(long Position, LogEntry Entry)> Lines { get; } = [];
 
         public long Characters { get; set; }
     }
