@@ -76,6 +76,18 @@ step "Handlebars templates are rendered"
 says "^$fsid" ceph -f 'template={{fsid}}' status
 says '^rendered' "$mgrp" run -c ceph.conf -f template=rendered osd status
 
+step "Scriban has the same functions in every executable"
+cat > all.sbn <<'END'
+{{ for group in [array, @date, html, math, object, regex, string, timespan]; (@group) | object.keys | array.sort; end }}
+{{ day = date.parse "2020-01-02"; span = timespan.from_days 2 }}
+{{ [day, day.year, span, span.total_hours, 1.5m, true, null, string.slice "abc" 1, string.slice "abc" 1 1] | object.to_json }}
+{{ object.has_key data "epoch"; object.has_value data "epoch"; string.index_of "abc" "c"; timespan.zero; 1..3 | array.reverse }}
+END
+for program in "$jit" "$mgrp" "${jit/%-host/-native}"; do
+  "$program" ceph -c ceph.conf osd dump -f scriban=@all.sbn > "${program##*/}.txt"
+  diff "${jit##*/}.txt" "${program##*/}.txt"
+done
+
 # host_modules_reload PID: they work before and after a reload, and their PID matches that pattern.
 host_modules_reload() {
   for module in in_host_{javascript,dotnet}; do
