@@ -58,7 +58,7 @@ index() {
 # tree ARCH FOLDER: all of mgrp with a .NET of its own, which mgrp-host and the runners of .NET modules share.
 tree() {
   local own=(-r "${rid[$1]}" --no-self-contained -p:AppHostDotNetSearch=AppRelative) tools=${triplet[$1]}
-  net publish src/MgrPlatform.Cli "${own[@]}" -p:AppHostRelativeDotNet=runtime -p:MgrpNative=false -o "$2"
+  net publish src/MgrPlatform.Cli "${own[@]}" -p:AppHostRelativeDotNet=runtime -p:MgrpNative=false -p:MgrpPackage=true -o "$2"
   mv "$2/mgrp" "$2/mgrp-host"
   rm "$2"/sdk/dotnet/*.Runner*
   net publish plugin-sdk/dotnet/MgrPlatform.PluginSdk.Runner "${own[@]}" -p:AppHostRelativeDotNet=../../runtime -o "$2/sdk/dotnet"
