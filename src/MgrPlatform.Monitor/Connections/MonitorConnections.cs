@@ -19,6 +19,7 @@ internal sealed class MonitorConnections(
     ChannelWriter<MonitorInput> inputs, ClientInbox inbox, PeerKeys peers, Func<UTime> now) : IPeerHandler
 {
     private const ushort HighPriority = 196;
+    private const long MaxUnsentToManager = 1024L * 1024 * 1024;
     private static readonly EntityName Monitors = new(EntityType.Monitor, "");
 
     private readonly ConcurrentDictionary<long, PeerConnection> _clients = [];
@@ -38,7 +39,8 @@ internal sealed class MonitorConnections(
     public void Send(MonitorEffect.Send effect)
     {
         if (_clients.TryGetValue(effect.Connection, out var connection)
-            && !Queue(connection, effect.Message, effect.TransactionId))
+            && !Queue(connection, effect.Message, effect.TransactionId)
+            && !SendToManagerOverLimit(connection, effect))
         {
             connection.CutOff("the peer is not reading its messages");
         }
@@ -242,6 +244,15 @@ internal sealed class MonitorConnections(
             other.Value.Abort("the peer monitor's addresses changed");
         }
     }
+
+    /// <summary>
+    /// A starting manager gets all module keys in one message, between its maps. A few stored packages exceed a client's limit, and the
+    /// manager would be disconnected at every attempt.
+    /// </summary>
+    private static bool SendToManagerOverLimit(PeerConnection connection, MonitorEffect.Send effect) =>
+        connection.Peer?.Identity?.Name.Type == EntityType.Manager
+        && connection.UnsentBytes < MaxUnsentToManager
+        && connection.SendOverByteLimit(effect.Message, effect.TransactionId);
 
     private bool Queue(PeerConnection connection, Message message, ulong transactionId)
     {
