@@ -1,11 +1,9 @@
 using System.Collections.Immutable;
-using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
-using Microsoft.Win32.SafeHandles;
 
 namespace MgrPlatform.Manager.Sidecar;
 
@@ -13,7 +11,7 @@ namespace MgrPlatform.Manager.Sidecar;
 /// A sidecar's keys. Format 1 is a directory with <c>format.json</c> and one JSON file per key, named after the key's SHA-256. A file is
 /// replaced by a rename, so a crash leaves its old or its new value. One thread writes at a time, and any may read.
 /// </summary>
-internal sealed partial class LocalStore
+internal sealed class LocalStore
 {
     private const int Format = 1;
     private const int MaxValueBytes = 64 * 1024; // As in the monitors, so that a module that works here also works in the manager.
@@ -21,7 +19,6 @@ internal sealed partial class LocalStore
     private const string FormatFile = "format.json";
     private const string Extension = ".entry";
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-    private const int CloseOnExec = 0x80000;
 
     private readonly string? _directory;
     private volatile ImmutableDictionary<string, byte[]> _values = [];
@@ -41,8 +38,8 @@ internal sealed partial class LocalStore
         {
             Directory.CreateDirectory(directory, OwnerOnly | UnixFileMode.UserExecute);
             Replace(header, new JsonObject { ["format"] = Format, ["fsid"] = fsid });
-            Sync(directory);
-            Sync(Path.GetDirectoryName(directory)!);
+            FileSync.Flush(directory);
+            FileSync.Flush(Path.GetDirectoryName(directory)!);
         }
 
         if (Read(header, static json => json.GetProperty("format").GetInt32()) is not Format and var format)
@@ -102,7 +99,7 @@ internal sealed partial class LocalStore
                 Replace(file, new JsonObject { ["key"] = key, ["value"] = Convert.ToBase64String(value) });
             }
 
-            Sync(directory);
+            FileSync.Flush(directory);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -140,20 +137,4 @@ internal sealed partial class LocalStore
 
         File.Move(pending, file, overwrite: true);
     }
-
-    /// <summary>A rename is durable only when its directory is, and .NET cannot open a directory.</summary>
-    private static void Sync(string directory)
-    {
-        var descriptor = Open(directory, CloseOnExec);
-        if (descriptor < 0)
-        {
-            throw new IOException($"cannot open {directory}: {Marshal.GetLastPInvokeErrorMessage()}");
-        }
-
-        using var handle = new SafeFileHandle(descriptor, ownsHandle: true);
-        RandomAccess.FlushToDisk(handle);
-    }
-
-    [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Open(string path, int flags);
 }

@@ -1,3 +1,4 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Consensus.Store;
 using MgrPlatform.Monitor.Mkfs;
 using MgrPlatform.Monitor.Store;
@@ -38,9 +39,9 @@ public sealed class MonitorBackup(MigrationProgress progress, TimeProvider time)
         progress.Step($"Writing {file}");
         var archive = work.NewPath();
         BackupArchive.Write(copy, archive, time.GetUtcNow());
-        Posix.Sync(archive);
+        FileSync.Flush(archive);
         File.Move(archive, file);
-        Posix.Sync(parent);
+        FileSync.Flush(parent);
         return summary;
     }
 
@@ -65,8 +66,8 @@ public sealed class MonitorBackup(MigrationProgress progress, TimeProvider time)
             File.Delete(monitor.Keep([name], UTime.From(now)));
         }
 
-        Posix.Sync(copy.Store);
-        Posix.Sync(copy.Keyring);
+        FileSync.Flush(copy.Store);
+        FileSync.Flush(copy.Keyring);
         work.Publish(copy.Path);
         return summary;
     }

@@ -1,3 +1,4 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Consensus.Store;
 using MgrPlatform.Monitor.Mkfs;
 using MgrPlatform.Monitor.Store;
@@ -136,7 +137,7 @@ public sealed class MonitorMigration(CephPrograms programs, MigrationProgress pr
     {
         foreach (var path in Directory.EnumerateFileSystemEntries(finished.Path, "*", SearchOption.AllDirectories))
         {
-            Posix.Sync(path);
+            FileSync.Flush(path);
         }
 
         // A monitor usually runs as the user 'ceph', and could not open files that belong to root.

@@ -1,4 +1,5 @@
 using System.Globalization;
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Mkfs;
 using MgrPlatform.Monitor.Store;
 using MgrPlatform.Wire.Primitives;
@@ -58,7 +59,7 @@ internal sealed class StoppedStore : IDisposable
         ReadCopy(work, programs, progress, static (reader, copy) => reader.LoadIdentity(copy));
 
     /// <summary>Renames the store and puts a note in its place, so that no monitor starts on it.</summary>
-    public void Retire(string successor) => RetiredStore.Retire(Directory.Store, successor, Posix.Sync);
+    public void Retire(string successor) => RetiredStore.Retire(Directory.Store, successor, FileSync.Flush);
 
     public void Dispose()
     {

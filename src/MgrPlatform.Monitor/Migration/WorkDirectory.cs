@@ -1,3 +1,4 @@
+using MgrPlatform.Commands;
 using MgrPlatform.Monitor.Store;
 
 namespace MgrPlatform.Monitor.Migration;
@@ -52,7 +53,7 @@ internal sealed class WorkDirectory : IDisposable
         foreach (var entry in entries)
         {
             Directory.Move(entry.FullName, Path.Combine(_parent, entry.Name));
-            Posix.Sync(_parent);
+            FileSync.Flush(_parent);
         }
     }
 
