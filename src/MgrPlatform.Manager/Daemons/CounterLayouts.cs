@@ -23,15 +23,15 @@ internal sealed class CounterLayouts
     /// <exception cref="WireFormatException">It declares more than any daemon has.</exception>
     public CounterLayout Change(CounterLayout layout, IReadOnlyList<PerfCounterType> declared, IReadOnlyList<string> undeclared)
     {
-        if (layout.Schemas.Length > 0 || undeclared.Count > 0)
+        if (layout.Schemas.Length > 0 || undeclared.Count > 0 || declared is not EncodedCounterTypes received)
         {
             return Build(layout, declared, undeclared);
         }
 
         // After a failover, all OSDs begin their sessions with the same declarations.
-        if (_lastFirst is not { } last || !last.Declared.SequenceEqual(declared))
+        if (_lastFirst is not { } last || !received.Bytes.Span.SequenceEqual(last.Bytes))
         {
-            _lastFirst = last = new FirstDeclaration(declared, Build(layout, declared, undeclared));
+            _lastFirst = last = new FirstDeclaration(received.Bytes.ToArray(), Build(layout, declared, undeclared));
         }
 
         return last.Layout;
@@ -132,5 +132,5 @@ internal sealed class CounterLayouts
         _sweepAt = Math.Max(FirstSweep, 2 * _schemas.Count);
     }
 
-    private sealed record FirstDeclaration(IReadOnlyList<PerfCounterType> Declared, CounterLayout Layout);
+    private sealed record FirstDeclaration(byte[] Bytes, CounterLayout Layout);
 }

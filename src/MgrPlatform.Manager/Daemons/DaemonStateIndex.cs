@@ -20,6 +20,7 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
     private readonly ConcurrentDictionary<DaemonKey, DaemonRecord> _records = new();
     private readonly CounterLayouts _layouts = new();
     private readonly OptionDefaults _defaults = new();
+    private readonly SharedOptions _options = new();
     private readonly Lock _ownership = new();
     private long _version;
     private long _metadataVersion;
@@ -286,8 +287,10 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
         _records.GetValueOrDefault(key)?.Defaults ?? ImmutableSortedDictionary<string, string>.Empty;
 
     /// <summary>The names of all options that some daemon does not have at its default.</summary>
-    public ImmutableSortedSet<string> ModifiedOptions() =>
-        _records.Values.SelectMany(static record => record.Config?.Values.Keys ?? []).ToImmutableSortedSet(StringComparer.Ordinal);
+    public ImmutableSortedSet<string> ModifiedOptions() => Records
+        .SelectMany(static record => record.Config?.Values.Keys ?? [])
+        .Distinct(StringComparer.Ordinal)
+        .ToImmutableSortedSet(StringComparer.Ordinal);
 
     /// <summary>The status that services reported, and when they were last seen.</summary>
     public IReadOnlyList<(DaemonState Daemon, double StatusReceivedAt, double LastSeen)> Services() =>
@@ -336,7 +339,7 @@ public sealed class DaemonStateIndex(ServiceRegistry services)
     {
         if (config is not null)
         {
-            record.Config = config;
+            record.Config = _options.Intern(config);
             Interlocked.Increment(ref _metadataVersion);
         }
     }

@@ -342,6 +342,11 @@ public sealed class PgMap
 
     private bool IsCollecting(OsdMap map)
     {
+        if (_isCurrentFinal && !Current.IsCollecting)
+        {
+            return false;
+        }
+
         var elapsed = Math.Abs(_stamp.ToNanoseconds() - _started.ToNanoseconds());
         return elapsed < _options.CollectionTimeout.TotalNanoseconds
             && PgMapSnapshot.FindMissing(map, _osds).Any(osd => !IsReady || map.IsUp(osd));

@@ -4,6 +4,7 @@ using MgrPlatform.Client.Daemons;
 using MgrPlatform.Client.Monitors;
 using MgrPlatform.Commands;
 using MgrPlatform.Commands.AdminSocket;
+using MgrPlatform.Configuration;
 using MgrPlatform.Manager.Backend;
 using MgrPlatform.Manager.Basics;
 using MgrPlatform.Manager.Commands;
@@ -75,6 +76,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
     private ITimer? _timer;
     private Task _loop = Task.CompletedTask;
     private TimeSpan _tick;
+    private TimeSpan _untilOwnCounters;
     private long _daemonsVersion = -1;
     private bool _isTickPending;
     private PgCollector? _pgs; // Null until the loop has begun the active term.
@@ -402,6 +404,17 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
 
     public static double Seconds(DateTimeOffset now) => (now - DateTimeOffset.UnixEpoch).TotalSeconds;
 
+    /// <summary>Samples them only as often as other daemons report theirs.</summary>
+    private void PublishOwnCounters(DateTimeOffset now)
+    {
+        _untilOwnCounters -= _tick;
+        if (_untilOwnCounters <= TimeSpan.Zero)
+        {
+            _untilOwnCounters = _state.Config.Get(ManagerKeys.StatsPeriod);
+            TermCounters.Publish(Counters(), _daemons, Backend.Identity.ManagerId, Seconds(now));
+        }
+    }
+
     private async Task TickAsync(PgCollector pgs)
     {
         var now = _time.GetUtcNow();
@@ -414,6 +427,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         {
             _daemonsVersion = version;
             Backend.RefreshDaemons();
+            _untilOwnCounters = TimeSpan.Zero; // This manager's own record may be new.
         }
 
         var map = pgs.Advance(UTime.From(now), out var hasNewReports);
@@ -430,7 +444,7 @@ internal sealed partial class ActiveTerm : IDaemonServerOwner, IAsyncDisposable
         _watch.OnTick(_tick);
         _metadata.AskMissing(now);
         _server.RemindMetadataServers(_endpoint.Connections);
-        TermCounters.Publish(Counters(), _daemons, Backend.Identity.ManagerId, Seconds(now));
+        PublishOwnCounters(now);
         _learner.Follow(_state.MonMap, _daemons, _stopping.Token);
         await _reporter.ReportAsync(map, now);
         _steering.Follow(map, new PgNumberOptions(_state.Config), _stopping.Token);

@@ -118,9 +118,11 @@ public ref struct WireReader
     public ReadOnlySpan<byte> ReadBlobSpan() => Take(ReadLength());
 
     /// <summary>A blob's bytes: those that the reader stands on, or a copy if it was given no memory.</summary>
-    public ReadOnlyMemory<byte> ReadBlobMemory()
+    public ReadOnlyMemory<byte> ReadBlobMemory() => ReadMemory(ReadLength());
+
+    /// <summary>As <see cref="ReadBlobMemory"/>, for bytes without a length before them.</summary>
+    internal ReadOnlyMemory<byte> ReadMemory(int length)
     {
-        var length = ReadLength();
         var at = Position;
         var bytes = Take(length);
         return _memory.IsEmpty ? bytes.ToArray() : _memory.Slice(at, length);

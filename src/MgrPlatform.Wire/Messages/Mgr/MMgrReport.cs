@@ -21,7 +21,7 @@ public sealed record MMgrReport : Message, IMessage<MMgrReport>
 
     public string DaemonName { get; init; } = "";
 
-    /// <summary>Counters that are new in this session.</summary>
+    /// <summary>Counters that are new in this session. In a received message, they refer to its front.</summary>
     public IReadOnlyList<PerfCounterType> Declared { get; init; } = [];
 
     /// <summary>
@@ -51,7 +51,7 @@ public sealed record MMgrReport : Message, IMessage<MMgrReport>
     public static MMgrReport Decode(ref WireReader front, ushort version) => new()
     {
         DaemonName = front.ReadString(),
-        Declared = front.ReadList<PerfCounterType>(),
+        Declared = EncodedCounterTypes.Read(ref front),
         Packed = front.ReadBlobMemory(),
         Undeclared = version >= UndeclaredVersion ? front.ReadList(Codecs.String) : [],
         ServiceName = version >= ServiceVersion ? front.ReadString() : "",

@@ -29,6 +29,17 @@ public sealed record PerfCounterType(
         return new PerfCounterType(path, description, nick, kind, priority, unit);
     }
 
+    /// <summary>Validates what <see cref="Decode"/> would read, without allocating.</summary>
+    internal static void Skip(ref WireReader reader)
+    {
+        var scope = reader.BeginStruct(Version, Version);
+        reader.ReadBlobSpan();
+        reader.ReadBlobSpan();
+        reader.ReadBlobSpan();
+        reader.Skip(3 * sizeof(byte));
+        reader.EndStruct(scope);
+    }
+
     public void Encode(WireWriter writer)
     {
         var scope = writer.BeginStruct(Version, OldestReader);
