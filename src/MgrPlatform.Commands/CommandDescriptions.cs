@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
@@ -16,7 +17,10 @@ public static class CommandDescriptions
 
     private const int MaximumCommands = 20_000;
 
-    public static CommandResult Answer(CommandTable table) => CommandResult.Success(ToJson(table).ToJsonString());
+    private static readonly ConditionalWeakTable<CommandTable, CommandResult> Answers = [];
+
+    public static CommandResult Answer(CommandTable table) =>
+        Answers.GetValue(table, static table => CommandResult.Success(ToJson(table).ToJsonString()));
 
     /// <summary>
     /// As a monitor tells them: every field as it was declared, understood or not, for a manager may be newer than its monitors.

@@ -6,9 +6,15 @@ namespace MgrPlatform.Commands;
 public static partial class MemoryPages
 {
     private const int DontNeed = 4; // MADV_DONTNEED
+    private const int PopulateWrite = 23; // MADV_POPULATE_WRITE
 
     /// <summary>Releases the pages that are entirely within the span. It stays valid to use, but its content is lost.</summary>
-    public static unsafe void Discard(Span<byte> bytes)
+    public static void Discard(Span<byte> bytes) => Advise(bytes, DontNeed);
+
+    /// <summary>Maps fresh pages in one call, which is cheaper than a page fault for each.</summary>
+    internal static void Populate(Span<byte> bytes) => Advise(bytes, PopulateWrite);
+
+    private static unsafe void Advise(Span<byte> bytes, int advice)
     {
         var mask = (nuint)Environment.SystemPageSize - 1;
         fixed (byte* first = bytes)
@@ -17,7 +23,7 @@ public static partial class MemoryPages
             var end = ((nuint)first + (nuint)bytes.Length) & ~mask;
             if (OperatingSystem.IsLinux() && start < end)
             {
-                _ = Advise(start, end - start, DontNeed); // If it fails, the memory is only released later.
+                _ = Advise(start, end - start, advice); // A failure costs only time or memory.
             }
         }
     }

@@ -66,19 +66,30 @@ public sealed class OutputBuffer(int limit) : IBufferWriter<byte>, IDisposable
     public byte[] ToArray()
     {
         var result = GC.AllocateUninitializedArray<byte>(Length);
-        using var destination = new MemoryStream(result);
-        MoveTo(destination);
+        MoveTo(result);
         return result;
     }
 
     /// <summary>May be called once.</summary>
-    public void MoveTo(Stream destination)
+    public void MoveTo(Span<byte> destination)
     {
         for (var index = 0; index < _blocks.Count; index++)
         {
-            var block = AsSpan(_blocks[index]);
-            destination.Write(block[..Math.Min(BlockSize, _spilled - (index * BlockSize))]);
+            var block = UsedPartOf(index);
+            var target = destination.Slice(index * BlockSize, block.Length);
+            MemoryPages.Populate(target);
+            block.CopyTo(target);
             MemoryPages.Discard(block);
+        }
+
+        _bytes.AsSpan(0, _used).CopyTo(destination[_spilled..]);
+    }
+
+    public void CopyTo(Stream destination)
+    {
+        for (var index = 0; index < _blocks.Count; index++)
+        {
+            destination.Write(UsedPartOf(index));
         }
 
         destination.Write(_bytes, 0, _used);
@@ -98,6 +109,8 @@ public sealed class OutputBuffer(int limit) : IBufferWriter<byte>, IDisposable
 
     private static unsafe Span<byte> AsSpan(nint block) => new((void*)block, BlockSize);
 
+    private Span<byte> UsedPartOf(int block) => AsSpan(_blocks[block])[..Math.Min(BlockSize, _spilled - (block * BlockSize))];
+
     private void Spill()
     {
         for (var copied = 0; copied < _used;)
@@ -109,7 +122,9 @@ public sealed class OutputBuffer(int limit) : IBufferWriter<byte>, IDisposable
             }
 
             var count = Math.Min(_used - copied, BlockSize - offset);
-            Marshal.Copy(_bytes, copied, _blocks[^1] + offset, count);
+            var target = AsSpan(_blocks[^1]).Slice(offset, count);
+            MemoryPages.Populate(target);
+            _bytes.AsSpan(copied, count).CopyTo(target);
             copied += count;
             _spilled += count;
         }

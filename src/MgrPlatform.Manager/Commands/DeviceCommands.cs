@@ -68,7 +68,7 @@ internal static class DeviceCommands
         var table = new TextTable(("DEVICE", false), ("DEV", false), ("DAEMONS", false), ("EXPECTED FAILURE", false));
         return Answer(
             call,
-            context.Devices().Values.Where(device => device.Locations.Any(place => place.Host == host)),
+            context.Devices().Values.Where(device => device.IsOn(host)),
             table,
             device =>
             [

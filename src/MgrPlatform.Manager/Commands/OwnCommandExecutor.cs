@@ -61,8 +61,9 @@ internal sealed class OwnCommandExecutor(
     {
         return request.Prefix switch
         {
-            // These take less CPU time than waking another thread.
-            "pg stat" or "pg dump_pools_json" or "osd pool stats" or "osd blocked-by" or "service dump" or "service status" =>
+            // These usually take less CPU time than waking another thread.
+            "pg stat" or "pg debug" or "pg dump_pools_json" or "osd pool stats" or "osd blocked-by" or "osd safe-to-destroy"
+                or "service dump" or "service status" or "config show" or "device info" or "device ls-by-daemon" or "device ls-by-host" =>
                 Task.FromResult(Answer()),
             "pg dump" or "pg dump_json" or "pg dump_stuck" or "pg getmap" or "pg ls" or "pg ls-by-pool" =>
                 Task.Factory.StartNew(AnswerIfWanted, cancellationToken, TaskCreationOptions.DenyChildAttach, _listings),

@@ -21,8 +21,7 @@ internal static class ReplyOutput
         }
 
         var data = new SingleUseData(buffer.Length, MemoryPages.Discard);
-        using var destination = data.OpenWrite();
-        buffer.MoveTo(destination);
+        buffer.MoveTo(data.GetSpan());
         return data.Memory;
     }
 

@@ -29,7 +29,8 @@ internal sealed class ReplySender(long budget)
         var reply = ToMessage(result, isTell);
         var refusal = length > FrameLimits.Replies.Frame - Small ? TooLarge(length)
             : length > Large ? SendLarge(connection, transaction, reply, length)
-            : length > Small ? (connection.Send(reply, transaction) ? null : QueueFull())
+            : TrySendNow(connection, transaction, reply) ? null
+            : length > Small ? QueueFull()
             : result;
         if (refusal is null)
         {
@@ -65,6 +66,14 @@ internal sealed class ReplySender(long budget)
     private static Message ToMessage(CommandResult result, bool isTell) => isTell
         ? new MCommandReply(result.Code, result.Status) { Data = result.Output }
         : new MMgrCommandReply(result.Code, result.Status) { Data = result.Output };
+
+    /// <summary>Writes a short reply on this thread, because waking another one costs more than most commands.</summary>
+    private static bool TrySendNow(PeerConnection connection, ulong transaction, Message reply)
+    {
+        var isQueued = connection.Queue(reply, transaction);
+        connection.Flush();
+        return isQueued;
+    }
 
     private static CommandResult TooLarge(long length) => CommandResult.Failure(
         Errno.TooLong, $"the output has {length >> 20} MiB, more than a message can hold; request less, or use a more compact format");

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Configuration;
@@ -8,6 +9,10 @@ namespace MgrPlatform.Manager.State;
 /// <summary>The manager's options in the forms that modules and clients get.</summary>
 internal static class ConfigViews
 {
+    // A snapshot never changes, so each view of its 2,000 options is computed once.
+    private static readonly ConditionalWeakTable<ConfigSnapshot, List<KeyValuePair<string, string>>> Values = [];
+    private static readonly ConditionalWeakTable<ConfigSnapshot, DaemonOptions> Reports = [];
+
     /// <summary>
     /// Returns null for an option that the cluster's release does not have, because modules probe for options. Lines of ceph.conf that
     /// are not Ceph's options stay private.
@@ -27,22 +32,35 @@ internal static class ConfigViews
     /// <summary>The document <c>config</c>: all values as text.</summary>
     public static void Write(ConfigSnapshot config, Utf8JsonWriter json)
     {
-        var names = new SortedSet<string>(config.Schema.Defaults.Keys, StringComparer.Ordinal) { "name", "cluster" };
-        names.UnionWith(config.Settings.Select(static setting => setting.Name));
         json.WriteStartObject();
-        foreach (var name in names)
+        foreach (var (name, value) in Values.GetValue(config, ListValues))
         {
-            if (Find(config, name) is { } value)
-            {
-                json.WriteString(name, value);
-            }
+            json.WriteString(name, value);
         }
 
         json.WriteEndObject();
     }
 
     /// <summary>Every option that is set, with its value at each level, as daemons report it.</summary>
-    public static DaemonOptions ToDaemonOptions(ConfigSnapshot config)
+    public static DaemonOptions ToDaemonOptions(ConfigSnapshot config) => Reports.GetValue(config, BuildReport);
+
+    private static List<KeyValuePair<string, string>> ListValues(ConfigSnapshot config)
+    {
+        var names = new SortedSet<string>(config.Schema.Defaults.Keys, StringComparer.Ordinal) { "name", "cluster" };
+        names.UnionWith(config.Settings.Select(static setting => setting.Name));
+        List<KeyValuePair<string, string>> values = [];
+        foreach (var name in names)
+        {
+            if (Find(config, name) is { } value)
+            {
+                values.Add(new(name, value));
+            }
+        }
+
+        return values;
+    }
+
+    private static DaemonOptions BuildReport(ConfigSnapshot config)
     {
         Dictionary<string, OrderedDictionary<int, string>> values = new(StringComparer.Ordinal);
         foreach (var setting in config.Settings.OrderBy(static setting => setting.Level))

@@ -30,6 +30,19 @@ internal sealed record DeviceUse(string Id, IReadOnlyList<(string Host, string N
     public static IEnumerable<string> IdsOf(DaemonState daemon) =>
         Devices(daemon).Select(static use => use.Id).Distinct().Order(StringComparer.Ordinal);
 
+    public bool IsOn(string host)
+    {
+        for (var at = 0; at < Locations.Count; at++)
+        {
+            if (Locations[at].Host == host)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     public void Write(Utf8JsonWriter json)
     {
         json.WriteStartObject();

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -12,6 +13,8 @@ namespace MgrPlatform.Manager.Tell;
 /// <summary>Ceph-compatible commands that show and change a running manager's options.</summary>
 internal static class ConfigTellCommands
 {
+    private static readonly ConditionalWeakTable<OptionSchema, JsonDocument> ParsedSchemas = [];
+
     public static CommandResult Get(CommandCall call, ConfigSnapshot options)
     {
         var name = call.Arguments.Find("var")!;
@@ -47,7 +50,7 @@ internal static class ConfigTellCommands
 
     public static CommandResult Help(CommandCall call, ConfigSnapshot options)
     {
-        using var declared = JsonDocument.Parse(options.Schema.Document);
+        var declared = ParsedSchemas.GetValue(options.Schema, static schema => JsonDocument.Parse(schema.Document));
         var all = declared.RootElement.GetProperty("options");
         if (call.Arguments.Find("var") is not { } name)
         {

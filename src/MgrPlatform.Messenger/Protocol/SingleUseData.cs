@@ -22,8 +22,6 @@ public sealed class SingleUseData(int length, Action<Span<byte>> discard) : Memo
     public static SingleUseData? Of(ReadOnlyMemory<byte> memory) =>
         MemoryMarshal.TryGetMemoryManager(memory, out SingleUseData? data) && data.GetSpan().Length == memory.Length ? data : null;
 
-    public Stream OpenWrite() => new MemoryStream(Bytes, Headroom, length);
-
     /// <summary>Discards all of the memory. The owner calls it for data that no connection has accepted.</summary>
     public void Release()
     {

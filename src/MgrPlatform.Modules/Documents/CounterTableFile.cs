@@ -35,7 +35,7 @@ internal sealed class CounterTableFile(IModuleBackend backend, string folder)
             {
                 JsonSerializer.Serialize(file, groups, ServiceJson.Default.CounterGroups);
                 file.WriteByte((byte)'\n');
-                values.MoveTo(file);
+                values.CopyTo(file);
             }
 
             File.Move(_path + ".new", _path, overwrite: true);

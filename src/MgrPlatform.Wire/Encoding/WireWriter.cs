@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Runtime.InteropServices;
 
 namespace MgrPlatform.Wire.Encoding;
 
@@ -59,6 +60,17 @@ public sealed class WireWriter : IBufferWriter<byte>
     public void WriteUInt64(ulong value) => BinaryPrimitives.WriteUInt64LittleEndian(Reserve(8), value);
 
     public void WriteInt64(long value) => BinaryPrimitives.WriteInt64LittleEndian(Reserve(8), value);
+
+    /// <summary>Without a count before them.</summary>
+    public void WriteInt64s(ReadOnlySpan<long> values)
+    {
+        var target = MemoryMarshal.Cast<byte, long>(Reserve(values.Length * sizeof(long)));
+        values.CopyTo(target);
+        if (!BitConverter.IsLittleEndian)
+        {
+            BinaryPrimitives.ReverseEndianness(target, target);
+        }
+    }
 
     public void WriteSingle(float value) => BinaryPrimitives.WriteSingleLittleEndian(Reserve(4), value);
 

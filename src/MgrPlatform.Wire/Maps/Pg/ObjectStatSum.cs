@@ -139,18 +139,13 @@ public sealed record ObjectStatSum : IWireType<ObjectStatSum>
         Span<long> values = stackalloc long[Count];
         values.Clear();
         AddTo(values);
-        for (var i = 0; i < Count; i++)
+        writer.WriteInt64s(values[..FirstNarrow]);
+        for (var i = FirstNarrow; i <= LastNarrow; i++)
         {
-            if (IsNarrow(i))
-            {
-                writer.WriteInt32((int)values[i]);
-            }
-            else
-            {
-                writer.WriteInt64(values[i]);
-            }
+            writer.WriteInt32((int)values[i]);
         }
 
+        writer.WriteInt64s(values[(LastNarrow + 1)..]);
         writer.EndStruct(scope);
     }
 
@@ -214,8 +209,6 @@ public sealed record ObjectStatSum : IWireType<ObjectStatSum>
 
         json.WriteEndObject();
     }
-
-    private static bool IsNarrow(int index) => index is >= FirstNarrow and <= LastNarrow;
 
     private void Accumulate(Span<long> counts, long sign)
     {
