@@ -51,8 +51,8 @@ internal sealed class RunLauncher(HostEnvironment env, ModuleSecrets secrets, Do
         writer.WriteString("release", identity.Release);
         writer.WritePropertyName("options");
         var stored = secrets.GetOptions();
-        WritePairs(writer, stored, $"mgr/{plugin.Name}/");
-        NormalizedOptions.Write(writer, stored.Below($"mgr/{plugin.Name}/"));
+        WritePairs(writer, stored, StoreKey.PrefixOf(plugin.Name));
+        NormalizedOptions.Write(writer, stored.Below(StoreKey.PrefixOf(plugin.Name)));
         var remaining = WriteStore(writer, plugin);
         writer.WriteString("documents", plugin.IsCephPlugin ? "private" : "shared");
         writer.WriteStartObject("limits");
