@@ -23,7 +23,7 @@ internal sealed class CachedCatalog(TimeProvider time, DirectoryEvents events)
     /// <summary>A watched folder is still checked this often: a write through a hard link or a bind mount causes no event.</summary>
     private const int WatchedInterval = 20;
 
-    /// <summary>Every folder is read again after this many scans, in case the file system's times cannot be relied on.</summary>
+    /// <summary>An unwatched folder is read again after this many scans, in case its file system's times are unreliable.</summary>
     private const int ScansPerRead = 120;
 
     private Dictionary<string, Folder> _folders = new(StringComparer.Ordinal);
@@ -54,7 +54,8 @@ internal sealed class CachedCatalog(TimeProvider time, DirectoryEvents events)
 
     private bool IsUnchanged(Folder folder, long eventVersion)
     {
-        if (folder.Entries is not { } entries || ++folder.Scans >= ScansPerRead)
+        folder.Scans++;
+        if (folder.Entries is not { } entries || (folder.IsWatched != true && folder.Scans >= ScansPerRead))
         {
             return false;
         }

@@ -121,7 +121,7 @@ internal sealed class FeatureRegistry
     public void AddCall(string method, Func<ModuleCalls, JsonElement, CancellationToken, Task<Result?>> handler, bool onStandby = false) =>
         Calls.Add(method, (async (caller, parameters, token) => await handler(caller, parameters, token), onStandby));
 
-    /// <summary>The host's loop calls it on each turn. The check is raised while it has details.</summary>
+    /// <summary>The host's loop calls it when it is woken, and once a second. The check is raised while it has details.</summary>
     public void AddCheck(CheckKind kind, Func<IEnumerable<string>> findDetails) => Checks.Add((kind, findDetails));
 
     /// <summary>The host's loop runs it on each turn, also on a standby. It must not wait.</summary>
