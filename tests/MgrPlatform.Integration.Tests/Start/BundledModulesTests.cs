@@ -16,7 +16,7 @@ public sealed class BundledModulesTests
         Assert.Equal(
             [
                 "checkup python Disabled", "fsstatus python Running", "prometheus dotnet Disabled",
-                "rest dotnet Running", "webhook javascript Running",
+                "rebalance dotnet Disabled", "rest dotnet Running", "webhook javascript Running",
             ],
             cluster.Dev.Managers.Modules.Select(module => $"{module.Name} {module.Kind} {module.State}"));
         await AssertAnswersAsync(cluster, "fs status", "webhook ls", "auth_key_list", "status", "osd tree");
