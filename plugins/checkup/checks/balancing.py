@@ -36,7 +36,7 @@ def osd_weight(cluster: Cluster) -> Findings:
             unit = median(osd.crush_weight / size.data for osd, size in sizes.items())  # Only the proportions matter.
         for osd, size in sizes.items():
             if not size.matches(osd.crush_weight / unit):
-                fact = f"the weight is {osd.crush_weight:.3g} for {size.data:.3g} TiB"
+                fact = f"has {osd.crush_weight / size.data:.2f} weight units per TiB, and other OSDs have {unit:.2f}"
                 fix = ceph("osd crush reweight", f"osd.{osd.id}", f"{size.data * unit:.5f}")
                 yield Finding(WARNING, f"osd.{osd.id}", fact, fix, moves_data=True)
     if unknown:

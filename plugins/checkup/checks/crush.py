@@ -69,7 +69,10 @@ def rule_overlap(cluster: Cluster) -> Findings:
             continue
         weights = _weights_by_class(model.osds[osd] for osd in osds)
         mixes_media = len(weights) > 1 and len(pool.pgs) > 1
-        fix = rules.change_rule(cluster, pool, device_class=max(weights, key=weights.__getitem__))
+        largest = max(weights, key=weights.__getitem__)
+        # The new rule must not undo the fix of DOMAIN_OSD.
+        by_host = None if pool.limits else rules.change_rule(cluster, pool, domain="host", device_class=largest)
+        fix = by_host or rules.change_rule(cluster, pool, device_class=largest)
         advice = "Give each rule a device class that suits its pools and has space for them."
         fact = f"rule {pool.rule} has no class and uses {', '.join(sorted(weights))}"
         yield Finding(WARNING if autoscales or mixes_media else INFO, pool.name, fact, fix, moves_data=True, advice=advice)
