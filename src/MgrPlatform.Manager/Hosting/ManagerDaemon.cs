@@ -26,6 +26,7 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
 {
     private const int MergeInputsAbove = 256;
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan TimerSlack = TimeSpan.FromMilliseconds(10); // A timer may fire slightly early.
 
     private readonly ManagerOptions _options;
     private readonly Func<ManagerTellCommands, ActiveTerm> _openTerm;
@@ -51,6 +52,7 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
     private volatile ActiveTerm? _next; // While we stand by: the term that would begin.
     private ImmutableSortedSet<string> _modules = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
     private int _turns;
+    private bool _isSkippingTicks;
     private Task _changing = Task.CompletedTask;
     private CancellationTokenSource? _starting;
     private CancellationTokenSource _standby;
@@ -301,7 +303,22 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
             {
                 _queries.Tick(_machine, _stopping.Token);
             }
+
+            PaceTicks();
         }
+    }
+
+    /// <summary>An idle manager wakes up only for its beacons.</summary>
+    private void PaceTicks()
+    {
+        var idle = _readyEpoch.IsHeld || _queries.IsDue ? TimeSpan.Zero : _machine.IdleTime(_time.GetElapsedTime(_started));
+        var skipsTicks = idle > TickInterval;
+        if (skipsTicks || _isSkippingTicks)
+        {
+            _timer?.Change(skipsTicks ? idle + TimerSlack : TickInterval / 2, TickInterval);
+        }
+
+        _isSkippingTicks = skipsTicks;
     }
 
     /// <summary>Checked before every input, so that no beacon that is already queued goes out after a map failed to decode.</summary>

@@ -19,6 +19,9 @@ internal sealed class MonitorQueries(MonitorClient monitors, ClusterFacts facts,
     private volatile MonitorKind _kind = facts.Monitors;
     private bool _isKindStale;
 
+    /// <summary>A query waits for a <see cref="Tick"/>.</summary>
+    public bool IsDue => Volatile.Read(ref _isKindStale);
+
     public static async Task<ClusterFacts> ReadFactsAsync(MonitorClient monitors, CancellationToken cancellationToken)
     {
         var reply = await monitors.CommandAsync(MetadataQuery.Command("mon", null).ToJsonString(), default, Timeout, cancellationToken);

@@ -25,6 +25,9 @@ internal sealed class CommandPublication(RoleOptions options)
 
     public CommandPhase Phase { get; private set; } = CommandPhase.Withheld;
 
+    /// <summary>The monitors have the newest table.</summary>
+    public bool IsSettled => Phase == CommandPhase.Published && !IsUnconfirmed && _changedFirst is null;
+
     /// <summary>Whether the next beacon reports the manager as available.</summary>
     public bool ReportsAvailable => Phase is CommandPhase.Offered or CommandPhase.Published;
 

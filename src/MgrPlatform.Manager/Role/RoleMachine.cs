@@ -44,6 +44,13 @@ public sealed class RoleMachine(RoleOptions options, string name, Guid fsid)
     /// <summary>Whether the monitors have confirmed exactly these commands.</summary>
     public bool HasPublished(IReadOnlyList<MonCommand> commands) => _commands.HasPublished(commands);
 
+    /// <summary>For how long ticks have no effect, unless another input arrives. Zero or less if the next one may have.</summary>
+    public TimeSpan IdleTime(TimeSpan now)
+    {
+        var isSettled = Role == ManagerRole.Standby || (Role == ManagerRole.Active && _commands.IsSettled && !_hasNews);
+        return isSettled && _lastBeacon is { } last ? last + options.BeaconInterval - now : TimeSpan.Zero;
+    }
+
     /// <param name="now">From any beginning; never smaller than before.</param>
     public void Step(RoleInput input, TimeSpan now, ICollection<RoleEffect> effects)
     {

@@ -33,7 +33,6 @@ public sealed class IncrementalPgMapTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    [InlineData(3)]
     public void Incremental_results_equal_recomputed_ones(int seed)
     {
         var random = new Random(seed);

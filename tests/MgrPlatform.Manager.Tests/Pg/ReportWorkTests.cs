@@ -77,6 +77,20 @@ public sealed class ReportWorkTests
     }
 
     [Fact]
+    public void The_empty_alert_entries_of_real_OSDs_are_stored_once_and_left_out_of_the_sum()
+    {
+        var scene = PgScene.Load("healthy");
+        var map = scene.PlayAtRest();
+        var before = map.Current.Osds[0].Alerts;
+
+        map.Ingest(0, scene.ReportOf(0, []));
+
+        Assert.Empty(Assert.Single(before).Value);
+        Assert.Same(before, map.Advance(scene.Now).Osds[0].Alerts);
+        Assert.Empty(map.Current.OsdSum.Alerts);
+    }
+
+    [Fact]
     public void A_truncated_report_changes_nothing()
     {
         var cluster = new BusyCluster(Osds, 3 * Osds);

@@ -25,6 +25,17 @@ public sealed class RoleMachineTests
     }
 
     [Fact]
+    public void An_idle_manager_needs_no_tick_between_its_beacons()
+    {
+        _scene.MakeAvailable("fs status").Wait(4);
+        Assert.Equal(TimeSpan.FromSeconds(2), _scene.Machine.IdleTime(_scene.Now));
+
+        _scene.Do(new RoleInput.CommandsChanged([RoleScene.Command("fs top")]));
+
+        Assert.Equal(TimeSpan.Zero, _scene.Machine.IdleTime(_scene.Now));
+    }
+
+    [Fact]
     public void Without_a_global_id_nothing_is_sent()
     {
         _scene.Wait(10);

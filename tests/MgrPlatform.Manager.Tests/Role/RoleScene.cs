@@ -73,7 +73,9 @@ internal sealed class RoleScene
         for (var step = 0; step < seconds * 4; step++)
         {
             Now += TimeSpan.FromMilliseconds(250);
-            Machine.Step(new RoleInput.Tick(), Now, Effects);
+            var isSkippable = Machine.IdleTime(Now) > TimeSpan.Zero;
+            var effects = Do(new RoleInput.Tick());
+            Assert.False(isSkippable && effects.Count > 0, "a tick that the daemon skips had an effect");
         }
 
         return Effects[before..];

@@ -35,7 +35,10 @@ internal static class OsdSums
             AddHistogram(ref histogram, stat.OpQueueAgeHistogram);
             foreach (var (osd, texts) in stat.Alerts)
             {
-                (alerts ??= []).TryAdd(osd, texts);
+                if (texts.Count > 0) // An OSD without alerts sends an empty entry.
+                {
+                    (alerts ??= []).TryAdd(osd, texts);
+                }
             }
         }
 

@@ -25,6 +25,7 @@ public sealed record OsdStat : IWireType<OsdStat>
 
     private IReadOnlyList<int> _heartbeatPeers = [];
     private StoreStatfs _statfs = StoreStatfs.Zero;
+    private IReadOnlyDictionary<int, IReadOnlyDictionary<string, string>> _alerts = NoAlerts;
 
     public static int MinimumSize => 6;
 
@@ -63,7 +64,7 @@ public sealed record OsdStat : IWireType<OsdStat>
     public StoreStatfs Statfs { get => _statfs; init => _statfs = value; }
 
     /// <summary>By OSD the names and texts of its store's alerts.</summary>
-    public IReadOnlyDictionary<int, IReadOnlyDictionary<string, string>> Alerts { get; init; } = NoAlerts;
+    public IReadOnlyDictionary<int, IReadOnlyDictionary<string, string>> Alerts { get => _alerts; init => _alerts = value; }
 
     public long ShardsRepaired { get; init; }
 
@@ -113,6 +114,7 @@ public sealed record OsdStat : IWireType<OsdStat>
     {
         _heartbeatPeers = earlier._heartbeatPeers.SequenceEqual(_heartbeatPeers) ? earlier._heartbeatPeers : _heartbeatPeers;
         _statfs = earlier._statfs == _statfs ? earlier._statfs : _statfs;
+        _alerts = OsdWithoutAlerts() is { } osd && osd == earlier.OsdWithoutAlerts() ? earlier._alerts : _alerts;
     }
 
     public void Encode(WireWriter writer)
@@ -178,7 +180,9 @@ public sealed record OsdStat : IWireType<OsdStat>
         }
     }
 
-    /// <summary>Nearly always none; then it costs nothing.</summary>
+    /// <summary>A healthy OSD sends one empty entry with its ID. Null for any other content.</summary>
+    private int? OsdWithoutAlerts() => _alerts.Count == 1 && _alerts.First() is (var osd, { Count: 0 }) ? osd : null;
+
     private static IReadOnlyDictionary<int, IReadOnlyDictionary<string, string>> ReadAlerts(ref WireReader reader)
     {
         var alerts = reader.ReadMap(Codecs.Int32, AlertTexts);
