@@ -12,7 +12,7 @@ public static class FrameMemory
 {
     // Borrowed memory may be twice as large as what it holds: neither worth it for little, nor harmless for much.
     private const int MinSize = 1024;
-    private const int MaxSize = 64 * 1024;
+    private const int MaxSize = 256 * 1024;
 
     /// <summary>Takes back the memory that a segment lies in. None of that frame's segments may be used afterwards.</summary>
     public static void Return(ReadOnlyMemory<byte> segment)

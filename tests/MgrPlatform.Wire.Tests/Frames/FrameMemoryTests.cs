@@ -36,8 +36,8 @@ public sealed class FrameMemoryTests
     [InlineData(512, false)]
     [InlineData(1024, true)]
     [InlineData(5000, false)]
-    [InlineData(64 * 1024, true)]
-    [InlineData(128 * 1024, false)]
+    [InlineData(256 * 1024, true)]
+    [InlineData(512 * 1024, false)]
     public void Only_memory_of_a_size_that_is_borrowed_goes_back_to_the_pool(int length, bool isPooled)
     {
         var memory = new byte[length];
