@@ -10,7 +10,7 @@ namespace MgrPlatform.Manager.Pg;
 /// <summary>
 /// The PG statistics that OSDs report, checked against the OSD map, with sums and rates. Reports become visible with <see cref="Advance"/>
 /// and <see cref="Follow"/>, as in Ceph's manager with each tick and each map: between two steps nothing that a reader sees changes. Pure
-/// and single-threaded; <see cref="Current"/> may be read from any thread.
+/// and single-threaded; snapshots may be read from any thread until <see cref="Recycle"/> releases them.
 /// </summary>
 public sealed class PgMap
 {
@@ -117,7 +117,7 @@ public sealed class PgMap
         return Step(now, map, isNewMap: true);
     }
 
-    /// <summary>Applies the pending reports. Call it with each tick (<c>mgr_tick_period</c>, 2 s), before the digest is made.</summary>
+    /// <summary>Publishes the new reports. Call it with each tick (<c>mgr_tick_period</c>, 2 s), before the digest is made.</summary>
     public PgMapSnapshot Advance(UTime now)
     {
         if (_osdMap is not { } map)
@@ -194,10 +194,14 @@ public sealed class PgMap
     {
         if (isNewMap)
         {
+            var mayHaveNewStalePgs = _earlier is not null || HasOsdGoneDown(Current.OsdMap, map);
             FollowPools(map);
             ApplyEarlier(map);
             FollowOsds(map);
-            MarkStale(map, now);
+            if (mayHaveNewStalePgs)
+            {
+                MarkStale(map, now);
+            }
         }
 
         // Until everything is known, late reports would look like a burst of writes. Ceph checks only whether anything was known.
@@ -324,6 +328,9 @@ public sealed class PgMap
             PoolWith(id)?.Set((int)id.Seed, stat);
         }
     }
+
+    private static bool HasOsdGoneDown(OsdMap before, OsdMap after) =>
+        Enumerable.Range(0, before.Client.OsdStates.Count).Any(osd => before.IsUp(osd) && !after.IsUp(osd));
 
     private void MarkStale(OsdMap map, UTime now)
     {
