@@ -19,7 +19,9 @@ public sealed partial class RebalanceModule : MgrModule
         var report = await PlanReport.CreateAsync(Host, options, cancellationToken);
         if (commands)
         {
-            return CommandReply.Success(string.Concat(report.Commands.Select(static line => line + "\n")), PlanText.Format(report));
+            var advice = report.Commands.Count > 0 ? "\n\nRun 'ceph balancer off' first, or Ceph's balancer moves the data back." : "";
+            var lines = string.Concat(report.Commands.Select(static line => line + "\n"));
+            return CommandReply.Success(lines, PlanText.Format(report) + advice);
         }
 
         return context.WantsData ? report : PlanText.Format(report) + "\n";

@@ -13,7 +13,7 @@ public sealed class DrainPlannerTests
 
         var plan = Drain(cluster, 0, 1, 2, 3);
 
-        Assert.True(plan.Fits);
+        Assert.Empty(plan.Stuck);
         Assert.Equal((bytes, 0), (plan.Bytes, Enumerable.Range(0, 4).Sum(cluster.Used)));
         Assert.Empty(cluster.PlanBalance(new PlanOptions { Excluded = new HashSet<int> { 0, 1, 2, 3 } }).Moves);
     }
@@ -24,7 +24,7 @@ public sealed class DrainPlannerTests
         var cluster = FakeCluster.Uniform(9, racks: 3).AddPool("data", 64, new FakeRule(Size: 4) { PerRack = 2 }).Fill(0.4);
         int[] rack = [.. cluster.Osds.Where(static osd => osd.Rack == 0).Select(static osd => osd.Id)];
 
-        Assert.True(Drain(cluster, rack).Fits);
+        Assert.Empty(Drain(cluster, rack).Stuck);
         Assert.Equal(0, rack.Sum(cluster.Used));
     }
 

@@ -16,13 +16,15 @@ internal sealed class BalancePlanner(Layout layout, List<OsdGroup> groups, Cance
         var groups = OsdGroup.Of(layout, pools);
         var planner = new BalancePlanner(layout, groups, cancellationToken);
         var costs = planner.Balance();
-        var limits = GainLimits.Describe(layout, groups, pools);
+        var limits = GainLimits.OfGroups(layout, groups);
         if (options.MaxBytes is { } maxBytes && layout.MovedBytes > maxBytes)
         {
-            limits.Insert(0, $"--max-bytes allows {Wording.Percent((double)maxBytes / layout.MovedBytes)} of the whole plan's bytes.");
+            limits = [$"--max-bytes allows {Wording.Percent((double)maxBytes / layout.MovedBytes)} of the whole plan's bytes."];
             planner.StartOverWithin(maxBytes, costs);
         }
 
+        limits.AddRange(GainLimits.OfPools(pools));
+        limits.AddRange(GainLimits.OfOsds(layout, groups));
         return new Plan(MoveOrder.MostUsefulFirst(layout), SpaceEstimate.Of(layout, pools), layout.Usage(), limits);
 
         bool IsSelected(PlacementPool pool) => options.Pool is null || options.Pool == pool.Name;
@@ -33,7 +35,7 @@ internal sealed class BalancePlanner(Layout layout, List<OsdGroup> groups, Cance
     {
         { Pinned: { } reason } => reason,
         { ShardBytes: null } => "the size is not reported yet",
-        { IsMoving: true } => "backfill is pending, and the figures assume that it has finished",
+        { IsMoving: true } => "backfill is pending, and the plan assumes that it has finished",
         _ => IsHealthy(pg.State) ? null : "the state is not active+clean",
     };
 

@@ -4,6 +4,4 @@ namespace MgrPlatform.Plugins.Rebalance.Planning;
 internal sealed record DrainPlan(IReadOnlyList<PgMove> Moves, IReadOnlyList<OsdUsage> Osds, IReadOnlyList<StuckPg> Stuck)
 {
     public long Bytes => Moves.Sum(static move => move.Bytes);
-
-    public bool Fits => Stuck.Count == 0;
 }

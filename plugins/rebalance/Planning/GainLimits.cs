@@ -8,15 +8,13 @@ internal static class GainLimits
     /// <summary>A smaller relative difference between two levels needs no explanation.</summary>
     private const double Noticeable = 0.01;
 
-    public static List<string> Describe(Layout layout, List<OsdGroup> groups, List<PlacementPool> pools)
-    {
-        if (pools.Count == 0)
-        {
-            return ["The cluster has no pools."];
-        }
+    public static IEnumerable<string> OfPools(List<PlacementPool> pools) =>
+        pools.Count == 0 ? ["The cluster has no pools."] : pools.SelectMany(OfPool);
 
-        var ofGroups = Enumerable.Reverse(groups).SelectMany(group => OfGroup(layout, group).Select(text => $"{NameOf(group)}: {text}"));
-        return [.. ofGroups.Distinct(), .. pools.SelectMany(OfPool), .. OfOsds(layout, groups)];
+    public static List<string> OfGroups(Layout layout, List<OsdGroup> groups)
+    {
+        var largestFirst = Enumerable.Reverse(groups);
+        return [.. largestFirst.SelectMany(group => OfGroup(layout, group).Select(text => $"{NameOf(group)}: {text}")).Distinct()];
 
         // Two sites or roots may have the same device class.
         string NameOf(OsdGroup group)
@@ -45,9 +43,14 @@ internal static class GainLimits
 
         var fullest = group.Fullest();
         var rest = (fullest.Utilization / ideal.Utilization) - 1;
-        yield return rest > Leveler.Tolerance + layout.Options.MinGain
-            ? $"{fullest.Name} stays {Wording.Percent(fullest.Utilization)} full, because {WhyStuck(layout, group, ideal)}."
-            : $"The last {Wording.Percent(rest)} is not worth the data that it would move.";
+        if (rest > Leveler.Tolerance + layout.Options.MinGain)
+        {
+            yield return $"{fullest.Name} stays {Wording.Percent(fullest.Utilization)} full, because {WhyStuck(layout, group, ideal)}.";
+        }
+        else if (rest > Leveler.Tolerance / 2)
+        {
+            yield return $"The last {Wording.Percent(rest)} of usable space is not worth further moves.";
+        }
     }
 
     private static string WhyStuck(Layout layout, OsdGroup group, IdealLevel ideal)
@@ -105,7 +108,7 @@ internal static class GainLimits
             .Select(obstacle => $"The plan skips {Wording.Count(obstacle.Value, "PG")} of pool '{pool.Name}': {obstacle.Key}.");
     }
 
-    private static IEnumerable<string> OfOsds(Layout layout, List<OsdGroup> groups)
+    public static IEnumerable<string> OfOsds(Layout layout, List<OsdGroup> groups)
     {
         return layout.Osds.Where(osd => osd.Info.IsIn && layout.IsSelected(osd))
             .GroupBy(WhyUnused, static osd => osd.Name)
