@@ -86,6 +86,8 @@ public sealed class SidecarTests : IDisposable
         await using var second = await StartSidecarAsync(Reader);
         Assert.Equal("3", await AskSidecarAsync("side count"));
         Assert.DoesNotMatch("sidecar", await cluster.AskAsync("config-key ls", Token) + await cluster.AskAsync("mgr dump", Token));
+        await AskSidecarAsync("mgr module enable rebalance");
+        Assert.Matches("^CLASS +OSDS", await AskSidecarAsync("rebalance plan"));
         await CheckAdviceAsync(cluster);
         await CompareDocumentsAsync(cluster);
     }
@@ -116,6 +118,7 @@ public sealed class SidecarTests : IDisposable
         }
 
         Assert.Matches("active.* m ", (await RunAsync($"run {Reader} fs status")).Output);
+        Assert.Matches("^CLASS +OSDS", (await RunAsync($"run {Reader} rebalance plan")).Output);
         Assert.Matches("not sent.*\n  osd set key=noout", (await RunAsync($"run --module {Probe} side noout")).Error);
         Assert.DoesNotMatch("noout", await cluster.AskAsync("osd dump", Token));
     }
