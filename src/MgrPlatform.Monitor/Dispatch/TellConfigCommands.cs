@@ -17,6 +17,10 @@ internal sealed class TellConfigCommands(MonitorContext monitor)
 {
     private readonly Dictionary<Release, List<ConfigOption>> _shown = [];
 
+    // Formatting a default means parsing it, and the configuration rarely changes.
+    private readonly Dictionary<string, string?> _values = [];
+    private ConfigSnapshot? _valuesOf;
+
     private ConfigSnapshot Config => monitor.Config;
 
     public static IReadOnlyList<MonitorCommand> Of(MonitorContext monitor)
@@ -90,12 +94,28 @@ internal sealed class TellConfigCommands(MonitorContext monitor)
 
             foreach (var option in options)
             {
-                json.WriteString(option.Name, option.Name == "fsid" ? $"{monitor.Fsid}" : Config.Find(option.Name));
+                json.WriteString(option.Name, option.Name == "fsid" ? $"{monitor.Fsid}" : ValueOf(option.Name));
             }
 
             json.WriteEndObject();
         },
         prettyByDefault: true);
+
+    private string? ValueOf(string name)
+    {
+        if (_valuesOf != Config)
+        {
+            _valuesOf = Config;
+            _values.Clear();
+        }
+
+        if (!_values.TryGetValue(name, out var value))
+        {
+            _values[name] = value = Config.Find(name);
+        }
+
+        return value;
+    }
 
     private CommandResult Diff(CommandCall call)
     {

@@ -39,7 +39,7 @@ public sealed class ReadAllocationTests
         var allocated = AllocatedBy(new MCommand(TestCluster.Fsid, [$$"""{"prefix": "{{prefix}}"}"""]));
 
         Assert.Equal(0, Osds.Admin.All<MCommandReply>()[^1].Result);
-        Assert.InRange(allocated / 1024, 0, 200);
+        Assert.InRange(allocated / 1024, 0, 50);
     }
 
     [Fact]

@@ -1,7 +1,7 @@
+using System.Buffers;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
 using MgrPlatform.Configuration;
 using MgrPlatform.Monitor.Commands;
@@ -181,7 +181,26 @@ internal static class ConfigShowCommands
     {
         var names = ConfigSchema.All(monitor.Release).Where(static option => option.Type != ConfigOption.DebugType)
             .Select(static option => option.Name).Concat(ConfigSchema.OfModules(monitor.Service<MgrService>().Map));
-        return call.IsPlain ? CommandResult.Success(string.Join('\n', names) + "\n") : call.Json(new JsonArray([.. names]));
+        return call.IsPlain ? new CommandResult(0, OutputBuffer.Collect(WriteLines), "") : call.Json(WriteArray);
+
+        void WriteLines(IBufferWriter<byte> text)
+        {
+            foreach (var name in names)
+            {
+                text.Append($"{name}\n");
+            }
+        }
+
+        void WriteArray(Utf8JsonWriter json)
+        {
+            json.WriteStartArray();
+            foreach (var name in names)
+            {
+                json.WriteStringValue(name);
+            }
+
+            json.WriteEndArray();
+        }
     }
 
     private static CommandResult Log(ConfigService config, CommandCall call)
