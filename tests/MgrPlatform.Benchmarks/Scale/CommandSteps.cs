@@ -1,4 +1,4 @@
-using MgrPlatform.Benchmarks.Measuring;
+using MgrPlatform.Benchmarks.Quorum.Servers;
 using MgrPlatform.Commands;
 
 namespace MgrPlatform.Benchmarks.Scale;
@@ -20,7 +20,8 @@ internal sealed class CommandSteps(ScaleCluster cluster, ScaleManager manager, M
     private static readonly string[] UnknownCommandErrors =
         ["command not known", "unrecognized command", "unknown command", "No handler found"];
 
-    private readonly ProcessTree _monitors = new(cluster.Monitors.ProcessIds);
+    // The client is connected to the leader. The other monitors would add only their background work.
+    private readonly ProcessTree _monitor = new([cluster.Monitors.ProcessIds[cluster.Leader]]);
 
     public async Task RunAsync(IReadOnlyList<ReadCommand> commands)
     {
@@ -29,7 +30,7 @@ internal sealed class CommandSteps(ScaleCluster cluster, ScaleManager manager, M
         {
             await cluster.CommitEpochAsync();
             await reports.RefreshAsync();
-            await StepMeter.SettleAsync(_monitors);
+            await StepMeter.SettleAsync(_monitor);
             foreach (var command in commands.Where(command => !meter.HasFailed(command.Name)))
             {
                 await meter.TryAsync(command.Name, () => MeasureAsync(command));
@@ -79,7 +80,7 @@ internal sealed class CommandSteps(ScaleCluster cluster, ScaleManager manager, M
     {
         Func<double> clock = command.Recipient switch
         {
-            Recipient.Monitor or Recipient.MonitorTell => _monitors.OwnCpuSeconds,
+            Recipient.Monitor or Recipient.MonitorTell => _monitor.OwnCpuSeconds,
             Recipient.Module => manager.Processes.CpuSeconds,
             _ => manager.Processes.OwnCpuSeconds,
         };
@@ -97,10 +98,10 @@ internal sealed class CommandSteps(ScaleCluster cluster, ScaleManager manager, M
         meter.Add(new StepResult(command.Name) { CpuSeconds = first, RepeatedSeconds = repeated, ReplyBytes = reply.Output.Length });
     }
 
-    /// <summary>The median drops a batch that coincided with a daemon's periodic work.</summary>
+    /// <summary>A daemon's periodic work can cost more than a whole batch, so the cheapest batch counts.</summary>
     private async Task<double> RepeatAsync(ReadCommand command, Func<double> clock)
     {
-        var batches = new Samples();
+        List<double> batches = [];
         for (var batch = 0; batch < Batches; batch++)
         {
             var before = clock();
@@ -112,13 +113,14 @@ internal sealed class CommandSteps(ScaleCluster cluster, ScaleManager manager, M
             batches.Add((await ReadWhenQuietAsync(clock) - before) / CallsPerBatch);
         }
 
-        return batches.P50;
+        return batches.Min();
     }
 
     private Task<CommandResult> SendAsync(ReadCommand command) => command.Recipient switch
     {
         Recipient.Monitor => cluster.Admin.Monitors.CommandAsync(command.Json, default, Timeout, CancellationToken.None),
-        Recipient.MonitorTell => cluster.Admin.Daemons.TellMonitorAsync("a", command.Json, default, Timeout, CancellationToken.None),
+        Recipient.MonitorTell =>
+            cluster.Admin.Daemons.TellMonitorAsync(QuorumServers.Name(cluster.Leader), command.Json, default, Timeout, default),
         Recipient.ManagerTell => cluster.Admin.Manager.TellAsync(command.Json, default, Timeout, CancellationToken.None),
         _ => cluster.Admin.Manager.CommandAsync(command.Json, default, Timeout, CancellationToken.None),
     };

@@ -39,6 +39,9 @@ internal sealed class ScaleCluster(MonitorServers monitors, ClusterSize size) : 
 
     public IReadOnlyList<EntityAddress> MonitorAddresses { get; private set; } = [];
 
+    /// <summary>The index of the monitor that <see cref="Admin"/> uses, so that no command is forwarded.</summary>
+    public int Leader { get; private set; }
+
     public ClusterClient Admin => _admin ?? throw new InvalidOperationException("the cluster has not started");
 
     public OsdMap Map => Admin.Monitors.Maps.OsdMap!;
@@ -53,7 +56,8 @@ internal sealed class ScaleCluster(MonitorServers monitors, ClusterSize size) : 
         var configuration = CephConfiguration.Load(new CephConfigurationSource { Path = monitors.Conf });
         var options = await MonitorClientOptions.FromAsync(configuration, CancellationToken.None);
         MonitorAddresses = options.Seeds;
-        options = options with { Seeds = [options.Seeds[0]], HuntParallel = 1, Subscriptions = ["osdmap", "mgrmap"] };
+        Leader = await monitors.LeaderAsync(CancellationToken.None);
+        options = options with { Seeds = [options.Seeds[Leader]], HuntParallel = 1, Subscriptions = ["osdmap", "mgrmap"] };
         _admin = await ClusterClient.ConnectAsync(
             options, Timeout, null, TimeProvider.System, NullLoggerFactory.Instance, CancellationToken.None);
         await UntilMapAsync(static _ => true);

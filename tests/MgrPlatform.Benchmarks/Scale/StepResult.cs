@@ -55,7 +55,6 @@ internal sealed record StepResult(string Name)
 
     private static StepResult Median(List<StepResult> runs)
     {
-        var isShort = 2 * runs.Count(static run => run.RepeatedSeconds is not null) > runs.Count;
         return runs.Find(static run => run.Error is not null) ?? runs[^1] with
         {
             Runs = runs.Count,
@@ -64,13 +63,13 @@ internal sealed record StepResult(string Name)
             OwnCpuSeconds = Of(static run => run.OwnCpuSeconds),
             MemoryMib = Of(static run => run.MemoryMib),
             OwnMemoryMib = Of(static run => run.OwnMemoryMib),
-            RepeatedSeconds = isShort ? Of(static run => run.RepeatedSeconds ?? run.CpuSeconds) : null,
+            RepeatedSeconds = runs.Exists(static run => run.RepeatedSeconds is not null) ? Of(static run => run.RepeatedSeconds) : null,
         };
 
-        double Of(Func<StepResult, double> cost)
+        double Of(Func<StepResult, double?> cost)
         {
             var samples = new Samples();
-            samples.AddRange(runs.Select(cost));
+            samples.AddRange(runs.Select(cost).OfType<double>());
             return samples.P50;
         }
     }

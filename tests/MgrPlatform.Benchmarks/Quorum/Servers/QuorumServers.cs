@@ -76,7 +76,7 @@ internal abstract class QuorumServers : IAsyncDisposable
         Directory.Delete(Folder, recursive: true);
     }
 
-    protected static string Name(int server) => ((char)('a' + server)).ToString();
+    public static string Name(int server) => ((char)('a' + server)).ToString();
 
     protected static async Task UntilAsync(Func<CancellationToken, Task<bool>> condition, string what, CancellationToken cancellationToken)
     {
