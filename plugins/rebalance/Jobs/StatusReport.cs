@@ -41,6 +41,7 @@ internal sealed record StatusReport(
         {
             lines.Add("Marking them out or purging them now would move data again. Run this first:");
             lines.AddRange(RemovalCommands.Select(static command => $"  {command}"));
+            lines.Add("Then only the PGs that 'rebalance hold' cannot pin will move.");
         }
 
         if (DrainedOsds.Count > 0 && PgsOnDrainedOsds == 0)

@@ -56,9 +56,17 @@ public sealed class RebalanceJobTests
         await cluster.AskAsync("rebalance drain osd.0 --dry-run");
         Assert.Equal("No job has been started.\n", await cluster.AskAsync("rebalance status"));
 
+        await cluster.AskAsync("osd set norebalance");
         await cluster.AskAsync("rebalance drain osd.0");
         await AssertRefusedAsync(cluster, "drain osd.1", "has not finished");
+        await cluster.AskAsync("osd set-require-min-compat-client jewel");
+        await cluster.UntilTextAsync("rebalance status", "upmaps are not allowed");
+        await cluster.AskAsync("osd set-require-min-compat-client luminous");
+        await cluster.AskAsync("osd unset norebalance");
         await cluster.UntilTextAsync("rebalance status", "2 PGs moving");
+        var hour = DateTime.UtcNow.Hour; // In Tokyo, that was nine hours ago.
+        await cluster.MgrpCephAsync("config", "set", "mgr", "mgr/rebalance/window", $"{hour}:00-{hour}:30 Asia/Tokyo");
+        await cluster.UntilTextAsync("rebalance status", "waiting for the time window");
         await cluster.SetOptionAsync("rebalance", "window", "night");
         await cluster.UntilTextAsync("health detail", "window is 'night'");
         await cluster.AskAsync("config rm mgr mgr/rebalance/window");
@@ -88,6 +96,8 @@ public sealed class RebalanceJobTests
             await UntilAsync("rebalance start");
             await UntilAsync("rebalance status", "module mode rebalance act");
             Assert.Equal(0, await CountUpmapsAsync(cluster));
+            var stop = await cluster.MgrpCephAsync("--dir", "side", "rebalance", "stop");
+            Assert.Contains("run 'module job cancel rebalance balance'", stop.Everything, StringComparison.Ordinal);
             await UntilAsync("module job cancel rebalance balance --force");
 
             await UntilAsync("module mode rebalance act");
