@@ -46,7 +46,8 @@ internal static class ChangeRules
 
         if (commands.Table.Find(request.Prefix) is not { } entry || modules.Find(entry.Module)?.Plugin is not { } owner)
         {
-            return true;
+            // A module may ask for the status of one of Ceph's modules to learn that this manager does not have it.
+            return target.Type != "mgr" || !CephModuleReads.Contains(request.Prefix);
         }
 
         if (owner.IsCephPlugin)

@@ -82,6 +82,7 @@ public sealed class RebalanceJobTests
         await cluster.UntilTextAsync("rebalance status", "fits in --max-bytes");
         var job = await cluster.JsonAsync("module job show rebalance balance");
         Assert.InRange((long)job["state"]!["max_bytes"]!, 0, 499L << 30);
+        Assert.DoesNotContain("balancer status", await cluster.AskAsync("module actions rebalance"), StringComparison.Ordinal);
     }
 
     [Fact]
