@@ -74,9 +74,16 @@ internal sealed partial class JobDriver : IHostFeature, IBackgroundWork, IAsyncD
     /// <summary>Succeeds when the change is durable.</summary>
     public async Task<CommandResult> RequestAsync(string module, JobRequest request, CancellationToken cancellationToken)
     {
-        if (_env.Options.IsSidecar && await _env.Backend.ConfirmActiveAsync(cancellationToken) is null)
+        if (_env.Options.IsSidecar)
         {
-            return CommandResult.Failure(Errno.NotSupported, "'mgrp run' cannot run jobs; use 'mgrp sidecar' or the mgrp manager");
+            try
+            {
+                await _env.Backend.ConfirmActiveAsync(cancellationToken);
+            }
+            catch (CommandException error) when (error.Errno == Errno.NotSupported)
+            {
+                return CommandResult.Failure(error.Errno, "'mgrp run' cannot run jobs; use 'mgrp sidecar' or the mgrp manager");
+            }
         }
 
         var reply = new TaskCompletionSource<CommandResult>(TaskCreationOptions.RunContinuationsAsynchronously);
