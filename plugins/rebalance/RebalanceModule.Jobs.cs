@@ -55,8 +55,21 @@ public sealed partial class RebalanceModule : IDisposable
         InTurnAsync(() => Drains.UndrainAsync(names, cancellationToken), cancellationToken);
 
     [ModuleCommand("rebalance hold", Description = "Cancel backfill by pinning remapped PGs where their data is")]
-    public Task<CommandReply> HoldAsync(CancellationToken cancellationToken) =>
-        InTurnAsync(() => HoldCommand.RunAsync(Host, cancellationToken), cancellationToken);
+    public async Task<CommandReply> HoldAsync(CommandContext context, CancellationToken cancellationToken)
+    {
+        // Tens of thousands of upmaps can take longer than a command may.
+        const double UsableShare = 0.9;
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter((UsableShare * context.TimeLeft) ?? Timeout.InfiniteTimeSpan);
+        try
+        {
+            return await InTurnAsync(() => HoldCommand.RunAsync(Host, timeout.Token), timeout.Token);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return CommandReply.Failure(ErrorCode.TryAgain, "timed out before all PGs were pinned; run the command again to continue");
+        }
+    }
 
     [ModuleCommand("rebalance stop", Description = "Cancel the jobs; PGs that are already moving continue")]
     public async Task<CommandReply> StopAsync(CancellationToken cancellationToken)

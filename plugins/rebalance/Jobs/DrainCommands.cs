@@ -27,7 +27,6 @@ internal sealed class DrainCommands(ModuleHost host, JobRunner runner)
 
         await Preconditions.RequireAllAsync(host, cancellationToken);
         await RequireNoDrainAsync(cancellationToken);
-        await DrainedOsds.WriteAsync(host, options.Excluded.Union(osds), cancellationToken);
         var state = new JobState { Drain = osds, DrainedBefore = [.. osds.Intersect(options.Excluded)] };
         await runner.StartAsync(host, title, state, cancellationToken);
         return summary + StatusReport.Started;

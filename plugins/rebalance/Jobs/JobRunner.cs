@@ -81,6 +81,12 @@ internal sealed class JobRunner(string name)
 
     private async Task<Decision> AdvanceAsync(ModuleHost host, JobState state, StepLimits limits, CancellationToken cancellationToken)
     {
+        if (state is { Drain: { } osds, AreListed: false })
+        {
+            await DrainedOsds.WriteAsync(host, osds.Union(await DrainedOsds.ReadAsync(host, cancellationToken)), cancellationToken);
+            state = state with { AreListed = true };
+        }
+
         var view = await ReadAsync(host, cancellationToken);
         PlanInput.Validate(view.Model, state.Restrict(view.Options));
 

@@ -9,8 +9,8 @@ namespace MgrPlatform.Plugins.Rebalance.Jobs;
 /// <summary>Sets upmaps. The manager checks each against the CRUSH rule and computes the PG's whole list of pairs.</summary>
 internal static class Upmaps
 {
-    // The monitors commit commands that arrive together in one epoch.
-    private const int BatchSize = 128;
+    // The monitors commit commands that arrive together in one epoch. A module may have 256 calls in progress.
+    private const int BatchSize = 224;
 
     public static ValueTask<WhatIfResult> CheckAsync(PlacementModel model, IEnumerable<Remap> remaps, CancellationToken cancellationToken)
     {

@@ -15,6 +15,9 @@ internal sealed record JobState
     /// <summary>Those of them that stay excluded if this drain is cancelled.</summary>
     public IReadOnlyList<int> DrainedBefore { get; init; } = [];
 
+    /// <summary>Whether the first step has listed them as drained. The command does not, because its start may fail.</summary>
+    public bool AreListed { get; init; }
+
     public string? DeviceClass { get; init; }
 
     public string? Pool { get; init; }

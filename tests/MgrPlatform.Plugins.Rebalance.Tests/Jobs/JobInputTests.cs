@@ -63,7 +63,7 @@ public sealed class JobInputTests
     {
         var job = JsonElement.Parse("""
             {"state": {"format": 1, "drain": [3, 4], "drained_before": [3], "device_class": "hdd", "pool": "rbd", "max_bytes": 9,
-                       "continuous": true, "has_pending_moves": true, "bytes_left": 7, "progress": 0.5}}
+                       "are_listed": true, "continuous": true, "has_pending_moves": true, "bytes_left": 7, "progress": 0.5}}
             """);
 
         var written = JsonElement.Parse(PlainJson.From(JobRunner.StateOf(new Job(job)))!.ToJsonString());
