@@ -12,7 +12,7 @@ from ..cluster import Cluster
 from ..findings import INFO, WARNING, Finding, Findings, Skip, SkipForNow, check, count
 
 BUCKET_TYPES = ("host", "rack")
-SIMULATION_TIMEOUT_S = 90
+SIMULATION_TIMEOUT_S = 240  # Below command_deadline_s in plugin.json.
 MIN_BUCKETS_FOR_GRID = 200  # With fewer, it is faster to simulate each one.
 
 
