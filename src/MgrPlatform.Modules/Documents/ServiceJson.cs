@@ -3,7 +3,7 @@ using MgrPlatform.Modules.Backend;
 
 namespace MgrPlatform.Modules.Documents;
 
-/// <summary>The records that the host writes for modules, without reflection: <c>mgrp-check</c> has none.</summary>
+/// <summary>The records that the host writes for modules, without reflection: NativeAOT has none.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(Group), TypeInfoPropertyName = "CounterGroup")]
 [JsonSerializable(typeof(Row), TypeInfoPropertyName = "QueryRow")]
