@@ -45,7 +45,7 @@ public sealed partial class RebalanceTests
     public async Task Hold_start_and_drain_finish_through_failovers_and_osd_failures_and_every_object_reads_back()
     {
         ClusterFixture.Need(CephRelease.Pacific);
-        var plan = new ClusterPlan(CephRelease.Pacific) { Osds = 7, HasFileSystem = false, HasManager = false, Options = Options };
+        var plan = new ClusterPlan(CephRelease.Pacific) { Osds = 8, HasFileSystem = false, HasManager = false, Options = Options };
         await using var cluster = _cluster = await RealCluster.StartAsync(plan, Token);
         using var modules = TheirModules.Only(CephRelease.Pacific, "balancer");
         string[] arguments = ["--plugin-path", modules.Folder, "--python", "/usr/bin/python3"];
@@ -53,9 +53,7 @@ public sealed partial class RebalanceTests
         await using var second = await ManagerProcess.StartAsync(cluster, "z", Token, arguments);
         await PrepareAsync();
 
-        await AssertHoldsAsync(
-            "ceph osd set norebalance", "ceph osd set nobackfill", "ceph osd crush reweight osd.5 1", "ceph osd crush reweight osd.6 1",
-            "ceph rebalance hold", "ceph osd unset nobackfill", "ceph osd unset norebalance");
+        await AssertHoldsAsync(AddOsdsThroughFaultsAsync);
         Assert.Equal(0, await CountPgsAsync(6));
 
         await RunThroughFaultsAsync("rebalance start", "Balancing all OSDs", victim: 5);
@@ -65,7 +63,8 @@ public sealed partial class RebalanceTests
         Assert.Equal(0, await CountPgsAsync(0));
 
         var status = JsonNode.Parse(await cluster.AskAsync("rebalance status -f json", Token))!;
-        await AssertHoldsAsync([.. status["removal_commands"]!.AsArray().GetValues<string>()]);
+        var removal = string.Join('\n', status["removal_commands"]!.AsArray().GetValues<string>());
+        await AssertHoldsAsync(() => RunAsync("/bin/bash", "-ec", removal));
         var before = await UntilCleanAsync();
         await cluster.UntilDoneAsync("osd safe-to-destroy 0", Token);
         await cluster.KillAsync("osd.0", Token);
@@ -84,7 +83,7 @@ public sealed partial class RebalanceTests
     {
         await CephAsync(
             "osd set-require-min-compat-client luminous", "osd crush reweight osd.5 0", "osd crush reweight osd.6 0",
-            "osd erasure-code-profile set small k=2 m=1 crush-failure-domain=osd",
+            "osd crush reweight osd.7 0", "osd erasure-code-profile set small k=2 m=1 crush-failure-domain=osd",
             "osd pool create replicated 32 32", "osd pool create erasure 16 16 erasure small");
         await _cluster.UntilDoneAsync("mgr module enable rebalance", Token);
         await _cluster.UntilDoneAsync("config set mgr mgr/rebalance/interval 1", Token);
@@ -95,11 +94,28 @@ public sealed partial class RebalanceTests
         await RunAsync("/usr/bin/python3", "-c", Objects, "write");
     }
 
-    /// <summary>Only the PGs that <c>hold</c> reports as cycles may have moved after these command lines.</summary>
-    private async Task AssertHoldsAsync(params string[] lines)
+    /// <summary>The manager and one of the new OSDs fail while <c>hold</c> runs. Marking that OSD out needs a second one.</summary>
+    private async Task<string> AddOsdsThroughFaultsAsync()
+    {
+        await _cluster.UntilOutputAsync("status", "standbys: ", Token);
+        await CephAsync("osd set norebalance", "osd set nobackfill");
+        await CephAsync("osd crush reweight osd.5 1", "osd crush reweight osd.6 1", "osd crush reweight osd.7 1");
+        var interrupted = _cluster.AskAsync("rebalance hold", Token);
+        await _cluster.KillAsync("osd.7", Token);
+        await CephAsync("mgr fail", "osd down 7");
+        Print(await interrupted);
+
+        await CephAsync("osd out 7");
+        var output = await _cluster.AskAsync("rebalance hold", Token);
+        await CephAsync("osd unset nobackfill", "osd unset norebalance");
+        return output;
+    }
+
+    /// <summary>Only the PGs that <c>hold</c> reports as cycles may have moved after the change.</summary>
+    private async Task AssertHoldsAsync(Func<Task<string>> change)
     {
         var before = await UntilCleanAsync();
-        var output = await RunAsync("/bin/bash", "-ec", string.Join('\n', lines));
+        var output = await change();
         Print(output);
 
         Assert.Matches("Pinned [1-9]", output);
