@@ -17,7 +17,7 @@ public sealed record OwnContext(PgMapSnapshot Map, UTime Now)
     public ConfigSnapshot? Config { get; init; }
 
     /// <summary>Absent before the monitors have sent it.</summary>
-    public ServiceMap? Services { get; init; }
+    public Func<ServiceMap?> Services { get; init; } = static () => null;
 
     /// <summary>The status that service daemons reported, by type and name.</summary>
     public Func<IReadOnlyDictionary<string, IReadOnlyDictionary<string, ServiceDaemonStatus>>> ServiceStatus { get; init; } =

@@ -10,7 +10,7 @@ internal static class ServiceCommands
         0,
         call.JsonAnyway(json =>
         {
-            if (context.Services is { } services)
+            if (context.Services() is { } services)
             {
                 services.Dump(json);
             }

@@ -15,7 +15,7 @@ internal sealed partial class ActiveTerm
     {
         Release = _state.Release,
         Config = _state.Config,
-        Services = _services.Current,
+        Services = () => _services.Current,
         ServiceStatus = ServiceStatus,
         FindDaemon = _daemons.Find,
         Devices = () => _state.Devices,
