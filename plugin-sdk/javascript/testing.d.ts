@@ -1,4 +1,4 @@
-// A host in memory, for the tests of a module. The reference is docs/module-authors/javascript-testing.md.
+// A host in memory, for the tests of a module. The reference is docs/module-authors/testing.md.
 
 import type { ClusterLogEntry, DaemonCounters, Labels, Mgr, Module, MgrModule, ShutdownReason, Table, TableCell } from 'mgrp';
 

@@ -1,6 +1,6 @@
 'use strict';
 
-// ManualTests runs the guide's main module and its test. These are the other complete modules of the guides.
+// ManualTests runs the guide's main module and its test. These are the other examples of the guides.
 const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const path = require('node:path');
@@ -25,4 +25,33 @@ test('The module of the TypeScript page sets its metric', async (t) => {
   const host = await createTestHost(folder, { documents: { osd_map: { osds: [{ up: 0 }, { up: 1 }] } } });
   await host.advance('1m');
   assert.equal(host.metric('osds_down'), 1);
+});
+
+test('The examples of the topic pages work in one module', async (t) => {
+  const blocks = (...pages) => pages.map((page) => blockOf(`${page}.md`, '')).join('');
+  const source = `import { defineModule, RouteError, Table } from 'mgrp';
+    export default defineModule({
+      ${blocks('commands', 'options', 'metrics', 'routes', 'schedules')}
+      methods: {
+        async store(args, mgr) { ${blocks('health-checks', 'cluster-data')} return osds; },
+        rows: () => table([{ name: 'rbd', stats: { stored: 7 } }]).rows,
+      },
+    });
+    function table(pools) { ${blocks('tables')} }`;
+  const host = await createTestHost(pluginFolder(t, { 'index.mjs': source }), { documents: { osd_map: { osds: [{ osd: 1, up: 1 }] } } });
+  await host.start();
+  await new Promise(setImmediate); // serve begins after the reply to start
+  await host.advance('5m');
+  await host.runSchedule('report');
+
+  assert.equal((await host.command({ prefix: 'greet', person: 'Ada' })).stdout, 'Hello, Ada');
+  assert.equal(host.mgr.options.interval, 30);
+  assert.equal(host.metric('reports_total', { osd: 3 }), 1);
+  assert.deepEqual((await host.request('GET', '/osds/1')).json, { up: true });
+  assert.equal((await host.request('GET', '/osds/2')).status, 404);
+  assert.deepEqual(await host.remote('store'), [1, 2]);
+  assert.deepEqual(await host.remote('rows'), [['rbd', 7]]);
+  assert.equal(host.health.POOL_FULL_SOON.remedy, 'Add OSDs.');
+  assert.deepEqual(host.logs.map((line) => line.message), ['checking', 'report']);
+  await host.stop();
 });

@@ -1,27 +1,90 @@
-"""The examples of docs/module-authors/python.md, word for word. ManualTests runs its first module and test."""
+"""Runs the Python examples of the topic pages in docs/module-authors. ManualTests runs the tutorial."""
 
-import os
 import re
+import sys
+import tempfile
 import textwrap
 import unittest
+from pathlib import Path
 
-REPOSITORY = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "..")
-with open(os.path.join(REPOSITORY, "docs", "module-authors", "python.md"), encoding="utf-8") as guide:
-    PAGE = guide.read()
-BLOCKS = re.findall(r"```python\n(.*?)```", PAGE, re.S)
-EXAMPLE = os.path.join(REPOSITORY, "plugin-sdk", "examples", "maintenance_window")
+SDK = Path(__file__).resolve().parents[1]
+sys.path.insert(0, str(SDK))
+
+from mgr_testing import FakeCluster, LoadedModule  # noqa: E402
+
+CLASS_HEADER = """import json
+from mgr_module import CLIReadCommand, MgrModule, Option
+from mgrp import Column, Table
+
+class Module(MgrModule):
+"""
+
+
+def example(page: str) -> str:
+    text = (SDK.parents[1] / "docs" / "module-authors" / page).read_text(encoding="utf-8")
+    (block,) = re.findall(r"```python\n(.*?)```", text, re.S)
+    return str(block)
+
+
+def in_class(members: str) -> str:
+    return CLASS_HEADER + textwrap.indent(members, "    ")
+
+
+def in_command(statements: str) -> str:
+    return in_class('@CLIReadCommand("run")\ndef run(self):\n' + textwrap.indent(statements, "    "))
 
 
 class Guide(unittest.TestCase):
 
-    def test_every_other_block_is_quoted_from_the_example_whose_tests_run_it(self):
-        source = ""
-        for file in ("module.py", "tests/test_maintenance_window.py"):
-            with open(os.path.join(EXAMPLE, file), encoding="utf-8") as text:
-                source += text.read()
-        self.assertGreater(len(BLOCKS), 10)
-        for quoted in BLOCKS[2:]:
-            self.assertTrue(any(textwrap.indent(quoted, " " * depth) in source for depth in (0, 4, 8)), quoted)
+    def load(self, source: str) -> LoadedModule:
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        Path(folder.name, "module.py").write_text(source, encoding="utf-8")
+        documents = {"osd_map": {"osds": [{"osd": 1, "up": 1}]}, "df": {"pools": [{"name": "rbd", "stats": {"stored": 7}}]}}
+        self.cluster = FakeCluster(documents=documents, commands={"osd unset": (0, "", "")})
+        return self.cluster.load(folder.name, "guide")
+
+    def test_command(self) -> None:
+        self.assertEqual("Hello, Ada", self.load(example("commands.md")).command("greet", person="Ada").stdout)
+
+    def test_table(self) -> None:
+        module = self.load(in_command('pools = self.get("df")["pools"]\n' + example("tables.md")))
+        self.assertEqual([{"pool": "rbd", "stored": 7}], module.table("run"))
+
+    def test_option(self) -> None:
+        self.assertEqual(30, self.load(in_class(example("options.md"))).module.get_module_option("interval"))
+
+    def test_schedules(self) -> None:
+        module = self.load(example("schedules.md"))
+        with self.assertLogs(module.module.log) as logs:
+            self.cluster.advance("5m")
+            module.run_schedule("report")
+        self.assertEqual(["1 pools", "report for the time since None"], [record.getMessage() for record in logs.records])
+
+    def test_store(self) -> None:
+        module = self.load(in_command(example("cluster-data.md") + 'return 0, str(osds), ""'))
+        self.assertEqual("[1, 2]", module.command("run").stdout)
+
+    def test_health_check(self) -> None:
+        self.load(in_command(example("health-checks.md") + 'return 0, "", ""')).command("run")
+        self.assertEqual("Add OSDs.", self.cluster.health["POOL_FULL_SOON"]["remedy"])
+
+    def test_metric(self) -> None:
+        module = self.load(example("metrics.md"))
+        module.module.serve()
+        self.assertEqual(1, module.metric("reports_total", osd=3))
+
+    def test_route_that_reads_a_document(self) -> None:
+        module = self.load(example("routes.md"))
+        self.assertEqual({"up": True}, module.route("GET", "/osds/1").json())
+        self.assertEqual(404, module.route("GET", "/osds/2").status)
+
+    def test_shutdown_sends_its_command_only_when_disabled(self) -> None:
+        for reason, expected in (("reload", []), ("disable", ["osd unset"])):
+            module = self.load(in_class(example("lifecycle.md")))
+            module.start()
+            module.stop(reason)
+            self.assertEqual(expected, [sent["cmd"]["prefix"] for sent in self.cluster.sent])
 
 
 if __name__ == "__main__":
