@@ -13,6 +13,7 @@ internal sealed class ModuleListing
     private const int Attempts = 3;
 
     private IReadOnlyList<MgrModule> _sent = [];
+    private IReadOnlyList<MgrModule>? _upToDate; // The last list that was found to have the wanted options.
     private bool _isReordered;
     private int _attempts;
 
@@ -20,7 +21,8 @@ internal sealed class ModuleListing
 
     public void Want(IReadOnlyList<MgrModule> modules)
     {
-        Wanted = modules;
+        Wanted = new MgrModuleCollection(modules);
+        _upToDate = null;
         _attempts = 0;
     }
 
@@ -53,8 +55,15 @@ internal sealed class ModuleListing
 
     private bool IsStale(IReadOnlyList<MgrModule> listed)
     {
+        if (ReferenceEquals(listed, Wanted) || ReferenceEquals(listed, _upToDate))
+        {
+            return false;
+        }
+
         var byName = listed.DistinctBy(static module => module.Name).ToDictionary(static module => module.Name, StringComparer.Ordinal);
-        return Wanted.Any(module => module.Options.Count > 0 && byName.TryGetValue(module.Name, out var old)
+        var isStale = Wanted.Any(module => module.Options.Count > 0 && byName.TryGetValue(module.Name, out var old)
             && old.CanRun == module.CanRun && !old.Options.Keys.ToHashSet().SetEquals(module.Options.Keys));
+        _upToDate = isStale ? null : listed;
+        return isStale;
     }
 }

@@ -1,5 +1,8 @@
 using MgrPlatform.Manager.Role;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps.Mgr;
+using MgrPlatform.Wire.Messages;
+using MgrPlatform.Wire.Messages.Mgr;
 
 namespace MgrPlatform.Manager.Tests.Role;
 
@@ -116,6 +119,26 @@ public sealed class ModuleListingTests
         _scene.Wait(60);
 
         Assert.Contains(_scene.Beacons.TakeLast(2), static beacon => beacon.Modules.Count == 2);
+    }
+
+    [Fact]
+    public void Unchanged_options_are_neither_compared_nor_encoded_again()
+    {
+        MgrModule[] modules = [.. Enumerable.Range(0, 200).Select(static number => Module($"module{number}", "place", "time"))];
+        var listing = new ModuleListing();
+        listing.Want(modules);
+        var expected = Encode(modules);
+        Encode(listing.Next(modules));
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        var front = Encode(listing.Next(modules));
+        var allocated = GC.GetAllocatedBytesForCurrentThread() - before;
+
+        Assert.Equal(expected.ToArray(), front.ToArray());
+        Assert.InRange(allocated, front.Length, front.Length * 5 / 4);
+
+        static ReadOnlyMemory<byte> Encode(IReadOnlyList<MgrModule> listed) =>
+            MessageCodec.EncodeFrontToSend(new MMgrBeacon { Modules = listed }, Features.Default);
     }
 
     private static MgrModule Module(string name, params string[] options) => new(

@@ -86,7 +86,15 @@ public sealed record MMgrBeacon : Message, IMessage<MMgrBeacon>
         writer.WriteList(Commands);
         writer.WriteMap(Metadata, Codecs.String, Codecs.String);
         writer.WriteMap(Services, Codecs.String, Codecs.String);
-        writer.WriteList(Modules);
+        if (Modules is MgrModuleCollection encoded)
+        {
+            writer.WriteBytes(encoded.Bytes);
+        }
+        else
+        {
+            writer.WriteList(Modules);
+        }
+
         writer.WriteUInt64((ulong)Features);
         writer.WriteList(ClientAddresses);
         writer.WriteList(ClientNames, Codecs.String);
