@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
+using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Frames;
 
 namespace MgrPlatform.Commands;
@@ -18,7 +19,7 @@ public sealed class OutputBuffer(int limit) : IBufferWriter<byte>, IDisposable
     private const int BlockSize = 2 * 1024 * 1024;
 
     private readonly List<nint> _blocks = [];
-    private byte[] _bytes = ArrayPool<byte>.Shared.Rent(FirstSize);
+    private byte[] _bytes = BufferPool.Rent(FirstSize);
     private int _used;
     private int _spilled;
 
@@ -51,9 +52,9 @@ public sealed class OutputBuffer(int limit) : IBufferWriter<byte>, IDisposable
 
         if (_used + wanted > _bytes.Length)
         {
-            var larger = ArrayPool<byte>.Shared.Rent(Math.Max(_used + wanted, 2 * _bytes.Length));
+            var larger = BufferPool.Rent(Math.Max(_used + wanted, 2 * _bytes.Length));
             _bytes.AsSpan(0, _used).CopyTo(larger);
-            ArrayPool<byte>.Shared.Return(_bytes);
+            BufferPool.Return(_bytes);
             _bytes = larger;
         }
 
@@ -104,7 +105,7 @@ public sealed class OutputBuffer(int limit) : IBufferWriter<byte>, IDisposable
         }
 
         _blocks.Clear();
-        ArrayPool<byte>.Shared.Return(_bytes);
+        BufferPool.Return(_bytes);
     }
 
     private static unsafe Span<byte> AsSpan(nint block) => new((void*)block, BlockSize);

@@ -246,6 +246,7 @@ internal sealed partial class Link(LinkContext context, ConnectionContext transp
 
             Volatile.Write(ref _unreadBytes, _unread.Length);
             input.AdvanceTo(_unread.Start, result.Buffer.End);
+            _unread = default; // An idle connection must not keep a buffer alive that the pool has dropped.
             if (result.IsCompleted)
             {
                 Stop(new CloseReason(CloseKind.Reset, "the peer closed the connection"));

@@ -4,6 +4,7 @@ using System.IO.Pipelines;
 using System.Net.Sockets;
 using System.Numerics;
 using System.Runtime.CompilerServices;
+using MgrPlatform.Wire.Encoding;
 
 namespace MgrPlatform.Messenger.Transport;
 
@@ -128,13 +129,13 @@ internal sealed class SocketReader(Socket socket) : PipeReader
         var unread = _end - _start;
         if (_buffer.Length == 0)
         {
-            _buffer = ArrayPool<byte>.Shared.Rent(_size);
+            _buffer = BufferPool.Rent(_size);
         }
         else if (unread + (_size / 2) > _buffer.Length)
         {
-            var larger = ArrayPool<byte>.Shared.Rent(Math.Max(unread * 2, unread + _size));
+            var larger = BufferPool.Rent(Math.Max(unread * 2, unread + _size));
             _buffer.AsSpan(_start, unread).CopyTo(larger);
-            ArrayPool<byte>.Shared.Return(_buffer);
+            BufferPool.Return(_buffer);
             _buffer = larger;
             (_start, _end) = (0, unread);
         }
@@ -154,7 +155,7 @@ internal sealed class SocketReader(Socket socket) : PipeReader
             // An OSD sends one large message and then small ones, and thousands of OSDs may wait for their handlers at once.
             _size = Math.Clamp((int)BitOperations.RoundUpToPowerOf2((uint)Math.Min(_peak, MaxReadSize) + 1), FirstSize, MaxReadSize);
             _peak = 0;
-            ArrayPool<byte>.Shared.Return(_buffer);
+            BufferPool.Return(_buffer);
             _buffer = [];
             _start = 0;
             _end = 0;
