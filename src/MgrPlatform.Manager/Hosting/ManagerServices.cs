@@ -24,6 +24,9 @@ namespace MgrPlatform.Manager.Hosting;
 /// <summary>The services of a manager. They are registered with factories, which need no reflection under NativeAOT.</summary>
 internal static class ManagerServices
 {
+    // The manager's own connections are lossy, so a tick sends no acknowledgements. It only checks timeouts of several seconds.
+    private static readonly MessengerOptions Outgoing = MessengerOptions.Default with { Tick = TimeSpan.FromSeconds(1) };
+
     public static IServiceCollection AddManager(this IServiceCollection services, ManagerOptions options, ConfigSnapshot config) => services
         .AddSingleton(options)
         .AddSingleton(options.Time)
@@ -31,7 +34,7 @@ internal static class ManagerServices
         .AddSingleton(_ => new RunningOptions(config.With(OptionLearner.Recall(options.StateDirectory) ?? config.Schema)))
         .AddSingleton(s => new MessengerEndpoint(
             new LocalEntity(EntityType.Manager, EntityAddressVector.Empty, MessengerEndpoint.NewNonce(), Supported: Features.Client),
-            MessengerOptions.Default, options.Transport, options.Time, s.Get<ILoggerFactory>().CreateLogger<MessengerEndpoint>()))
+            Outgoing, options.Transport, options.Time, s.Get<ILoggerFactory>().CreateLogger<MessengerEndpoint>()))
         .AddSingleton(s => new MonitorClient(
             s.Get<MonitorClientOptions>(), s.Get<MessengerEndpoint>(), options.Time, s.Get<ILoggerFactory>().CreateLogger<MonitorClient>()))
         .AddSingleton(s => new MonitorLogin(options, s.Get<MonitorClient>()))

@@ -8,6 +8,7 @@ internal sealed class HostSignals(TimeProvider time) : IDisposable
     private readonly Channel<bool> _wake = Channel.CreateBounded<bool>(1);
     private readonly CancellationTokenSource _stopping = new();
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Task<bool>? _woken;
     private bool _isReportDue = true;
 
     /// <summary>Cancelled first when the host stops.</summary>
@@ -38,11 +39,20 @@ internal sealed class HostSignals(TimeProvider time) : IDisposable
         }
     }
 
+    /// <summary>Only the host's loop may call this.</summary>
     /// <returns>False after the timeout.</returns>
     public async Task<bool> WaitForWakeAsync(TimeSpan timeout)
     {
-        using var tick = CancellationTokenSource.CreateLinkedTokenSource(Stopping);
-        await Task.WhenAny(Task.Delay(timeout, time, tick.Token), _wake.Reader.WaitToReadAsync(tick.Token).AsTask());
+        // The wait outlives a timeout. Cancelling it would cost an exception and a thread switch in every idle turn.
+        _woken ??= _wake.Reader.WaitToReadAsync(Stopping).AsTask();
+        using var tick = new CancellationTokenSource();
+        await Task.WhenAny(Task.Delay(timeout, time, tick.Token), _woken);
+        if (!_woken.IsCompleted)
+        {
+            return false;
+        }
+
+        _woken = null;
         await tick.CancelAsync();
         return _wake.Reader.TryRead(out _);
     }

@@ -267,7 +267,8 @@ internal sealed class ModuleRun
         // An error counts too: an SDK without ping still responds, and a run that has ended needs no ping.
         if (_ping is not { Response.IsCompleted: false, SentAt: var sent })
         {
-            if (_ping is not { } last || _time.GetElapsedTime(last.SentAt) >= interval)
+            // All modules are pinged in the same turn, so that they share the scan of /proc that follows any activity.
+            if (_ping is not { } last || PeriodOf(last.SentAt) != PeriodOf(_time.GetTimestamp()))
             {
                 _ping = (_runner.Begin("ping", static _ => { }).Answer, _time.GetTimestamp());
             }
@@ -284,6 +285,8 @@ internal sealed class ModuleRun
         return silence > timeout
             ? $"it has not responded for {silence.TotalSeconds:0} s (possibly an infinite loop or a blocking call)"
             : null;
+
+        long PeriodOf(long timestamp) => (long)(_time.GetElapsedTime(0, timestamp) / interval);
     }
 
     private async Task<CallOutcome> SendAsync(QueuedCall request, TimeSpan remaining, CancellationToken cancellationToken)

@@ -1,7 +1,5 @@
 using System.Buffers;
 using System.Buffers.Text;
-using System.Globalization;
-using System.IO.Enumeration;
 using System.Runtime.InteropServices;
 using System.Text;
 using MgrPlatform.Modules.Basics;
@@ -18,7 +16,11 @@ internal static partial class ProcessTable
     private const int StatLength = 1024;
     private const int MaxEnvironmentLength = 256 * 1024;
 
-    private static readonly EnumerationOptions Everything = new() { AttributesToSkip = 0, IgnoreInaccessible = false };
+    /// <summary>The runtime's pool would keep such a buffer for every thread.</summary>
+    private static readonly ArrayPool<byte> Environments = ArrayPool<byte>.Create(MaxEnvironmentLength, maxArraysPerBucket: 2);
+
+    /// <summary>In a <c>struct dirent</c>, the name follows the inode, the offset, the length and the type.</summary>
+    private static readonly int EntryNameOffset = (2 * nint.Size) + sizeof(ushort) + sizeof(byte);
 
     /// <summary>Null when the process is gone or hidden.</summary>
     public static ProcessStat? Stat(int processId) => ReadStat($"/proc/{processId}/stat");
@@ -27,19 +29,26 @@ internal static partial class ProcessTable
         Numbers($"/proc/{processId}/task").Select(thread => ReadStat($"/proc/{processId}/task/{thread}/stat")).OfType<ProcessStat>();
 
     /// <summary>The entries of a directory in /proc whose names are numbers; none if it cannot be read.</summary>
-    public static List<int> Numbers(string directory)
+    public static unsafe List<int> Numbers(string directory)
     {
-        try
+        List<int> numbers = [];
+        var stream = OpenDirectory(directory);
+        if (stream == 0)
         {
-            return [.. new FileSystemEnumerable<int>(directory, NumberOf, Everything).Where(static number => number >= 0)];
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            return [];
+            return numbers;
         }
 
-        static int NumberOf(ref FileSystemEntry entry) =>
-            int.TryParse(entry.FileName, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : -1;
+        for (var entry = ReadDirectory(stream); entry != 0; entry = ReadDirectory(stream))
+        {
+            var name = MemoryMarshal.CreateReadOnlySpanFromNullTerminated((byte*)entry + EntryNameOffset);
+            if (Utf8Parser.TryParse(name, out int number, out var length) && length == name.Length)
+            {
+                numbers.Add(number);
+            }
+        }
+
+        _ = CloseDirectory(stream);
+        return numbers;
     }
 
     /// <summary>The exact CPU time of all threads, with one system call. Null when the process is gone.</summary>
@@ -72,7 +81,7 @@ internal static partial class ProcessTable
     /// <summary>A variable of the environment with which the process was started.</summary>
     public static string? Variable(int processId, string name)
     {
-        var buffer = ArrayPool<byte>.Shared.Rent(MaxEnvironmentLength);
+        var buffer = Environments.Rent(MaxEnvironmentLength);
         ReadOnlySpan<byte> environment = buffer.AsSpan(0, Read($"/proc/{processId}/environ", buffer));
         var wanted = Encoding.UTF8.GetBytes($"{name}=");
         string? value = null;
@@ -85,7 +94,7 @@ internal static partial class ProcessTable
         }
 
         buffer.AsSpan(0, environment.Length).Clear(); // It may hold another process's secrets.
-        ArrayPool<byte>.Shared.Return(buffer);
+        Environments.Return(buffer);
         return value;
     }
 
@@ -137,6 +146,15 @@ internal static partial class ProcessTable
 
     [LibraryImport("libc", EntryPoint = "close")]
     private static partial int Close(int file);
+
+    [LibraryImport("libc", EntryPoint = "opendir", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial nint OpenDirectory(string path);
+
+    [LibraryImport("libc", EntryPoint = "readdir")]
+    private static partial nint ReadDirectory(nint stream);
+
+    [LibraryImport("libc", EntryPoint = "closedir")]
+    private static partial int CloseDirectory(nint stream);
 
     [LibraryImport("libc", EntryPoint = "readlink", StringMarshalling = StringMarshalling.Utf8)]
     private static partial nint ReadLink(string path, ref byte buffer, nint length);

@@ -278,6 +278,22 @@ public sealed class ModuleRunTests : IAsyncDisposable
     }
 
     [Fact]
+    public void Modules_that_started_at_different_times_are_pinged_together()
+    {
+        ModuleRun[] runs = [_run, CephRun()];
+        foreach (var run in runs)
+        {
+            run.FindFault(Options);
+            _runner.Calls[^1].Answer("{}");
+            _time.Advance(Options.PingInterval / 2);
+        }
+
+        Assert.All(runs, static run => Assert.Null(run.FindFault(Options)));
+
+        Assert.Equal(4, _runner.Calls.Count(static call => call.Method == "ping"));
+    }
+
+    [Fact]
     public async Task A_drain_waits_for_those_inside_and_lets_nobody_in()
     {
         Assert.True(_run.TryEnter());
