@@ -28,12 +28,15 @@ type NumberOption = 'uint' | 'int' | 'float' | 'size' | 'secs' | 'millisecs';
 export interface OptionDeclaration {
   readonly type?: OptionType;
   readonly default?: string | number | boolean | null;
+  /** The help text, in one sentence. */
   readonly desc?: string;
   readonly longDesc?: string;
   readonly min?: string | number | null;
   readonly max?: string | number | null;
+  /** The allowed values. */
   readonly enumAllowed?: readonly string[];
   readonly tags?: readonly string[];
+  /** The names of related options. */
   readonly seeAlso?: readonly string[];
   /** False: a change takes effect when the module is started again. */
   readonly runtime?: boolean;
@@ -80,7 +83,7 @@ export type CommandArguments<S extends string> =
   string extends S ? Record<string, any>
     : S extends `${infer W} ${infer Rest}` ? Merge<OneArgument<W> & CommandArguments<Rest>> : OneArgument<S>;
 
-/** An explicit answer: 0 or a negative errno value, and the two texts that Ceph keeps apart. */
+/** An explicit reply. `retval` is 0 or a negative errno value. */
 export interface CommandResult {
   retval: number;
   stdout?: string | Uint8Array;
@@ -93,37 +96,40 @@ export interface CommandResult {
  */
 export type CommandReturn = string | Uint8Array | Table<any> | CommandResult | object | number | boolean | null | undefined | void;
 
-/** Facts about one call of a command. */
+/** One call of a command. */
 export interface CommandCall {
   readonly prefix: string;
   /** What the caller asked for with `--format`. */
   readonly format: string | undefined;
   /** What the caller passed with `-i`; empty when nothing. */
   readonly inbuf: Buffer;
-  /** Names the caller; `isAuthorized` uses it. */
+  /** A number that identifies the caller. */
   readonly session: number | null;
-  /** The caller waits no longer than this. */
+  /** The command's timeout. */
   readonly deadlineMs: number | undefined;
-  /** Aborted when the answer is no longer wanted: pass it on to what you wait for. */
+  /** Aborted when the reply is no longer needed. */
   readonly signal: AbortSignal;
   /** Whether the caller's capabilities allow this with these arguments. */
   isAuthorized(args: Record<string, string>): Promise<boolean>;
 }
 
+/** The declaration of a command. */
 export interface Command<S extends string = string, M = Mgr> {
   /** One sentence of help. */
   desc?: string;
   /** What the caller needs: `r`, `w`, `rw` (the default), or one of these with `x`. */
   perm?: 'r' | 'w' | 'rw' | 'x' | 'rx' | 'wx' | 'rwx' | '*';
-  /** The official tool repeats the command by itself when asked to with `--period`. */
+  /** Ceph's CLI repeats the command when it is given `--period`. */
   poll?: boolean;
   /** Arguments whose values are kept out of logs, the audit log and the console. */
   secretArgs?: readonly (keyof CommandArguments<S> & string)[];
+  /** Returns a `CommandReturn`, or throws a `CommandError`. Any other exception gives `EINVAL` and the stack trace. */
   handler(args: CommandArguments<S>, mgr: M, call: CommandCall): CommandReturn | Promise<CommandReturn>;
 }
 
 // ---- Notifications, other modules.
 
+/** The entry in a `clog` notification. */
 export interface ClusterLogEntry {
   name: string;
   rank: string;
@@ -135,6 +141,7 @@ export interface ClusterLogEntry {
   message: string;
 }
 
+/** A notification. */
 export interface NotifyEvent<I = string> {
   readonly type: string;
   /** The daemon or tag that it is about; for `clog` the entry itself. */
@@ -150,6 +157,7 @@ export type NotifyTable<M = Mgr> = {
   [T in NotifyType]?: (event: NotifyEvent<T extends 'clog' ? ClusterLogEntry : string>, mgr: M) => void | Promise<void>;
 } & { [type: string]: ((event: NotifyEvent<any>, mgr: M) => void | Promise<void>) | undefined };
 
+/** A call from another module. */
 export interface RemoteCall {
   /** The module that calls. */
   readonly caller: string;
@@ -161,6 +169,7 @@ export type MethodTable<M = Mgr> = { [method: string]: (args: any[], mgr: M, cal
 
 // ---- The manager, as a module sees it.
 
+/** Writes to the module's log. */
 export interface Logger {
   debug(...values: unknown[]): void;
   info(...values: unknown[]): void;
@@ -187,11 +196,13 @@ export interface Store {
 }
 
 export interface HealthCheck {
-  /** `warning` unless told. */
+  /** The default is `warning`. */
   severity?: 'warning' | 'error';
+  /** One line for `ceph status`. */
   summary: string;
+  /** The lines for `ceph health detail`. */
   detail?: readonly string[];
-  /** How many things are affected; the number of details unless told. */
+  /** The number of affected items. The default is the number of detail lines. */
   count?: number;
   /** What the check means, as plain text. The console shows it below the check. */
   explanation?: string;
@@ -199,19 +210,22 @@ export interface HealthCheck {
   remedy?: string;
 }
 
+/** The module's progress events. */
 export interface Progress {
-  /** Also shown by `ceph -s`, unless `addToCephS` is false. */
+  /** Creates or updates an event. `ceph -s` shows it unless `addToCephS` is false. */
   update(id: string, event: { message: string; fraction: number; addToCephS?: boolean }): Promise<void>;
   complete(id: string): Promise<void>;
   clear(): Promise<void>;
 }
 
+/** A host with its daemons. */
 export interface Server {
   hostname: string;
   services: { type: string; id: string; ceph_version: string; name?: string }[];
   ceph_version: string;
 }
 
+/** The description of a performance counter. */
 export interface CounterSchema {
   type: number;
   priority: number;
@@ -239,7 +253,12 @@ export type DocumentName =
 /** `get<any>(name)` stays untyped. */
 type DocumentOf<K extends keyof Documents> = 0 extends 1 & K ? any : Documents[K];
 
-/** The cluster and the manager, as one module sees them. Calls that the manifest does not allow throw a `HostError` with errno -13. */
+/**
+ * A module's access to the manager and the cluster. Every function of a module receives it as `mgr`.
+ *
+ * A call that fails rejects with a `HostError`, whose errno is -13 if the manifest does not allow the call. Calls time out after two
+ * minutes. `sendCommand` and `remote` accept another `timeout`, in milliseconds.
+ */
 export interface Mgr<O extends OptionTable = any, X extends MetricTable = any> {
   /** The module's name. */
   readonly name: string;
@@ -247,6 +266,7 @@ export interface Mgr<O extends OptionTable = any, X extends MetricTable = any> {
   readonly path: string;
   /** The manager's id, `x` of `mgr.x`. */
   readonly id: string;
+  /** The cluster's ID. */
   readonly fsid: string;
   readonly cephVersion: string;
   /** `pacific`, `reef`, `tentacle`. */
@@ -267,35 +287,42 @@ export interface Mgr<O extends OptionTable = any, X extends MetricTable = any> {
   readonly options: OptionValues<O>;
   /** The value set for this manager alone, or else the common one. */
   localizedOption<K extends keyof O & string>(name: K): OptionValue<O[K]>;
-  /** null removes. */
+  /** Stores an option of this module. Null removes the stored value. */
   setOption(name: string, value: string | number | boolean | null, settings?: { localized?: boolean }): Promise<void>;
   /** Another module's option, as stored; null when it is not set. */
   moduleOption(module: string, name: string): Promise<string | null>;
+  /** Stores another module's option. Null removes the stored value. */
   setModuleOption(module: string, name: string, value: string | number | boolean | null): Promise<void>;
-  /** One of Ceph's own settings, typed. */
+  /** Returns the typed value of a Ceph option on this manager. */
   cephOption(name: string): Promise<any>;
 
-  /** A document of the cluster's state. One object per version for all readers: do not change it. */
+  /** Returns a typed document. All readers share the object, so do not change it. */
   get<K extends keyof Documents>(name: K): Promise<DocumentOf<K>>;
-  /** A document of the cluster's state; null when there is none of that name. One object per version for all readers: do not change it. */
+  /** Returns any document, or null if it does not exist. All readers share the object, so do not change it. */
   get<T = any>(name: DocumentName | (string & {})): Promise<T>;
+  /** Like `get`, but also returns the document's version. */
   getVersioned<K extends keyof Documents>(name: K): Promise<{ version: number; value: DocumentOf<K> }>;
   getVersioned<T = any>(name: DocumentName | (string & {})): Promise<{ version: number; value: T }>;
-  /** Every daemon's latest counters, by `osd.0`. One object per version for all readers: do not change it. */
+  /** Returns the newest counters by daemon name, such as `osd.0`. All readers share the object, so do not change it. */
   counters(filter?: { services?: string[]; prioLimit?: number }): Promise<Record<string, DaemonCounters>>;
   /** Samples `[time, value]`, or `[time, sum, count]` of an average, oldest first. */
   counter(type: string, id: string, path: string): Promise<number[][]>;
-  /** Without an argument, of all daemons. */
+  /** Describes a daemon's counters, or by default those of all daemons. */
   perfSchema(type?: string, id?: string): Promise<Record<string, Record<string, CounterSchema>>>;
+  /** Returns one host with its daemons. */
   server(hostname: string): Promise<Server>;
+  /** Returns all hosts with their daemons. */
   servers(): Promise<Server[]>;
+  /** Returns a daemon's metadata. */
   metadata(type: string, id: string): Promise<Record<string, string> | null>;
+  /** Returns the status that a service daemon reports. */
   daemonStatus(type: string, id: string): Promise<Record<string, any>>;
 
   /** Replaces all health checks of this module; `{}` clears them. */
   setHealthChecks(checks: Record<string, HealthCheck>): Promise<void>;
+  /** Writes to the cluster log. */
   clusterLog(level: 'debug' | 'info' | 'sec' | 'warning' | 'error', message: string, settings?: { channel?: 'cluster' | 'audit' }): Promise<void>;
-  /** Resolves when the command has completed, with whatever it answered: look at `retval`. */
+  /** Sends a command to the monitors or a daemon. It also resolves if the command fails, so check `retval`. */
   sendCommand(
     cmd: string | ({ prefix: string } & Record<string, unknown>),
     settings?: { target?: 'mon' | 'osd' | 'mds' | 'mgr'; id?: string; inbuf?: string; tag?: string | null; timeout?: number },
@@ -304,22 +331,25 @@ export interface Mgr<O extends OptionTable = any, X extends MetricTable = any> {
   remote<T = any>(module: string, method: string, args?: unknown[], settings?: { kwargs?: Record<string, unknown>; timeout?: number }): Promise<T>;
   /** Calls a route of another module. The path must be percent-encoded. Needs the capability `call_routes`. */
   callRoute(module: string, method: string, path: string, request?: RouteCall): Promise<RouteCallResult>;
-  /** Tells where the module serves, for `ceph mgr services`; null withdraws it. */
+  /** Publishes the module's address in `ceph mgr services`. Null removes it. */
   setUri(uri: string | null): Promise<void>;
 
   /** The OSDs, pools and PGs with their sizes and legal moves. Needs the document `placement`. */
   placementModel(): Promise<PlacementModel>;
-  /** Where the groups of a pool lie, by their number; only the one of `seed` when that is given. Needs the document `osd_map`. */
+  /** Computes the OSDs of each PG of a pool, or only of the PG with the number `seed`. Needs the document `osd_map`. */
   placement(pool: number, settings?: { seed?: number; draft?: OsdMapDraft }): Promise<GroupPlacement[]>;
-  /** Exceptions from CRUSH by which the groups of these pools lie more evenly. Changes nothing. Needs the document `osd_map`. */
+  /** Computes upmap entries that would balance the pools, without applying them. Needs the document `osd_map`. */
   upmaps(pools: string[], settings?: { maxDeviation?: number; maxMoves?: number; draft?: OsdMapDraft }): Promise<{ moves: number; upmap_items: UpmapItems }>;
-  /** What a librados client is to log in with: paths, never a key. Needs the capability `rados`. */
+  /** Returns the settings with which a librados client authenticates: paths, never a key. Needs the capability `rados`. */
   radosLogin(): Promise<{ name: string; cluster: string; conf: string | null; options: Record<string, string> }>;
-  /** All counters of a large cluster at little cost, as the protocol's 4.6 has them. */
+  /**
+   * Returns all counters in a compact form, for large clusters. A daemon's values begin at its index in `starts`. Each counter has one
+   * value, but an average has two: sum and count.
+   */
   counterTable(): Promise<{ groups: { type: string; ids: string[]; starts: number[]; counters: { path: string; type: number }[] }[]; values: BigUint64Array }>;
-  /** Where this module answers on the active manager. Needs the document `mgr_map`. */
+  /** Returns this module's address on the active manager. Needs the document `mgr_map`. */
   activeUri(): Promise<string | null>;
-  /** Has daemons count operations by client, pool or object, until the run ends. Needs the document `perf_queries`. */
+  /** Makes daemons count operations by client, pool or object, until the module stops. Needs the document `perf_queries`. */
   addPerfQuery(service: 'osd' | 'mds', query: {
     key_descriptor: { type: string; regex: string }[];
     performance_counter_descriptors: string[];
@@ -328,23 +358,25 @@ export interface Mgr<O extends OptionTable = any, X extends MetricTable = any> {
   /** What was reported to a query since the last call. */
   takePerfQuery(id: number): Promise<{ rows: { key: string[][]; counters: [number, number][] }[]; dropped: number; delayed_ranks: number[]; reported: number }>;
   removePerfQuery(id: number): Promise<void>;
-  /** Has the host fill in a Scriban template. A HostError says what is wrong with it. */
+  /** Renders a Scriban template in the manager. An error in it gives a `HostError`. */
   renderTemplate(template: string, values?: object): Promise<string>;
-  /** Has the monitors shut out a client of the module when this manager is replaced. Call it as soon as the client is connected. */
+  /** Registers a librados client, which the monitors then blocklist on failover. Call it once the client is connected. */
   registerClient(addresses: string, settings?: { name?: string; replace?: boolean }): Promise<void>;
+  /** Unregisters a client that has been closed. */
   unregisterClient(addresses: string, settings?: { name?: string }): Promise<void>;
 }
 
-/** By placement group (`1.a`) all its exceptions: from which OSD to which. */
+/** All upmap pairs of each PG, by PG ID such as `1.a`. */
 export type UpmapItems = Record<string, [from: number, to: number][]>;
 
-/** Changes to reckon with, as if the OSD map had them. */
+/** Changes to the OSD map to simulate. */
 export interface OsdMapDraft {
   weights?: Record<number, number>;
   compat_weights?: Record<number, number>;
   upmap_items?: UpmapItems;
 }
 
+/** The up set and the acting set of a PG. */
 export interface GroupPlacement {
   up: number[];
   up_primary: number;
@@ -357,18 +389,19 @@ export interface GroupPlacement {
 /** Why a module is shut down. Only after `'disable'` does no other instance follow. */
 export type ShutdownReason = 'reload' | 'disable' | 'failover' | 'exit';
 
+/** The life cycle functions of a module. */
 export interface ModuleFunctions<M> {
-  /** Before anything else, and before the module is in charge: prepare, start nothing. During a reload the old code still runs. */
+  /** Called first. It must not start any work, because the old code still runs during a reload. */
   load?(mgr: M): void | Promise<void>;
   /** True, or the reason why the module cannot run here. */
   canRun?(mgr: M): true | string | Promise<true | string>;
   /** The module's own work, from its start until the signal is aborted. When it throws, the module is restarted. */
   serve?(mgr: M, signal: AbortSignal): void | Promise<void>;
-  /** In place of `serve` on a manager that stands by, when the manifest says `"standby": "serve"`. It may read, and change nothing. */
+  /** Replaces `serve` on a standby manager if the manifest has `"standby": "serve"`. It has read-only access. */
   serveStandby?(mgr: M, signal: AbortSignal): void | Promise<void>;
   /** Options have changed; `mgr.options` has the new values. */
   configNotify?(changed: string[], mgr: M): void | Promise<void>;
-  /** Releases what the module holds. What `serve` still does is waited for after it. */
+  /** Releases the module's resources. The SDK then waits for `serve` to return. */
   shutdown?(mgr: M, reason: ShutdownReason): void | Promise<void>;
   /** Returns up to 8 MiB of JSON for the instance that replaces this one in a reload. Called after `shutdown`. */
   exportState?(mgr: M): unknown;
@@ -376,8 +409,10 @@ export interface ModuleFunctions<M> {
   importState?(state: any, mgr: M): void | Promise<void>;
 }
 
+/** The argument of `defineModule`. It can also have the members of `ModuleFunctions`. */
 export interface ModuleDefinition<O extends OptionTable, S extends string, X extends MetricTable = any, R extends string = string>
   extends ModuleFunctions<Mgr<O, X>> {
+  /** An `OptionDeclaration` for each option's name. */
   options?: O;
   /** Exported by the `prometheus` module as `ceph_module_MODULE_NAME`, and updated through `mgr.metrics`. */
   metrics?: X;
@@ -387,9 +422,9 @@ export interface ModuleDefinition<O extends OptionTable, S extends string, X ext
   jobs?: Record<string, JobDefinition<Mgr<O, X>>>;
   /** HTTP handlers by method and path, such as `'GET /osds/{id}'`. The `rest` module serves them. */
   routes?: { [K in R]: Route<NoInfer<K>, Mgr<O, X>> };
-  /** By Ceph's declaration: `'hello name=person,type=CephString,req=false'`. */
+  /** Commands by their signature in Ceph's syntax: `'hello name=person,type=CephString,req=false'`. */
   commands?: { [K in S]: Command<NoInfer<K>, Mgr<O, X>> };
-  /** What the module wants to be told of. Of each type the next is delivered when the last has been handled. */
+  /** Handlers by notification type. The next notification of a type is delivered when the previous one has been handled. */
   notify?: NotifyTable<Mgr<O, X>>;
   /** What other modules may call. */
   methods?: MethodTable<Mgr<O, X>>;
@@ -402,7 +437,12 @@ export interface Module {
   readonly [mark]: true;
 }
 
-/** Declares a module: `export default defineModule({ … })`. */
+/**
+ * Declares a module. The entry file's default export must be its result, or a class that extends `MgrModule`.
+ *
+ * If `plugin.json` has an `entry`, only that file is tried. Otherwise the entry file is the first that exists of `exports` or `main`
+ * in `package.json`, `index.js`, `index.mjs`, `index.cjs`, `index.ts` and `index.mts`.
+ */
 export function defineModule<
   const O extends OptionTable = {}, const S extends string = string, const X extends MetricTable = {}, const R extends string = string,
 >(definition: ModuleDefinition<O, S, X, R>): Module;
@@ -426,7 +466,7 @@ export abstract class MgrModule<O extends OptionTable = any, X extends MetricTab
 
 export interface MgrModule<O extends OptionTable = any, X extends MetricTable = any> extends ModuleFunctions<Mgr<O, X>> {}
 
-/** Thrown by a handler: the caller gets the errno and the sentence, and no traceback. */
+/** Fails a command with an errno value and an error message, without a stack trace. */
 export class CommandError extends Error {
   /** @param errno a name (`'ENOENT'`) or a number of either sign. */
   constructor(errno: string | number, message: string);
@@ -439,6 +479,6 @@ export class HostError extends Error {
   constructor(errno: string | number, message: string, traceback?: string);
   /** Negative: -13 when the manifest does not allow the call. */
   readonly errno: number;
-  /** The callee's, when it was a module and it threw. */
+  /** The stack trace of another module's method that threw. */
   readonly traceback?: string;
 }

@@ -55,6 +55,7 @@ export interface HistogramValue {
   counts: number[];
 }
 
+/** The cluster that a module sees in a test host. */
 export interface TestHostState {
   /** Documents by name, as `mgr.get` gives them. */
   documents?: Record<string, unknown>;
@@ -66,17 +67,20 @@ export interface TestHostState {
   /** Stored options, as text. */
   options?: Record<string, string>;
   store?: Record<string, string>;
+  /** Handles the commands that the module sends. */
   onCommand?: (params: { target: string; id: string; cmd: { prefix: string; [name: string]: unknown }; inbuf: string }) =>
     { retval: number; stdout: string; stderr: string };
+  /** Handles the module's calls to other modules. */
   onRemote?: (params: { module: string; method: string; args: unknown[]; kwargs: Record<string, unknown> }) => unknown;
   isAuthorized?: (params: { session: number; args: Record<string, string> }) => boolean;
 }
 
+/** An in-memory manager that runs one module and records what it does. */
 export interface TestHost extends Required<TestHostState> {
   readonly mgr: Mgr;
-  /** What the module answered to `initialize`. */
+  /** What the module has declared. */
   readonly declarations: { commands: { cmd: string; desc: string; perm: string; poll: boolean }[]; [name: string]: any };
-  /** What the module told. */
+  /** The module's current health checks. */
   health: Record<string, { severity: string; summary: string; count: number; detail: string[]; explanation?: string; remedy?: string }>;
   progress: Record<string, { id: string; message: string; fraction: number }>;
   uri: string | null;
@@ -95,6 +99,7 @@ export interface TestHost extends Required<TestHostState> {
   stop(): Promise<void>;
   /** The same with a reason. For `'reload'` it returns what `exportState` returned. */
   stop(reason: ShutdownReason): Promise<unknown>;
+  /** Runs a command of the module. */
   command(cmd: string | { prefix: string; [name: string]: unknown }, more?: { inbuf?: string; session?: number }):
     Promise<TestReply>;
   /** Moves the clock by a duration such as `'1h30m'`, and runs the schedules that become due, in order. Rejects if a run fails. */
@@ -105,7 +110,7 @@ export interface TestHost extends Required<TestHostState> {
   request(method: string, url: string, settings?: TestRequest): Promise<TestResponse>;
   /** The value of one series, or undefined if the series does not exist. */
   metric(name: string, labels?: Labels): number | HistogramValue | undefined;
-  /** Tells the module, and waits until it has handled it; `document` becomes the document of that name first. */
+  /** Sends a notification, and waits until the module has handled it. `document` first replaces the document of that name. */
   notify(type: string, more?: { id?: string | ClusterLogEntry; document?: unknown }): Promise<void>;
   setDocument(name: string, value: unknown): void;
   setOption(name: string, value: string | number | boolean): void;
@@ -113,7 +118,7 @@ export interface TestHost extends Required<TestHostState> {
   remote(method: string, args?: unknown[], kwargs?: Record<string, unknown>): Promise<unknown>;
 }
 
-/** Loads a module into a host in memory: what `defineModule` gave, a class, or the path of a plugin's folder. */
+/** Loads a module into an in-memory host. It takes the result of `defineModule`, a class, or the path of a plugin directory. */
 export function createTestHost(
   definition: Module | typeof MgrModule | string,
   state?: TestHostState & TestHostSettings,

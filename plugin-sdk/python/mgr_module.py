@@ -53,6 +53,7 @@ class _Common:
     """What active and standby modules have in common."""
 
     MODULE_OPTIONS: List[Any] = []
+    """The module's options, each an `Option`."""
     module_name: str
 
     @classmethod
@@ -65,6 +66,7 @@ class _Common:
         return logging.getLogger(self.module_name)
 
     def getLogger(self, name: Optional[str] = None) -> logging.Logger:
+        """Return the logger of this name, by default the module's."""
         return logging.getLogger(name or self.module_name)
 
     def get_mgr_id(self) -> str:
@@ -87,22 +89,26 @@ class _Common:
     def get(self, data_name: str, mutable: bool = ...) -> Any: ...
 
     def get(self, data_name: str, mutable: bool = False) -> Any:
-        """A document of the cluster's state by name, such as "osd_map"; None when there is none of that name.
+        """Return a document such as "osd_map", or None if it does not exist. The capability "documents" must list it.
 
-        It is the one current now, and the same object for everybody until it changes: read it, do not change it.
-        With `mutable` you get a copy of your own.
+        All readers share the object, so do not change it. With `mutable` you get your own copy.
+
+        Type checkers see a TypedDict for six documents. `mgrp` exports these types: `OsdMap`, `Df`, `Health`, `PgSummary`, `FsMap` and
+        `OsdStats`. At run time the documents are plain dictionaries.
         """
         return current().get(data_name, mutable)
 
     def get_hostname(self) -> str:
+        """The name of the manager's host."""
         return socket.gethostname()
 
     def get_mgr_ip(self) -> str:
+        """The manager's IP address."""
         ips = (self.get("mgr_ips") or {}).get("ips") or []
         return ips[0] if ips else socket.gethostname()
 
     def get_ceph_option(self, key: str) -> OptionValue:
-        """A Ceph option of this manager, such as "osd_pool_default_size", as its own type."""
+        """The typed value of a Ceph option on this manager, such as "osd_pool_default_size"."""
         return current().ceph_option(key)
 
     def get_module_option(self, key: str, default: OptionValue = None) -> Any:
@@ -110,7 +116,7 @@ class _Common:
         return self._option(key, default, False)
 
     def get_localized_module_option(self, key: str, default: OptionValue = None) -> Any:
-        """As `get_module_option`, but a value stored for this manager alone wins."""
+        """Like `get_module_option`, but a value stored for this manager takes precedence."""
         return self._option(key, default, True)
 
     def _option(self, key: str, default: OptionValue, localized: bool) -> OptionValue:
@@ -129,17 +135,18 @@ class _Common:
         raise RuntimeError("option '%s' is not declared: add it to %s.MODULE_OPTIONS" % (key, type(self).__name__))
 
     def get_store(self, key: str, default: Optional[str] = None) -> Optional[str]:
-        """A value of the module's own key-value store. Reading is local and costs nothing."""
+        """Read a key of the module's key-value store. Reads are local."""
         value = current().store.get(key)
         return default if value is None else value
 
     def get_localized_store(self, key: str, default: Optional[str] = None) -> Optional[str]:
+        """Like `get_store`, but a value stored for this manager takes precedence."""
         value = self.get_store("%s/%s" % (self.get_mgr_id(), key))
         return self.get_store(key, default) if value is None else value
 
 
 class MgrStandbyModule(ceph_module.BaseMgrStandbyModule, _Common):
-    """The class of a module on a manager that stands by: it reads options and store and runs `serve`."""
+    """The base class of a module on a standby manager. It runs `serve`, and has read-only access."""
 
     def __init__(self, module_name: str, capsule: Any = None):
         super().__init__(capsule)
@@ -152,16 +159,27 @@ class MgrStandbyModule(ceph_module.BaseMgrStandbyModule, _Common):
         pass
 
     def get_active_uri(self) -> str:
-        """Where the active manager's module of this name listens, or "" when it has said nothing."""
+        """The module's address on the active manager, or "" if it has published none."""
         return self._ceph_get_active_uri()
 
 
 class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
-    """The base class of a module. Derive from it, call the class `Module`, and override what you need."""
+    """The base class of a module. Derive from it, call the class `Module`, and override what you need.
+
+    A module needs no capability to use its own options, to read its own store or to read the manager's Ceph options. Methods that read
+    performance counters need the document "counters".
+
+    A loop over daemons is cheap. After eight daemons in quick succession, the SDK fetches that counter, metadata, status or schema for
+    all daemons and serves the rest of the loop from this batch. A batch is kept for 1 s, plus 1 s per 2,500 daemons. A command or
+    notification never sees a batch that was fetched before it began.
+    """
 
     COMMANDS: List[Any] = []
+    """Commands that are declared without a decorator. `handle_command` handles them. An entry can have `secret_args`."""
     NOTIFY_TYPES: List[Any] = []
+    """The notification types that `notify` receives."""
     CLICommand: ClassVar[Type[CLICommandBase]] = CLICommand
+    """The module's own command registry, as in Ceph 20.2."""
 
     PRIO_CRITICAL = 10
     PRIO_INTERESTING = 8
@@ -200,14 +218,14 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
 
     @staticmethod
     def can_run() -> Tuple[bool, str]:
-        """Whether the module's dependencies are there, and if not, a sentence that says what is missing."""
+        """Override it to return whether the module can run on this host, and if not, the reason."""
         return True, ""
 
     def serve(self) -> None:
         """The module's main loop, in a thread of its own. Return when `shutdown` is called."""
 
     def shutdown(self) -> None:
-        """Tell `serve` to end. Runs in another thread than `serve`.
+        """Override it to make `serve` return and to release resources. It does not run in the thread of `serve`.
 
         Declare it as `shutdown(self, reason: str = "exit")` to get "reload", "disable", "failover" or "exit".
         """
@@ -222,10 +240,10 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
         """Something in NOTIFY_TYPES has changed. For "command" `notify_id` is the tag, for "clog" the log entry."""
 
     def config_notify(self) -> None:
-        """A stored option has changed: read the ones that you keep in attributes again."""
+        """Called after an option has changed."""
 
     def handle_command(self, inbuf: str, cmd: Dict[str, Any]) -> Union[HandleCommandResult, Tuple[int, str, str]]:
-        """Answer a command of the COMMANDS list. Not needed for commands declared with a decorator."""
+        """Handle a command of the COMMANDS list. Not needed for commands declared with a decorator."""
         raise NotImplementedError("%s lists '%s' in COMMANDS but has no handle_command" % (type(self).__name__, cmd["prefix"]))
 
     def self_test(self) -> Optional[str]:
@@ -260,40 +278,47 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
         return self._ceph_get_release_name()
 
     def lookup_release_name(self, major: int) -> str:
+        """The name of the release with this major version."""
         return self._ceph_lookup_release_name(major)
 
     def get_ceph_conf_path(self) -> str:
+        """The path of `ceph.conf`, for programs that the module starts."""
         return self._ceph_get_ceph_conf_path()
 
     def get_rocksdb_version(self) -> str:
+        """The RocksDB version that the OSDs of this release are built with."""
         return self._ceph_get_rocksdb_version()
 
     def get_context(self) -> object:
+        """A placeholder for the context object of ceph-mgr."""
         return self._ceph_get_context()
 
     def have_mon_connection(self) -> bool:
+        """Always True."""
         return self._ceph_have_mon_connection()
 
     def get_osdmap(self) -> OSDMap:
-        """The OSD map as an object."""
+        """The OSD map as an object. Needs the document "osd_map"."""
         return cast(OSDMap, self._ceph_get_osdmap())
 
     def get_server(self, hostname: str) -> ServerInfoT:
-        """One host: its name, its daemons as `services`, its `ceph_version`."""
+        """One host with its `hostname`, `services` and `ceph_version`. Needs the document "servers"."""
         return current().server(hostname)
 
     def list_servers(self) -> List[ServerInfoT]:
-        """Every host, each as `get_server` has it."""
+        """All hosts, in the format of `get_server`. Needs the document "servers"."""
         return current().server(None) or []
 
     def get_metadata(self, svc_type: str, svc_id: str, default: Optional[Dict[str, str]] = None) -> Optional[Dict[str, str]]:
-        """What a daemon has said about itself, such as `get_metadata("osd", "0")`; `default` while it is not known."""
+        """A daemon's metadata, or `default` while it is unknown: `get_metadata("osd", "0")`. Needs the document "metadata"."""
         return current().metadata(svc_type, svc_id) or default
 
     def get_daemon_status(self, svc_type: str, svc_id: str) -> Dict[str, str]:
+        """The status that a service daemon reports. Needs the document "metadata"."""
         return current().daemon_status(svc_type, svc_id)
 
     def get_daemon_health_metrics(self) -> Dict[str, List[Dict[str, Any]]]:
+        """The health metrics of each daemon."""
         return self._ceph_get_daemon_health_metrics()
 
     # -- performance counters
@@ -330,6 +355,7 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
         return (sample[1], sample[2]) if sample else (0, 0)
 
     def get_perf_schema(self, svc_type: str, svc_name: str) -> Dict[str, Dict[str, Dict[str, Any]]]:
+        """Describe a daemon's counters."""
         return current().perf_schema(svc_type, svc_name)
 
     def get_all_perf_counters(self, prio_limit: int = PRIO_USEFUL,
@@ -343,15 +369,19 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
         return by_labels(current().counters(prio_limit, services))
 
     def get_unlabeled_perf_schema(self, svc_type: str, svc_name: str) -> Dict[str, Dict[str, Dict[str, Any]]]:
+        """Describe a daemon's counters that have no labels."""
         return self._ceph_get_unlabeled_perf_schema(svc_type, svc_name)
 
     def get_unlabeled_perf_counters(self, prio_limit: int = PRIO_USEFUL,
                                     services: Sequence[str] = _COUNTER_SERVICES) -> Dict[str, Dict[str, Any]]:
-        """The same without the counters that have labels, which there are since 18.2."""
+        """Like `get_all_perf_counters`, without the labeled counters that Ceph has since 18.2."""
         return current().unlabeled_counters(prio_limit, services)
 
     def get_counter_table(self) -> Tuple[List[Dict[str, Any]], Sequence[int]]:
-        """All counters of a large cluster at little cost: the groups of daemons and their values, as the protocol's 4.6 has them."""
+        """All counters in a compact form, for large clusters: the groups of daemons with the same counters, and the values.
+
+        A daemon's values begin at its index in the group's `starts`. Each counter has one value, but an average has two: sum and count.
+        """
         return current().counter_table()
 
     get_unlabeled_counter = get_counter
@@ -373,11 +403,15 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
     # -- options and store
 
     def get_foreign_ceph_option(self, entity: str, key: str) -> OptionValue:
-        """Another daemon's Ceph option, as the monitors know it."""
+        """A Ceph option of "osd.3" or of all "mds". Raises KeyError for an unknown option or daemon.
+
+        Needs the commands "config get" and "config help". Without the latter, an option whose type the manager does not know is returned
+        as a string.
+        """
         return self._ceph_get_foreign_option(entity, key)
 
     def get_module_option_ex(self, module: str, key: str, default: OptionValue = None) -> Any:
-        """An option of another module."""
+        """Read an option of another module, which the capability "options" must list."""
         if module == self.module_name:
             return self.get_module_option(key, default)
         value = current().foreign_option(module, key)
@@ -389,6 +423,7 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
         current().set_option(self.module_name, key, to_text(val))
 
     def set_module_option_ex(self, module: str, key: str, val: Any) -> None:
+        """Store an option of another module, which the capability "options" must list."""
         if module == self.module_name:
             self._declared(key)
         current().set_option(module, key, to_text(val))
@@ -399,64 +434,72 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
         current().set_option(self.module_name, "%s/%s" % (self.get_mgr_id(), key), to_text(val))
 
     def set_store(self, key: str, val: Optional[str]) -> None:
-        """Write a value of the module's store; None removes it. It is durable when this returns."""
+        """Write a key, or remove it with None. The change is durable when this returns. Needs the capability "store"."""
         current().set_store(key, val)
 
     def set_localized_store(self, key: str, val: Optional[str]) -> None:
+        """Like `set_store`, for this manager only."""
         self.set_store("%s/%s" % (self.get_mgr_id(), key), val)
 
     def get_store_prefix(self, key_prefix: str) -> Dict[str, str]:
-        """Every key of the store that starts so, with its value."""
+        """All keys of the store that have this prefix, with their values."""
         return current().store.prefix(key_prefix)
 
     def get_config(self, key: str, default: Optional[str] = None) -> Optional[str]:
-        """Kraken's name: a value of the module's store."""
+        """The name of `get_store` in Ceph Kraken."""
         return self.get_store(key, default)
 
     def set_config(self, key: str, val: Optional[str]) -> None:
+        """The name of `set_store` in Ceph Kraken."""
         self.set_store(key, val)
 
     def get_config_json(self, key: str) -> Any:
+        """Read a key of the store as JSON."""
         text = self.get_store(key)
         return None if text is None else json.loads(text)
 
     def set_config_json(self, key: str, val: Any) -> None:
+        """Write a key of the store as JSON."""
         self.set_store(key, json.dumps(val))
 
     @property
     def data_dir(self) -> str:
-        """A private folder on this host that outlives the module."""
+        """A private directory on this manager that survives restarts of the module."""
         return current().data_dir
 
     def db_ready(self) -> bool:
+        """Always False in this base class."""
         return False
 
     @property
     def db(self) -> Any:
+        """Raises MgrDBNotReady in this base class. Use the store, or a file in `data_dir`."""
         raise MgrDBNotReady("the manager's SQLite database lives in RADOS and is open only inside ceph-mgr; "
                             "use set_store, or a file in self.data_dir")
 
     # -- what the module says
 
     def set_health_checks(self, checks: HealthChecksT) -> None:
-        """Replace the module's health checks: `{"CODE": {"severity": "warning", "summary": …, "count": 1, "detail": […]}}`.
+        """Replace the module's health checks: `{"CODE": {"severity": "warning", "summary": …}}`. Needs the capability "health".
 
-        A check can also have an "explanation" and a "remedy", which the console shows.
+        A check can also have a "count" and a "detail" list, and an "explanation" and a "remedy" for the console.
         """
         current().set_health_checks(checks)
 
     def update_progress_event(self, evid: str, desc: str, progress: float, add_to_ceph_s: bool = True) -> None:
-        """Show a progress bar (`progress` from 0 to 1), or move it."""
+        """Create or update a progress event. `progress` is from 0 to 1. Needs the capability "progress"."""
         current().progress_update(evid, desc, progress, add_to_ceph_s)
 
     def complete_progress_event(self, evid: str) -> None:
+        """Remove one progress event."""
         current().progress_complete(evid)
 
     def clear_all_progress_events(self) -> None:
+        """Remove all progress events of this module."""
         current().progress_clear()
 
     def cluster_log(self, channel: str, priority: ClusterLogPrio, message: str) -> None:
-        """Write to the cluster log; the channel is usually "cluster" or "audit"."""
+        """Write to the cluster log. The channel is usually "cluster" or "audit". Needs the capability "cluster_log"."""
         current().cluster_log(channel, int(priority), message)
 
     def set_uri(self, uri: Optional[str]) -> None:
@@ -464,14 +507,16 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
         current().set_uri(uri)
 
     def set_device_wear_level(self, devid: str, wear_level: float) -> None:
+        """Record a disk's wear level, from 0 to 1, in the monitors. Needs the commands "config-key get" and "config-key set"."""
         self._ceph_set_device_wear_level(devid, wear_level)
 
     # -- commands and other modules
 
     def send_command(self, result: CommandResult, *request: Any, **options: Any) -> None:
-        """Send a command: `(result, type, id, json, tag, inbuf)`; Kraken's `(result, json, tag)` works too.
+        """Send a command without waiting: `(result, type, id, json, tag, inbuf)`, or Kraken's `(result, json, tag)`.
 
-        `result.wait()` gives the answer. With a tag, modules with "command" in NOTIFY_TYPES are notified with it.
+        `result.wait()` returns the reply. With a tag, modules with "command" in NOTIFY_TYPES are notified. The capability "commands"
+        must allow the command, as for all methods that send one.
         """
         if len(request) == 2 and not options:
             request = ("mon", "", request[0], request[1])
@@ -501,18 +546,20 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
         return result.wait()
 
     def remote(self, module_name: str, method_name: str, *args: Any, **kwargs: Any) -> Any:
-        """Call a method of another module. ImportError when it does not run, NameError when it has no such method.
+        """Call a method of another module, which the capability "remote" must allow.
 
-        What the method itself raises arrives as a RuntimeError with its words.
+        Raises ImportError if that module is not running, NameError if it has no such method, and RuntimeError if the method fails. It
+        waits up to 5 seconds for a module that is starting. Between two Python modules without a sandbox, it can pass any object that
+        can be pickled. Other modules accept only JSON values.
         """
         return current().remote(module_name, method_name, args, kwargs)
 
     def is_authorized(self, arguments: Dict[str, str]) -> bool:
-        """Whether the caller of the command being answered may do this, for example `{"pool": "rbd"}`."""
+        """Check the Ceph capabilities of the current command's caller against arguments such as `{"pool": "rbd"}`."""
         return current().is_authorized(arguments)
 
     def render_template(self, template: str, values: Mapping[str, Any]) -> str:
-        """Have the host fill in a Scriban template. HostError says what is wrong with it."""
+        """Render a Scriban template in the manager. An error in it raises HostError."""
         return current().render(template, values)
 
     def tool_exec(self, args: List[str], timeout: int = 10, stdin: Optional[bytes] = None) -> Tuple[int, str, str]:
@@ -522,6 +569,7 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
 
     @property
     def rados(self) -> Any:
+        """The module's connected librados client. Needs the capability "rados"."""
         return self._ceph_rados()
 
     @property
@@ -531,22 +579,29 @@ class MgrModule(ceph_module.BaseMgrModule, _Common, Helpers):
 
     # -- performance queries
     def add_osd_perf_query(self, query: Dict[str, Any]) -> Optional[int]:
+        """Start a performance query on the OSDs, and return its ID. Needs the document "perf_queries"."""
         return self._ceph_add_osd_perf_query(query)
 
     def remove_osd_perf_query(self, query_id: int) -> None:
+        """Stop a performance query."""
         self._ceph_remove_osd_perf_query(query_id)
 
     def get_osd_perf_counters(self, query_id: int) -> Optional[Dict[str, List[PerfCounterT]]]:
+        """The results of a performance query."""
         return self._ceph_get_osd_perf_counters(query_id)
 
     def add_mds_perf_query(self, query: Dict[str, Any]) -> Optional[int]:
+        """Start a performance query on the metadata servers, and return its ID. Needs the document "perf_queries"."""
         return self._ceph_add_mds_perf_query(query)
 
     def remove_mds_perf_query(self, query_id: int) -> None:
+        """Stop a performance query."""
         self._ceph_remove_mds_perf_query(query_id)
 
     def reregister_mds_perf_queries(self) -> None:
+        """Does nothing, because the manager sends the queries again by itself."""
         self._ceph_reregister_mds_perf_queries()
 
     def get_mds_perf_counters(self, query_id: int) -> Optional[Dict[str, List[PerfCounterT]]]:
+        """The results of a performance query."""
         return self._ceph_get_mds_perf_counters(query_id)

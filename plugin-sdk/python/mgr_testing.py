@@ -43,7 +43,10 @@ Answer = Tuple[int, str, str]
 
 
 class FakeCluster:
-    """What the host would know (documents, counters, metadata…) and what the module told it (health, progress…)."""
+    """An in-memory manager for unit tests. It serves the data that the test provides, and records what the module does.
+
+    With `strict=True` it enforces the plugin's manifest and the declarations of its commands and options, as the manager does.
+    """
 
     def __init__(self, documents: Optional[Mapping[str, Any]] = None,
                  counters: Optional[Mapping[Tuple[str, str, str], Sequence[Sequence[float]]]] = None,
@@ -76,25 +79,27 @@ class FakeCluster:
         """Types of other modules' options: `{"telemetry:interval": "int"}`; their values are in `options` by the same key."""
         self.ceph_options = dict(ceph_options or {})
         self.commands: Dict[str, Union[Answer, Callable[[Dict[str, Any]], Answer]]] = dict(commands or {})
-        """Prefix to the answer that `send_command` gets, or to a function of the command that makes it."""
+        """By prefix, the reply that `send_command` gets, or a function that computes it from the command."""
         self.remotes: Dict[str, Callable[..., Any]] = dict(remotes or {})
-        """"module.method" to the function that stands for it."""
+        """The functions that handle `remote`, by "module.method"."""
         self.placement: Dict[int, List[List[int]]] = {}
-        """By pool, where each of its placement groups lies: `{1: [[0, 1], [1, 2]]}`."""
+        """By pool, the OSDs of each PG: `{1: [[0, 1], [1, 2]]}`."""
         self.upmaps: Optional[Dict[str, List[List[int]]]] = None
-        """What `OSDMap.calc_pg_upmaps` finds: `{"1.0": [[0, 2]]}` moves group 1.0 from osd.0 to osd.2."""
+        """What `OSDMap.calc_pg_upmaps` finds: `{"1.0": [[0, 2]]}` moves PG 1.0 from osd.0 to osd.2."""
         self.denied: Dict[int, bool] = {}
         self.health: Dict[str, Any] = {}
+        """The module's current health checks, by code."""
         self.progress: Dict[str, Any] = {}
         self.cluster_log: List[Dict[str, str]] = []
         self.log: List[Dict[str, str]] = []
         self.sent: List[Dict[str, Any]] = []
+        """The commands that the module has sent."""
         self.calls: List[str] = []
         """The methods called, in order."""
         self.documents_read: List[str] = []
         self.uri: Optional[str] = None
         self.rados_login: Optional[Dict[str, Any]] = None
-        """What librados logs in with; there is no cluster to log in to unless a test has one."""
+        """The settings with which librados authenticates, if the test has a real cluster."""
         self.clients: List[Tuple[str, str]] = []
         """Name and addresses of the module's own clients of the cluster."""
         self.release = release
@@ -177,7 +182,7 @@ class FakeCluster:
     # -- the host's side of the calls
 
     def answer(self, method: str, params: Any) -> Any:
-        """Answer one call as the host does. Raises HostError to refuse."""
+        """Handle one call of the runner protocol. Raises HostError to refuse it."""
         self.calls.append(method)
         handler = getattr(self, "_do_" + method, None)
         if handler is None:
@@ -318,7 +323,7 @@ class FakeCluster:
 
 
 class LoadedModule:
-    """A module in this process."""
+    """A module that `FakeCluster.load` has loaded into the test's process."""
 
     def __init__(self, module: Any, declared: Declarations, host: _host.Host, cluster: FakeCluster):
         self.module = module
@@ -334,7 +339,7 @@ class LoadedModule:
 
     @property
     def declarations(self) -> Dict[str, Any]:
-        """What the host would learn of the module: commands, options, notify types…"""
+        """What the module has declared, such as its commands, options and notification types."""
         can_run, reason = self._declared.can_run()
         return dict(self._wire, can_run=can_run, can_run_reason=reason)
 
@@ -392,11 +397,12 @@ class LoadedModule:
         return _rules.checked_reply(to_reply(_call_command(self.module, dict(arguments, prefix=prefix), inbuf)))
 
     def notify(self, notify_type: str, notify_id: Any = "") -> None:
+        """Send a notification to the module."""
         _host.use(self._host)
         self.module.notify(notify_type, notify_id)
 
     def set_option(self, name: str, value: Any) -> None:
-        """Change a stored option and tell the module, as `ceph config set` does."""
+        """Change a stored option and notify the module, as `ceph config set` does."""
         _host.use(self._host)
         text = to_text(value)
         if self._cluster._strict:
@@ -420,7 +426,7 @@ class LoadedModule:
         self._serving.start()
 
     def until(self, condition: Callable[[], Any], timeout: float = 10) -> None:
-        """Wait for what `serve` brings about; raises what it has raised."""
+        """Wait until the condition is true. Raises the exception of `serve` if that has failed."""
         end = time.monotonic() + timeout
         while not condition():
             if self._failure is not None:

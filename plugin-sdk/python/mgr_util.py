@@ -17,10 +17,12 @@ _UNITS = " kMGTPE"
 
 
 def colorize(msg: str, color: int, dark: bool = False) -> str:
+    """Color a text for the terminal. `color` is a constant such as RED."""
     return "\033[%d;%dm%s\033[0m" % (0 if dark else 1, 30 + color, msg)
 
 
 def bold(msg: str) -> str:
+    """Make a text bold for the terminal."""
     return "\033[1m%s\033[0m" % msg
 
 
@@ -70,7 +72,7 @@ def profile_method(skip_attribute: bool = False) -> Callable[[_F], _F]:
 
 
 def to_pretty_timedelta(n: datetime.timedelta) -> str:
-    """A time in the largest unit that leaves a few of it: 90 minutes are "90m", three hours "3h"."""
+    """Format a duration with one unit: 90 minutes give "90m", and three hours give "3h"."""
     seconds = int(n.total_seconds())
     day = 24 * 3600
     for limit, unit, letter in ((120, 1, "s"), (2 * 3600, 60, "m"), (2 * day, 3600, "h"), (14 * day, day, "d"),
@@ -82,7 +84,7 @@ def to_pretty_timedelta(n: datetime.timedelta) -> str:
 
 @functools.lru_cache(None)
 def get_default_addr() -> str:
-    """The address to listen on for everybody: `::` where this machine has IPv6."""
+    """The wildcard address to listen on, which is `::` if this host has IPv6."""
     try:
         with socket.socket(socket.AF_INET6) as probe:
             probe.bind(("::1", 0))
@@ -101,11 +103,11 @@ def build_url(host: str, scheme: Optional[str] = None, port: Optional[int] = Non
 
 
 class PortAlreadyInUse(Exception):
-    """Somebody else listens there."""
+    """Another socket already listens on the port."""
 
 
 def test_port_allocation(addr: str, port: int) -> None:
-    """Raise PortAlreadyInUse when a module could not listen there."""
+    """Raise PortAlreadyInUse if the address and port are in use."""
     with socket.socket(socket.AF_INET6 if ":" in addr else socket.AF_INET) as probe:
         try:
             probe.bind((addr, port))

@@ -22,7 +22,7 @@ _F = TypeVar("_F", bound=Callable[..., Any])
 
 
 class Format(str, enum.Enum):
-    """How the caller wants the answer (`ceph … -f json-pretty`)."""
+    """The output format that the caller requested with `-f`."""
 
     plain = "plain"
     json = "json"
@@ -33,11 +33,11 @@ class Format(str, enum.Enum):
 
 
 class UnsupportedFormat(ValueError):
-    """The answer cannot be written in that format."""
+    """The result cannot be written in the requested format."""
 
 
 class ErrorResponse(Exception):
-    """Raise it in a command with @ErrorResponseHandler or @Responder to answer an error."""
+    """Raise it to fail a command that has `@ErrorResponseHandler()` or `@Responder()`."""
 
     def __init__(self, status: str, return_value: Optional[int] = None):
         super().__init__(status)
@@ -53,7 +53,7 @@ class ErrorResponse(Exception):
 
     @classmethod
     def wrap(cls, exc: BaseException, return_value: Optional[int] = None) -> "ErrorResponse":
-        """An exception as an answer; its own `errno`, when it has one, is the return value."""
+        """Convert an exception. Its `errno`, if it has one, is the return value."""
         number = getattr(exc, "errno", None)
         if return_value is None and isinstance(number, int):
             return_value = -abs(number)
@@ -105,7 +105,7 @@ class ObjectFormatAdapter:
 
 
 def ErrorResponseHandler() -> Callable[[_F], _F]:
-    """Turn an ErrorResponse that the command raises into its answer."""
+    """A decorator that turns a command's ErrorResponse into its reply."""
 
     def decorate(func: _F) -> _F:
         @functools.wraps(func)
@@ -119,9 +119,9 @@ def ErrorResponseHandler() -> Callable[[_F], _F]:
 
 
 class Responder:
-    """Answer with what the function returns, in the format that the caller chose (JSON unless told).
+    """A decorator that prints a command's result in the requested format, JSON by default.
 
-    `formatter` makes an object with `format_json()` and the like from what the function returned.
+    `formatter` converts the result to an object with methods such as `format_json()`.
     """
 
     def __init__(self, formatter: Optional[Callable[[Any], Any]] = None, default_format: Union[Format, str] = Format.json):
@@ -155,7 +155,7 @@ class Responder:
 
 
 class EmptyResponder:
-    """Answer success without words; the function returns nothing."""
+    """A decorator for a command that returns nothing. The reply is success with no output."""
 
     def __call__(self, func: Callable[..., None]) -> Callable[..., HandleCommandResult]:
         @functools.wraps(func)

@@ -5,7 +5,7 @@ using MgrPlatform.PluginSdk.Hosting;
 
 namespace MgrPlatform.PluginSdk.Testing;
 
-/// <summary>A manager in memory with one module in it: talk to the module, and see what it did.</summary>
+/// <summary>An in-memory manager that runs one module and records what it does.</summary>
 public sealed class TestHost<TModule> : IAsyncDisposable
     where TModule : MgrModule, new()
 {
@@ -77,15 +77,15 @@ public sealed class TestHost<TModule> : IAsyncDisposable
     public IReadOnlyDictionary<string, string> Store => Module.Host.Store.All;
 
     /// <summary>Sends a command: <c>CommandAsync("hello", new() { ["person"] = "Ada" })</c>.</summary>
-    /// <param name="prefix">Its words.</param>
+    /// <param name="prefix">The command's prefix, such as <c>fs status</c>.</param>
     /// <param name="arguments">Its arguments, by name.</param>
     /// <param name="format"><c>json</c>, <c>json-pretty</c>, <c>yaml</c>, or empty for plain text.</param>
-    /// <param name="input">What the tool would pass with <c>-i</c>.</param>
+    /// <param name="input">The input, as passed with <c>ceph -i</c>.</param>
     public Task<CommandReply> CommandAsync(string prefix, JsonObject? arguments = null, string format = "", string input = "") =>
         SendAsync(prefix, arguments, format, input, CancellationToken.None);
 
     /// <summary>Sends a command that returns a <see cref="ResultTable"/>.</summary>
-    /// <param name="prefix">Its words.</param>
+    /// <param name="prefix">The command's prefix, such as <c>fs status</c>.</param>
     /// <param name="arguments">Its arguments, by name.</param>
     /// <returns>The rows as <c>-f json</c> prints them. <see cref="CommandAsync"/> returns the same JSON for every format.</returns>
     /// <exception cref="InvalidOperationException">The command failed or returned no table.</exception>
@@ -157,17 +157,17 @@ public sealed class TestHost<TModule> : IAsyncDisposable
             : null;
     }
 
-    /// <summary>Sends a command whose caller may give up.</summary>
-    /// <param name="prefix">Its words.</param>
+    /// <summary>Sends a command that the caller can cancel.</summary>
+    /// <param name="prefix">The command's prefix, such as <c>fs status</c>.</param>
     /// <param name="arguments">Its arguments, by name.</param>
-    /// <param name="caller">Cancelled when nobody waits for the answer any more.</param>
+    /// <param name="caller">Cancels the command.</param>
     public Task<CommandReply> CommandOfImpatientCallerAsync(string prefix, JsonObject? arguments, CancellationToken caller) =>
         SendAsync(prefix, arguments, "", "", caller);
 
-    /// <summary>Tells the module of something; completes when it has handled it.</summary>
+    /// <summary>Sends a notification, and completes when the module has handled it.</summary>
     /// <param name="type">One of <see cref="NotifyType"/> that the module asked for.</param>
     /// <param name="id">The tag of a command, the daemon, or the log entry as JSON text for <c>clog</c>.</param>
-    /// <exception cref="InvalidOperationException">The module did not ask for this type; the manager would not tell it.</exception>
+    /// <exception cref="InvalidOperationException">The module has not subscribed to this type.</exception>
     public async Task NotifyAsync(string type, string id = "")
     {
         if (!Declarations["notify_types"]!.AsArray().Any(declared => (string?)declared == type))
@@ -191,7 +191,7 @@ public sealed class TestHost<TModule> : IAsyncDisposable
         return answer["value"];
     }
 
-    /// <summary>Replaces a document by a new version. The module is not told: call <see cref="NotifyAsync"/>.</summary>
+    /// <summary>Replaces a document with a new version. To notify the module, call <see cref="NotifyAsync"/>.</summary>
     /// <param name="name">Its name.</param>
     /// <param name="json">Its content.</param>
     public void SetDocument(string name, string json) => _host.SetDocument(name, json);
@@ -208,7 +208,7 @@ public sealed class TestHost<TModule> : IAsyncDisposable
     }
 
     /// <summary>Waits until the module has done something: <c>await host.UntilAsync(h => h.Health.ContainsKey("X"))</c>.</summary>
-    /// <param name="condition">Asked again after everything that the module does.</param>
+    /// <param name="condition">Evaluated again after everything that the module does.</param>
     /// <exception cref="TimeoutException">It did not happen within half a minute.</exception>
     public async Task UntilAsync(Func<TestHost<TModule>, bool> condition)
     {

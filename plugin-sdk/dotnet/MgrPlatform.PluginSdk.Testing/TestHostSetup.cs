@@ -34,16 +34,16 @@ public sealed class TestHostSetup
     /// <summary>Daemons' metadata as JSON text, by <c>osd.0</c>.</summary>
     public IDictionary<string, string> Metadata { get; } = new Dictionary<string, string>(StringComparer.Ordinal);
 
-    /// <summary>The machines with their daemons, as JSON text: a list.</summary>
+    /// <summary>The hosts with their daemons, as a JSON list.</summary>
     public string Servers { get; set; } = "[]";
 
     /// <summary>What <c>GetCountersAsync</c> reads, as JSON text.</summary>
     public string Counters { get; set; } = "{}";
 
-    /// <summary>Answers commands that the module sends. Without it every command fails with -22.</summary>
+    /// <summary>Handles the commands that the module sends. By default, every command fails with -22.</summary>
     public Func<CephTarget, JsonObject, CommandReply>? AnswerCommand { get; set; }
 
-    /// <summary>Answers calls to other modules: module, method, arguments. Without it there are no other modules.</summary>
+    /// <summary>Handles calls to other modules, given the module, method and arguments. By default, there are no other modules.</summary>
     public Func<string, string, JsonArray, JsonNode?>? AnswerRemote { get; set; }
 
     /// <summary>Handles calls to other modules' routes. It can throw <see cref="ModuleCallException"/>; the default is -2.</summary>

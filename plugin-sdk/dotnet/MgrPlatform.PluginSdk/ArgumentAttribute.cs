@@ -1,19 +1,19 @@
 namespace MgrPlatform.PluginSdk;
 
-/// <summary>Says more of a command's argument than its C# type can.</summary>
+/// <summary>Adds what the C# type of a command's argument cannot express.</summary>
 [AttributeUsage(AttributeTargets.Parameter)]
 public sealed class ArgumentAttribute : Attribute
 {
-    /// <summary>The argument's name; the parameter's in snake_case otherwise.</summary>
+    /// <summary>The argument's name. The default is the parameter's name in snake_case.</summary>
     public string? Name { get; init; }
 
     /// <summary>Ceph's type: <c>CephPoolname</c>, <c>CephOsdName</c>, <c>CephPgid</c> …</summary>
     public string? Type { get; init; }
 
-    /// <summary>Smallest and largest number, both allowed: <c>0|100</c>.</summary>
+    /// <summary>The inclusive minimum and maximum: <c>0|100</c>.</summary>
     public string? Range { get; init; }
 
-    /// <summary>The words that are allowed: <c>on|off</c>.</summary>
+    /// <summary>The allowed values: <c>on|off</c>.</summary>
     public string? Choices { get; init; }
 
     /// <summary>One sentence; shown in the command's help.</summary>

@@ -1,14 +1,14 @@
 namespace MgrPlatform.PluginSdk;
 
-/// <summary>Who gets a command.</summary>
+/// <summary>The recipient of a command.</summary>
 /// <param name="Type"><c>mon</c>, <c>osd</c>, <c>mds</c> or <c>mgr</c>.</param>
-/// <param name="Id">Which of them; empty for the monitors and the manager.</param>
+/// <param name="Id">The daemon's ID; empty for the monitors and the manager.</param>
 public readonly record struct CephTarget(string Type, string Id = "")
 {
     /// <summary>The monitors.</summary>
     public static CephTarget Mon { get; } = new("mon");
 
-    /// <summary>This manager; how modules reach each other's commands.</summary>
+    /// <summary>This manager, which also handles the commands of modules.</summary>
     public static CephTarget Mgr { get; } = new("mgr");
 
     /// <summary>One OSD.</summary>

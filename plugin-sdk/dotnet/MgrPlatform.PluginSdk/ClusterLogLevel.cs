@@ -6,13 +6,13 @@ public enum ClusterLogLevel
     /// <summary>For developers.</summary>
     Debug,
 
-    /// <summary>Ordinary news.</summary>
+    /// <summary>A normal event.</summary>
     Info,
 
-    /// <summary>About security.</summary>
+    /// <summary>A security event.</summary>
     Sec,
 
-    /// <summary>Something healed, or will have to be looked at.</summary>
+    /// <summary>A problem that may need attention.</summary>
     Warning,
 
     /// <summary>An operator must act.</summary>

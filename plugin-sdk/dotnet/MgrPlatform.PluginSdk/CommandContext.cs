@@ -3,9 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace MgrPlatform.PluginSdk;
 
-/// <summary>
-/// The command that is being answered: its words, its input and its caller. A command method may take one as a parameter.
-/// </summary>
+/// <summary>The command that is being handled, with its input and its caller. A command method can take it as a parameter.</summary>
 public sealed class CommandContext
 {
     private readonly ModuleHost _host;
@@ -21,13 +19,13 @@ public sealed class CommandContext
         Format = Text("format");
     }
 
-    /// <summary>The command's words: <c>fs status</c>.</summary>
+    /// <summary>The command's prefix, such as <c>fs status</c>.</summary>
     public string Prefix { get; }
 
     /// <summary>The format that the caller asked for (<c>json</c>, <c>json-pretty</c>, <c>yaml</c>), or empty: plain text.</summary>
     public string Format { get; }
 
-    /// <summary>True when the caller asked for JSON or YAML, that is for something that a program reads.</summary>
+    /// <summary>True if the caller requested JSON or YAML.</summary>
     public bool WantsData => Format is not ("" or "plain");
 
     /// <summary>The whole command as Ceph's clients send it: prefix, arguments and format.</summary>
@@ -39,10 +37,10 @@ public sealed class CommandContext
     /// <summary><see cref="Input"/> read as UTF-8.</summary>
     public string InputText => Encoding.UTF8.GetString(Input.Span);
 
-    /// <summary>The host's number for the caller.</summary>
+    /// <summary>A number that identifies the caller.</summary>
     public long Session { get; }
 
-    /// <summary>How long the caller would wait when the command arrived, when it said so.</summary>
+    /// <summary>The command's remaining timeout when it arrived, if it has one.</summary>
     public TimeSpan? TimeLeft { get; }
 
     /// <summary>Asks whether the caller's capabilities allow the command on these arguments.</summary>

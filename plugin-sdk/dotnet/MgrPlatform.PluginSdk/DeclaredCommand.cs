@@ -1,7 +1,7 @@
 namespace MgrPlatform.PluginSdk;
 
-/// <summary>A command in Ceph's own declaration.</summary>
-/// <param name="Signature">Words and arguments: <c>fs status name=fs,type=CephString,req=false</c>.</param>
+/// <summary>A command that is declared in Ceph's signature syntax.</summary>
+/// <param name="Signature">The prefix and the arguments: <c>fs status name=fs,type=CephString,req=false</c>.</param>
 /// <param name="Description">Its help, one sentence.</param>
 /// <param name="Permission">What the caller needs: <c>r</c>, <c>w</c> or <c>rw</c>.</param>
 /// <param name="Poll">Ceph's CLI repeats the command automatically.</param>

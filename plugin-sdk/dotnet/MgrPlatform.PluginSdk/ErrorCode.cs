@@ -1,12 +1,12 @@
 namespace MgrPlatform.PluginSdk;
 
-/// <summary>The errno values that modules answer with most often. The sign does not matter where this SDK takes one.</summary>
+/// <summary>Common errno values. The SDK accepts an errno value with either sign.</summary>
 public static class ErrorCode
 {
     /// <summary>EPERM.</summary>
     public const int PermissionDenied = 1;
 
-    /// <summary>ENOENT: no such thing.</summary>
+    /// <summary>ENOENT: the item does not exist.</summary>
     public const int NotFound = 2;
 
     /// <summary>EIO.</summary>
@@ -21,7 +21,7 @@ public static class ErrorCode
     /// <summary>EBUSY.</summary>
     public const int Busy = 16;
 
-    /// <summary>EEXIST: it is there already.</summary>
+    /// <summary>EEXIST: the item already exists.</summary>
     public const int Exists = 17;
 
     /// <summary>EINVAL: an argument is wrong.</summary>

@@ -4,20 +4,22 @@ using Microsoft.Extensions.Logging;
 namespace MgrPlatform.PluginSdk;
 
 /// <summary>
-/// A module: derive one public class from it and mark its methods with <see cref="ModuleCommandAttribute"/>. The constructor must not start
-/// anything: while a module is replaced the old code is still active.
+/// The base class of a module. Derive one public class from it, and mark its commands with <see cref="ModuleCommandAttribute"/>. The
+/// constructor must not start any work, because the old code is still active during a reload.
+/// <para>A module can create a named culture such as <c>en-US</c>. The runtime has no ICU data, so every culture formats values like the
+/// invariant culture.</para>
 /// </summary>
 public abstract class MgrModule
 {
     private ModuleHost? _host;
     private ILogger? _log;
 
-    /// <summary>The cluster, the module's options and store, and all else that the manager offers. Not there in the constructor.</summary>
-    /// <exception cref="InvalidOperationException">Read in the constructor.</exception>
+    /// <summary>Gives access to the manager and the cluster.</summary>
+    /// <exception cref="InvalidOperationException">The property is read in the constructor.</exception>
     public ModuleHost Host => _host ?? throw NotYet(nameof(Host));
 
-    /// <summary>Writes to the module's log, which <c>module logs NAME</c> shows. Not there in the constructor.</summary>
-    /// <exception cref="InvalidOperationException">Read in the constructor.</exception>
+    /// <summary>The module's logger. <c>module logs NAME</c> shows its output.</summary>
+    /// <exception cref="InvalidOperationException">The property is read in the constructor.</exception>
     public ILogger Log => _log ?? throw NotYet(nameof(Log));
 
     internal void Attach(ModuleHost host, ILogger log)
@@ -49,8 +51,8 @@ public abstract class MgrModule
     internal Task<CommandReply> RunCommandAsync(CommandContext context, CancellationToken cancellationToken) =>
         HandleCommandAsync(context, cancellationToken);
 
-    /// <summary>Tells whether the module can work on this machine. Called once, before anything starts; must be quick.</summary>
-    /// <returns>Null when it can, else the reason in a sentence: the module is then shown as <c>unsupported</c>.</returns>
+    /// <summary>Checks whether the module can run on this host. It is called once, before anything starts, and must be quick.</summary>
+    /// <returns>Null if it can run. Otherwise the reason, and the module is shown as <c>unsupported</c>.</returns>
     protected virtual string? CanRun() => null;
 
     /// <summary>The module's background work while it is active. It should return soon after the token is cancelled.</summary>
@@ -66,7 +68,7 @@ public abstract class MgrModule
     /// <returns>A task; when it fails, the module is restarted.</returns>
     protected virtual Task ServeStandbyAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Something happened of a type that the class asked for with <see cref="NotifyTypesAttribute"/>.</summary>
+    /// <summary>Handles a notification of a type that is listed in <see cref="NotifyTypesAttribute"/>.</summary>
     /// <param name="notification">What happened; the next one of this type comes after the task has completed.</param>
     /// <param name="cancellationToken">Cancelled when the module is stopped.</param>
     /// <returns>A task that completes when the notification is handled.</returns>
@@ -74,10 +76,10 @@ public abstract class MgrModule
 
     /// <summary>Options changed; the properties marked with <see cref="ModuleOptionAttribute"/> have their new values already.</summary>
     /// <param name="cancellationToken">Cancelled when the module is stopped.</param>
-    /// <returns>A task; changes that come meanwhile are told together, by one further call.</returns>
+    /// <returns>A task. Changes that arrive before it completes cause one further call.</returns>
     protected virtual Task ConfigChangedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Releases what the module holds. Called once, after <see cref="ServeAsync"/> was asked to end.</summary>
+    /// <summary>Releases the module's resources. Called once, after <see cref="ServeAsync"/> was canceled.</summary>
     /// <param name="cancellationToken">Cancelled when the shutdown timeout expires.</param>
     /// <returns>A task that completes when nothing of the module runs any more.</returns>
     protected virtual Task ShutdownAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -99,20 +101,18 @@ public abstract class MgrModule
     /// <returns>A task; when it fails, the module is restarted without the state.</returns>
     protected virtual Task ImportStateAsync(JsonNode state, CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>
-    /// Commands in Ceph's own declarations, for a module that builds its list at run time; they go to <see cref="HandleCommandAsync"/>.
-    /// </summary>
-    /// <returns>The declarations; asked once, before <see cref="ServeAsync"/>.</returns>
+    /// <summary>Declares commands that are known only at run time. <see cref="HandleCommandAsync"/> handles them.</summary>
+    /// <returns>The declarations, which are read once, before <see cref="ServeAsync"/>.</returns>
     protected virtual IEnumerable<DeclaredCommand> DeclareCommands() => [];
 
     /// <summary>Declares metrics that are not in a field of this class, such as those of a helper class.</summary>
-    /// <returns>The metrics; asked once, before <see cref="ServeAsync"/>.</returns>
+    /// <returns>The metrics, which are read once, before <see cref="ServeAsync"/>.</returns>
     protected virtual IEnumerable<Metric> DeclareMetrics() => [];
 
-    /// <summary>Answers a command for which no method is marked with <see cref="ModuleCommandAttribute"/>.</summary>
+    /// <summary>Handles a command for which no method is marked with <see cref="ModuleCommandAttribute"/>.</summary>
     /// <param name="context">The command, its arguments and its caller.</param>
     /// <param name="cancellationToken">Cancelled when nobody waits for the answer any more.</param>
-    /// <returns>The answer.</returns>
+    /// <returns>The reply.</returns>
     protected virtual Task<CommandReply> HandleCommandAsync(CommandContext context, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(context);

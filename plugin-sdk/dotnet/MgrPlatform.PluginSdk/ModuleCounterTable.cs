@@ -4,7 +4,7 @@ using System.Text.Json;
 
 namespace MgrPlatform.PluginSdk;
 
-/// <summary>The newest values of every daemon's counters, side by side. Dispose it: its memory serves the next one.</summary>
+/// <summary>The newest values of all daemons' counters in a compact form. Dispose it, so that its memory can be reused.</summary>
 public sealed class ModuleCounterTable : IDisposable
 {
     private readonly int _start;
@@ -23,10 +23,12 @@ public sealed class ModuleCounterTable : IDisposable
     /// <summary>Daemons with the same counters: <c>[{"type", "ids": […], "starts": […], "counters": [{"path", "type", …}]}]</c>.</summary>
     public JsonElement Groups { get; }
 
-    /// <summary>From a daemon's start on a number for each counter of its group; for an average two, its sum and its count.</summary>
+    /// <summary>
+    /// A daemon's values begin at its index in <c>starts</c>. Each counter has one value, but an average has two: sum and count.
+    /// </summary>
     public ReadOnlySpan<ulong> Values => MemoryMarshal.Cast<byte, ulong>(_bytes.AsSpan(_start.._end));
 
-    /// <inheritdoc/>
+    /// <summary>Releases the table's memory.</summary>
     public void Dispose()
     {
         if (Interlocked.Exchange(ref _bytes, null) is { } bytes)

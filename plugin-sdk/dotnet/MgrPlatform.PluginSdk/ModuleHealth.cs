@@ -10,10 +10,10 @@ public sealed class ModuleHealth
 
     internal ModuleHealth(IHostChannel channel) => _channel = channel;
 
-    /// <summary>Replaces all checks of this module; those that are not in the list are gone.</summary>
+    /// <summary>Replaces all health checks of this module.</summary>
     /// <param name="checks">All checks that hold now.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>A task that completes when the host has them.</returns>
+    /// <returns>A task that completes when the manager has accepted the call.</returns>
     public async Task SetAsync(IEnumerable<ModuleHealthCheck> checks, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(checks);
@@ -45,6 +45,6 @@ public sealed class ModuleHealth
 
     /// <summary>Removes all checks of this module.</summary>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>A task that completes when the host knows.</returns>
+    /// <returns>A task that completes when the manager has accepted the call.</returns>
     public Task ClearAsync(CancellationToken cancellationToken) => SetAsync([], cancellationToken);
 }

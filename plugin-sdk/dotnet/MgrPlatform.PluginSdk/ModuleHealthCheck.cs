@@ -5,13 +5,13 @@ namespace MgrPlatform.PluginSdk;
 /// <param name="Summary">One line for <c>ceph -s</c>.</param>
 public sealed record ModuleHealthCheck(string Code, string Summary)
 {
-    /// <summary>True: the cluster is in HEALTH_ERR, not just in HEALTH_WARN.</summary>
+    /// <summary>True for HEALTH_ERR, false for HEALTH_WARN.</summary>
     public bool IsError { get; init; }
 
-    /// <summary>How many things it is about.</summary>
+    /// <summary>The number of affected items.</summary>
     public long Count { get; init; } = 1;
 
-    /// <summary>One line for each thing.</summary>
+    /// <summary>The lines for <c>ceph health detail</c>.</summary>
     public IReadOnlyList<string> Detail { get; init; } = [];
 
     /// <summary>What the check means, as plain text for the console.</summary>

@@ -7,8 +7,8 @@ using MgrPlatform.PluginSdk.Placement;
 namespace MgrPlatform.PluginSdk;
 
 /// <summary>
-/// All that the manager offers to a module. Safe from any thread. Every call fails with <see cref="ModuleCallException"/>
-/// when the manifest does not allow it (errno -13) or the host cannot do it.
+/// A module's access to the manager and the cluster. It is thread-safe. A call throws <see cref="ModuleCallException"/> if it fails, or
+/// if the manifest does not allow it (errno -13).
 /// </summary>
 public sealed class ModuleHost
 {
@@ -28,7 +28,7 @@ public sealed class ModuleHost
         Jobs = new ModuleJobs(channel);
     }
 
-    /// <summary>Who the module is, and in which cluster.</summary>
+    /// <summary>The names and directories of the module, the manager and the cluster.</summary>
     public ModuleIdentity Identity { get; }
 
     /// <summary>The clock; use it for timers and delays, so that a test can set it.</summary>
@@ -51,9 +51,7 @@ public sealed class ModuleHost
 
     internal TaggedCommands TaggedCommands { get; } = new();
 
-    /// <summary>
-    /// Reads a document of the cluster (<c>osd_map</c>, <c>health</c> …). Asking again for one that has not changed costs next to nothing.
-    /// </summary>
+    /// <summary>Reads a document of the cluster, such as <c>osd_map</c>. An unchanged document is returned from a cache.</summary>
     /// <param name="name">Its name.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <returns>The newest version, or null when there is no such document.</returns>
@@ -61,7 +59,10 @@ public sealed class ModuleHost
         _documents.GetAsync("get", name, new JsonObject { ["name"] = name }, cancellationToken);
 
     /// <summary>Reads a document as records: <c>GetAsync&lt;OsdMapDocument&gt;</c>. Each version is converted only once.</summary>
-    /// <typeparam name="TDocument">The document's type, from <c>MgrPlatform.PluginSdk.Documents</c>.</typeparam>
+    /// <typeparam name="TDocument">
+    /// <c>OsdMapDocument</c>, <c>DfDocument</c>, <c>HealthDocument</c>, <c>PgSummaryDocument</c>, <c>FsMapDocument</c> or
+    /// <c>OsdStatsDocument</c>, from <c>MgrPlatform.PluginSdk.Documents</c>.
+    /// </typeparam>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <returns>The newest version.</returns>
     /// <exception cref="ModuleCallException">The manifest does not allow the document (-13), or it does not exist (-2).</exception>
@@ -102,7 +103,7 @@ public sealed class ModuleHost
         return Answers.Samples(answer);
     }
 
-    /// <summary>Reads what daemons' counters mean.</summary>
+    /// <summary>Reads the descriptions of daemons' counters.</summary>
     /// <param name="type">The daemons' type, or empty for all.</param>
     /// <param name="id">The daemon's id, or empty for all of the type.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
@@ -110,24 +111,24 @@ public sealed class ModuleHost
     public ValueTask<JsonElement> GetPerfSchemaAsync(string type, string id, CancellationToken cancellationToken) =>
         _channel.CallAsync("get_perf_schema", new JsonObject { ["type"] = type, ["id"] = id }, cancellationToken);
 
-    /// <summary>Reads the daemons of one machine.</summary>
-    /// <param name="hostname">The machine.</param>
+    /// <summary>Reads the daemons of one host.</summary>
+    /// <param name="hostname">The host's name.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <returns><c>{"hostname": …, "services": [{"type", "id"}], "ceph_version": …}</c>.</returns>
     public ValueTask<JsonElement> GetServerAsync(string hostname, CancellationToken cancellationToken) =>
         _channel.CallAsync("get_server", new JsonObject { ["hostname"] = hostname }, cancellationToken);
 
-    /// <summary>Reads all machines with their daemons.</summary>
+    /// <summary>Reads all hosts with their daemons.</summary>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <returns>A list of what <see cref="GetServerAsync"/> returns.</returns>
     public ValueTask<JsonElement> ListServersAsync(CancellationToken cancellationToken) =>
         _channel.CallAsync("get_server", new JsonObject { ["hostname"] = null }, cancellationToken);
 
-    /// <summary>Reads what a daemon says of itself and its machine.</summary>
+    /// <summary>Reads a daemon's metadata.</summary>
     /// <param name="type">The daemon's type: <c>osd</c>.</param>
     /// <param name="id">The daemon's id: <c>0</c>.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>An object of texts, or null when the daemon is unknown.</returns>
+    /// <returns>An object of strings, or null if the daemon is unknown.</returns>
     public async ValueTask<JsonElement?> GetMetadataAsync(string type, string id, CancellationToken cancellationToken) =>
         Answers.Member(
             await _channel.CallAsync("get_metadata", new JsonObject { ["type"] = type, ["id"] = id }, cancellationToken)
@@ -138,7 +139,7 @@ public sealed class ModuleHost
     /// <param name="type">The daemon's type.</param>
     /// <param name="id">The daemon's id.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>An object of texts, or null when the daemon is unknown.</returns>
+    /// <returns>An object of strings, or null if the daemon is unknown.</returns>
     public async ValueTask<JsonElement?> GetDaemonStatusAsync(string type, string id, CancellationToken cancellationToken) =>
         Answers.Member(
             await _channel.CallAsync("get_daemon_status", new JsonObject { ["type"] = type, ["id"] = id }, cancellationToken)
@@ -157,11 +158,11 @@ public sealed class ModuleHost
     }
 
     /// <summary>Writes a line to the cluster log.</summary>
-    /// <param name="level">How bad it is.</param>
+    /// <param name="level">The severity.</param>
     /// <param name="message">The line.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <param name="channel">Ceph's channel: <c>cluster</c> or <c>audit</c>.</param>
-    /// <returns>A task that completes when the host has it.</returns>
+    /// <returns>A task that completes when the manager has accepted the call.</returns>
     public async Task ClusterLogAsync(
         ClusterLogLevel level, string message, CancellationToken cancellationToken, string channel = "cluster") =>
         await _channel.CallAsync(
@@ -170,10 +171,10 @@ public sealed class ModuleHost
             cancellationToken).ConfigureAwait(false);
 
     /// <summary>Sends a command and waits for its outcome; a failure of the command is in the reply, not an exception.</summary>
-    /// <param name="target">Who gets it.</param>
+    /// <param name="target">The recipient of a command.</param>
     /// <param name="command">The command map: <c>{"prefix": "osd tree", "format": "json"}</c>. The callee owns it from now on.</param>
     /// <param name="cancellationToken">Ends the wait; the command may still be carried out.</param>
-    /// <param name="input">What the tool would pass with <c>-i</c>.</param>
+    /// <param name="input">The input, as passed with <c>ceph -i</c>.</param>
     /// <param name="tag">When given, modules that asked for <see cref="NotifyType.Command"/> are notified after the reply.</param>
     /// <returns>The command's outcome.</returns>
     public ValueTask<CommandReply> SendCommandAsync(
@@ -225,23 +226,23 @@ public sealed class ModuleHost
         return RouteJson.Result(await _channel.CallAsync("call_route", RouteJson.Of(call), cancellationToken).ConfigureAwait(false));
     }
 
-    /// <summary>Publishes (null: withdraws) where the module answers; <c>mgr services</c> shows it.</summary>
+    /// <summary>Publishes the module's address in <c>mgr services</c>. Null removes it.</summary>
     /// <param name="uri">The address.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>A task that completes when the host has it.</returns>
+    /// <returns>A task that completes when the manager has accepted the call.</returns>
     public async Task SetUriAsync(Uri? uri, CancellationToken cancellationToken) =>
         await _channel.CallAsync("set_uri", new JsonObject { ["uri"] = uri?.ToString() }, cancellationToken).ConfigureAwait(false);
 
-    /// <summary>Publishes (null: withdraws) a further address, under a name of its own.</summary>
-    /// <param name="name">As <c>mgr services</c> is to show it; no other module's.</param>
+    /// <summary>Publishes a further address under its own name. Null removes it.</summary>
+    /// <param name="name">The name in <c>mgr services</c>. It must not be another module's name.</param>
     /// <param name="uri">The address.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>A task that completes when the host has it.</returns>
+    /// <returns>A task that completes when the manager has accepted the call.</returns>
     public async Task SetServiceUriAsync(string name, Uri? uri, CancellationToken cancellationToken) =>
         await _channel.CallAsync("set_uri", new JsonObject { ["name"] = name, ["uri"] = uri?.ToString() }, cancellationToken)
             .ConfigureAwait(false);
 
-    /// <summary>Reads where this module answers on the active manager. Needs the document <c>mgr_map</c>.</summary>
+    /// <summary>Reads this module's address on the active manager. Needs the document <c>mgr_map</c>.</summary>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <returns>Null while it has published no address.</returns>
     public async ValueTask<Uri?> GetActiveUriAsync(CancellationToken cancellationToken) =>
@@ -249,7 +250,9 @@ public sealed class ModuleHost
             && Answers.Member(map.Root, "services") is { } services
             && Uri.TryCreate(Answers.Text(services, Identity.Module), UriKind.Absolute, out var uri) ? uri : null;
 
-    /// <summary>Has daemons count operations by client, pool or object, until the run ends. Needs <c>perf_queries</c>.</summary>
+    /// <summary>
+    /// Makes daemons count operations by client, pool or object, until the module stops. Needs the document <c>perf_queries</c>.
+    /// </summary>
     /// <param name="service"><c>osd</c> or <c>mds</c>.</param>
     /// <param name="query"><c>{"key_descriptor": [{"type", "regex"}], "performance_counter_descriptors": ["ops"]}</c>.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
@@ -267,10 +270,10 @@ public sealed class ModuleHost
     public ValueTask<JsonElement> TakePerfQueryAsync(long id, CancellationToken cancellationToken) =>
         _channel.CallAsync("perf_query_take", new JsonObject { ["id"] = id }, cancellationToken);
 
-    /// <summary>Ends a query.</summary>
+    /// <summary>Removes a query.</summary>
     /// <param name="id">The query's number.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>A task that completes when the host has it.</returns>
+    /// <returns>A task that completes when the manager has accepted the call.</returns>
     public async Task RemovePerfQueryAsync(long id, CancellationToken cancellationToken) =>
         await _channel.CallAsync("perf_query_remove", new JsonObject { ["id"] = id }, cancellationToken).ConfigureAwait(false);
 
@@ -285,7 +288,7 @@ public sealed class ModuleHost
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <param name="seed">Only the PG of this number.</param>
     /// <param name="draft">Changes to simulate: <c>{"weights": {"3": 0.5}}</c>. The callee owns it from now on.</param>
-    /// <returns>A list of <c>{"up": [2, 0], "up_primary": 2, "acting": [2, 0], "acting_primary": 2}</c>, by the group's number.</returns>
+    /// <returns>A list of <c>{"up": [2, 0], "up_primary": 2, "acting": [2, 0], "acting_primary": 2}</c>, by PG number.</returns>
     public async ValueTask<JsonElement> GetPlacementAsync(
         long pool, CancellationToken cancellationToken, uint? seed = null, JsonObject? draft = null)
     {
@@ -298,10 +301,10 @@ public sealed class ModuleHost
         return (await _channel.CallAsync("get_placement", parameters, cancellationToken).ConfigureAwait(false)).GetProperty("groups");
     }
 
-    /// <summary>Finds exceptions from CRUSH by which groups lie more evenly; changes nothing. Needs the document <c>osd_map</c>.</summary>
-    /// <param name="pools">Their names.</param>
-    /// <param name="maxDeviation">So many groups an OSD may be off its share.</param>
-    /// <param name="maxMoves">At most so many changes.</param>
+    /// <summary>Computes upmap entries that would balance pools, without applying them. Needs the document <c>osd_map</c>.</summary>
+    /// <param name="pools">The pools' names.</param>
+    /// <param name="maxDeviation">The number of PGs by which an OSD may deviate from its share.</param>
+    /// <param name="maxMoves">The maximum number of changes.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <param name="draft">Changes to simulate: <c>{"weights": {"3": 0.5}}</c>. The callee owns it from now on.</param>
     /// <returns><c>{"moves": 1, "upmap_items": {"1.a": [[0, 4]]}}</c>, for <c>osd pg-upmap-items</c>.</returns>
@@ -318,36 +321,38 @@ public sealed class ModuleHost
             },
             cancellationToken);
 
-    /// <summary>Reads what a librados client is to log in with: paths, never a key. Needs the capability <c>rados</c>.</summary>
+    /// <summary>
+    /// Reads the settings with which a librados client authenticates: paths, never a key. Needs the capability <c>rados</c>.
+    /// </summary>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <returns><c>{"name": "mgr.y", "cluster": "ceph", "conf": …, "options": {"keyring": …}}</c>.</returns>
     public ValueTask<JsonElement> GetRadosLoginAsync(CancellationToken cancellationToken) =>
         _channel.CallAsync("get_rados", [], cancellationToken);
 
-    /// <summary>Has the host fill in a Scriban template; a <see cref="ModuleCallException"/> says what is wrong with it.</summary>
+    /// <summary>Renders a Scriban template in the manager. An error in it throws <see cref="ModuleCallException"/>.</summary>
     public async ValueTask<string> RenderTemplateAsync(string template, JsonObject values, CancellationToken cancellationToken)
     {
         var parameters = new JsonObject { ["template"] = template, ["values"] = values.DeepClone() };
         return Answers.Text(await _channel.CallAsync("render", parameters, cancellationToken).ConfigureAwait(false), "text") ?? "";
     }
 
-    /// <summary>Has the monitors shut out a client of the module when this manager is replaced; call it once that is connected.</summary>
-    /// <param name="addresses">As librados tells them: <c>10.0.0.1:0/123</c>.</param>
+    /// <summary>Registers a librados client, which the monitors then blocklist on failover. Call it once the client is connected.</summary>
+    /// <param name="addresses">The addresses that librados reports: <c>10.0.0.1:0/123</c>.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <param name="name">Defaults to the module's name.</param>
-    /// <param name="replace">Takes off this run's other clients of that name.</param>
-    /// <returns>A task that completes when the host has it.</returns>
+    /// <param name="replace">Unregisters this instance's other clients of that name.</param>
+    /// <returns>A task that completes when the manager has accepted the call.</returns>
     public async Task RegisterClientAsync(
         string addresses, CancellationToken cancellationToken, string? name = null, bool replace = false) =>
         await _channel.CallAsync(
             "register_client", new JsonObject { ["name"] = name, ["addresses"] = addresses, ["replace"] = replace }, cancellationToken)
             .ConfigureAwait(false);
 
-    /// <summary>Takes back <see cref="RegisterClientAsync"/>, for a client that has ended.</summary>
+    /// <summary>Unregisters a client that has been closed.</summary>
     /// <param name="addresses">As they were registered.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <param name="name">As it was registered.</param>
-    /// <returns>A task that completes when the host has it.</returns>
+    /// <returns>A task that completes when the manager has accepted the call.</returns>
     public async Task UnregisterClientAsync(string addresses, CancellationToken cancellationToken, string? name = null) =>
         await _channel.CallAsync("unregister_client", new JsonObject { ["name"] = name, ["addresses"] = addresses }, cancellationToken)
             .ConfigureAwait(false);

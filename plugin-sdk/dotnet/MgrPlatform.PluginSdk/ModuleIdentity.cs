@@ -1,6 +1,6 @@
 namespace MgrPlatform.PluginSdk;
 
-/// <summary>Who a module is, and in which cluster.</summary>
+/// <summary>The names and directories of the module, the manager and the cluster.</summary>
 /// <param name="Module">The module's name.</param>
 /// <param name="PluginPath">The plugin's folder.</param>
 /// <param name="DataDirectory">A private directory that outlives the module.</param>

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace MgrPlatform.PluginSdk;
 
-/// <summary>What a module is told.</summary>
+/// <summary>A notification for a module.</summary>
 /// <param name="Type">One of <see cref="NotifyType"/>.</param>
 /// <param name="Id">The tag of a <c>command</c>, the daemon of a <c>perf_schema_update</c>; empty otherwise.</param>
 /// <param name="Version">The document's version, when the type names a document; 0 otherwise.</param>

@@ -1,23 +1,22 @@
 namespace MgrPlatform.PluginSdk;
 
 /// <summary>
-/// Makes a property an option of the module. Its default is what the initialiser gave it; it always has the stored value, and changes
-/// while the module runs.
-/// Types: string, bool, int, long, uint, ulong, double, TimeSpan (seconds), Guid, enum.
+/// Makes a property an option of the module. The initializer is the default value, and the property is updated while the module runs. Its
+/// type can be string, bool, int, long, uint, ulong, double, TimeSpan (in seconds), Guid or an enum.
 /// </summary>
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class ModuleOptionAttribute : Attribute
 {
-    /// <summary>The option's name; the property's in snake_case otherwise.</summary>
+    /// <summary>The option's name. The default is the property's name in snake_case.</summary>
     public string? Name { get; init; }
 
-    /// <summary>Ceph's option type (<c>size</c>, <c>addr</c>, <c>millisecs</c> …), when the C# type does not say it.</summary>
+    /// <summary>An option type that has no C# equivalent, such as <c>size</c>, <c>addr</c> or <c>millisecs</c>.</summary>
     public string? Type { get; init; }
 
-    /// <summary>One sentence.</summary>
+    /// <summary>The help text, in one sentence.</summary>
     public string Description { get; init; } = "";
 
-    /// <summary>As much more as needs to be said.</summary>
+    /// <summary>A longer help text.</summary>
     public string LongDescription { get; init; } = "";
 
     /// <summary>Smallest value of a number.</summary>
@@ -26,16 +25,16 @@ public sealed class ModuleOptionAttribute : Attribute
     /// <summary>Largest value of a number.</summary>
     public double Max { get; init; } = double.NaN;
 
-    /// <summary>The values that are allowed; those of an enum are known without.</summary>
+    /// <summary>The allowed values. An enum does not need them.</summary>
     public string[] Allowed { get; init; } = [];
 
     /// <summary>Ceph's tags.</summary>
     public string[] Tags { get; init; } = [];
 
-    /// <summary>Names of options that belong together with this one.</summary>
+    /// <summary>The names of related options.</summary>
     public string[] SeeAlso { get; init; } = [];
 
-    /// <summary>True: a value stored for this manager alone (<c>mgr/NAME/ID/OPTION</c>) wins, as for an address to listen on.</summary>
+    /// <summary>If true, a value stored for this manager (<c>mgr/NAME/ID/OPTION</c>) overrides the common value.</summary>
     public bool Localized { get; init; }
 
     /// <summary>False: a change takes effect when the module is reloaded.</summary>

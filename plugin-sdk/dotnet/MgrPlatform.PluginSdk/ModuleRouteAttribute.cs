@@ -1,9 +1,24 @@
 namespace MgrPlatform.PluginSdk;
 
 /// <summary>
-/// Makes a method an HTTP route, which the <c>rest</c> module serves under <c>/api/v2/module/NAME/routes</c>. Its parameters come from
-/// the path and the query string. It can also take a <see cref="RouteRequest"/> and a <see cref="CancellationToken"/>.
-/// It returns an object (JSON), a string, a byte array, nothing (204) or a <see cref="RouteResponse"/>.
+/// Makes a method an HTTP route, which the <c>rest</c> module serves under <c>/api/v2/module/NAME/routes</c>.
+/// <para>Its parameters can have the argument types of a command. Each gets the path parameter of its name, or else the query parameter
+/// of its snake_case name. A missing or invalid value gives status 400. The method can also take a <see cref="RouteRequest"/> and a
+/// <see cref="CancellationToken"/>.</para>
+/// <para>It returns an object (JSON), a <see cref="ResultTable"/> (a JSON list of rows), a string, a byte array, nothing or null (204),
+/// or a <see cref="RouteResponse"/>.</para>
+/// <para>A <see cref="CommandException"/> becomes <c>{"error": MESSAGE}</c>, so one method can be both a command and a route. Its
+/// <see cref="ErrorCode"/> determines the status:</para>
+/// <list type="bullet">
+/// <item>400: <c>Invalid</c></item>
+/// <item>403: <c>PermissionDenied</c>, <c>AccessDenied</c></item>
+/// <item>404: <c>NotFound</c></item>
+/// <item>409: <c>Exists</c>, <c>Busy</c></item>
+/// <item>501: <c>NotSupported</c></item>
+/// <item>503: <c>TryAgain</c></item>
+/// <item>504: <c>TimedOut</c></item>
+/// <item>500: any other code</item>
+/// </list>
 /// </summary>
 /// <param name="method">The HTTP method: <c>GET</c>.</param>
 /// <param name="path">The path, with parameters in braces: <c>/osds/{id}</c>.</param>

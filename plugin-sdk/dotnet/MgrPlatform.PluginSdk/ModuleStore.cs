@@ -6,7 +6,17 @@ using MgrPlatform.PluginSdk.Hosting;
 namespace MgrPlatform.PluginSdk;
 
 /// <summary>
-/// The module's key-value pairs. They outlive the module and the manager. Reads are local, writes wait until they are durable.
+/// The module's key-value store, which survives restarts and failovers. Reads are local, and writes wait until they are durable.
+/// <para>The JSON methods convert these types:</para>
+/// <list type="bullet">
+/// <item>Strings, numbers, <c>bool</c>, enums, <c>DateTimeOffset</c>, <c>TimeSpan</c> (in seconds), <c>Guid</c> and
+/// <c>IPAddress</c>.</item>
+/// <item>Records and classes, by their public properties. Names are snake_case unless a property has <c>[JsonPropertyName]</c>, and
+/// <c>[JsonIgnore]</c> omits one. Fields are not converted.</item>
+/// <item>Arrays, lists, sets, queues and dictionaries, but not stacks or immutable collections.</item>
+/// </list>
+/// <para>Unknown members are ignored. A constructor parameter that is neither nullable nor has a default must be present, so give a
+/// default to each one that you add in a later version.</para>
 /// </summary>
 public sealed class ModuleStore
 {
@@ -56,7 +66,7 @@ public sealed class ModuleStore
 
     /// <summary>All pairs whose keys begin with a prefix.</summary>
     /// <param name="prefix">The prefix.</param>
-    /// <returns>The pairs, keys whole.</returns>
+    /// <returns>The pairs, with their full keys.</returns>
     public IReadOnlyDictionary<string, string> WithPrefix(string prefix) => Volatile.Read(ref _pairs)
         .Where(pair => pair.Key.StartsWith(prefix, StringComparison.Ordinal))
         .ToImmutableSortedDictionary(StringComparer.Ordinal);

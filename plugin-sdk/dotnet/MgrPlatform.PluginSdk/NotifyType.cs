@@ -3,31 +3,31 @@ namespace MgrPlatform.PluginSdk;
 /// <summary>Ceph's names for the notifications that a module can receive.</summary>
 public static class NotifyType
 {
-    /// <summary>The monitors' map changed.</summary>
+    /// <summary>The monitor map changed.</summary>
     public const string MonMap = "mon_map";
 
-    /// <summary>A digest brought the monitors' status.</summary>
+    /// <summary>The monitors reported their status.</summary>
     public const string MonStatus = "mon_status";
 
-    /// <summary>The OSDs' map changed.</summary>
+    /// <summary>The OSD map changed.</summary>
     public const string OsdMap = "osd_map";
 
-    /// <summary>The file systems' map changed.</summary>
+    /// <summary>The file system map changed.</summary>
     public const string FsMap = "fs_map";
 
-    /// <summary>The map of other services changed.</summary>
+    /// <summary>The service map changed.</summary>
     public const string ServiceMap = "service_map";
 
-    /// <summary>The sums over placement groups were renewed.</summary>
+    /// <summary>The PG summary was updated.</summary>
     public const string PgSummary = "pg_summary";
 
-    /// <summary>A digest brought the cluster's health.</summary>
+    /// <summary>The monitors reported the cluster's health.</summary>
     public const string Health = "health";
 
-    /// <summary>A line was written to the cluster log; each one counts.</summary>
+    /// <summary>An entry was written to the cluster log. These notifications are not coalesced.</summary>
     public const string ClusterLog = "clog";
 
-    /// <summary>A command that was sent with a tag has completed; each one counts.</summary>
+    /// <summary>A command that was sent with a tag has completed. These notifications are not coalesced.</summary>
     public const string Command = "command";
 
     /// <summary>A daemon reports other counters than before.</summary>

@@ -4,6 +4,6 @@ namespace MgrPlatform.PluginSdk;
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class RemoteMethodAttribute : Attribute
 {
-    /// <summary>The name for callers; the method's in snake_case otherwise, without <c>Async</c>.</summary>
+    /// <summary>The name for callers. The default is the method's name in snake_case, without <c>Async</c>.</summary>
     public string? Name { get; init; }
 }

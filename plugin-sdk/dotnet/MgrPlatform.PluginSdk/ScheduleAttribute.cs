@@ -1,14 +1,17 @@
 namespace MgrPlatform.PluginSdk;
 
 /// <summary>
-/// Has the manager call a method at an interval or at the times of a cron expression. Runs of one schedule never overlap, and a reload
-/// or failover does not repeat one. The method can take a <see cref="ScheduleRun"/> and a <see cref="CancellationToken"/>.
-/// Set exactly one of <see cref="Every"/>, <see cref="EveryOption"/> and <see cref="Cron"/>.
+/// Has the manager call a method at an interval or at the times of a cron expression. Runs of one schedule never overlap, and a reload or
+/// failover does not repeat one. The method can take a <see cref="ScheduleRun"/> and a <see cref="CancellationToken"/>, which is canceled
+/// when the run times out or the module stops. Set exactly one of <see cref="Every"/>, <see cref="EveryOption"/> and <see cref="Cron"/>.
 /// </summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class ScheduleAttribute : Attribute
 {
-    /// <summary>The name in <c>module schedule ls</c>. The default is the method's name in snake_case, without <c>Async</c>.</summary>
+    /// <summary>
+    /// The name in <c>module schedule ls</c>. The default is the method's name in snake_case, without <c>Async</c>. The manager stores
+    /// the last run under this name, so set it if you rename the method.
+    /// </summary>
     public string? Name { get; init; }
 
     /// <summary>What the schedule does, in one sentence.</summary>

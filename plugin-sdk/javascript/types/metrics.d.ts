@@ -14,6 +14,10 @@ export type MetricDeclaration =
 
 export type MetricTable = Readonly<Record<string, MetricDeclaration>>;
 
+/**
+ * Label values, such as `{ osd: 3 }`. They are the first argument of an update, and are left out for a metric without labels. An
+ * update throws if a label is missing or unknown, or if the value is not a finite number.
+ */
 export type Labels<L extends string = string> = Readonly<Record<L, string | number | boolean>>;
 
 /** The labels come first, and only if the metric declares any. */
@@ -26,17 +30,20 @@ interface MetricSeries<L extends string> {
   clear(): void;
 }
 
+/** A total that only rises: `mgr.metrics.flaps_total.inc({ osd: 3 })`. */
 export interface CounterMetric<L extends string = never> extends MetricSeries<L> {
   /** Adds 1, or an amount that is not negative. */
   inc(...update: WithLabels<L, [amount?: number]>): void;
 }
 
+/** A value that rises and falls: `mgr.metrics.level.set(7)`. */
 export interface GaugeMetric<L extends string = never> extends MetricSeries<L> {
   set(...update: WithLabels<L, [value: number]>): void;
   inc(...update: WithLabels<L, [amount?: number]>): void;
   dec(...update: WithLabels<L, [amount?: number]>): void;
 }
 
+/** Counts observations in buckets: `mgr.metrics.wait.observe(0.2)`. */
 export interface HistogramMetric<L extends string = never> extends MetricSeries<L> {
   observe(...update: WithLabels<L, [value: number]>): void;
 }

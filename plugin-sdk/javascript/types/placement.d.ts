@@ -3,7 +3,7 @@
 /** The OSDs of a PG by shard position. Null is a missing shard. */
 export type ShardOsds = readonly (number | null)[];
 
-/** Where the data is and where it may go, for one OSD map epoch. */
+/** Where the data is and where it may go, for one OSD map epoch. Sizes are in bytes, and null if they are unknown. */
 export interface PlacementModel {
   readonly epoch: number;
   /** Whether every PG, and every OSD that is up and in, has a known size. */

@@ -9,7 +9,7 @@ export interface RouteRequest<S extends string = string> {
   readonly path: string;
   readonly params: RouteParameters<S>;
   readonly query: URLSearchParams;
-  /** By lowercase name. */
+  /** By lowercase name, without credentials. */
   readonly headers: Readonly<Record<string, string | undefined>>;
   readonly body: Buffer;
   /** The name of the client's API key. */
@@ -32,6 +32,7 @@ export interface Route<S extends string, M> {
   desc?: string;
   /** What the client's key needs. The default is `r` for GET and `rw` for other methods. */
   perm?: 'r' | 'rw';
+  /** An exception other than a `RouteError` gives status 500, and its stack trace goes to the module's log. */
   handler(request: RouteRequest<S>, mgr: M): RouteResponse | RouteBody | Promise<RouteResponse | RouteBody>;
 }
 

@@ -10,12 +10,16 @@ type KindOf<D> = D extends ColumnKind ? D : D extends { readonly kind: infer K }
 
 type CellOf<K> = K extends 'text' ? string | number | boolean : K extends 'time' ? Date | number : number;
 
-/** A row has a value for every column; null and undefined are empty cells. Other properties are ignored. */
+/** A row has a value for every column. Null, undefined and numbers that are not finite are empty cells. Other properties are ignored. */
 export type TableRow<C extends TableColumns> = { readonly [K in keyof C]: CellOf<KindOf<C[K]>> | null | undefined };
 
 export type TableCell = string | number | boolean | null;
 
-/** A command's result as rows, which the manager renders as plain text, JSON, YAML or XML. */
+/**
+ * A command's result as rows, which the manager renders as plain text, JSON, YAML or XML.
+ *
+ *     new Table({ pool: 'text', used: { kind: 'bytes', title: 'STORED' } }, [{ pool: 'rbd', used: 4096 }])
+ */
 export class Table<const C extends TableColumns = TableColumns> {
   constructor(columns: C, rows?: Iterable<NoInfer<TableRow<C>>>);
   readonly columns: readonly { readonly key: string; readonly title: string; readonly kind: ColumnKind }[];

@@ -6,7 +6,7 @@ from typing import Optional, Tuple
 
 
 class CommandResult:
-    """Takes the answer of `send_command`; `wait()` returns (retval, stdout, stderr)."""
+    """Receives the reply of `send_command`. `wait()` returns (retval, stdout, stderr)."""
 
     def __init__(self, tag: Optional[str] = None):
         self.ev = threading.Event()

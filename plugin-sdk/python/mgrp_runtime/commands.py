@@ -17,7 +17,7 @@ ERROR_MSG_NO_INPUT_FILE = "Input file not specified"
 
 
 class HandleCommandResult(NamedTuple):
-    """A command's answer: `retval` 0 or a negative errno, the data in `stdout`, words for the operator in `stderr`."""
+    """A command's reply. `retval` is 0 or a negative errno value, `stdout` has the data, and `stderr` a message for the operator."""
 
     retval: int = 0
     stdout: str = ""
@@ -25,9 +25,17 @@ class HandleCommandResult(NamedTuple):
 
 
 class CLICommandBase:
-    """Declares the method below it as a command, its arguments read from the signature and its help from the docstring.
+    """A decorator that declares a method as a command. The docstring is the help text, and the parameters are the arguments.
 
-    Each registry class has commands of its own; `make_registry_subtype` makes a new one.
+    - `str`, `int`, `float` and `bool` take one value.
+    - `Literal["a", "b"]` or an `Enum` takes one of the listed values.
+    - `List[T]` and `Sequence[T]` take all remaining values.
+    - `Optional[T]`, or a parameter with a default, is optional.
+    - A keyword-only parameter is not declared, but is set if the request has that field: `*, format: str = "plain"` receives `-f`.
+    - `inbuf: str` receives the contents of the file passed with `-i`.
+
+    The manager validates the arguments before it calls the module. Those named in `secret_args` are kept out of logs. Each registry
+    class has its own commands, and `make_registry_subtype` creates a new one.
     """
 
     COMMANDS: ClassVar[Dict[str, "CLICommandBase"]] = {}
@@ -157,7 +165,7 @@ def CLIWriteCommand(prefix: str, poll: bool = False, *, secret_args: Sequence[st
 
 
 def CLICheckNonemptyFileInput(desc: str = "input") -> Callable[[_F], _F]:
-    """Answer EINVAL, without calling the function, when the caller gave no file (`-i`) or an empty one."""
+    """A decorator that fails a command with EINVAL if the caller passed no file with `-i`, or an empty one."""
 
     def decorate(func: _F) -> _F:
         @functools.wraps(func)

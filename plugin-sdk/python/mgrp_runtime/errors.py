@@ -34,7 +34,7 @@ class CallRefused(HostError):
 
 
 class NoClusterAccess(RuntimeError):
-    """Something that a module cannot have here: it exists only inside ceph-mgr, or a package or a real cluster is missing."""
+    """A feature is unavailable, because it exists only in ceph-mgr, or because it needs a missing package or a real cluster."""
 
 
 def describe(e: BaseException) -> str:

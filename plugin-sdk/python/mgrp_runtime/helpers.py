@@ -36,13 +36,18 @@ class Helpers:
         return rule + self.get_pretty_row(elems, width) + "\n" + rule
 
     def pool_exists(self: Any, name: str) -> bool:
+        """Whether a pool has this name."""
         return any(pool["pool_name"] == name for pool in self.get("osd_map")["pools"])
 
     def create_pool(self: Any, pool: str) -> None:
-        """Create a small pool for a module's own data: one PG, which the autoscaler may raise to 32. Raises MonCommandFailed."""
+        """Create a small pool for a module's own data: one PG, which the autoscaler may raise to 32.
+
+        Like `rename_pool` and `appify_pool`, it needs "osd pool" in the capability "commands", and raises MonCommandFailed.
+        """
         _change_pool(self, "create", pool=pool, pg_num=1, pg_num_min=1, pg_num_max=32)
 
     def rename_pool(self: Any, srcpool: str, destpool: str) -> None:
+        """Rename a pool."""
         _change_pool(self, "rename", srcpool=srcpool, destpool=destpool)
 
     def appify_pool(self: Any, pool: str, app: str) -> None:
@@ -61,7 +66,7 @@ class Helpers:
         return done.returncode, json.loads(done.stdout) if stdout_as_json and done.stdout else done.stdout, done.stderr
 
     def have_enough_osds(self: Any) -> bool:
-        """Whether a new pool would be healthy: as many OSDs are up and in as it has copies."""
+        """Whether at least `osd_pool_default_size` OSDs are up and in."""
         ready = sum(1 for osd in self.get("osd_map")["osds"] if osd["up"] and osd["in"])
         return ready >= int(self.get_ceph_option("osd_pool_default_size"))
 

@@ -58,7 +58,11 @@ class _Metric(Declared):
 
 
 class Counter(_Metric):
-    """A total that only rises. It starts from zero in each run of the module."""
+    """A total that only rises. It starts from zero in each run of the module.
+
+    Declare a metric as an attribute of the class, or at the latest in the constructor. `unit` is "bytes", "seconds" or "ratio". An
+    update raises ValueError for wrong labels, a value that is not finite, or a negative increment of a counter.
+    """
 
     _type = "counter"
 
@@ -69,7 +73,7 @@ class Counter(_Metric):
 
 
 class Gauge(_Metric):
-    """A value that rises and falls."""
+    """A value that rises and falls. Declare it like a `Counter`."""
 
     _type = "gauge"
 
@@ -84,7 +88,10 @@ class Gauge(_Metric):
 
 
 class Histogram(_Metric):
-    """Counts observations in buckets. `buckets` has their inclusive upper bounds, in ascending order."""
+    """Counts observations in buckets. Declare it like a `Counter`.
+
+    `buckets` has their inclusive upper bounds, in ascending order. The default buckets range from 0.005 to 10.
+    """
 
     _type = "histogram"
 

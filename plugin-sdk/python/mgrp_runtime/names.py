@@ -15,12 +15,13 @@ PG_STATES = ("active clean down recovery_unfound backfill_unfound scrubbing degr
              "recovering forced_recovery backfill_wait incomplete stale remapped deep backfilling forced_backfill "
              "backfill_toofull recovery_wait recovery_toofull undersized activating peered snaptrim snaptrim_wait "
              "snaptrim_error creating unknown premerge failed_repair laggy wait").split()
+"""The names of the PG states."""
 NFS_GANESHA_SUPPORTED_FSALS = ["CEPH", "RGW"]
 NFS_POOL_NAME = ".nfs"
 
 
 class NotifyType(str, Enum):
-    """What a module can ask to be told of, in NOTIFY_TYPES."""
+    """The notification types that a module can list in NOTIFY_TYPES."""
 
     mon_map = "mon_map"
     pg_summary = "pg_summary"
@@ -43,14 +44,15 @@ class OptionLevel(IntEnum):
 
 CephReleases = IntEnum("CephReleases", "argonaut bobtail cuttlefish dumpling emperor firefly giant hammer infernalis jewel kraken luminous "
                                        "mimic nautilus octopus pacific quincy reef squid tentacle umbrella maximum")
+"""An enum of Ceph's releases."""
 
 
 class MonCommandFailed(RuntimeError):
-    """A command to the monitors was answered with an error; the message has its words."""
+    """A command to the monitors has failed. The message includes their error."""
 
 
 class MgrDBNotReady(RuntimeError):
-    """The SQLite database that newer ceph-mgr keeps in RADOS is not there. It never is outside ceph-mgr."""
+    """The module's SQLite database in RADOS is not available."""
 
 
 class MgrDBNotAllowed(MgrDBNotReady):
@@ -80,7 +82,7 @@ class API:
 
 
 def CLIRequiresDB(func: _F) -> _F:
-    """Answer EAGAIN, as ceph-mgr does before its database is open, instead of calling the command."""
+    """A decorator that fails a command with EAGAIN, as ceph-mgr does before its database is open."""
     @functools.wraps(func)
     def check(self: Any, *args: Any, **kwargs: Any) -> Any:
         if not self.db_ready():

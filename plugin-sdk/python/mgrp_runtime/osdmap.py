@@ -40,6 +40,7 @@ class CRUSHMap(BasePyCRUSH):
         return self._get_item_name(item)
 
     def find_takes(self) -> List[int]:
+        """The buckets at which rules start."""
         return self._find_takes()["takes"]
 
     def find_roots(self) -> List[int]:
@@ -115,6 +116,7 @@ class OSDMap(BasePyOSDMap):
         return self._apply_incremental(inc)
 
     def get_crush(self) -> CRUSHMap:
+        """Needs the document "osd_map_crush"."""
         return self._get_crush()
 
     def get_pools_by_take(self, take: int) -> List[int]:
@@ -123,15 +125,15 @@ class OSDMap(BasePyOSDMap):
 
     def calc_pg_upmaps(self, inc: OSDMapIncremental, max_deviation: int, max_iterations: int = 10,
                        pools: Optional[List[str]] = None) -> int:
-        """Puts changes into `inc` by which the groups of these pools (all unless told) lie more evenly, and returns how many."""
+        """Add upmap entries to `inc` that balance these pools, by default all, and return the number of changes."""
         return self._calc_pg_upmaps(inc, max_deviation, max_iterations, pools or [])
 
     def balance_primaries(self, pool_id: int, inc: OSDMapIncremental) -> int:
-        """The number of changes put into `inc`: none here."""
+        """Add changes to `inc` that balance the primaries of a pool, and return their number."""
         return self._balance_primaries(pool_id, inc)
 
     def map_pool_pgs_up(self, poolid: int) -> Dict[str, List[int]]:
-        """By placement group the OSDs where it belongs."""
+        """The up set of each PG of a pool, by PG ID."""
         return self._map_pool_pgs_up(poolid)
 
     def pg_to_up_acting_osds(self, pool_id: int, ps: int) -> Dict[str, Any]:

@@ -19,9 +19,11 @@ class PlacementOsd:
         self.crush_weight: float = data["crush_weight"]
         self.device_class: Optional[str] = data["device_class"]
         self.location: Dict[str, str] = data["location"]
+        """The names of the buckets above it, by type."""
         self.size: Optional[int] = data["size"]
         self.used: Optional[int] = data["used"]
         self.projected: Optional[int] = data["projected"]
+        """Its usage after all pending backfill."""
 
 
 class PlacementBucket:
@@ -30,6 +32,7 @@ class PlacementBucket:
         self.type: str = data["type"]
         self.crush_weight: float = data["crush_weight"]
         self.osds: List[int] = data["osds"]
+        """The OSDs below it, at any depth."""
 
 
 class PlacementLimit:
@@ -40,8 +43,10 @@ class PlacementLimit:
         self.first: int = data["first"]
         self.count: int = data["count"]
         self.max_shards: int = data["max_shards"]
+        """How many of the `count` shards from position `first` one bucket may hold."""
         self.max_buckets: int = data["max_buckets"]
         self.bucket_of: List[int] = data["bucket_of"]
+        """By OSD ID, the negative ID of its bucket; 0 for none."""
 
     def _filter(self, mapped: Sequence[Optional[int]], position: int, osds: List[int]) -> List[int]:
         end = self.first + self.count
@@ -72,15 +77,23 @@ class PlacementPool:
         self.size: int = data["size"]
         self.min_size: int = data["min_size"]
         self.data_shards: int = data["data_shards"]
+        """The erasure code's k; 1 for a replicated pool."""
         self.is_erasure: bool = data["is_erasure"]
         self.rule = rule.name
+        """The name of its CRUSH rule."""
         self.unsupported = rule.unsupported
+        """Why the rule is not understood, so that no shard can move; otherwise None."""
         self.allowed = rule.allowed
+        """By shard position, the set of OSDs that are up, in, and have weight in the rule's root and class."""
         self.limits = rule.limits
+        """A `PlacementLimit` for each level of the rule above the OSDs."""
         self.pgs = [PlacementPg(self, seed, row, states) for seed, row in enumerate(data["pgs"])]
+        """A list of `PlacementPg`."""
 
 
 class PlacementPg:
+    """A placement group. In its lists of OSDs, None is a missing shard."""
+
     __slots__ = ("id", "pool", "state", "shard_bytes", "mapped", "crush", "up", "acting", "is_moving", "pinned")
 
     def __init__(self, pool: PlacementPool, seed: int, row: Sequence[Any], states: Sequence[str]) -> None:
@@ -88,13 +101,18 @@ class PlacementPg:
         self.id: str = f"{pool.id}.{seed:x}"
         self.pool: PlacementPool = pool
         self.state: str = states[row[0]]
+        """It is "unknown" until it is reported for the current up set."""
         self.shard_bytes: Optional[int] = row[1]
         self.mapped: Sequence[Optional[int]] = row[2]
+        """Its OSDs by CRUSH and upmaps, even those that are down. Shard positions refer to this list."""
         self.crush: Sequence[Optional[int]] = self.mapped if is_plain else row[3]
+        """Its OSDs without upmaps."""
         self.up: Sequence[Optional[int]] = self.mapped if is_plain else row[4]
         self.acting: Sequence[Optional[int]] = self.mapped if is_plain else row[5]
+        """The acting set as last reported, which is where the data is."""
         self.is_moving: bool = not is_plain and row[6]
         self.pinned: Optional[str] = None if is_plain else row[7]
+        """Why no upmap pair can move this PG; otherwise None."""
 
     def can_move(self, position: int, osd: int, mapped: Optional[Sequence[Optional[int]]] = None) -> bool:
         """Whether the CRUSH rule allows the move. `mapped` has the PG's OSDs after the moves that are already planned."""
@@ -130,6 +148,8 @@ class PlacementPg:
 
 
 class ShardMove:
+    """A shard or replica that a change would move. `target` is None if CRUSH finds no OSD for it."""
+
     __slots__ = ("pg", "source", "target", "bytes")
 
     def __init__(self, row: Sequence[Any]) -> None:
@@ -142,26 +162,36 @@ class ShardMove:
 class WhatIfResult:
     def __init__(self, data: Mapping[str, Any]) -> None:
         self.moves = [ShardMove(row) for row in data["moves"]]
+        """A list of `ShardMove`."""
         self.moved_bytes: Optional[int] = data["moved_bytes"]
         self.projected: Dict[int, Optional[int]] = {int(osd): used for osd, used in data["projected"].items()}
+        """The used bytes of every OSD after all backfill."""
         self.mapped: Dict[str, List[Optional[int]]] = data["mapped"]
+        """The new OSDs of the PGs that change."""
         self.dropped_upmaps: Dict[str, str] = data["dropped_upmaps"]
+        """The PGs whose upmaps the monitors would remove, with the reason."""
         self.refused: Dict[str, str] = data["refused"]
+        """The entries of the change's `mapped` that were left out, with the reason."""
         self.commands: List[Dict[str, Any]] = data["commands"]
+        """The monitor commands for the change's `mapped`, in its order."""
 
 
 class PlacementModel:
+    """Where the data is and where it may go, for one OSD map epoch. Sizes are in bytes, and None if they are unknown."""
+
     def __init__(self, call: Callable[[str, Any], Any]) -> None:
         data = call("get_placement_model", {})
         rules = [_Rule(rule) for rule in data["rules"]]
         self._call = call
         self.epoch: int = data["epoch"]
         self.is_complete: bool = data["is_complete"]
+        """Whether every PG, and every OSD that is up and in, has a known size."""
         self.osds: Dict[int, PlacementOsd] = {osd["id"]: PlacementOsd(osd) for osd in data["osds"]}
         self.buckets: Dict[str, PlacementBucket] = {bucket["name"]: PlacementBucket(bucket) for bucket in data["buckets"]}
         self.pools: Dict[str, PlacementPool] = {
             pool["name"]: PlacementPool(pool, rules[pool["rule"]], data["states"]) for pool in data["pools"]}
         self.pgs = [pg for pool in self.pools.values() for pg in pool.pgs]
+        """A list of `PlacementPg`."""
 
     def what_if(self, *, out: Iterable[int] = (), reweights: Optional[Mapping[int, float]] = None,
                 rules: Optional[Mapping[str, str]] = None,

@@ -25,18 +25,20 @@ class Request:
     def __init__(self, params: Mapping[str, Any]):
         self.method: str = params["method"]
         self.path: str = params["path"]
+        """The path below the module's routes."""
         self.params: dict[str, str] = params.get("params") or {}
         """The values of the path's placeholders: `{"id": "3"}` for /osds/{id}."""
         self.query: dict[str, list[str]] = params.get("query") or {}
         self.headers: dict[str, str] = params.get("headers") or {}
         """The names are in lowercase."""
         self.body = _body_of(params)
+        """The body as bytes."""
         self.caller: str = params.get("caller") or ""
         """The name of the API key."""
 
     @property
     def text(self) -> str:
-        """The body as UTF-8."""
+        """The body as UTF-8. Invalid text raises an error, which becomes status 400 if it is not caught."""
         try:
             return self.body.decode("utf-8-sig")
         except UnicodeDecodeError:
@@ -97,8 +99,9 @@ class Response:
 def route(method: str, path: str, *, perm: str | None = None) -> Callable[[_F], _F]:
     """Serve the method under /api/v2/module/NAME/routes: `@route("GET", "/osds/{id}")`.
 
-    The method can take a `Request`. It returns a `Response`, text, bytes, None for status 204, or any other value as JSON.
-    `perm` is what the caller's key needs: by default "r" for GET, and "rw" for the other methods.
+    The method can take a `Request`. It returns a `Response`, text, bytes, None for status 204, or any other value as JSON. An exception
+    gives status 500, and its traceback goes to the module's log. `perm` is what the caller's key needs: by default "r" for GET, and "rw"
+    for the other methods.
     """
     verb = str(method).upper()
     if verb not in _METHODS:

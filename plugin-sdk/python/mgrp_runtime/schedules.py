@@ -19,13 +19,13 @@ class ScheduleRun(NamedTuple):
 
     name: str
     due: datetime
-    """When the run was due, in UTC. It can be long ago if no manager was active then."""
+    """When this run was due."""
     previous: datetime | None
     """When the previous run was due, or None for the first run."""
     trigger: str
-    """"timer", or "manual" for `ceph module schedule run`."""
+    """Either "timer" or "manual"."""
     cancelled: threading.Event
-    """Set when the run has timed out or the module is stopping. A long run should check it and return."""
+    """Set when the run times out or the module stops."""
 
 
 def now() -> datetime:
@@ -35,7 +35,11 @@ def now() -> datetime:
 
 def every(interval: str | None = None, *, option: str | None = None, name: str | None = None,
           timeout_s: float | None = None) -> Callable[[_F], _F]:
-    """Run the method at a fixed interval, `@every("5m")`, or at the interval in an option, `@every(option="interval")`."""
+    """Run the method at a fixed interval, `@every("1h30m")`, or at the interval in an option, `@every(option="interval")`.
+
+    The interval is at least 1 second, in the units of `parse_duration`. An option value of 0 disables the schedule. As with `cron`, the
+    default name is the method's, the docstring is the description, and the method can take a `ScheduleRun`.
+    """
     if callable(interval) or (interval is None) == (option is None):
         raise TypeError('@every needs either an interval or an option: write @every("5m") or @every(option="interval")')
     if interval is None:

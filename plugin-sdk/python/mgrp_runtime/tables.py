@@ -48,7 +48,10 @@ class Column:
 
 
 class Table:
-    """Return it from a command. A column can be just its key. A row is a sequence of cells, or a mapping by key."""
+    """Rows that a command returns, directly or through `@Responder()`: `Table(["pool", Column("used", "bytes")], rows)`.
+
+    A column can be just its key. A row is a sequence of cells, or a mapping by key. Any cell can be None.
+    """
 
     def __init__(self, columns: Iterable[Column | str], rows: Iterable[Sequence[Any] | Mapping[str, Any]] = ()):
         self.columns = [column if isinstance(column, Column) else Column(column) for column in columns]

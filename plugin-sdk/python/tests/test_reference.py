@@ -1,0 +1,51 @@
+"""The generated SDK references in docs/reference are current and complete."""
+
+import re
+import sys
+import unittest
+from pathlib import Path
+
+SDK = Path(__file__).resolve().parents[2]
+sys.path.append(str(SDK / "reference"))
+
+import dotnet_api  # noqa: E402
+import javascript_api  # noqa: E402
+import sdk_pages  # noqa: E402
+
+# Records generate these, or they only override a member of the framework.
+IMPLICIT = re.compile(r"^~?override |operator |<Clone>|\.(Equals|Deconstruct|PrintMembers|EqualityContract)\b|^#")
+# The page leaves out the document types, and the classes with which a host runs a module.
+LEFT_OUT = re.compile(r"\.(HealthDocument|Hosting)\.")
+
+
+def signatures(api):
+    return {found.name: " ".join(part.signature for part in [found, *found.members]) for group in api.values() for found in group}
+
+
+class Reference(unittest.TestCase):
+
+    def test_the_pages_are_up_to_date(self):
+        for name, generated in sdk_pages.pages().items():
+            stored = (sdk_pages.REFERENCE / name).read_text(encoding="utf-8")
+            self.assertTrue(stored == generated, f"docs/reference/{name} is stale; run docs/reference/generate.sh")
+
+    def test_every_public_dotnet_member_is_found(self):
+        types = signatures(dotnet_api.read())
+        files = [path for folder in dotnet_api.NAMESPACES.values() for path in (SDK / "dotnet" / folder).glob("PublicAPI.*.txt")]
+        lines = [line for path in files for line in path.read_text(encoding="utf-8-sig").splitlines() if line]
+        self.assertGreater(len(lines), 500)
+        for line in lines:
+            if IMPLICIT.search(line) or LEFT_OUT.search(line):
+                continue
+            owner, member = re.search(r"PluginSdk\.(?:Documents\.|Placement\.|Testing\.)?([\w<>]+)\.?(\w*)", line).groups()
+            with self.subTest(line):
+                self.assertRegex(types[owner], rf"\b{member}\b")
+
+    def test_every_javascript_export_and_member_is_found(self):
+        found = set(re.findall(r"\w+", " ".join(signatures(javascript_api.read()).values())))
+        root = SDK / "javascript"
+        for path in [root / "index.d.ts", root / "testing.d.ts", *root.glob("types/*.d.ts")]:
+            text = path.read_text(encoding="utf-8")
+            exports = re.findall(r"^export (?:abstract )?\w+ (\w+)", text, re.M)
+            members = re.findall(r"^  (?:readonly |static )?(\w+)[?:(<]", text, re.M)
+            self.assertEqual(set(exports + members) - found, set(), path.name)
