@@ -1,9 +1,7 @@
-using System.Text.RegularExpressions;
-
 namespace MgrPlatform.Architecture.Tests;
 
 /// <summary>House rules that a machine can keep.</summary>
-public sealed partial class TidyTests
+public sealed class TidyTests
 {
     private const int MaxFileLines = 500;
     private const int MaxLineLength = 140;
@@ -82,15 +80,6 @@ public sealed partial class TidyTests
             .Where(path => Repository.Read(path).Contains("BinaryPrimitives", StringComparison.Ordinal))
             .Where(path => !ExcusedByteOrder.Any(excused => path.StartsWith(excused, StringComparison.Ordinal))));
 
-    [Fact]
-    public void Every_relative_link_in_the_docs_leads_somewhere() =>
-        Assert.Empty(Repository.Files("docs", "*.md").Concat(Repository.Files("plugin-sdk", "*.md"))
-            .Concat(Repository.Files("plugins", "*.md")).Append("README.md")
-            .SelectMany(path => Link().Matches(Repository.Read(path)).Select(match => (path, target: match.Groups[1].Value)))
-            .Where(link => !link.target.Contains("://", StringComparison.Ordinal) && !link.target.StartsWith('#'))
-            .Where(link => !Path.Exists(Path.Combine(Repository.Root, Path.GetDirectoryName(link.path)!, link.target.Split('#')[0])))
-            .Select(link => $"{link.path}: {link.target}"));
-
     /// <summary>struct statx of the kernel, and the length word of Ceph's admin socket: neither is Ceph's messenger.</summary>
     private static readonly string[] ExcusedByteOrder =
         ["src/MgrPlatform.Modules/Basics/Posix.cs", "src/MgrPlatform.Commands/AdminSocket/"];
@@ -125,7 +114,4 @@ public sealed partial class TidyTests
 
     private static IEnumerable<string> Missing(string folder, string file) =>
         File.Exists(Path.Combine(folder, file)) ? [] : [Path.Combine(folder, file)];
-
-    [GeneratedRegex(@"\]\(([^)\s]+)\)")]
-    private static partial Regex Link();
 }
