@@ -1,4 +1,4 @@
-"""What plugin-sdk/protocol/transcripts/README.md asks of the conformance module, in Python."""
+"""The module that the conformance transcripts run against. The other SDKs' conformance modules are ports of it."""
 
 import json
 import threading
