@@ -19,13 +19,13 @@ class ScheduleRun(NamedTuple):
 
     name: str
     due: datetime
-    """When this run was due."""
+    """When the run was due, in UTC. It can be long ago if no manager was active then."""
     previous: datetime | None
     """When the previous run was due, or None for the first run."""
     trigger: str
-    """Either "timer" or "manual"."""
+    """Either "timer", or "manual" for `ceph module schedule run`."""
     cancelled: threading.Event
-    """Set when the run times out or the module stops."""
+    """Set when the run has timed out or the module is stopping. A long run should check it and return."""
 
 
 def now() -> datetime:
