@@ -37,6 +37,18 @@ public static class WireCollections
     public static void WriteList<T>(this WireWriter writer, IReadOnlyCollection<T> values, Codec<T> element)
     {
         writer.WriteUInt32((uint)values.Count);
+
+        // Each PG has six short arrays, and an enumerator costs more than their elements.
+        if (values is T[] array)
+        {
+            foreach (var value in array)
+            {
+                element.Write(writer, value);
+            }
+
+            return;
+        }
+
         foreach (var value in values)
         {
             element.Write(writer, value);
