@@ -34,6 +34,12 @@ public sealed partial class ManagerDaemon
         [LoggerMessage(EventId = 3390, Message = "{Notice}")]
         internal static partial void SettingIgnored(ILogger logger, LogLevel level, string notice);
 
+        [LoggerMessage(
+            EventId = 3391,
+            Level = LogLevel.Warning,
+            Message = "Running without an admin socket, because this user cannot create {Path}; set admin_socket to another path")]
+        internal static partial void AdminSocketDenied(ILogger logger, string path);
+
         [LoggerMessage(EventId = 3321, Level = LogLevel.Warning, Message = "{Caution}")]
         internal static partial void ReleaseUnknown(ILogger logger, string caution);
 

@@ -91,7 +91,14 @@ public sealed partial class ManagerDaemon : IHostedService, IAsyncDisposable
                 ExecuteAsync,
                 loggers.CreateLogger<AdminSocketServer>(),
                 _time);
-            _socket.Start();
+            try
+            {
+                _socket.Start();
+            }
+            catch (UnauthorizedAccessException)
+            {
+                Log.AdminSocketDenied(_logger, path); // Only the user ceph can write to /var/run/ceph.
+            }
         }
 
         _standby = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
