@@ -65,7 +65,7 @@ internal sealed class OwnCommandExecutor(
             "pg stat" or "pg debug" or "pg dump_pools_json" or "osd pool stats" or "osd blocked-by" or "osd safe-to-destroy"
                 or "service dump" or "service status" or "config show" or "device info" or "device ls-by-daemon" or "device ls-by-host" =>
                 Task.FromResult(Answer()),
-            "pg dump" or "pg dump_json" or "pg dump_stuck" or "pg getmap" or "pg ls" or "pg ls-by-pool" =>
+            "pg dump" or "pg dump_json" or "pg getmap" or "pg ls" or "pg ls-by-pool" =>
                 Task.Factory.StartNew(AnswerIfWanted, cancellationToken, TaskCreationOptions.DenyChildAttach, _listings),
             _ => Task.Run(Answer, cancellationToken),
         };
