@@ -33,6 +33,7 @@ public sealed class PgMapSnapshot
         _osdSumByClass = same?._osdSumByClass ?? new(() => OsdSums.ByClass(osdMap, osds));
         _availableByRule = same?._availableByRule ?? new(() => RuleSpace.Of(osdMap, osds));
         _purgedSnaps = new(() => SnapsPurged.Of(pools));
+        PgToken = previous is not null && HaveSamePgs(previous.Pools, pools) ? previous.PgToken : new object();
     }
 
     public OsdMap OsdMap { get; }
@@ -45,6 +46,9 @@ public sealed class PgMapSnapshot
     /// Results that depend on none of these can be cached under it.
     /// </summary>
     internal object ContentToken { get; init; } = new();
+
+    /// <summary>Consecutive snapshots share this token if no PG has changed, as in a cluster without I/O whose OSDs report.</summary>
+    internal object PgToken { get; }
 
     internal OsdPgIndex Index { private get; init; } = new();
 
@@ -149,6 +153,9 @@ public sealed class PgMapSnapshot
             }
         }
     }
+
+    private static bool HaveSamePgs(IReadOnlyList<PoolSnapshot> before, IReadOnlyList<PoolSnapshot> after) =>
+        before.Count == after.Count && before.Zip(after).All(static pools => ReferenceEquals(pools.First.Pgs, pools.Second.Pgs));
 
     private static PoolStat SumOf(IReadOnlyList<PoolSnapshot> pools)
     {

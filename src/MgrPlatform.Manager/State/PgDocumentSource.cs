@@ -118,7 +118,8 @@ internal sealed class PgDocumentSource(Func<Release> release, TimeProvider time)
     private void Refresh(Slot slot, string name, PgMapSnapshot map)
     {
         var showsStamps = name is "pg_dump" or "io_rate";
-        var source = (map.ContentToken, showsStamps ? map.Version : 0, release());
+        var token = name is "pg_stats" ? map.PgToken : map.ContentToken;
+        var source = (token, showsStamps ? map.Version : 0, release());
         if (slot.Document is not null && slot.Source == source)
         {
             return;

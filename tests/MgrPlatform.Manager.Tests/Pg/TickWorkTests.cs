@@ -126,6 +126,24 @@ public sealed class TickWorkTests
         Assert.Equal(large.Version + 1, source.Find("pg_stats")!.Version);
     }
 
+    [Fact]
+    public void A_streamed_pg_stats_keeps_its_version_until_a_PG_changes()
+    {
+        var cluster = new BusyCluster(osds: 4, pgs: PgDocumentSource.MinPgsToStream);
+        var reports = cluster.NextReports();
+        cluster.Send(reports);
+        cluster.Tick();
+        var version = cluster.Documents.Find("pg_stats")!.Version;
+
+        cluster.Send(reports);
+        cluster.Tick();
+        Assert.Equal(version, cluster.Documents.Find("pg_stats")!.Version);
+
+        SetFirstPg(cluster, PgState.Down);
+        cluster.Tick();
+        Assert.Equal(version + 1, cluster.Documents.Find("pg_stats")!.Version);
+    }
+
     private static void SetFirstPg(BusyCluster cluster, PgState state)
     {
         var pgs = new Dictionary<PgId, PgStat> { [new PgId(BusyCluster.Pool, 0)] = cluster.Healthy(0) with { State = state } };
