@@ -35,7 +35,7 @@ internal sealed class DocumentFiles(string folder, TimeProvider time) : IDisposa
         {
             foreach (var (key, file) in _files)
             {
-                if (file.Path.IsValueCreated && time.GetElapsedTime(file.HandedOut) > file.Grace)
+                if (file.IsWritten && time.GetElapsedTime(file.HandedOut) > file.Grace)
                 {
                     _files.Remove(key);
                     File.Delete(file.Path.Value);
@@ -63,7 +63,12 @@ internal sealed class DocumentFiles(string folder, TimeProvider time) : IDisposa
         try
         {
             var written = file.Path.Value; // Outside the lock: a large one takes a while.
-            file.HandedOut = time.GetTimestamp();
+            lock (_lock)
+            {
+                file.HandedOut = time.GetTimestamp();
+                file.IsWritten = true;
+            }
+
             return written;
         }
         catch
@@ -111,5 +116,7 @@ internal sealed class DocumentFiles(string folder, TimeProvider time) : IDisposa
         public Lazy<string> Path { get; } = path;
 
         public long HandedOut { get; set; }
+
+        public bool IsWritten { get; set; }
     }
 }
