@@ -35,8 +35,9 @@ internal sealed class RunLauncher(HostEnvironment env, ModuleSecrets secrets, Do
     /// <summary>Writes the params of <c>initialize</c> (plugin-sdk/protocol, 3.1).</summary>
     /// <returns>The stored pairs that must follow as notifications.</returns>
     public IEnumerable<KeyValuePair<string, string>> WriteInitialize(
-        Utf8JsonWriter writer, Plugin plugin, string? entry, RunPurpose purpose)
+        Utf8JsonWriter writer, RunnerStart start, string? entry, RunPurpose purpose)
     {
+        var plugin = start.Plugin;
         var identity = env.Backend.Identity;
         writer.WriteNumber("protocol", 1);
         writer.WriteString("module", plugin.Name);
@@ -56,7 +57,7 @@ internal sealed class RunLauncher(HostEnvironment env, ModuleSecrets secrets, Do
         var remaining = WriteStore(writer, plugin);
         writer.WriteString("documents", plugin.IsCephPlugin ? "private" : "shared");
         writer.WriteStartObject("limits");
-        writer.WriteNumber("message_bytes", env.Options.ConnectionOf(plugin).MessageBytes);
+        writer.WriteNumber("message_bytes", start.ConnectionLimits(env.Options).MessageBytes);
         writer.WriteNumber("reply_bytes", env.Options.Connection.MessageBytes - (64 * 1024));
         writer.WriteNumber("concurrency", plugin.Limits.Concurrency);
         writer.WriteNumber("metric_series", plugin.Limits.MetricSeries);

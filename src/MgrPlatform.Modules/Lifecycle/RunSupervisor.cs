@@ -338,7 +338,7 @@ internal sealed partial class RunSupervisor(ModuleAgent agent, HostEnvironment e
             {
                 IEnumerable<KeyValuePair<string, string>> remaining = [];
                 call = runner.Begin(
-                    "initialize", writer => remaining = shared.Launcher.WriteInitialize(writer, start.Plugin, entry, purpose));
+                    "initialize", writer => remaining = shared.Launcher.WriteInitialize(writer, start, entry, purpose));
                 PairChanges.Send(runner, PairChanges.Store, remaining!);
             }
 

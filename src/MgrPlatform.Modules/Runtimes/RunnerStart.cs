@@ -2,6 +2,7 @@ using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Logs;
 using MgrPlatform.Modules.Runtimes.Rpc;
 using MgrPlatform.Modules.Sandbox;
+using MgrPlatform.Modules.Settings;
 
 namespace MgrPlatform.Modules.Runtimes;
 
@@ -26,4 +27,7 @@ public sealed record RunnerStart(
 
     /// <summary>The run is trusted like the manager's own code. That of a module that is not enabled never is.</summary>
     internal bool HasHostIsolation => Plugin.IsInHost && Run != DescribingRun && Confinement is null;
+
+    internal RpcLimits ConnectionLimits(ModuleHostOptions options) =>
+        HasHostIsolation && Plugin.Language == PluginLanguage.DotNet ? RpcLimits.ForHostIsolation : options.Connection;
 }

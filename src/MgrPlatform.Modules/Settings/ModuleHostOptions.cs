@@ -123,8 +123,5 @@ public sealed record ModuleHostOptions
 
     internal string PackageDirectory => Path.GetFullPath(Path.Combine(StateDirectory, "packages"));
 
-    internal RpcLimits ConnectionOf(Plugin plugin) =>
-        plugin is { IsInHost: true, Language: PluginLanguage.DotNet } ? RpcLimits.ForHostIsolation : Connection;
-
     internal string DataFolderOf(string module) => Path.Combine(StateDirectory, "data", module);
 }

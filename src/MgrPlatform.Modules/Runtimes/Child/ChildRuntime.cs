@@ -66,7 +66,7 @@ internal sealed class ChildRuntime(
                 runner.Own(await place(launch, deadline.Token));
             }
 
-            await runner.ConnectAsync(listener, token, options.ConnectionOf(start.Plugin), deadline.Token);
+            await runner.ConnectAsync(listener, token, start.ConnectionLimits(options), deadline.Token);
             return runner;
         }
         catch (OperationCanceledException) when (start.Attach && !cancellationToken.IsCancellationRequested)
