@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
+using MgrPlatform.CephTool;
 using MgrPlatform.Cli.Daemons;
 
 namespace MgrPlatform.Cli.AsCeph;
@@ -17,7 +19,11 @@ internal static class Background
         var name = $"mgrp-{Guid.NewGuid():N}";
         using var socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
         socket.Bind(new UnixDomainSocketEndPoint('\0' + name));
-        var program = Environment.ProcessPath!;
+
+        // ProcessPath resolves the link mgrp-mon, which gives a monitor its process name.
+        var program = RuntimeFeature.IsDynamicCodeSupported
+            ? Environment.ProcessPath!
+            : Path.Combine(AppContext.BaseDirectory, SiblingProgram.For(verb));
         string[] start = Path.GetFileName(program) switch
         {
             "dotnet" => [program, Environment.GetCommandLineArgs()[0], .. verb],
