@@ -24,7 +24,7 @@ class CephLibraries:
 
     def __init__(self, directory: str, sdk: str):
         known, path = set(sys.modules), sys.path[:]
-        sys.path[:] = [directory, *(entry for entry in path if entry != sdk), sdk]
+        sys.path[:] = [directory, *(entry for entry in path if entry != sdk), sdk, os.path.join(sdk, "standins")]
         for name in _COMMON:
             with contextlib.suppress(Exception):  # A module that needs it imports it again, and reports the error.
                 importlib.import_module(name)
