@@ -9,6 +9,8 @@ if TYPE_CHECKING:
 CRITICAL, WARNING, INFO = "critical", "warning", "info"
 SEVERITIES = (CRITICAL, WARNING, INFO)
 
+BEFORE_MOVING = "First wait until all PGs are clean, and check that the OSDs have space for the backfill."
+
 
 class Finding(NamedTuple):
     """`fix` is a shell command line. `advice` says what to consider before running it, or what to do if no command helps."""

@@ -14,6 +14,7 @@ from .cluster import Cluster
 from .findings import CHECKS, SEVERITIES
 from .report import Result, run_check
 
+# Stored format 1: the key is mute/ID or mute/ID:SUBJECT, and the value is the time of the mute in ISO 8601.
 MUTE_PREFIX = "mute/"
 MAX_RETRY_DELAY_S = 900
 

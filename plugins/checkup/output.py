@@ -94,7 +94,8 @@ def _paragraph(result: Result, shown: List[Finding]) -> Iterator[str]:
                 yield f"    {_command(finding)}"
     if len(shown) < len(result.findings):
         yield f"  ... and {len(result.findings) - len(shown)} more; 'checkup {result.id}' lists all"
-    yield from dict.fromkeys(f"  {finding.advice}" for finding in shown if finding.advice)
+    for advice in dict.fromkeys(finding.advice for finding in shown if finding.advice):
+        yield from textwrap.wrap(advice, WIDTH, initial_indent="  ", subsequent_indent="  ", break_on_hyphens=False)
     yield ""
 
 

@@ -37,7 +37,10 @@ class Result(NamedTuple):
 
     def or_last_known(self, previous: Optional["Result"]) -> "Result":
         """An outage must not resolve an alert."""
-        return self._replace(findings=previous.findings) if previous and self.should_retry and not self.findings else self
+        if not previous or not self.should_retry:
+            return self
+        by_subject = {finding.subject: finding for finding in previous.findings + self.findings}
+        return self._replace(findings=sorted(by_subject.values(), key=_rank))
 
 
 def run_check(check_id: str, cluster: Cluster, log: logging.Logger) -> Result:

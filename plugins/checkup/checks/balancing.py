@@ -1,17 +1,18 @@
 """Weights, and what the balancer needs."""
 
-from statistics import median
+from statistics import median_low
 from typing import NamedTuple, Optional
 
 from mgrp import PlacementOsd
 
 from ..cluster import Cluster
-from ..findings import INFO, WARNING, Finding, Findings, SkipForNow, ceph, chain, check, count
+from ..findings import BEFORE_MOVING, INFO, WARNING, Finding, Findings, Skip, SkipForNow, ceph, chain, check, count
 from .pgs import pg_counts
 
 TIB = 1 << 40
 WEIGHT_TOLERANCE = 1.15  # A weight in TB is 10% above the same weight in TiB.
 COMPAT_WEIGHT_SET = "-1"
+BEFORE_REWEIGHTING = "First wait for clean PGs and check the OSDs' free space. Skip an OSD that is being drained or filled on purpose."
 
 
 class DeviceSize(NamedTuple):
@@ -32,13 +33,14 @@ def osd_weight(cluster: Cluster) -> Findings:
         sizes = {osd: size for osd in weighted if (size := _size_of(cluster, osd))}
         unknown += len(weighted) - len(sizes)
         unit = 1.0
-        if sizes and not any(size.matches(osd.crush_weight) for osd, size in sizes.items()):
-            unit = median(osd.crush_weight / size.data for osd, size in sizes.items())  # Only the proportions matter.
+        matching = sum(size.matches(osd.crush_weight) for osd, size in sizes.items())
+        if sizes and matching <= len(sizes) / 2:
+            unit = median_low(osd.crush_weight / size.data for osd, size in sizes.items())  # Only the proportions matter.
         for osd, size in sizes.items():
             if not size.matches(osd.crush_weight / unit):
                 fact = f"has {osd.crush_weight / size.data:.2f} weight units per TiB, and other OSDs have {unit:.2f}"
                 fix = ceph("osd crush reweight", f"osd.{osd.id}", f"{size.data * unit:.5f}")
-                yield Finding(WARNING, f"osd.{osd.id}", fact, fix, moves_data=True)
+                yield Finding(WARNING, f"osd.{osd.id}", fact, fix, moves_data=True, advice=BEFORE_REWEIGHTING)
     if unknown:
         raise SkipForNow(f"the size of {count(unknown, 'OSD')} is unknown")
 
@@ -50,8 +52,8 @@ def osd_reweight(cluster: Cluster) -> Findings:
     for osd in osd_map["osds"]:
         if 0 < osd["weight"] < 1:
             fix = ceph("osd reweight", osd["osd"], "1.0")
-            advice = "The OSD receives more data, so check its usage first."
-            yield Finding(severity, f"osd.{osd['osd']}", f"the reweight is {osd['weight']:.4g}", fix, moves_data=True, advice=advice)
+            fact = f"the reweight is {osd['weight']:.4g}"
+            yield Finding(severity, f"osd.{osd['osd']}", fact, fix, moves_data=True, advice=BEFORE_REWEIGHTING)
 
 
 @check("WEIGHT_SET", "A weight set left by the crush-compat balancer still overrides the CRUSH weights.")
@@ -61,7 +63,9 @@ def weight_set(cluster: Cluster) -> Findings:
     if not cluster.get("osd_map")["pg_upmap_items"]:
         cluster.options.require()  # Without upmaps, only the options show the balancer's mode.
     if cluster.options.get("mgr", "mgr/balancer/mode") != "crush-compat":
-        yield Finding(WARNING, "cluster", "a compat weight set exists", ceph("osd crush weight-set rm-compat"), moves_data=True)
+        fix = ceph("osd crush weight-set rm-compat")
+        advice = f"The fullest OSDs can receive more data. {BEFORE_MOVING}"
+        yield Finding(WARNING, "cluster", "a compat weight set exists", fix, moves_data=True, advice=advice)
 
 
 @check("MIN_CLIENT", "The monitors refuse upmaps while clients older than luminous are allowed.")
@@ -75,14 +79,17 @@ def min_client(cluster: Cluster) -> Findings:
 
 @check("BALANCER_OFF", "Without a balancer, the fullest OSD limits the usable space early.")
 def balancer_off(cluster: Cluster) -> Findings:
-    if _is_balancer_on(cluster) or "rebalance" in cluster.get("mgr_map")["modules"]:
+    if _is_balancer_on(cluster):
         return
+    if "rebalance" in cluster.get("mgr_map")["modules"]:
+        raise Skip("the module 'rebalance' balances only while a job runs; see 'ceph rebalance status'")
     if _has_balancer(cluster):
         fix = chain(ceph("balancer mode upmap"), ceph("balancer on"))
-        advice = "Leave it off if another tool manages the upmaps."
+        advice = "Leave it off if another tool manages the upmaps, or if it was turned off for maintenance."
         yield Finding(INFO, "cluster", "the balancer is off", fix, moves_data=True, advice=advice)
     else:
-        yield Finding(INFO, "cluster", "the manager has no balancer", advice="Enable the module 'rebalance', or load Ceph's modules.")
+        advice = "Enable the module 'rebalance' and run 'ceph rebalance start --continuous', or load Ceph's modules."
+        yield Finding(INFO, "cluster", "the manager has no balancer", advice=advice)
 
 
 @check("BALANCER_DEVIATION", "The balancer tolerates a difference that is large for OSDs with few PGs.")
@@ -94,7 +101,7 @@ def balancer_deviation(cluster: Cluster) -> Findings:
     for group in pg_counts(cluster):
         if 1 < deviation < group.mean <= 10 * deviation:
             fact = f"{deviation} PGs are {deviation / group.mean:.0%} of an average OSD"
-            yield Finding(INFO, group.name, fact, ceph("config set mgr", option, 1), moves_data=True)
+            yield Finding(INFO, group.name, fact, ceph("config set mgr", option, 1), moves_data=True, advice=BEFORE_MOVING)
 
 
 def _has_balancer(cluster: Cluster) -> bool:

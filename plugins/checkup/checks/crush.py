@@ -7,7 +7,7 @@ from mgrp import PlacementOsd
 
 from .. import rules
 from ..cluster import Cluster
-from ..findings import CRITICAL, INFO, WARNING, Finding, Findings, ceph, check, count
+from ..findings import BEFORE_MOVING, CRITICAL, INFO, WARNING, Finding, Findings, ceph, check, count
 
 WEIGHT_TOLERANCE = 1.1
 JEWEL_TUNABLES = {
@@ -25,9 +25,9 @@ def domain_osd(cluster: Cluster) -> Findings:
             hosts = {osds[osd].location.get("host") or cluster.osd_metadata(osds[osd]).get("hostname") for osd in allowed}
             if shards > 1 and len(hosts) > 1:
                 fix = rules.change_rule(cluster, pool, domain="host")
-                advice = None if fix else "Add hosts until there is one for each shard, and use a rule with the failure domain 'host'."
+                add_hosts = "Add hosts until there is one for each shard, and use a rule with the failure domain 'host'."
                 fact = f"rule {pool.rule} ignores the {len(hosts)} hosts"
-                yield Finding(WARNING, pool.name, fact, fix, moves_data=True, advice=advice)
+                yield Finding(WARNING, pool.name, fact, fix, moves_data=True, advice=BEFORE_MOVING if fix else add_hosts)
 
 
 @check("DOMAIN_COUNT", "Without a spare failure domain, the shards of a lost one cannot be rebuilt.")
@@ -73,7 +73,7 @@ def rule_overlap(cluster: Cluster) -> Findings:
         # The new rule must not undo the fix of DOMAIN_OSD.
         by_host = None if pool.limits else rules.change_rule(cluster, pool, domain="host", device_class=largest)
         fix = by_host or rules.change_rule(cluster, pool, device_class=largest)
-        advice = "Give each rule a device class that suits its pools and has space for them."
+        advice = f"Give each rule a device class that suits its pools and has space for them. {BEFORE_MOVING}"
         fact = f"rule {pool.rule} has no class and uses {', '.join(sorted(weights))}"
         yield Finding(WARNING if autoscales or mixes_media else INFO, pool.name, fact, fix, moves_data=True, advice=advice)
 
@@ -84,7 +84,7 @@ def crush_tunables(cluster: Cluster) -> Findings:
     tunables = cluster.get("osd_map_crush")["tunables"]
     old = [f"{name} is {tunables[name]}" for name, value in JEWEL_TUNABLES.items() if tunables[name] != value]
     if old:
-        advice = "Almost all data can move. The minimum client release must be jewel or later."
+        advice = f"Almost all data can move. The minimum client release must be jewel or later. {BEFORE_MOVING}"
         yield Finding(WARNING, "cluster", ", ".join(old), ceph("osd crush tunables jewel"), moves_data=True, advice=advice)
 
 

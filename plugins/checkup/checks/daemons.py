@@ -31,7 +31,8 @@ def host_memory(cluster: Cluster) -> Findings:
             yield Finding(INFO, host, fact, advice=f"The targets are assumed; check them with 'ceph config show OSD {MEMORY_TARGET}'.")
         else:
             fix = _lower_targets(cluster, osds, memory)
-            yield Finding(WARNING, host, fact, fix, advice=None if fix else "Add memory, because an OSD needs at least 2 GiB.")
+            advice = "Smaller caches can slow the OSDs down." if fix else "Add memory, because an OSD needs at least 2 GiB."
+            yield Finding(WARNING, host, fact, fix, advice=advice)
     cluster.options.require()
 
 

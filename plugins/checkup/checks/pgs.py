@@ -5,7 +5,7 @@ from collections import Counter, defaultdict
 from typing import Dict, Iterator, List, NamedTuple
 
 from ..cluster import Cluster, Json
-from ..findings import CRITICAL, INFO, WARNING, Finding, Findings, ceph, check
+from ..findings import BEFORE_MOVING, CRITICAL, INFO, WARNING, Finding, Findings, ceph, check
 
 FEW_PGS = 50
 VERY_FEW_PGS = 30
@@ -33,7 +33,8 @@ def pg_power_of_two(cluster: Cluster) -> Findings:
         target = _target(pool)
         nearest = _power_of_two(target)
         if target != nearest:
-            yield Finding(WARNING, name, f"pg_num is {target}", ceph("osd pool set", name, "pg_num", nearest), moves_data=True)
+            fix = ceph("osd pool set", name, "pg_num", nearest)
+            yield Finding(WARNING, name, f"pg_num is {target}", fix, moves_data=True, advice=BEFORE_MOVING)
 
 
 @check("PG_TOO_FEW", "With few PGs per OSD, data and load are spread unevenly.")
@@ -53,7 +54,7 @@ def pg_too_few(cluster: Cluster) -> Findings:
         if factor > 1:
             fix = ceph("osd pool set", largest, "pg_num", _power_of_two(factor * _target(pool)))
             severity = WARNING if group.mean < VERY_FEW_PGS else INFO
-            yield Finding(severity, group.name, f"an average OSD has {group.mean:.0f} PGs", fix, moves_data=True)
+            yield Finding(severity, group.name, f"an average OSD has {group.mean:.0f} PGs", fix, moves_data=True, advice=BEFORE_MOVING)
 
 
 @check("PG_TOO_MANY", "An OSD at its PG limit does not activate further PGs, such as those of a failed OSD.")

@@ -1,19 +1,27 @@
 """The redundancy of pools."""
 
 from ..cluster import Cluster
-from ..findings import CRITICAL, WARNING, Finding, Findings, ceph, chain, check
+from ..findings import CRITICAL, WARNING, Finding, Findings, Skip, ceph, chain, check
 
 REPLICATED = 1
-THIRD_REPLICA = "A third replica needs free space and a third failure domain."
+SECOND_REPLICA = "A second replica doubles the pool's usage. Go to size 3 only when the pool is clean, or I/O will stop."
+THIRD_REPLICA = "Size 3 sets min_size to 2, and needs free space and a third failure domain."
+ONLY_IF_CLEAN = "Run this only while the pool is clean, because PGs below the new min_size stop I/O."
+WAIT_FOR_RECOVERY = "Let degraded pools recover and check again, because a higher size or min_size can stop their I/O now."
 
 
 @check("POOL_SIZE", "With fewer than three replicas, one failure leaves no redundancy.")
 def pool_size(cluster: Cluster) -> Findings:
     for name, pool in cluster.pools.items():
-        if pool["type"] == REPLICATED and pool["size"] < 3:
-            severity = CRITICAL if pool["size"] == 1 else WARNING
+        if pool["type"] != REPLICATED:
+            continue
+        if pool["size"] == 1:
+            # Setting the size resets min_size, and osd_pool_default_min_size can make that 2 even for size 2.
+            fix = chain(ceph("osd pool set", name, "size", 2), ceph("osd pool set", name, "min_size", 1))
+            yield Finding(CRITICAL, name, "size is 1", fix, moves_data=True, advice=SECOND_REPLICA)
+        elif pool["size"] == 2:
             fix = ceph("osd pool set", name, "size", 3)
-            yield Finding(severity, name, f"size is {pool['size']}", fix, moves_data=True, advice=THIRD_REPLICA)
+            yield _guard(cluster, Finding(WARNING, name, "size is 2", fix, moves_data=True, advice=THIRD_REPLICA), min_size=2)
 
 
 @check("POOL_MIN_SIZE", "An acknowledged write may exist on only one disk.")
@@ -25,11 +33,11 @@ def pool_min_size(cluster: Cluster) -> Findings:
             continue
         fix = ceph("osd pool set", name, "min_size", 2)
         if pool["size"] > 2:
-            yield Finding(CRITICAL, name, "min_size is 1", fix)
+            yield _guard(cluster, Finding(CRITICAL, name, "min_size is 1", fix), min_size=2)
         elif pool["size"] == 2:
             # With min_size equal to size, every restart of an OSD would block I/O.
             fix = chain(ceph("osd pool set", name, "size", 3), fix)
-            yield Finding(CRITICAL, name, "min_size is 1", fix, moves_data=True, advice=THIRD_REPLICA)
+            yield _guard(cluster, Finding(CRITICAL, name, "min_size is 1", fix, moves_data=True, advice=THIRD_REPLICA), min_size=2)
 
 
 @check("EC_MIN_SIZE", "An erasure-coded pool with min_size k accepts writes without redundancy.")
@@ -39,7 +47,26 @@ def ec_min_size(cluster: Cluster) -> Findings:
         if pool.is_erasure and pool.min_size <= k:
             fact = f"min_size is {pool.min_size} with k={k} and m={m}"
             if m > 1:
-                yield Finding(CRITICAL, pool.name, fact, ceph("osd pool set", pool.name, "min_size", k + 1))
+                fix = ceph("osd pool set", pool.name, "min_size", k + 1)
+                yield _guard(cluster, Finding(CRITICAL, pool.name, fact, fix), min_size=k + 1)
             else:
                 advice = "With m=1, a higher min_size blocks I/O after any failure. Move the data to a pool with m=2 or more."
                 yield Finding(WARNING, pool.name, fact, moves_data=True, advice=advice)
+
+
+def _guard(cluster: Cluster, finding: Finding, min_size: int) -> Finding:
+    """Withholds a fix that would deactivate PGs. Otherwise it warns, because a file or a day-old result does not show the present."""
+    if _is_known_below(cluster, finding.subject, min_size):
+        return finding._replace(fix=None, advice=WAIT_FOR_RECOVERY)
+    return finding._replace(advice=f"{finding.advice} {ONLY_IF_CLEAN}" if finding.advice else ONLY_IF_CLEAN)
+
+
+def _is_known_below(cluster: Cluster, name: str, min_size: int) -> bool:
+    try:
+        pool = cluster.placement.pools[name]
+    except Skip:
+        return False
+    # The last reported acting set can still list an OSD that is down.
+    up = {osd.id for osd in cluster.placement.osds.values() if osd.is_up}
+    has_no_spare = pool.size == min_size
+    return any(len(up.intersection(pg.acting)) < min_size or (has_no_spare and "degraded" in pg.state) for pg in pool.pgs)

@@ -10,6 +10,8 @@ SCRUB_FLAGS = ("noscrub", "nodeep-scrub")
 REPAIR_FLAGS = ("noout", "nodown", "noup", "norebalance", "nobackfill", "norecover")
 DEFAULT_RATIOS = {"nearfull": 0.85, "backfillfull": 0.9, "full": 0.95}
 RECLAIM_OPTION = "auth_allow_insecure_global_id_reclaim"
+BEFORE_REPAIR = "Unset flags only after the maintenance: OSDs can then be marked up, down or out, and recovery can fill the others."
+BEFORE_SCRUBS = "Overdue scrubs then start and add load, so wait until maintenance and recovery have finished."
 
 
 @check("FULL_RATIO", "OSDs refuse writes at 97% by default, so little reserve is left to recover a full cluster.")
@@ -27,13 +29,14 @@ def flag_set(cluster: Cluster) -> Findings:
     osd_map = cluster.get("osd_map")
     for flag in osd_map["flags"].split(","):
         if flag in REPAIR_FLAGS + SCRUB_FLAGS:
-            yield Finding(WARNING, flag, "is set for the cluster", ceph("osd unset", flag), moves_data=flag in REPAIR_FLAGS)
+            advice = BEFORE_REPAIR if flag in REPAIR_FLAGS else BEFORE_SCRUBS
+            yield Finding(WARNING, flag, "is set for the cluster", ceph("osd unset", flag), moves_data=flag in REPAIR_FLAGS, advice=advice)
     groups = {f"osd.{osd['osd']}": osd["state"] for osd in osd_map["osds"]}
     groups.update(osd_map.get("crush_node_flags", {}))
     groups.update(osd_map.get("device_class_flags", {}))
     for name, state in groups.items():
         if flags := ",".join(flag for flag in state if flag in REPAIR_FLAGS):
-            yield Finding(WARNING, name, f"has {flags}", ceph("osd unset-group", flags, name), moves_data=True)
+            yield Finding(WARNING, name, f"has {flags}", ceph("osd unset-group", flags, name), moves_data=True, advice=BEFORE_REPAIR)
 
 
 @check("POOL_NO_SCRUB", "Damaged objects stay undetected in a pool that is not scrubbed.")
@@ -41,7 +44,7 @@ def pool_no_scrub(cluster: Cluster) -> Findings:
     for name, pool in cluster.pools.items():
         if flags := [flag for flag in pool["flags_names"].split(",") if flag in SCRUB_FLAGS]:
             commands = [ceph("osd pool set", name, flag, "false") for flag in flags]
-            yield Finding(WARNING, name, f"has {' and '.join(flags)}", chain(*commands))
+            yield Finding(WARNING, name, f"has {' and '.join(flags)}", chain(*commands), advice=BEFORE_SCRUBS)
 
 
 @check("SCRUB_INTERVAL", "The manager raises PG_NOT_DEEP_SCRUBBED by its own interval, and not by that of the OSDs.")

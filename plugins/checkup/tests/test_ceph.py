@@ -12,6 +12,8 @@ from pathlib import Path
 from support import MGRP, ROOT, eventually, full_tier, ids
 from test_checks import CASES
 
+from checkup.checks.pools import WAIT_FOR_RECOVERY
+
 SCRIPT = ROOT / "tests/assets/ceph/real-cluster.sh"
 READER = ["--id", "reader", "-k", "reader.keyring"]
 DAMAGE = """
@@ -84,7 +86,7 @@ class CephTests(unittest.TestCase):
     def check_fixes(self):
         fixed = set()
         # One fix can reveal another finding: the balancer's deviation matters only while it is on.
-        while fixes := [finding for finding in self.checkup()["findings"] if finding["fix"]]:
+        while fixes := self.next_fixes():
             # The balancer's deviation must be seen before the PGs are split, and two fixes for one pool's rule replace each other.
             early = [finding for finding in fixes if finding["id"] not in ("PG_TOO_FEW", "RULE_OVERLAP")]
             for finding in early or fixes:
@@ -92,6 +94,13 @@ class CephTests(unittest.TestCase):
                 self.shell(finding["fix"])
                 fixed.add((finding["id"], finding["subject"]))
         self.assertEqual({case.expected.split()[0] for case in CASES if case.fix}, {check_id for check_id, _ in fixed})
+
+    def next_fixes(self):
+        """Waits if the only fixes left are withheld until a pool has recovered."""
+        def is_ready(findings):
+            return any(finding["fix"] for finding in findings) or all(finding["advice"] != WAIT_FOR_RECOVERY for finding in findings)
+
+        return [finding for finding in eventually(lambda: self.checkup()["findings"], is_ready) if finding["fix"]]
 
     def check_outage(self):
         self.shell("ceph auth get-or-create mgr.y mon 'allow profile mgr' -o y.keyring")

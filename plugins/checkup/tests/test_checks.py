@@ -3,13 +3,15 @@
 import shlex
 import unittest
 from typing import Callable, NamedTuple, Optional
-from unittest.mock import patch
+from unittest.mock import Mock, patch
 
 from support import PLUGIN
 from world import TIB, World
 
 from checkup import output
-from checkup.findings import CHECKS
+from checkup.checks.pools import ONLY_IF_CLEAN, WAIT_FOR_RECOVERY
+from checkup.findings import CHECKS, Skip
+from checkup.module import Module
 
 
 class Case(NamedTuple):
@@ -64,7 +66,7 @@ CASES = [
     Case("BALANCER_OFF info cluster", lambda w: w.set_option("mgr", "mgr/balancer/active", "false"),
          "ceph balancer mode upmap && ceph balancer on", lambda w: w.set_option("mgr", "mgr/balancer/active", "true")),
     Case("BALANCER_OFF info cluster", lambda w: w.mgr_map.update(available_modules=[]),
-         None, lambda w: w.mgr_map.update(modules=["rebalance"])),
+         None, lambda w: w.mgr_map.update(available_modules=[{"name": "balancer"}])),
     Case("BALANCER_DEVIATION info default~hdd", few_pgs,
          "ceph config set mgr mgr/balancer/upmap_max_deviation 1", lambda w: w.set_option("mgr", "mgr/balancer/upmap_max_deviation", 1)),
     Case("PG_POWER_OF_TWO warning rbd", lambda w: w.rbd.update(pg_num=200),
@@ -113,7 +115,8 @@ class CheckTests(unittest.TestCase):
                 case.damage(world)
                 finding = world.run(check_id).findings[0]
                 self.assertEqual((severity, subject, case.fix), (finding.severity, finding.subject, finding.fix))
-                self.assertTrue(finding.fix or finding.advice)
+                # Every command needs a warning, except one that only changes when Ceph raises a health check.
+                self.assertTrue(finding.advice or check_id == "SCRUB_INTERVAL")
                 case.repair(world)
                 self.assertTrue(world.run(check_id).has_passed)
 
@@ -127,6 +130,59 @@ class CheckTests(unittest.TestCase):
         world.osds[77].set(used=1000 * TIB, size=2000 * TIB)
         self.assertEqual(["h38"], [finding.subject for finding in world.run("LOSS_FULL").findings])
         self.assertLess(world.simulations, 64)
+
+
+class SafeFixTests(unittest.TestCase):
+    def test_a_single_replica_goes_to_size_3_in_two_steps(self):
+        world = World()
+        steps = [
+            (dict(size=1, min_size=1), "ceph osd pool set rbd size 2 && ceph osd pool set rbd min_size 1"),
+            (dict(size=2, acting=1), None),
+            (dict(acting=2, state="active+recovering+degraded"), None),
+            (dict(state="active+clean"), "ceph osd pool set rbd size 3"),
+        ]
+        for change, fix in steps:
+            world.rbd.update(change)
+            self.assertEqual(fix, world.run("POOL_SIZE").findings[0].fix)
+
+    def test_min_size_is_not_raised_above_an_acting_set(self):
+        cases = [("POOL_SIZE", "rbd", 2, 2), ("POOL_MIN_SIZE", "rbd", 2, 2), ("POOL_MIN_SIZE", "rbd", 3, 2), ("EC_MIN_SIZE", "ec", 4, 3)]
+        for check_id, pool, size, wanted in cases:
+            with self.subTest(check_id, size=size):
+                world = World()
+                world.pools[pool].update(size=size, min_size=wanted - 1, acting=wanted)
+                self.assertIn(ONLY_IF_CLEAN, world.run(check_id).findings[0].advice)
+                world.osds[0].set(is_up=False)
+                finding = world.run(check_id).findings[0]
+                self.assertEqual((None, WAIT_FOR_RECOVERY), (finding.fix, finding.advice))
+
+    def test_unknown_acting_sets_keep_the_command_with_a_warning(self):
+        world = World()
+        world.rbd.update(min_size=1)
+        with patch.object(world, "_model", side_effect=Skip("the file has no placement")):
+            finding = world.run("POOL_MIN_SIZE").findings[0]
+        self.assertEqual(("ceph osd pool set rbd min_size 2", ONLY_IF_CLEAN), (finding.fix, finding.advice))
+
+    def test_the_majority_decides_the_unit_of_weights(self):
+        world = World(hosts=50)
+        world.set_metadata(bluestore_bdev_size=8 * TIB)
+        world.set_osds(crush_weight=1)
+        world.osds[7].set(crush_weight=8)
+        self.assertEqual(["ceph osd crush reweight osd.7 1.00000"], [finding.fix for finding in world.run("OSD_WEIGHT").findings])
+
+
+class StoredFormatTests(unittest.TestCase):
+    def test_mutes_of_format_1(self):
+        # Clusters have stored such keys, so this sample must never change.
+        store = {"mute/MON_COUNT": "2026-12-30T01:00:00+00:00", "mute/POOL_SIZE:a:b/c": "2026-12-30T01:00:00+00:00"}
+        module = Mock(get_store_prefix=lambda prefix: {key: value for key, value in store.items() if key.startswith(prefix)})
+        world = World()
+        world.monitors.pop()
+        world.add_pool("a:b/c", size=2)
+        world.add_pool("a", size=2)
+        results = [world.run(check_id).without(Module._mutes(module)) for check_id in ("MON_COUNT", "POOL_SIZE")]
+        self.assertEqual([1, 1], [result.muted for result in results])
+        self.assertEqual(["a"], [finding.subject for result in results for finding in result.findings])
 
 
 class FalseAlarmTests(unittest.TestCase):
@@ -222,6 +278,7 @@ class MissingDataTests(unittest.TestCase):
             (lambda w: w.ec.update(unsupported="it uses MSR"), "DOMAIN_COUNT DOMAIN_OSD DOMAIN_WEIGHT"),
             (lambda w: w.rbd.update(acting=2), "LOSS_INACTIVE"),
             (lambda w: w.set_version("18.2.99", "reef"), "BAD_RELEASE"),
+            (lambda w: w.mgr_map.update(available_modules=[], modules=["rebalance"]), "BALANCER_OFF"),
         ]
         for change, expected in cases:
             with self.subTest(expected):
@@ -229,6 +286,17 @@ class MissingDataTests(unittest.TestCase):
                 change(world)
                 self.assertCountEqual(expected.split(), [result.id for result in world.run_all() if result.skipped])
                 world.log.exception.assert_not_called()
+
+    def test_a_partial_result_keeps_the_last_findings_of_other_subjects(self):
+        world = World()
+        world.osds[0].set(crush_weight=8)
+        world.osds[1].set(crush_weight=8)
+        before = world.run("OSD_WEIGHT")
+        world.osds[0].set(metadata={}, size=None)
+        world.osds[1].set(crush_weight=12)
+        partial = world.run("OSD_WEIGHT")
+        self.assertEqual([before.findings[0], partial.findings[0]], partial.or_last_known(before).findings)
+        self.assertTrue(World().run("OSD_WEIGHT").or_last_known(before).has_passed)
 
     def test_simulations_that_time_out_are_skipped(self):
         with patch("checkup.checks.losses.SIMULATION_TIMEOUT_S", -1):

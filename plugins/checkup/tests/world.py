@@ -61,12 +61,13 @@ class World:
             }
             self.osds.append(Item(
                 id=osd, is_in=True, reweight=1, crush_weight=4.0, device_class="hdd", size=4 * TIB, used=2 * TIB, state=["up"],
-                location={"host": host, "root": "default"}, metadata=metadata))
+                is_up=True, location={"host": host, "root": "default"}, metadata=metadata))
 
     def add_pool(self, name, **fields):
         self.pools[name] = {
             "pool_name": name, "type": 1, "size": 3, "min_size": 2, "k": 1, "pg_num": 8, "flags_names": "hashpspool",
-            "pg_autoscale_mode": "off", "take": "default~hdd", "domain": "host", "per_domain": 1, "shard_bytes": 1, **fields,
+            "pg_autoscale_mode": "off", "take": "default~hdd", "domain": "host", "per_domain": 1, "shard_bytes": 1,
+            "state": "active+clean", **fields,
         }
         return self.pools[name]
 
@@ -158,7 +159,7 @@ class World:
         for seed in range(fields["pg_num"]):
             osds = [(seed + step * shard) % len(self.osds) for shard in range(min(size, len(self.osds) // step))]
             mapped, acting = osds[:fields.get("mapped")], osds[:fields.get("acting")]
-            pool.pgs.append(Item(pool=pool, mapped=mapped, acting=acting, shard_bytes=fields["shard_bytes"]))
+            pool.pgs.append(Item(pool=pool, mapped=mapped, acting=acting, state=fields["state"], shard_bytes=fields["shard_bytes"]))
         return pool
 
     def _what_if(self, out):
