@@ -16,10 +16,10 @@ internal sealed class DrainCommands(ModuleHost host, JobRunner runner)
         var options = await PlanInput.ReadOptionsAsync(host, cancellationToken);
         var model = await host.GetPlacementModelAsync(cancellationToken);
         var osds = Resolve(model, names);
-        var plan = DrainPlanner.Plan(model, osds, options, cancellationToken);
-        RequireFit(model, plan);
+        var estimate = DrainEstimate.Of(model, osds, options, cancellationToken);
+        RequireFit(model, estimate);
         var title = $"Draining {string.Join(' ', names)}";
-        var summary = $"{title} moves {ByteSize.Format(plan.Bytes)} in {Wording.Count(plan.Moves.Count, "PG")}, and the data fits.\n";
+        var summary = $"{title} moves {ByteSize.Format(estimate.Bytes)} in {Wording.Count(estimate.Pgs, "PG")}, and the data fits.\n";
         if (isDryRun)
         {
             return summary;
@@ -63,18 +63,18 @@ internal sealed class DrainCommands(ModuleHost host, JobRunner runner)
             : throw new CommandException(ErrorCode.NotFound, $"there is no OSD or CRUSH bucket '{name}'; see 'ceph osd tree'");
     }
 
-    private static void RequireFit(PlacementModel model, DrainPlan plan)
+    private static void RequireFit(PlacementModel model, DrainEstimate estimate)
     {
         if (!model.IsComplete)
         {
             throw new CommandException(ErrorCode.TryAgain, "some OSDs or PGs have not reported their size; see 'ceph status'");
         }
 
-        if (plan.Stuck is [var first, ..])
+        if (estimate.Stuck is [var first, ..])
         {
             throw new CommandException(
                 first.Cause == StuckCause.NoSpace ? NoSpace : ErrorCode.Invalid,
-                $"the data does not fit: {Wording.Count(plan.Stuck.Count, "PG")} cannot move, such as {first.Pg.Id}: {first.Reason}");
+                $"the data does not fit: {Wording.Count(estimate.Stuck.Count, "PG")} cannot move, such as {first.Pg.Id}: {first.Reason}");
         }
     }
 
