@@ -1,6 +1,6 @@
 """The placement model: where the data is and where it may go. Sizes are in bytes; an unknown size or a missing shard is None.
 
-docs/module-authors/placement.md describes each attribute. Treat all of them as read-only.
+docs/module-authors/placement.md explains the model. Treat all attributes as read-only.
 """
 
 from __future__ import annotations

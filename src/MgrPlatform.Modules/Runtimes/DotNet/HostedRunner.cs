@@ -12,7 +12,7 @@ namespace MgrPlatform.Modules.Runtimes.DotNet;
 
 /// <summary>
 /// A module inside the host, in a collectible load context. Its unload is checked: a context that stays is reported by name.
-/// What it cannot contain (a stack overflow, exit, memory) is in docs/module-authors/dotnet.md.
+/// What it cannot contain (a stack overflow, exit, memory) is in docs/module-authors/runtimes.md.
 /// </summary>
 internal sealed class HostedRunner : IRunner, IHostChannel
 {
