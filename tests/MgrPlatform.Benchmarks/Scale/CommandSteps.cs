@@ -58,7 +58,7 @@ internal sealed class CommandSteps(ScaleCluster cluster, ScaleManager manager, M
 
     private static void Check(ReadCommand command, CommandResult reply)
     {
-        if (Math.Min(reply.Code, 0) != command.ExpectedCode)
+        if (!command.Accepts(reply.Code))
         {
             throw new InvalidOperationException($"code {reply.Code}: {reply.Status.Split('\n')[0]}");
         }

@@ -27,6 +27,11 @@ internal sealed record ReadCommand(Recipient Recipient, string Line, string Json
         Recipient.ManagerTell => "tell mgr",
         _ => "mgr",
     };
+
+    public bool Accepts(int code) => Math.Min(code, 0) == ExpectedCode || IsMissingIndex(code);
+
+    // A packaged installation has a package index, and a build directory has none.
+    private bool IsMissingIndex(int code) => code == -Errno.NotFound && Line.StartsWith("module search", StringComparison.Ordinal);
 }
 
 /// <summary>Every read command in the command tables, plain and as JSON, with arguments that fit a <c>scale</c> cluster.</summary>
@@ -66,15 +71,13 @@ internal static class ReadCommands
         ]),
     ];
 
-    // The cluster is of release 16.2, and has no job, no package index and no empty OSD.
+    // The cluster is of release 16.2, and has no job and no empty OSD.
     private static readonly Dictionary<string, int> ExpectedErrors = new()
     {
         ["mds last-seen a"] = Errno.NotSupported,
         ["mds last-seen a -f json"] = Errno.NotSupported,
         ["module job show balancer 1"] = Errno.NotFound,
         ["module job show balancer 1 -f json"] = Errno.NotFound,
-        ["module search"] = Errno.NotFound,
-        ["module search -f json"] = Errno.NotFound,
         ["osd safe-to-destroy 7"] = Errno.Busy,
     };
 
