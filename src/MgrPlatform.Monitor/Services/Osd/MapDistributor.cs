@@ -181,7 +181,7 @@ internal sealed class MapDistributor(OsdMapService service)
         return found;
     }
 
-    private byte[]? ReadFull(ulong epoch)
+    public byte[]? ReadFull(ulong epoch)
     {
         if (epoch == service.LastCommitted && _newestFull.Epoch != epoch)
         {

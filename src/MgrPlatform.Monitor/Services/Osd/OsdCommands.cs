@@ -7,6 +7,7 @@ using MgrPlatform.Monitor.Services.Osd.Crush;
 using MgrPlatform.Monitor.Services.Osd.Texts;
 using MgrPlatform.Wire.Encoding;
 using MgrPlatform.Wire.Maps;
+using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
 
@@ -15,6 +16,8 @@ namespace MgrPlatform.Monitor.Services.Osd;
 /// <summary>Commands that show the OSD map.</summary>
 internal sealed class OsdCommands(OsdMapService service)
 {
+    private (CrushMap? Map, ReadOnlyMemory<byte> Bytes) _encodedCrush;
+
     public static IReadOnlyList<MonitorCommand> Of(OsdMapService service)
     {
         var words = new OsdCommands(service);
@@ -154,7 +157,7 @@ internal sealed class OsdCommands(OsdMapService service)
     {
         // As stored: the file is for osdmaptool, so the features of the client that fetches it do not matter.
         var epoch = MapOf(call).Epoch;
-        return new CommandResult(0, service.GetFull(epoch), $"got osdmap epoch {epoch}");
+        return new CommandResult(0, service.ReadFull(epoch), $"got osdmap epoch {epoch}");
     }
 
     private CommandResult GetCrush(CommandCall call)
@@ -162,8 +165,18 @@ internal sealed class OsdCommands(OsdMapService service)
         var map = MapOf(call);
         return new CommandResult(
             0,
-            map.Client.Crush is { } crush ? WireWriter.Encode(crush) : default,
+            map.Client.Crush is { } crush ? Encode(crush) : default,
             map.Client.CrushVersion.ToString(CultureInfo.InvariantCulture));
+    }
+
+    private ReadOnlyMemory<byte> Encode(CrushMap crush)
+    {
+        if (!ReferenceEquals(_encodedCrush.Map, crush))
+        {
+            _encodedCrush = (crush, WireWriter.Encode(crush));
+        }
+
+        return _encodedCrush.Bytes;
     }
 
     private CommandResult GetMaxOsd(CommandCall call)

@@ -239,6 +239,9 @@ public sealed class OsdMapService : PaxosService
     /// <summary>What an OSD told of itself when it booted; null when it never did.</summary>
     public IReadOnlyDictionary<string, string>? FindMetadata(int osd) => _metadata.Find(osd);
 
+    /// <summary>The stored map of an epoch. The newest is cached, so the caller must not change the bytes.</summary>
+    internal byte[]? ReadFull(ulong epoch) => _maps.ReadFull(epoch);
+
     /// <summary>The map of an epoch; null for one that is no longer kept, or not made yet.</summary>
     internal OsdMap? FindMap(ulong epoch) =>
         epoch >= FirstCommitted && epoch <= LastCommitted && GetFull(epoch) is { } bytes

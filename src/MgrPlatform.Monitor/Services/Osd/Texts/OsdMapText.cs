@@ -71,7 +71,7 @@ internal static class OsdMapText
         var info = map.Daemons.Infos[osd];
         var affinity = map.PrimaryAffinityOf(osd);
         text.Append($"osd.{osd}{(map.IsUp(osd) ? " up  " : " down")}{(map.IsIn(osd) ? " in " : " out")}");
-        text.Append($" weight {NumberFormat.Number(map.WeightOf(osd) / UnitWeight)}");
+        text.Append($" weight {FormatWeight(map.WeightOf(osd))}");
         if (affinity != FullAffinity)
         {
             text.Append($" primary_affinity {NumberFormat.Number(affinity / UnitWeight)}");
@@ -88,6 +88,9 @@ internal static class OsdMapText
 
         text.Write("\n"u8);
     }
+
+    // Nearly every OSD has the weight 1, and formatting a double is slow.
+    private static string FormatWeight(long weight) => weight == UnitWeight ? "1" : NumberFormat.Number(weight / UnitWeight);
 
     private static void AppendExceptions(IBufferWriter<byte> text, OsdMapClientPart client)
     {
