@@ -41,9 +41,16 @@ public sealed record ClusterDirectory(string FullPath)
     }
 
     /// <summary>
-    /// The <c>.mgrp</c> here or in the nearest folder above, as git finds its own; else that of a <c>module dev</c> here.
+    /// The nearest <c>.mgrp</c> if its cluster is running. A <c>module dev</c> in this folder comes before one that has stopped.
     /// </summary>
     public static ClusterDirectory? Find(string workingDirectory)
+    {
+        var nearest = FindNearest(workingDirectory);
+        var isRunning = nearest is not null && File.Exists(nearest.FindAdminSocket());
+        return !isRunning && DevClusterPointer.Follow(workingDirectory) is { } temporary ? new ClusterDirectory(temporary) : nearest;
+    }
+
+    private static ClusterDirectory? FindNearest(string workingDirectory)
     {
         for (var folder = new DirectoryInfo(workingDirectory); folder is not null; folder = folder.Parent)
         {
@@ -54,6 +61,6 @@ public sealed record ClusterDirectory(string FullPath)
             }
         }
 
-        return DevClusterPointer.Follow(workingDirectory) is { } tried ? new ClusterDirectory(tried) : null;
+        return null;
     }
 }

@@ -1,0 +1,24 @@
+using MgrPlatform.CephTool;
+
+namespace MgrPlatform.Cli.Tests.Ceph;
+
+public sealed class ClusterDirectoryTests : IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("mgrp-find-");
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [Fact]
+    public void A_running_module_dev_comes_before_a_stopped_dev_cluster_and_after_a_running_one()
+    {
+        var dev = new ClusterDirectory(_folder.CreateSubdirectory(ClusterDirectory.DefaultName).FullName);
+        var temporary = new ClusterDirectory(_folder.CreateSubdirectory("temporary").FullName);
+        Assert.Equal(dev, ClusterDirectory.Find(_folder.FullName));
+
+        using var pointer = DevClusterPointer.Raise(_folder.FullName, temporary.FullPath);
+        Assert.Equal(temporary, ClusterDirectory.Find(_folder.FullName));
+
+        File.WriteAllText(dev.AdminSocket, "");
+        Assert.Equal(dev, ClusterDirectory.Find(_folder.FullName));
+    }
+}
