@@ -56,6 +56,9 @@ public sealed class ModuleRouteTests
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(Token);
 
         HttpMethod[] methods = [HttpMethod.Get, HttpMethod.Get, HttpMethod.Get, HttpMethod.Post];
+
+        // An upgrade can be faster than the TLS handshakes, so each poller gets its first response before one starts.
+        var first = await Task.WhenAll(methods.Select(method => PollAsync(client, method, new CancellationToken(canceled: true))));
         var pollers = Task.WhenAll(methods.Select(method => PollAsync(client, method, ending.Token)));
         for (var version = 1; version <= Upgrades && !pollers.IsCompleted; version++)
         {
@@ -63,7 +66,7 @@ public sealed class ModuleRouteTests
         }
 
         await ending.CancelAsync();
-        var seen = await pollers;
+        var seen = first.Zip(await pollers, static (before, during) => before.Concat(during).ToList()).ToList();
 
         TestContext.Current.SendDiagnosticMessage($"{seen.Sum(static versions => versions.Count)} requests");
         Assert.All(seen, static versions => Assert.Equal(Enumerable.Range(0, Upgrades + 1), versions.Distinct()));
