@@ -32,9 +32,10 @@ public static class MonitorHosts
     {
         var hosts = configuration.Get("mon_host_override", configuration.Get("mon_host", ""));
         var text = hosts.Length > 0 ? hosts : string.Join(' ', configuration.MonitorSections());
-        if (string.IsNullOrWhiteSpace(text) && findRecords is not null)
+        var isFromDns = string.IsNullOrWhiteSpace(text);
+        var service = configuration.Get("mon_dns_srv_name", "ceph-mon");
+        if (isFromDns && findRecords is not null)
         {
-            var service = configuration.Get("mon_dns_srv_name", "ceph-mon");
             text = string.Join(' ', await Task.Run(() => findRecords(service), cancellationToken).WaitAsync(cancellationToken));
         }
 
@@ -51,7 +52,8 @@ public static class MonitorHosts
         List<IPEndPoint> legacy = [];
         foreach (var part in Split(text))
         {
-            foreach (var address in await ReadAsync(part, resolve, cancellationToken))
+            var reading = isFromDns ? ReadTargetAsync(part, resolve, cancellationToken) : ReadAsync(part, resolve, cancellationToken);
+            foreach (var address in await reading)
             {
                 if (address is { Type: EntityAddressType.Legacy, EndPoint: { } endPoint })
                 {
@@ -71,6 +73,13 @@ public static class MonitorHosts
             {
                 found.Add(new EntityAddress(EntityAddressType.Msgr2, 0, new IPEndPoint(endPoint.Address, DefaultPort)));
             }
+        }
+
+        if (found.Count == 0 && isFromDns)
+        {
+            throw new ClientException(
+                Errno.NotFound,
+                $"no target of the DNS SRV records {MonitorRecords.NameFor(service)} has an address ({text}); fix them, or set mon_host");
         }
 
         return found.Count > 0 ? found : throw new ClientException(
@@ -98,6 +107,20 @@ public static class MonitorHosts
 
                 start = i + 1;
             }
+        }
+    }
+
+    /// <summary>As in Ceph, an SRV record whose target has no address is skipped, because records outlive retired monitors.</summary>
+    private static async Task<IReadOnlyList<EntityAddress>> ReadTargetAsync(
+        string target, Resolve resolve, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await ReadAsync(target, resolve, cancellationToken);
+        }
+        catch (ClientException)
+        {
+            return [];
         }
     }
 

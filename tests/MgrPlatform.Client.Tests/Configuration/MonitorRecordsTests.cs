@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using MgrPlatform.Client.Configuration;
 using MgrPlatform.Wire.Primitives;
 
@@ -34,5 +35,22 @@ public sealed class MonitorRecordsTests
             static option => MonitorRecords.NameFor(option) == "_m._tcp.lab" ? ServiceRecords.Read(Answer) : []);
 
         Assert.Equal([3301, 3300], found.Select(static address => address.EndPoint!.Port));
+    }
+
+    [Fact]
+    public async Task A_record_whose_target_has_no_address_is_skipped_unless_all_are_like_that()
+    {
+        Assert.Equal(3301, Assert.Single(await FindAsync("retired.lab:3300", "a.lab:3301")).EndPoint!.Port);
+
+        var error = await Assert.ThrowsAsync<ClientException>(() => FindAsync("retired.lab:3300"));
+        Assert.Contains("SRV records _ceph-mon._tcp has an address (retired.lab:3300)", error.Message, StringComparison.Ordinal);
+
+        static Task<IReadOnlyList<EntityAddress>> FindAsync(params string[] targets) => MonitorHosts.FindAsync(
+            CephConfiguration.Load(new CephConfigurationSource { Path = "/dev/null" }),
+            static (host, _) => host == "a.lab"
+                ? Task.FromResult<IPAddress[]>([IPAddress.Loopback])
+                : throw new SocketException((int)SocketError.HostNotFound),
+            TestContext.Current.CancellationToken,
+            _ => targets);
     }
 }
