@@ -12,10 +12,14 @@ namespace MgrPlatform.Client.Configuration;
 public sealed class CephConfiguration
 {
     private readonly CephConfFile _file;
+    private readonly CephConfigurationSource _source;
+    private readonly Dictionary<string, string> _environment;
 
     private CephConfiguration(CephConfigurationSource source, CephConfFile file, Dictionary<string, string> environment)
     {
         (Name, Cluster, _file) = (source.Name, source.Cluster, file);
+        _source = source;
+        _environment = environment;
         var texts = new Dictionary<string, string>(StringComparer.Ordinal);
         var sections = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var section in (string[])["global", Name.Type.ToName(), Name.ToString()])
@@ -48,6 +52,8 @@ public sealed class CephConfiguration
     /// <summary>The file that was read; empty when there was none.</summary>
     public string Path => _file.Path;
 
+    private bool IsDescriptor => Path.StartsWith("/dev/", StringComparison.Ordinal) || Path.StartsWith("/proc/", StringComparison.Ordinal);
+
     /// <summary>The cluster's id, if the configuration has one.</summary>
     /// <exception cref="ClientException">It is not a UUID. Skipping it would switch off the check for the right cluster.</exception>
     public Guid? Fsid
@@ -79,6 +85,12 @@ public sealed class CephConfiguration
 
     /// <summary>For tests and tools that have the text already.</summary>
     public static CephConfiguration From(CephConfFile file, CephConfigurationSource source) => new(source, file, []);
+
+    /// <summary>The same configuration with the file's current content. A pipe cannot be read twice, so it keeps its content.</summary>
+    /// <exception cref="ClientException">The file is no longer a valid ceph.conf.</exception>
+    internal CephConfiguration Reload() => File.Exists(Path) && !IsDescriptor
+        ? new CephConfiguration(_source, CephConfSearch.Read(_source with { Path = Path }), _environment)
+        : this;
 
     /// <summary>An option's value with its variables filled in, or its default; null when it has neither.</summary>
     public string? Find(string option)

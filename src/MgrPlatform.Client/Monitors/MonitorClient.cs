@@ -18,9 +18,9 @@ public sealed partial class MonitorClient : IAsyncDisposable
 {
     private const int InputLimit = 1024;
 
-    private readonly MonitorClientOptions _options;
     private readonly MonitorClientMachine _machine;
     private readonly MonitorLinks _links;
+    private readonly OptionsReloader _reloader;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly long _started;
@@ -30,8 +30,11 @@ public sealed partial class MonitorClient : IAsyncDisposable
 
     private readonly ConcurrentDictionary<ulong, TaskCompletionSource<MonitorClientEffect>> _questions = [];
     private readonly TaskCompletionSource _connected = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly MonitorListeners _listeners = new();
     private readonly Task _running;
+    private volatile MonitorClientOptions _options;
+    private volatile string? _refusal;
     private string _noted = ""; // Since there was a session.
     private string _waitingFor = "no monitor has responded";
     private ulong _lastId;
@@ -44,7 +47,8 @@ public sealed partial class MonitorClient : IAsyncDisposable
         _logger = logger;
         _started = time.GetTimestamp();
         _machine = new MonitorClientMachine(options, endpoint.Us.Addresses, RandomNumberGenerator.Fill);
-        _links = new MonitorLinks(options, endpoint, PostAsync);
+        _links = new MonitorLinks(endpoint, PostAsync);
+        _reloader = new OptionsReloader(options, Post, logger);
         Credentials = new ClusterCredentials(
             options, time, () => Post(new MonitorClientInput.TicketsDoubted()), () => Post(new MonitorClientInput.RotatingKeysDoubted()));
         _timer = time.CreateTimer(_ => Post(new MonitorClientInput.TimePassed()), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
@@ -58,8 +62,14 @@ public sealed partial class MonitorClient : IAsyncDisposable
     /// <summary>Our tickets and, for a daemon, the keys to check those of others.</summary>
     public ClusterCredentials Credentials { get; }
 
-    /// <summary>Faults when the client's loop has failed and nothing more will come from the monitors.</summary>
-    public Task Running => _running;
+    /// <summary>
+    /// Faults when nothing more will come from the monitors. A <see cref="ClientException"/> means that they refused the first
+    /// authentication, belong to another cluster, or have lost epochs that this client has seen.
+    /// </summary>
+    public Task Running => _ended.Task;
+
+    /// <inheritdoc cref="MonitorClientMachine.Refusal"/>
+    public string? Refusal => _refusal;
 
     public ClusterMaps Maps => _listeners.Maps;
 
@@ -147,14 +157,20 @@ public sealed partial class MonitorClient : IAsyncDisposable
     public IDisposable Listen(Action<MonitorEvent> listener) => _listeners.Add(listener);
 
     /// <summary>The first answer that is not null, now or when a map changes. Who waits must have subscribed to the map.</summary>
-    /// <exception cref="ClientException">A map cannot be decoded, so waiting might never end.</exception>
+    /// <exception cref="ClientException">A map cannot be decoded or the client has failed, so waiting might never end.</exception>
     public async Task<T> WhenAsync<T>(Func<ClusterMaps, T?> find, CancellationToken cancellationToken)
         where T : class
     {
         var found = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
         using var listening = Listen(_ => Look());
         Look();
-        return await found.Task.WaitAsync(cancellationToken);
+        var waiting = found.Task.WaitAsync(cancellationToken);
+        if (await Task.WhenAny(waiting, Running) is { IsFaulted: true } failed)
+        {
+            await failed;
+        }
+
+        return await waiting;
 
         void Look()
         {
@@ -179,7 +195,7 @@ public sealed partial class MonitorClient : IAsyncDisposable
         }
 
         _inputs.Writer.TryComplete();
-        await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // The loop has logged its failure.
+        await _running;
         await _timer.DisposeAsync();
     }
 
@@ -239,6 +255,7 @@ public sealed partial class MonitorClient : IAsyncDisposable
         try
         {
             await TakeInputsAsync();
+            _ended.TrySetResult();
         }
         catch (Exception error)
         {
@@ -252,8 +269,14 @@ public sealed partial class MonitorClient : IAsyncDisposable
                 asker.TrySetResult(new MonitorClientEffect.Answered(id, failure));
             }
 
-            throw;
+            End(error);
         }
+    }
+
+    private void End(Exception error)
+    {
+        _ended.TrySetException(error);
+        _ = _ended.Task.Exception; // It has been logged, and not every owner watches it.
     }
 
     private async Task TakeInputsAsync()
@@ -278,6 +301,7 @@ public sealed partial class MonitorClient : IAsyncDisposable
                 Execute(effect);
             }
 
+            _refusal = _machine.Refusal;
             if (!_connected.Task.IsCompleted)
             {
                 Volatile.Write(ref _waitingFor, _machine.WaitingFor);
@@ -307,7 +331,7 @@ public sealed partial class MonitorClient : IAsyncDisposable
         switch (effect)
         {
             case MonitorClientEffect.Open wanted:
-                _links.Open(wanted);
+                _links.Open(wanted, _options);
                 break;
             case MonitorClientEffect.Close closed:
                 _links.Close(closed.Connection);
@@ -321,6 +345,13 @@ public sealed partial class MonitorClient : IAsyncDisposable
             case MonitorClientEffect.Failed failed:
                 Log.Refused(_logger, failed.Text);
                 _connected.TrySetException(new ClientException(failed.Errno, failed.Text));
+                End(new ClientException(failed.Errno, failed.Text));
+                break;
+            case MonitorClientEffect.Reload:
+                _reloader.Start();
+                break;
+            case MonitorClientEffect.KeyChanged changed:
+                _options = _options with { Key = changed.Key };
                 break;
             case MonitorClientEffect.Answered answered:
                 Answer(answered.Id, answered);

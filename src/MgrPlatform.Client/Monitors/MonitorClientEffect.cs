@@ -25,7 +25,7 @@ public abstract record MonitorClientEffect
     /// <summary>The first session stands, and monmap and configuration are here (for a daemon its rotating keys too).</summary>
     public sealed record Connected : MonitorClientEffect;
 
-    /// <summary>There will be no session: the cluster refuses us.</summary>
+    /// <summary>There will be no more sessions: the first authentication failed, or the cluster is not the expected one.</summary>
     public sealed record Failed(int Errno, string Text) : MonitorClientEffect;
 
     public sealed record Answered(ulong Id, CommandResult Result) : MonitorClientEffect;
@@ -38,6 +38,12 @@ public abstract record MonitorClientEffect
     public sealed record TicketsChanged(ClientTickets? Tickets, ulong GlobalId) : MonitorClientEffect;
 
     public sealed record RotatingKeysChanged(RotatingKeys Keys) : MonitorClientEffect;
+
+    /// <summary>A lost session cannot be restored. The result is <see cref="MonitorClientInput.Reloaded"/>.</summary>
+    public sealed record Reload : MonitorClientEffect;
+
+    /// <summary>The next connections authenticate with this key.</summary>
+    public sealed record KeyChanged(CephxKey Key) : MonitorClientEffect;
 
     /// <summary>For the log of this program.</summary>
     public sealed record Noted(string Text) : MonitorClientEffect;

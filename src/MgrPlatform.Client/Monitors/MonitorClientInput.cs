@@ -1,7 +1,9 @@
 using MgrPlatform.Messenger;
 using MgrPlatform.Messenger.Auth;
+using MgrPlatform.Wire.Cephx;
 using MgrPlatform.Wire.Messages;
 using MgrPlatform.Wire.Messages.Mon;
+using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Client.Monitors;
 
@@ -57,6 +59,9 @@ public abstract record MonitorClientInput
 
     /// <summary>A client showed a ticket under a key that we do not have, or that does not open.</summary>
     public sealed record RotatingKeysDoubted : MonitorClientInput;
+
+    /// <summary>The current content of the keyring and the configuration.</summary>
+    public sealed record Reloaded(CephxKey? Key, IReadOnlyList<EntityAddress> Seeds) : MonitorClientInput;
 
     public sealed record Stopped : MonitorClientInput;
 }

@@ -22,6 +22,7 @@ public sealed class MonitorClientMachine
     private readonly MonitorClientOptions _options;
     private readonly MonitorHunt _hunt;
     private readonly MonitorInbox _inbox;
+    private readonly ClusterCheck _check;
     private readonly TicketKeeper _tickets;
     private readonly SubscriptionTable _subscriptions = new();
     private readonly PendingCommands _commands;
@@ -32,6 +33,7 @@ public sealed class MonitorClientMachine
     private MonitorSession? _session;
     private ulong _globalId;
     private bool _wasConnected;
+    private string _closedReason = "the client is closed";
 
     public MonitorClientMachine(MonitorClientOptions options, EntityAddressVector addresses, FillRandom random)
     {
@@ -39,6 +41,7 @@ public sealed class MonitorClientMachine
         Addresses = addresses;
         _hunt = new MonitorHunt(options, random);
         _inbox = new MonitorInbox(_subscriptions);
+        _check = new ClusterCheck(options, _inbox);
         _tickets = new TicketKeeper(options.Key, options.Services, options.RotatingService, random);
         _commands = new PendingCommands(options.CommandLimit, options.CommandBytes);
         _log = new ClusterLogQueue(options.Name, options.LogLimit);
@@ -59,6 +62,9 @@ public sealed class MonitorClientMachine
     public EntityAddressVector Addresses { get; set; }
 
     public MonMap? MonMap => _inbox.MonMap;
+
+    /// <summary>Why the monitors refuse to restore a lost session; null if there is a session, or if they do not respond.</summary>
+    public string? Refusal { get; private set; }
 
     /// <summary>What the client is waiting for, to show in a timeout message.</summary>
     public string WaitingFor => _session is null ? _hunt.LastFailure
@@ -121,6 +127,9 @@ public sealed class MonitorClientMachine
             case MonitorClientInput.RotatingKeysDoubted:
                 _tickets.DoubtRotatingKeys(now);
                 break;
+            case MonitorClientInput.Reloaded reloaded when _session is null:
+                OnReloaded(reloaded, effects);
+                break;
             case MonitorClientInput.ConnectionOpened opened when _phase == Phase.Running:
                 OnOpened(opened, now, effects);
                 break;
@@ -156,9 +165,15 @@ public sealed class MonitorClientMachine
 
         if (_session is null)
         {
+            var failedRounds = _hunt.FailedRounds;
             if (_hunt.Pass(now.Uptime, _tickets.Tickets, effects))
             {
                 OnRefused(now, effects);
+            }
+            else if (_hunt.FailedRounds != failedRounds)
+            {
+                Refusal = null;
+                RequestReload(effects);
             }
 
             return;
@@ -214,6 +229,7 @@ public sealed class MonitorClientMachine
         }
 
         _session = new MonitorSession(opened.Connection, monitor.Name, monitor.Address, now.Uptime) { CalmAt = now.Uptime + CalmInterval };
+        Refusal = null;
         _tickets.TakeLogin(opened.Tickets, now);
         effects.Add(new MonitorClientEffect.TicketsChanged(opened.Tickets, opened.GlobalId));
         if (_globalId != 0 && _globalId != opened.GlobalId)
@@ -223,10 +239,11 @@ public sealed class MonitorClientMachine
 
         _globalId = opened.GlobalId;
         Send(new MMonGetMap(), 0, effects);
+        _check.Begin().ForEach(query => Send(query, 0, effects));
         Send(new MMonSubscribe(_subscriptions.TakeNew(), _options.HostName), 0, effects);
         if (MonMap is { } map)
         {
-            SendCommands(map.Fsid, effects);
+            SendCommands(map.Fsid, effects); // The monitors of another cluster refuse them, because of this fsid.
         }
 
         foreach (var message in _waiting)
@@ -283,7 +300,9 @@ public sealed class MonitorClientMachine
         var refusal = _hunt.Refusal!;
         if (_wasConnected)
         {
-            effects.Add(new MonitorClientEffect.Noted($"authentication with the monitors failed: {refusal.Text}"));
+            Refusal = MonitorRefusal.Explain(_options, refusal);
+            effects.Add(new MonitorClientEffect.Noted(Refusal));
+            RequestReload(effects);
             _tickets.Forget();
             _hunt.Begin(now.Uptime, isAgain: true, null, effects);
             return;
@@ -294,8 +313,34 @@ public sealed class MonitorClientMachine
             && result != -Errno.NotSupported ? -result : Errno.AccessDenied, MonitorRefusal.Explain(_options, refusal), effects);
     }
 
+    private void RequestReload(ICollection<MonitorClientEffect> effects)
+    {
+        if (_wasConnected && _options.Reload is not null)
+        {
+            effects.Add(new MonitorClientEffect.Reload());
+        }
+    }
+
+    private void OnReloaded(MonitorClientInput.Reloaded reloaded, ICollection<MonitorClientEffect> effects)
+    {
+        _hunt.AddSeeds(reloaded.Seeds);
+
+        // The keyring may be replaced before the monitors know the new key, so the old one is used for as long as they accept it.
+        if (Refusal is not null && reloaded.Key is { } key)
+        {
+            _tickets.Key = key;
+            effects.Add(new MonitorClientEffect.KeyChanged(key));
+        }
+    }
+
     private void OnReceived(MonitorClientInput.Received received, Moment now, ICollection<MonitorClientEffect> effects)
     {
+        if (_check.FindProblem(received.Message) is { } problem)
+        {
+            Fail(Errno.Invalid, $"the monitor at {_session!.Address} {problem}", effects);
+            return;
+        }
+
         var had = MonMap;
         var type = received.Message.Kind.Type;
         try
@@ -337,15 +382,6 @@ public sealed class MonitorClientMachine
 
     private void OnMonMap(MonMap map, MonMap? had, Moment now, ICollection<MonitorClientEffect> effects)
     {
-        if (_options.Fsid is { } fsid && map.Fsid != fsid && _options.RequiresFsid)
-        {
-            Fail(
-                Errno.Invalid,
-                $"the monitor at {_session!.Address} belongs to cluster {map.Fsid}, but the configuration has fsid = {fsid}",
-                effects);
-            return;
-        }
-
         _hunt.Use(map);
         if (had is null)
         {
@@ -393,7 +429,7 @@ public sealed class MonitorClientMachine
     private void Refuse(ulong id, ICollection<MonitorClientEffect> effects) => effects.Add(new MonitorClientEffect.Answered(
         id,
         _phase == Phase.Over
-            ? CommandResult.Failure(Errno.NotConnected, "the client is closed")
+            ? CommandResult.Failure(Errno.NotConnected, _closedReason)
             : CommandResult.Failure(Errno.TryAgain, $"too many pending monitor commands ({_commands.Count})")));
 
     private void OnMessageGiven(MonitorClientInput.MessageGiven given, ICollection<MonitorClientEffect> effects)
@@ -435,6 +471,7 @@ public sealed class MonitorClientMachine
 
     private void Fail(int errno, string text, ICollection<MonitorClientEffect> effects)
     {
+        _closedReason = text;
         Stop(effects);
         effects.Add(new MonitorClientEffect.Failed(errno, text));
     }

@@ -44,9 +44,13 @@ public sealed record MonitorClientOptions
     public Guid? Fsid { get; init; }
 
     /// <summary>
-    /// Rejects monitors of another cluster, which a daemon must not join. Ceph's tools accept any, so mgrp's CLI only warns.
+    /// Rejects monitors of another cluster, which a daemon must not join. Ceph's tools accept any, so mgrp's CLI only warns. After its
+    /// first monmap, every client rejects another cluster.
     /// </summary>
     public bool RequiresFsid { get; init; } = true;
+
+    /// <summary>Reads the keyring and the monitors' addresses again, when a lost session cannot be restored.</summary>
+    public Func<CancellationToken, Task<MonitorClientOptions>>? Reload { get; init; }
 
     /// <summary>What a daemon wants from the first moment on, besides <c>monmap</c> and <c>config</c>.</summary>
     public IReadOnlyList<string> Subscriptions { get; init; } = [];
@@ -110,6 +114,7 @@ public sealed record MonitorClientOptions
             Key = key?.Key,
             Fsid = configuration.Fsid,
             RequiresFsid = !isClient,
+            Reload = token => FromAsync(configuration.Reload(), isClient, token),
             Methods = methods,
             NoKey = noKey,
             Warnings = key?.Warnings ?? [],

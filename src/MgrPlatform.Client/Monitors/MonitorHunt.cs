@@ -21,6 +21,7 @@ internal sealed class MonitorHunt
     private readonly FillRandom _random;
     private readonly Dictionary<int, MonitorCandidate> _attempts = [];
     private List<MonitorCandidate> _candidates;
+    private IReadOnlyList<EntityAddress> _seeds;
     private double _multiple = 1;
     private TimeSpan _roundEnd;
     private int _lastConnection;
@@ -29,10 +30,14 @@ internal sealed class MonitorHunt
     {
         _options = options;
         _random = random;
+        _seeds = options.Seeds;
         _candidates = [.. options.Seeds.Select(static seed => new MonitorCandidate("", seed, 0, 0))];
     }
 
     public bool IsOn { get; private set; }
+
+    /// <summary>Counts the rounds that ended without a session or a refusal.</summary>
+    public int FailedRounds { get; private set; }
 
     /// <summary>Why the last monitor refused us; null when none did in this round.</summary>
     public CloseReason? Refusal { get; private set; }
@@ -127,6 +132,7 @@ internal sealed class MonitorHunt
                 return true;
             }
 
+            FailedRounds++;
             _multiple = Math.Min(_multiple * _options.HuntBackoff, _options.HuntMaxMultiple);
             NewRound(now);
         }
@@ -155,6 +161,20 @@ internal sealed class MonitorHunt
         }
 
         _candidates = next.Count > 0 ? next : known;
+    }
+
+    /// <summary>Adds the addresses that are new in the configuration. The others may be older than the monmap that replaced them.</summary>
+    public void AddSeeds(IReadOnlyList<EntityAddress> seeds)
+    {
+        foreach (var seed in seeds.Except(_seeds))
+        {
+            if (!_candidates.Exists(candidate => Equals(candidate.Address.EndPoint, seed.EndPoint)))
+            {
+                _candidates.Add(new MonitorCandidate("", seed, 0, 0));
+            }
+        }
+
+        _seeds = seeds;
     }
 
     /// <summary>Counts a short-lived session as a failure, to prevent a tight reconnect loop.</summary>

@@ -28,6 +28,9 @@ internal sealed class MonitorInbox(SubscriptionTable subscriptions)
 
     public MonMap? MonMap { get; private set; }
 
+    /// <summary>The epochs that have arrived, of the maps whose version Ceph's monitors report; 0 if none has.</summary>
+    public (string Map, uint Epoch)[] Epochs => [("osdmap", _osdMaps.Map?.Epoch ?? 0), ("fsmap", _fsEpoch)];
+
     /// <summary>The monitors have told our options, though there may be none.</summary>
     public bool HasConfig { get; private set; }
 
@@ -154,7 +157,7 @@ internal sealed class MonitorInbox(SubscriptionTable subscriptions)
     private void TakeMonMap(MonMap map, ICollection<MonitorClientEffect> effects)
     {
         subscriptions.Got("monmap", map.Epoch);
-        if (MonMap is null || map.Epoch > MonMap.Epoch || map.Fsid != MonMap.Fsid)
+        if (MonMap is null || map.Epoch > MonMap.Epoch)
         {
             MonMap = map;
             Happened(new MonitorEvent.MonMapChanged(map), effects);

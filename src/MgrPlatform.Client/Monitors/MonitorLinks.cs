@@ -10,12 +10,11 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Client.Monitors;
 
 /// <summary>The connections that the machine has asked for, and what the messenger tells of them. Owned by the client's loop.</summary>
-internal sealed class MonitorLinks(
-    MonitorClientOptions options, MessengerEndpoint endpoint, Func<MonitorClientInput, ValueTask> post) : IPeerHandler
+internal sealed class MonitorLinks(MessengerEndpoint endpoint, Func<MonitorClientInput, ValueTask> post) : IPeerHandler
 {
     private readonly Dictionary<int, PeerConnection> _open = [];
 
-    public void Open(MonitorClientEffect.Open wanted)
+    public void Open(MonitorClientEffect.Open wanted, MonitorClientOptions options)
     {
         var login = new LoginAuthenticator(NewLogin(options, wanted.Method, wanted.Earlier));
         _open[wanted.Connection] = endpoint.Connect(

@@ -37,6 +37,9 @@ public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType se
     private TimeSpan _rotateAt = Never;
     private TimeSpan _lastRotationAsked = TimeSpan.MinValue;
 
+    /// <summary>It changes when the key is rotated.</summary>
+    public CephxKey? Key { get; set; } = key;
+
     public ClientTickets? Tickets { get; private set; }
 
     public RotatingKeys? RotatingKeys { get; private set; }
@@ -52,7 +55,7 @@ public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType se
 
     private TimeSpan LoginDue => HasPendingCommands && _loginAt != Never ? _loginAt + _loginDelay : _loginAt;
 
-    private bool NeedsRotatingKeys => key is not null && Tickets is not null && service != EntityType.None;
+    private bool NeedsRotatingKeys => Key is not null && Tickets is not null && service != EntityType.None;
 
     /// <summary>A login has succeeded.</summary>
     public void TakeLogin(ClientTickets? tickets, Moment now)
@@ -207,9 +210,9 @@ public sealed class TicketKeeper(CephxKey? key, EntityType wanted, EntityType se
     {
         var reader = new WireReader(payload);
         var answer = reader.Read<RotatingKeysReply>();
-        if (key is null
+        if (Key is null
             || answer.Status < 0
-            || !Envelope.TryOpen<RotatingKeys>(key, KeyUsage.RotatingKeys, answer.SealedKeys, out var keys)
+            || !Envelope.TryOpen<RotatingKeys>(Key, KeyUsage.RotatingKeys, answer.SealedKeys, out var keys)
             || keys.Keys.Count == 0)
         {
             return TicketChange.None;
