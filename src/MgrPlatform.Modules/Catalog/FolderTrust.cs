@@ -3,20 +3,28 @@ using MgrPlatform.Modules.Basics;
 namespace MgrPlatform.Modules.Catalog;
 
 /// <summary>
-/// Code that runs as the manager must not be writable by anybody but the manager's user and root. As in ssh, a group may write only when it
-/// is its owner's private one (same number).
+/// Code that runs as the manager, and the settings that a sidecar obeys, must not be writable by anybody but the process's user and root.
+/// As in ssh, a group may write only when it is its owner's private one (same number).
 /// </summary>
-internal static class FolderTrust
+public static class FolderTrust
 {
+    /// <summary>Says who else can change a file or a directory's list of entries; null when nobody can.</summary>
+    /// <param name="isParent">Only the entries that exist matter, so the sticky bit protects them.</param>
+    public static string? FindOtherWriter(string path, bool isParent = false) => FindWriter(path, isParent, trustedOwner: 0)?.Description;
+
     /// <summary>Why a folder is not to be trusted, with what to do; null when it is.</summary>
-    public static string? FindProblem(string folder, int maxFiles = FolderFiles.LimitOfAll)
+    /// <param name="installation">The executable's directory. Its owner could replace the executable, and so may own its plugins.</param>
+    internal static string? FindProblem(string folder, int maxFiles = FolderFiles.LimitOfAll, string? installation = null)
     {
         if (Directory.ResolveLinkTarget(folder, returnFinalTarget: true) is { } target)
         {
             folder = target.FullName; // What counts is who may write where the code is.
         }
 
+        installation ??= AppContext.BaseDirectory;
         var parent = Path.GetDirectoryName(folder);
+        var isBundled = parent == Path.Combine(installation, "plugins");
+        var trustedOwner = isBundled ? Posix.TryStat(installation, followLink: true)?.Owner : null;
         var paths = FolderFiles.EnumerateAll(folder).Select(entry => entry.FullName).Prepend(folder);
         var seen = 0;
         foreach (var path in parent is null ? paths : paths.Prepend(parent))
@@ -26,43 +34,36 @@ internal static class FolderTrust
                 return $"{folder} has more than {maxFiles} files, too many for a plugin; keep data in the module's data directory";
             }
 
-            if (FindProblemOf(path, isParent: path == parent) is { } problem)
+            if (FindWriter(path, isParent: path == parent, trustedOwner ?? 0) is { } writer)
             {
-                return problem;
+                return $"{writer.Description}, who could change what the manager runs; {writer.Remedy}";
             }
         }
 
         return null;
     }
 
-    private static string BelongsTo(string path, uint owner) =>
-        $"{path} belongs to user {owner}, who could change what the manager runs; 'chown' it to root or to the manager's user";
-
-    private static string? FindProblemOf(string path, bool isParent)
+    private static Writer? FindWriter(string path, bool isParent, uint trustedOwner)
     {
         if (Posix.TryStat(path) is not { } stat)
         {
             return null; // Gone meanwhile: it cannot be loaded either.
         }
 
-        if (stat.Owner != 0 && stat.Owner != Posix.EffectiveUser)
+        // A link has no permissions of its own, what it leads to has.
+        if (stat.IsLink && IsTrusted(stat.Owner))
         {
-            return BelongsTo(path, stat.Owner);
-        }
-
-        if (stat.IsLink)
-        {
-            // A link has no permissions of its own, what it leads to has.
             if (Posix.TryStat(path, followLink: true) is not { } target)
             {
                 return null;
             }
 
             stat = target;
-            if (stat.Owner != 0 && stat.Owner != Posix.EffectiveUser)
-            {
-                return BelongsTo(path, stat.Owner);
-            }
+        }
+
+        if (!IsTrusted(stat.Owner))
+        {
+            return new Writer($"{path} belongs to user {stat.Owner}", "'chown' it to root or to the manager's user");
         }
 
         if (isParent && stat.IsSticky)
@@ -73,9 +74,13 @@ internal static class FolderTrust
         if (stat.OthersMayWrite || (stat.GroupMayWrite && stat.Group != stat.Owner))
         {
             var who = stat.OthersMayWrite ? "anybody" : $"group {stat.Group}";
-            return $"{path} can be written by {who}, who could change what the manager runs; 'chmod go-w' it";
+            return new Writer($"{path} can be written by {who}", "'chmod go-w' it");
         }
 
         return null;
+
+        bool IsTrusted(uint owner) => owner == 0 || owner == Posix.EffectiveUser || owner == trustedOwner;
     }
+
+    private sealed record Writer(string Description, string Remedy);
 }

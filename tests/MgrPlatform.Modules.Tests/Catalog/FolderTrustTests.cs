@@ -60,6 +60,23 @@ public sealed class FolderTrustTests : IDisposable
     }
 
     [Fact]
+    public void The_owner_of_the_installation_may_own_its_bundled_plugins_and_no_others()
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs chown, so root");
+        var code = _folder.Write("mgrp/plugins/hello/module.py", "");
+        var (installation, bundled) = (_folder.At("mgrp"), _folder.At("mgrp/plugins/hello"));
+        foreach (var path in (string[])[installation, _folder.At("mgrp/plugins"), bundled, code, _plugin])
+        {
+            Chown("1234:1234", path);
+        }
+
+        Assert.Null(FolderTrust.FindProblem(bundled, installation: installation + "/"));
+        Assert.Contains("belongs to user 1234", FolderTrust.FindProblem(_plugin, installation: installation), StringComparison.Ordinal);
+        Chown("1235:1235", code);
+        Assert.Contains("belongs to user 1235", FolderTrust.FindProblem(bundled, installation: installation), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_folder_above_counts_unless_it_is_sticky()
     {
         var everybody = Private | UnixFileMode.OtherWrite | UnixFileMode.GroupWrite;
