@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MgrPlatform.Commands;
+using MgrPlatform.Modules.Catalog;
 
 namespace MgrPlatform.Manager.Sidecar;
 
@@ -24,7 +25,7 @@ internal sealed class LocalStore
     private volatile ImmutableDictionary<string, byte[]> _values = [];
 
     /// <param name="directory">Null keeps the keys only in memory.</param>
-    /// <exception cref="IOException">The store is damaged, is of a later format, or belongs to another cluster.</exception>
+    /// <exception cref="IOException">The store is damaged, is newer, belongs to another cluster, or is open to other users.</exception>
     public LocalStore(string? directory, Guid fsid)
     {
         _directory = directory;
@@ -33,26 +34,35 @@ internal sealed class LocalStore
             return;
         }
 
+        Directory.CreateDirectory(directory, OwnerOnly | UnixFileMode.UserExecute);
+        RefuseOtherWriters(directory);
         var header = Path.Combine(directory, FormatFile);
+        var entries = Directory.GetFiles(directory, "*" + Extension);
+        foreach (var file in entries.Append(header))
+        {
+            RefuseOtherWriters(file);
+        }
+
         if (!File.Exists(header))
         {
-            Directory.CreateDirectory(directory, OwnerOnly | UnixFileMode.UserExecute);
             Replace(header, new JsonObject { ["format"] = Format, ["fsid"] = fsid });
             FileSync.Flush(directory);
             FileSync.Flush(Path.GetDirectoryName(directory)!);
         }
 
-        if (Read(header, static json => json.GetProperty("format").GetInt32()) is not Format and var format)
+        var format = Read(header, static json => json.GetProperty("format").GetInt32());
+        if (format != Format)
         {
             throw new IOException($"{directory} has format {format}, but this mgrp reads format {Format}; upgrade mgrp");
         }
 
-        if (Read(header, static json => json.GetProperty("fsid").GetGuid()) is var owner && owner != fsid)
+        var owner = Read(header, static json => json.GetProperty("fsid").GetGuid());
+        if (owner != fsid)
         {
             throw new IOException($"{directory} belongs to cluster {owner}, not to {fsid}; use another --dir");
         }
 
-        _values = _values.SetItems(Directory.GetFiles(directory, "*" + Extension).Select(static file => Read(file, ReadEntry)));
+        _values = _values.SetItems(entries.Select(static file => Read(file, json => ReadEntry(file, json))));
     }
 
     public byte[]? Find(string key) => _values.GetValueOrDefault(key);
@@ -85,9 +95,21 @@ internal sealed class LocalStore
         _values = value is null ? _values.Remove(key) : _values.SetItem(key, value);
     }
 
+    private static void RefuseOtherWriters(string path)
+    {
+        if (FolderTrust.FindOtherWriter(path) is { } writer)
+        {
+            throw new IOException(
+                $"{writer}, who could have changed the sidecar's modes, packages and API keys; use another --dir, "
+                + "or, if you trust the store's content, use 'chown' and 'chmod' so that only the sidecar's user can write it");
+        }
+    }
+
+    private static string FileNameOf(string key) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key))) + Extension;
+
     private static void Write(string directory, string key, byte[]? value)
     {
-        var file = Path.Combine(directory, Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key))) + Extension);
+        var file = Path.Combine(directory, FileNameOf(key));
         try
         {
             if (value is null)
@@ -107,8 +129,44 @@ internal sealed class LocalStore
         }
     }
 
-    private static KeyValuePair<string, byte[]> ReadEntry(JsonElement json) =>
-        new(json.GetProperty("key").ToString(), json.GetProperty("value").GetBytesFromBase64());
+    private static KeyValuePair<string, byte[]> ReadEntry(string file, JsonElement json)
+    {
+        // Writes never replace a copy under another name, so it could bring an old value back at every start.
+        var key = json.GetProperty("key").ToString();
+        return Path.GetFileName(file) == FileNameOf(key)
+            ? new(key, json.GetProperty("value").GetBytesFromBase64())
+            : throw new IOException($"{file} has the key '{key}', which belongs in {FileNameOf(key)}; rename or remove the file");
+    }
+
+    /// <summary>The key of a damaged entry. It comes first in the file, so it often survives.</summary>
+    private static string? FindKey(string file)
+    {
+        using var stream = File.OpenRead(file);
+        var start = new byte[MaxValueBytes];
+        var length = stream.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
+        var reader = new Utf8JsonReader(start.AsSpan(0, length), isFinalBlock: false, default);
+        try
+        {
+            var key = reader.Read() && reader.Read() && reader.Read() ? reader.GetString() : null;
+            return key is not null && FileNameOf(key) == Path.GetFileName(file) ? key : null;
+        }
+        catch (Exception error) when (error is JsonException or InvalidOperationException)
+        {
+            return null;
+        }
+    }
+
+    private static string ExplainDamage(string file)
+    {
+        if (Path.GetFileName(file) == FormatFile)
+        {
+            return $"{file} is damaged; restore it from a backup, or delete it if you are sure that the store belongs to this cluster";
+        }
+
+        var content = FindKey(file) is { } key ? $"It stores the key '{key}'" : "Its key is unreadable";
+        return $"{file} is damaged. {content}. Restore it from a backup, or delete it to start without its value. "
+            + "A lost value can be a module's observe mode or a trust setting, so start without --act and check those first";
+    }
 
     private static T Read<T>(string file, Func<JsonElement, T> decode)
     {
@@ -121,14 +179,15 @@ internal sealed class LocalStore
         catch (Exception error) when (error is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
         {
             // Skipping it could drop a module's observe mode or the requirement for signatures.
-            throw new IOException($"{file} is damaged; restore it from a backup, or delete it to start without its value", error);
+            throw new IOException(ExplainDamage(file), error);
         }
     }
 
     private static void Replace(string file, JsonObject content)
     {
         var pending = Path.Combine(Path.GetDirectoryName(file)!, "pending");
-        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, UnixCreateMode = OwnerOnly };
+        File.Delete(pending); // An existing file would keep its owner and mode.
+        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = OwnerOnly };
         using (var stream = new FileStream(pending, options))
         {
             stream.Write(JsonBytes.Write(json => content.WriteTo(json), endsLine: true).Span);
