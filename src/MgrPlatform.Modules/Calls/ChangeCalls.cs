@@ -67,7 +67,7 @@ internal sealed class ChangeCalls(
 
         // Ceph's monitors log the commands that they relay to the manager.
         var hasSecret = declared is not null && SecretArguments.AreGiven(declared, request.Command);
-        Task<CommandResult> SendAsync() => target.Type == "mgr" || hasSecret
+        Task<CommandResult> SendAsync() => target.Type == "mgr" || hasSecret || IsDeniedByMonitors(target, request)
             ? router.ExecuteForModuleAsync(request, cancellationToken)
             : env.Backend.SendCommandAsync(target, request.Command, request.Input, cancellationToken);
         var result = isChange ? await gate.PassAsync(caller, Describe(), parameters, SendAsync) : await SendAsync();
@@ -126,6 +126,13 @@ internal sealed class ChangeCalls(
             }
         };
     }
+
+    /// <summary>
+    /// The monitors relay the manager's commands to it, except those for which <c>profile mgr</c> has no capability. A sidecar sends all of
+    /// them to the manager itself, and a module must get the same result in both.
+    /// </summary>
+    private static bool IsDeniedByMonitors(CommandTarget target, CommandRequest request) =>
+        !ChangeRules.IsForDaemon(target) && CommandCatalog.Manager.Table.Find(request.Prefix)?.Declaration.Service is "pg" or "service";
 
     private static void Write(Utf8JsonWriter writer, CommandResult result)
     {
