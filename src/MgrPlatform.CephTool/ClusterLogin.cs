@@ -22,12 +22,22 @@ public static class ClusterLogin
     /// <param name="options">Connection options of <c>mgrp ceph</c>, such as <c>--conf FILE</c>.</param>
     /// <exception cref="CommandLineException">An option is invalid, or no cluster is configured.</exception>
     /// <exception cref="ClientException">The configuration is incomplete, or the monitors refuse the key or do not respond.</exception>
-    public static Task<ClusterClient> ConnectAsync(string[] options, TimeSpan timeout, CancellationToken cancellationToken)
+    public static async Task<ClusterClient> ConnectAsync(string[] options, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var arguments = CephArguments.Parse(options, Environment.GetEnvironmentVariable(CephCommandLine.Variable));
         var connection = ClusterChoice.Find(arguments)
             ?? throw new CommandLineException("no cluster found; name its configuration file with -c", ExitCode.Failure);
         var configuration = CephConfiguration.Load(ClusterConfiguration.Source(connection));
-        return ClusterClient.ConnectAsync(configuration, timeout, NullLoggerFactory.Instance, cancellationToken);
+        var client = await ClusterClient.ConnectAsync(configuration, timeout, NullLoggerFactory.Instance, cancellationToken);
+        PrintWarnings(client.Warnings, Console.Error);
+        return client;
+    }
+
+    public static void PrintWarnings(IEnumerable<string> warnings, TextWriter output)
+    {
+        foreach (var warning in warnings)
+        {
+            output.WriteLine($"mgrp: warning: {warning}");
+        }
     }
 }

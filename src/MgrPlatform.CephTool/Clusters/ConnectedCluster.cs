@@ -23,7 +23,7 @@ internal sealed class ConnectedCluster(ClusterClient client, ConfigSnapshot opti
 
     private static readonly TimeSpan PingTimeout = TimeSpan.FromSeconds(30);
 
-    /// <param name="warnings">Receives a line for each invalid value in the configuration.</param>
+    /// <param name="warnings">Receives a line for each invalid value in the configuration, and for each warning of the client.</param>
     /// <exception cref="CommandLineException">The cluster refuses us, nobody answers, or the configuration lacks something.</exception>
     public static async Task<ConnectedCluster> ConnectAsync(
         ConnectionArguments arguments, TimeSpan? limit, TextWriter warnings, CancellationToken cancellationToken)
@@ -38,6 +38,10 @@ internal sealed class ConnectedCluster(ClusterClient client, ConfigSnapshot opti
 
             var client =
                 await ClusterClient.ConnectAsync(configuration, arguments.Timeout ?? limit, NullLoggerFactory.Instance, cancellationToken);
+
+            // Ceph's CLI writes keyrings that others can read, and scripts expect its stderr, so only a terminal gets that warning.
+            var isScript = Console.IsErrorRedirected;
+            ClusterLogin.PrintWarnings(isScript ? client.Warnings.Except(client.Monitors.Options.Warnings) : client.Warnings, warnings);
             return new ConnectedCluster(client, configuration.Snapshot);
         }
         catch (ClientException error)
@@ -129,7 +133,14 @@ internal sealed class ConnectedCluster(ClusterClient client, ConfigSnapshot opti
             }
         });
         await client.Monitors.SubscribeAsync($"log-{level}");
-        await Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken);
+        try
+        {
+            await client.Monitors.Running.WaitAsync(cancellationToken);
+        }
+        catch (ClientException error)
+        {
+            throw new CommandLineException($"ceph: {error.Message}", ExitCode.Failure);
+        }
     }
 
     public ValueTask DisposeAsync() => client.DisposeAsync();

@@ -11,7 +11,7 @@ internal static class PackageTrial
     /// <exception cref="CommandLineException">The package does not load.</exception>
     public static async Task RunAsync(string package, DevOptions options, CancellationToken cancellationToken)
     {
-        var scratch = Directory.CreateTempSubdirectory("mgrp-trial-");
+        var scratch = TemporaryDirectory.Create("mgrp-trial-");
         try
         {
             using var reader = PackageReader.Open(package);

@@ -7,7 +7,7 @@ namespace MgrPlatform.Cli.Packages;
 /// <summary>What of a plugin goes into its package: its code and what that needs to run, brought by its language's own tool.</summary>
 internal sealed class PluginFiles(Plugin plugin) : IDisposable
 {
-    private readonly DirectoryInfo _scratch = Directory.CreateTempSubdirectory("mgrp-pack-");
+    private readonly DirectoryInfo _scratch = TemporaryDirectory.Create("mgrp-pack-");
     private readonly FileSet _files = new();
 
     /// <summary>Whether pip and the build script of package.json are run.</summary>

@@ -27,7 +27,7 @@ internal static class SinglePlugin
     {
         using var profile = JitProfile.Start();
         _ = InterpreterLookup.AskAheadAsync(plugin, options.Python, options.Node);
-        var temporary = options.Directory.Length == 0 ? Directory.CreateTempSubdirectory("mgrp-plugin-") : null;
+        var temporary = options.Directory.Length == 0 ? TemporaryDirectory.Create("mgrp-plugin-") : null;
         var folder = temporary?.FullName ?? options.Directory;
         try
         {

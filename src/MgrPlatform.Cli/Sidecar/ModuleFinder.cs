@@ -30,10 +30,11 @@ internal sealed class ModuleFinder
 
     public IEnumerable<string> Folders => _candidates.Select(static module => module.Folder);
 
-    /// <exception cref="CommandLineException">A given module does not load, or no module has the command.</exception>
+    /// <exception cref="CommandLineException">The module does not load, or no module has the command.</exception>
     public async Task<string> FindAsync(ModuleHost host, CancellationToken cancellationToken)
     {
         List<string> lines = [];
+        string? firstProblem = null;
         foreach (var module in _candidates)
         {
             if (module.Package is not null)
@@ -45,7 +46,7 @@ internal sealed class ModuleFinder
             var (commands, problem) = await host.DescribeAsync(module.Name, cancellationToken);
             if (problem is not null && module.IsGiven)
             {
-                throw new CommandLineException($"module {module.Name} does not load: {problem}", ExitCode.Failure);
+                throw NotLoaded(module, problem);
             }
 
             var prefixes = commands.Select(static command => command.Prefix).ToList();
@@ -54,14 +55,24 @@ internal sealed class ModuleFinder
                 return module.Name;
             }
 
+            if (problem is not null && module.Name == _words[0].Replace('-', '_'))
+            {
+                throw NotLoaded(module, problem);
+            }
+
+            firstProblem ??= problem is null ? null : $"module {module.Name} does not load: {problem}";
             lines.Add($"  {module.Name}: {(problem is null ? string.Join(", ", prefixes) : $"does not load: {problem}")}");
         }
 
-        throw new CommandLineException(
-            "no module has this command; add one with --module, or use 'mgrp ceph' for Ceph's commands. The modules have:\n"
-            + string.Join('\n', lines),
-            Errno.Invalid);
+        // The commands of a module that does not load are unknown, so it may be the one that has this command.
+        var headline = firstProblem is null
+            ? "no module has this command; add one with --module, or use 'mgrp ceph' for Ceph's commands."
+            : $"{firstProblem}\nNone of the modules that load has this command.";
+        throw new CommandLineException($"{headline} The modules have:\n{string.Join('\n', lines)}", Errno.Invalid);
     }
+
+    private static CommandLineException NotLoaded(Candidate module, string problem) =>
+        new($"module {module.Name} does not load: {problem}", ExitCode.Failure);
 
     private static IEnumerable<Candidate> Bundled() =>
         (Directory.Exists(BundledPath) ? Directory.GetDirectories(BundledPath) : []).Order(StringComparer.Ordinal).Select(InFolder);

@@ -54,7 +54,7 @@ internal static class RunVerb
         DirectoryInfo? scratch = null;
         try
         {
-            scratch = Directory.CreateTempSubdirectory("mgrp-run-");
+            scratch = TemporaryDirectory.Create("mgrp-run-");
             return await RunAsync(arguments, scratch.FullName, cancellationToken);
         }
         catch (Exception error) when (SidecarVerb.IsExpected(error))
@@ -103,36 +103,47 @@ internal static class RunVerb
         using ILoggerFactory loggers = arguments.Verbose ? SidecarVerb.CreateLoggers(LogLevel.Information) : NullLoggerFactory.Instance;
         if (arguments.ValuesOf("from").LastOrDefault() is { } file)
         {
-            await using var offline = await SidecarHost.StartAsync(Load(file), options, loggers, cancellationToken);
-            return await ExecuteAsync(offline, finder, arguments, cancellationToken);
+            var snapshot = SnapshotReader.Read(file);
+            await using var offline = await SidecarHost.StartAsync(ToCluster(snapshot), options, loggers, cancellationToken);
+            var found = await StartModuleAsync(offline, finder, cancellationToken);
+            foreach (var omission in snapshot.Omissions)
+            {
+                Console.Error.WriteLine($"mgrp: {file}: {omission}");
+            }
+
+            return await CephVerb.AskSocketAsync(arguments, found, cancellationToken);
         }
 
         var configuration = ClusterLogin.FindConfiguration(arguments);
         var timeout = arguments.Connection.Timeout ?? ConnectTimeout;
         await using var client = await ClusterClient.ConnectAsync(configuration, timeout, loggers, cancellationToken);
         await using var sidecar = await SidecarHost.StartAsync(client, configuration, options, loggers, cancellationToken);
-        return await ExecuteAsync(sidecar, finder, arguments, cancellationToken);
+        var module = await StartModuleAsync(sidecar, finder, cancellationToken);
+        ClusterLogin.PrintWarnings(client.Warnings, Console.Error);
+        return await CephVerb.AskSocketAsync(arguments, module, cancellationToken);
     }
 
-    private static async Task<int> ExecuteAsync(
-        SidecarHost sidecar, ModuleFinder finder, CephArguments arguments, CancellationToken cancellationToken)
+    /// <summary>Warnings are printed only after this, so that the first line of a failed start is its cause.</summary>
+    private static async Task<SingleModule> StartModuleAsync(SidecarHost sidecar, ModuleFinder finder, CancellationToken cancellationToken)
     {
         var module = await finder.FindAsync(sidecar.Modules, cancellationToken);
         await sidecar.RunOnlyAsync(module, cancellationToken);
         var status = sidecar.Modules.Modules.Single(known => known.Name == module);
-        return status.State == ModuleState.Running
-            ? await CephVerb.AskSocketAsync(arguments, new SingleModule(sidecar, module), cancellationToken)
-            : throw new CommandLineException($"module {module} did not start: {status.Reason}; --verbose prints its log", ExitCode.Failure);
-    }
-
-    private static SavedCluster Load(string file)
-    {
-        var snapshot = SnapshotReader.Read(file);
-        foreach (var omission in snapshot.Omissions)
+        if (status.State != ModuleState.Running)
         {
-            Console.Error.WriteLine($"mgrp: {file}: {omission}");
+            throw new CommandLineException($"module {module} did not start: {status.Reason}; --verbose prints its log", ExitCode.Failure);
         }
 
+        if (sidecar.Modules.FindSandboxWarning(module) is { } warning)
+        {
+            Console.Error.WriteLine($"mgrp: warning: module {module}: {warning}");
+        }
+
+        return new SingleModule(sidecar, module);
+    }
+
+    private static SavedCluster ToCluster(ClusterSnapshot snapshot)
+    {
         var options = snapshot.Options.Select(static JsonNode (option) => new JsonObject
         {
             ["section"] = option.Section, ["mask"] = option.Mask, ["name"] = option.Name, ["value"] = option.Value,

@@ -11,6 +11,7 @@ using MgrPlatform.Configuration.CommandLines;
 using MgrPlatform.Manager.Hosting;
 using MgrPlatform.Manager.Settings;
 using MgrPlatform.Manager.Sidecar;
+using MgrPlatform.Modules.Catalog;
 using MgrPlatform.Modules.Lifecycle;
 using MgrPlatform.Modules.Packages;
 using MgrPlatform.Modules.Processes;
@@ -107,7 +108,9 @@ internal sealed class SidecarVerb(
     {
         ThreadPool.SetMinThreads(Threads, Threads);
         await using var locked = ClusterLock.Take(directory.FullPath, "sidecar");
+        CheckDirectory();
         await using var client = await ClusterClient.ConnectAsync(configuration, null, loggers, cancellationToken);
+        ClusterLogin.PrintWarnings(client.Warnings, Console.Error);
         await using var sidecar = await SidecarHost.StartAsync(client, configuration, options, loggers, cancellationToken);
         var socketOptions = new AdminSocketOptions
         {
@@ -126,9 +129,26 @@ internal sealed class SidecarVerb(
         return ExitCode.Failure;
     }
 
+    /// <summary>The store checks itself. An open <c>--dir</c> is only a warning, because a pod's volume is writable by everybody.</summary>
+    private void CheckDirectory()
+    {
+        var state = options.Host.StateDirectory;
+        if (FolderTrust.FindOtherWriter(state) is { } owner)
+        {
+            throw new IOException($"{owner}, who could change the code and the data of modules; use another --dir, or remove {state}");
+        }
+
+        if (FolderTrust.FindOtherWriter(directory.FullPath, isParent: true) is { } writer)
+        {
+            Console.Error.WriteLine($"mgrp: warning: {writer}, who could remove the sidecar's store or replace its socket");
+        }
+    }
+
     private void PrintReady(SidecarHost sidecar)
     {
-        var ceph = $"mgrp ceph --dir {directory.Shown(Environment.CurrentDirectory)}";
+        // A service's working directory is /, and the operator's is another one.
+        var here = Environment.CurrentDirectory;
+        var ceph = $"mgrp ceph --dir {(here == "/" ? directory.FullPath : directory.Shown(here))}";
         Console.WriteLine($"Connected to cluster {sidecar.Identity.Fsid} as {configuration.Name}.");
         Console.WriteLine($"Modules start in {(options.Acts ? "act" : "observe")} mode. List them with '{ceph} module ls'.");
         if (sidecar.Services.TryGetValue("rest", out var address))

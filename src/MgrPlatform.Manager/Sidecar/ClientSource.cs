@@ -39,6 +39,8 @@ internal sealed class ClientSource(
     private ITimer? _timer;
     private volatile bool _areMonitorsLost;
     private TimeSpan _sinceNotified;
+    private bool _showsOutage;
+    private string? _shownRefusal;
 
     public ClusterIdentity Identity => identity;
 
@@ -47,7 +49,7 @@ internal sealed class ClientSource(
     public Task Running { get; private set; } = Task.CompletedTask;
 
     public string? StaleReason =>
-        _areMonitorsLost ? "the monitors are unreachable"
+        _areMonitorsLost ? client.Monitors.Refusal ?? "the monitors are unreachable"
         : view.State.MgrMap is { Available: false } ? ClientCommands.NoManager
         : client.Monitors.Maps.Problem ?? _statistics.Fetch.Problem ?? _metadata.Problem ?? _devices.Problem;
 
@@ -77,6 +79,8 @@ internal sealed class ClientSource(
 
         _timer = time.CreateTimer(_ => _inputs.Post(new TermInput.Tick()), null, TickPeriod, TickPeriod);
     }
+
+    public bool Has(string document) => true;
 
     public async Task PrepareAsync(string name, CancellationToken cancellationToken)
     {
@@ -131,7 +135,7 @@ internal sealed class ClientSource(
 
     private async Task RunAsync(ManagerBackend backend)
     {
-        var watch = new MonitorWatch(view.State, OnOutage, logger);
+        var watch = new MonitorWatch(view.State, _ => ShowOutage(backend), logger);
         await foreach (var input in _inputs.ReadAllAsync())
         {
             if (input is TermInput.FromMonitor { What: var happened })
@@ -144,12 +148,14 @@ internal sealed class ClientSource(
                 Tick(backend, watch);
             }
         }
+    }
 
-        void OnOutage(MonitorEvent digest)
-        {
-            _areMonitorsLost = true;
-            backend.Apply(digest);
-        }
+    private void ShowOutage(ManagerBackend backend)
+    {
+        _areMonitorsLost = true;
+        _showsOutage = true;
+        _shownRefusal = client.Monitors.Refusal;
+        backend.Apply(OutageDigest.Create(view.State, TermOptions.MonitorTimeout(view.State.Config), "the sidecar", _shownRefusal));
     }
 
     private void Follow(MonitorEvent happened, MonitorWatch watch)
@@ -157,6 +163,7 @@ internal sealed class ClientSource(
         if (happened is MonitorEvent.DigestArrived)
         {
             _areMonitorsLost = false;
+            _showsOutage = false;
             watch.OnDigest();
             _health.Publish();
             _hasDigest.TrySetResult();
@@ -176,6 +183,11 @@ internal sealed class ClientSource(
         if (_hasDigest.Task.IsCompleted)
         {
             watch.OnTick(TickPeriod);
+            if (_showsOutage && _areMonitorsLost && client.Monitors.Refusal != _shownRefusal)
+            {
+                ShowOutage(backend);
+            }
+
             _health.Publish();
         }
 

@@ -48,12 +48,16 @@ internal sealed class FileSource(SavedCluster cluster, TimeProvider time) : IClu
         return Task.CompletedTask;
     }
 
+    public bool Has(string document) => document switch
+    {
+        "health" => cluster.Health.Length > 0,
+        "mgr_map" => cluster.MgrMap is not null,
+        "mon_status" or "service_map" or "io_rate" or "osd_pool_stats" => false,
+        _ => true,
+    };
+
     public Task PrepareAsync(string name, CancellationToken cancellationToken) =>
-        (name == "health" && cluster.Health.Length == 0)
-        || (name == "mgr_map" && cluster.MgrMap is null)
-        || name is "mon_status" or "service_map" or "io_rate" or "osd_pool_stats"
-            ? throw new ModuleCallException(-Errno.NotSupported, Unavailable(name))
-            : Task.CompletedTask;
+        Has(name) ? Task.CompletedTask : throw new ModuleCallException(-Errno.NotSupported, Unavailable(name));
 
     public Task<CommandResult> SendAsync(
         CommandTarget target, JsonObject command, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)

@@ -21,6 +21,9 @@ internal interface IClusterSource : IAsyncDisposable
     /// <summary>Completes when the backend has the maps.</summary>
     Task StartAsync(ManagerBackend backend, CancellationToken cancellationToken);
 
+    /// <summary>False if the source can never provide this document.</summary>
+    bool Has(string document);
+
     /// <inheritdoc cref="IModuleBackend.PrepareAsync"/>
     Task PrepareAsync(string name, CancellationToken cancellationToken);
 

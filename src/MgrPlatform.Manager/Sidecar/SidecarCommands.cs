@@ -47,10 +47,16 @@ internal sealed class SidecarCommands(IClusterSource source, LocalSettings setti
             await WaitAsync(limit => Host.WhenArrivedAsync(entry, limit), cancellationToken);
         }
 
+        var module = Host.Commands.Find(request.Prefix)?.Owner ?? "";
+        var missed = await Host.DeliverFirstNotificationsAsync(module, source.Has, cancellationToken);
         var result = await Host.ExecuteAsync(request, cancellationToken);
-        return result.IsSuccess && source.StaleReason is { } reason
-            ? result with { Status = $"{result.Status.TrimEnd()}\nwarning: {SidecarHealth.StaleMessage(reason)}".TrimStart() }
-            : result;
+        if (missed.Count > 0)
+        {
+            var types = string.Join(", ", missed);
+            result = Warn(result, $"module {module} has handled no notification of {types}, so its reply may lack that data");
+        }
+
+        return source.StaleReason is { } reason ? Warn(result, SidecarHealth.StaleMessage(reason)) : result;
     }
 
     /// <summary>Handles a command of the module host, or one of a module that has passed the host's checks.</summary>
@@ -74,6 +80,9 @@ internal sealed class SidecarCommands(IClusterSource source, LocalSettings setti
     }
 
     public void Log(ClusterLogEntry entry) => settings.Log(entry);
+
+    private static CommandResult Warn(CommandResult result, string warning) =>
+        result.IsSuccess ? result with { Status = $"{result.Status.TrimEnd()}\nwarning: {warning}".TrimStart() } : result;
 
     /// <summary>After the timeout, the host replies from its current state.</summary>
     private static async Task WaitAsync(Func<CancellationToken, Task> wait, CancellationToken cancellationToken)

@@ -11,11 +11,13 @@ internal static class OutageDigest
 {
     public const string Code = "MGR_MONITORS_UNREACHABLE";
 
-    public static MonitorEvent.DigestArrived Create(ClusterState state, TimeSpan timeout) =>
-        new(MonStatus(state).ToJsonString(), Health(state, timeout).ToJsonString());
+    /// <param name="refusal">Why the monitors refuse the connection; null if they do not respond.</param>
+    public static MonitorEvent.DigestArrived Create(
+        ClusterState state, TimeSpan timeout, string subject = "the active manager", string? refusal = null) =>
+        new(MonStatus(state).ToJsonString(), Health(state, timeout, subject, refusal).ToJsonString());
 
     // The other checks stay: nothing shows that they are over, and removing them would resolve their alerts.
-    private static JsonObject Health(ClusterState state, TimeSpan timeout)
+    private static JsonObject Health(ClusterState state, TimeSpan timeout, string subject, string? refusal)
     {
         var health = Parse(state.Health);
         health["status"] = "HEALTH_ERR";
@@ -25,9 +27,15 @@ internal static class OutageDigest
         }
 
         var summary = string.Create(
-            CultureInfo.InvariantCulture, $"the active manager has had no contact with a monitor quorum for {timeout.TotalSeconds:0} s");
-        var detail = $"Check the monitors ({string.Join(", ", state.MonMap?.Ranks ?? [])}) and the network between them and the manager. "
-            + "All other health checks and maps show the last known state.";
+            CultureInfo.InvariantCulture, $"{subject} has had no contact with a monitor quorum for {timeout.TotalSeconds:0} s");
+        var advice = $"Check the monitors ({string.Join(", ", state.MonMap?.Ranks ?? [])}) and the network between them and {subject}.";
+        if (refusal is not null)
+        {
+            summary = $"the monitors refuse {subject}: {refusal}";
+            advice = $"Put a valid key into the keyring file. No restart is needed, because {subject} reads the file again.";
+        }
+
+        var detail = $"{advice} All other health checks and maps show the last known state.";
         checks[Code] = new JsonObject
         {
             ["severity"] = "HEALTH_ERR",

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using MgrPlatform.Modules.Backend;
 using MgrPlatform.Modules.Runtimes;
 using MgrPlatform.Modules.Runtimes.Rpc;
@@ -46,6 +47,33 @@ internal sealed class NotificationPump(IRunner runner, IEnumerable<string> types
 
             state.Waiting.Enqueue(notified);
         }
+    }
+
+    /// <summary>Waits until the run has handled its first notification of a declared type, and sends one if it has had none.</summary>
+    /// <param name="timeout">Counts from when it was sent, so a handler that hangs does not delay every caller.</param>
+    /// <returns>False if no notification of this type has been handled without an error.</returns>
+    public async Task<bool> WhenFirstHandledAsync(string type, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var state = _types[type];
+        lock (state)
+        {
+            if (state.SentAt is { } sent)
+            {
+                timeout -= time.GetElapsedTime(sent);
+            }
+            else if (!state.FirstReply.Task.IsCompleted && state.Waiting.Count == 0)
+            {
+                Offer(new BackendEvent.Notified(type, JsonValue.Create(""), 0));
+            }
+        }
+
+        if (timeout > TimeSpan.Zero)
+        {
+            await state.FirstReply.Task.WaitAsync(timeout, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        cancellationToken.ThrowIfCancellationRequested();
+        return state.WasHandled;
     }
 
     /// <summary>While it is paused, notifications wait as they do for a busy module.</summary>
@@ -100,6 +128,7 @@ internal sealed class NotificationPump(IRunner runner, IEnumerable<string> types
         try
         {
             await call.Answer;
+            state.WasHandled = true;
         }
         catch (ModuleCallException error)
         {
@@ -108,6 +137,10 @@ internal sealed class NotificationPump(IRunner runner, IEnumerable<string> types
         catch (RpcException)
         {
             return; // The run is over; what waits goes with it.
+        }
+        finally
+        {
+            state.FirstReply.TrySetResult();
         }
 
         lock (state)
@@ -123,6 +156,10 @@ internal sealed class NotificationPump(IRunner runner, IEnumerable<string> types
     private sealed class TypeState
     {
         public Queue<BackendEvent.Notified> Waiting { get; } = new();
+
+        public TaskCompletionSource FirstReply { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public bool WasHandled { get; set; }
 
         public long? SentAt { get; set; }
 

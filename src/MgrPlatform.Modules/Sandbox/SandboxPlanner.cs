@@ -6,6 +6,7 @@ using MgrPlatform.Modules.Processes;
 using MgrPlatform.Modules.Sandbox.Kernel;
 using MgrPlatform.Modules.Settings;
 using MgrPlatform.Modules.Storage;
+using Microsoft.Extensions.Logging;
 
 namespace MgrPlatform.Modules.Sandbox;
 
@@ -25,6 +26,11 @@ internal sealed class SandboxPlanner(HostEnvironment env, Func<KeySnapshot> stor
         if (FindRefusal(plugin, policy) is { } refusal)
         {
             throw new RunnerStartException(refusal, isPermanent: true);
+        }
+
+        if (policy.Sandbox is not null && Kernel.Warning is { } warning)
+        {
+            log.Write(LogLevel.Warning, "host", warning);
         }
 
         policy = env.Options.Offline is { IsOn: true } ? policy.WithoutNetwork(plugin) : policy;

@@ -99,6 +99,23 @@ public sealed class NotificationPumpTests : IAsyncDisposable
         Assert.Empty(_failures);
     }
 
+    [Fact]
+    public async Task A_first_notification_is_sent_once_and_a_handler_that_hangs_delays_callers_for_one_timeout()
+    {
+        var timeout = TimeSpan.FromSeconds(30);
+        Task<bool> WaitAsync() => _pump.WhenFirstHandledAsync("osd_map", timeout, TestContext.Current.CancellationToken);
+
+        var first = WaitAsync();
+        Assert.False(first.IsCompleted);
+        _time.Advance(timeout);
+        Assert.False(await first);
+        Assert.False(await WaitAsync());
+
+        Answer(0);
+        Assert.True(await WaitAsync());
+        Assert.Single(_runner.Calls);
+    }
+
     private void Offer(string type, int version) => _pump.Offer(new BackendEvent.Notified(type, JsonValue.Create("")!, version));
 
     private void Answer(int call) => _runner.Calls[call].Answer("{}");

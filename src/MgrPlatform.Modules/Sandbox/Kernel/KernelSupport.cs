@@ -31,6 +31,14 @@ internal sealed record KernelSupport(int LandlockAbi, bool HasSeccomp, bool CanS
         : !CanSupervise ? "seccomp user notifications, or the container runtime already uses them"
         : null;
 
+    /// <summary>What <see cref="MissingSupport"/> means for a module with a sandbox.</summary>
+    public string? Warning => MissingSupport switch
+    {
+        null => null,
+        var missing when ConfinesFiles => $"the sandbox is not fully enforced, because this host lacks {missing}",
+        var missing => $"the file sandbox is not enforced, because this host lacks {missing}; the module can read this user's keyrings",
+    };
+
     /// <param name="highestAbi">Makes the manager use no more of Landlock than an older kernel has.</param>
     public static KernelSupport OfThisHost(int? highestAbi) =>
         Probed.Value with { LandlockAbi = Math.Clamp(highestAbi ?? int.MaxValue, 0, Probed.Value.LandlockAbi) };

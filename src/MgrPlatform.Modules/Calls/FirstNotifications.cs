@@ -1,0 +1,30 @@
+using MgrPlatform.Modules.Backend;
+using MgrPlatform.Modules.Lifecycle;
+
+namespace MgrPlatform.Modules.Calls;
+
+/// <summary>
+/// Lets a module catch up with the cluster before a command. A module that keeps state in <c>notify</c> would otherwise report its initial
+/// state, because <c>mgrp run</c> sends the command as soon as the module has started.
+/// </summary>
+internal static class FirstNotifications
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
+
+    /// <summary>The types that announce a state and not a single event. Each is also the name of a document.</summary>
+    private static readonly string[] Types =
+    [
+        NotifyTypes.MonMap, NotifyTypes.MonStatus, NotifyTypes.OsdMap, NotifyTypes.FsMap, NotifyTypes.ServiceMap, NotifyTypes.PgSummary,
+        NotifyTypes.Health,
+    ];
+
+    /// <returns>The declared types of which the module has handled no notification.</returns>
+    public static async Task<IReadOnlyList<string>> DeliverAsync(
+        ModuleRun run, Func<string, bool> hasDocument, CancellationToken cancellationToken)
+    {
+        var declared = Types.Intersect(run.Declarations.NotifyTypes).ToList();
+        var handled = await Task.WhenAll(declared.Select(
+            async type => hasDocument(type) && await run.Notifications.WhenFirstHandledAsync(type, Timeout, cancellationToken)));
+        return [.. declared.Where((_, index) => !handled[index])];
+    }
+}
