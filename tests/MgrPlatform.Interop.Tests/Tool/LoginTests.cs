@@ -72,6 +72,7 @@ public abstract class LoginTests(ClusterFixture fixture)
 
         Assert.Equal((theirs.ExitCode, theirs.Text), (ours.ExitCode, ours.Text));
         Assert.Equal(cluster.Fsid, ours.Text.Trim());
+        Assert.Contains($"warning: connected to cluster {cluster.Fsid}", ours.Error, StringComparison.Ordinal);
     }
 
     [Fact]
