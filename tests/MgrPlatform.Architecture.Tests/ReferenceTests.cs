@@ -18,7 +18,7 @@ public sealed class ReferenceTests
         ["MgrPlatform.Manager"] =
         [
             "MgrPlatform.Client", "MgrPlatform.Commands", "MgrPlatform.Messenger", "MgrPlatform.Modules", "MgrPlatform.PluginSdk",
-            "MgrPlatform.Configuration", "MgrPlatform.Wire",
+            "MgrPlatform.Configuration", "MgrPlatform.Monitor", "MgrPlatform.Snapshots", "MgrPlatform.Wire",
         ],
         ["MgrPlatform.Modules"] = ["MgrPlatform.Commands", "MgrPlatform.Configuration", "MgrPlatform.PluginSdk", "MgrPlatform.Script"],
         ["MgrPlatform.Script"] = [],

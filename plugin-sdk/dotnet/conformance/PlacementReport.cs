@@ -31,6 +31,11 @@ internal static class PlacementReport
             ["pg"] = [pg.Id, pg.State, pg.ShardBytes, pg.Crush.Select(Id), pg.Up.Select(Id), pg.Acting.Select(Id), pg.IsMoving],
             ["targets"] = [.. model.Pgs.Select(static each => each.Mapped.Select((_, position) => each.Targets(position)))],
             ["planned"] = [model.Pgs[0].CanMove(1, 1), model.Pgs[0].CanMove(1, 1, [3, 2, 4, 5])],
+            ["usage"] =
+            [
+                osd.Fixed, osd.Undeleted, osd.PgCount, osd.UndeletedPgs, osd.MaxPgs, osd.IsDrained, pg.ObjectsToCopy,
+                pool.Free, result.Free["ec"],
+            ],
             ["result"] =
             [
                 move, result.MovedBytes, result.Projected[0], result.Mapped["1.0"].Select(Id),

@@ -15,6 +15,10 @@ export async function placementReport(model) {
     pg: [pg.id, pg.state, pg.shardBytes, pg.crush, pg.up, pg.acting, pg.isMoving],
     targets: model.pgs.map((each) => each.mapped.map((_, position) => each.targets(position))),
     planned: [model.pgs[0].canMove(1, 1), model.pgs[0].canMove(1, 1, [3, 2, 4, 5])],
+    usage: osd && [
+      osd.fixed, osd.undeleted, osd.pgCount, osd.undeletedPgs, osd.maxPgs, osd.isDrained, pg.objectsToCopy,
+      pool.free, result.free.get('ec'),
+    ],
     result: [
       [move.pg, move.source, move.target, move.bytes], result.movedBytes, result.projected.get(0), result.mapped.get('1.0'),
       result.droppedUpmaps.get('1.1'), result.refused.get('1.2'), result.commands,

@@ -17,7 +17,7 @@ class PlacementPg {
   /**
    * @param {PlacementPool} pool
    * @param {number} seed
-   * @param {[number, number | null, ShardOsds, ShardOsds?, ShardOsds?, ShardOsds?, boolean?, string?]} row
+   * @param {[number, number | null, ShardOsds, ShardOsds?, ShardOsds?, ShardOsds?, boolean?, string?, number?]} row
    * @param {string[]} states
    */
   constructor(pool, seed, row, states) {
@@ -31,6 +31,7 @@ class PlacementPg {
     this.acting = row[5] ?? this.mapped;
     this.isMoving = row[6] ?? false;
     this.pinned = row[7] ?? null;
+    this.objectsToCopy = row[8] ?? 0;
   }
 
   // A getter, so that a PG can be serialized as JSON.
@@ -116,6 +117,7 @@ async function whatIf(call, epoch, change) {
     moves: data.moves.map((/** @type {unknown[]} */ [pg, source, target, bytes]) => ({ pg, source, target, bytes })),
     movedBytes: data.moved_bytes,
     projected: new Map(Object.entries(data.projected).map(([osd, used]) => [Number(osd), used])),
+    free: new Map(Object.entries(data.free)),
     mapped: new Map(Object.entries(data.mapped)),
     droppedUpmaps: new Map(Object.entries(data.dropped_upmaps)),
     refused: new Map(Object.entries(data.refused)),

@@ -27,8 +27,19 @@ export interface PlacementOsd {
   readonly location: Readonly<Record<string, string>>;
   readonly size: number | null;
   readonly used: number | null;
-  /** Its usage after all pending backfill. */
+  /** Its usage after all pending backfill and deletion: its shards and `fixed`. */
   readonly projected: number | null;
+  /** The usage that belongs to no PG, such as a DB device; null if its reports do not show that. */
+  readonly fixed: number | null;
+  /** The usage of PGs that have left it and await deletion; null if its reports do not show that. */
+  readonly undeleted: number | null;
+  /** The PGs that count against `maxPgs`: those that it holds, receives or has not deleted yet. */
+  readonly pgCount: number;
+  readonly undeletedPgs: number;
+  /** The PG count at which it refuses further PGs, which then block I/O; null if its options are unknown. */
+  readonly maxPgs: number | null;
+  /** Whether the cluster marks it as drained, so that no module should move data to it. */
+  readonly isDrained: boolean;
 }
 
 export interface PlacementBucket {
@@ -47,6 +58,8 @@ export interface PlacementPool {
   /** The erasure code's k; 1 for a replicated pool. */
   readonly dataShards: number;
   readonly isErasure: boolean;
+  /** What clients can write after all pending backfill until one of its OSDs is full. */
+  readonly free: number | null;
   readonly rule: string;
   /** Why the rule is not understood, so that no shard can move. */
   readonly unsupported: string | null;
@@ -84,6 +97,8 @@ export interface PlacementPg {
   readonly isMoving: boolean;
   /** Why no upmap pair can move this PG. */
   readonly pinned: string | null;
+  /** The degraded and misplaced copies of its objects. */
+  readonly objectsToCopy: number;
   /** Whether the CRUSH rule allows the move. `mapped` has the PG's OSDs after the moves that are already planned. */
   canMove(position: number, osd: number, mapped?: ShardOsds): boolean;
   /** All OSDs for which `canMove` is true, in ascending order. */
@@ -113,6 +128,8 @@ export interface WhatIfResult {
   readonly movedBytes: number | null;
   /** The used bytes of every OSD after all backfill. */
   readonly projected: ReadonlyMap<number, number | null>;
+  /** By pool name, the pool's `free` afterwards. */
+  readonly free: ReadonlyMap<string, number | null>;
   /** The new OSDs of the PGs that change. */
   readonly mapped: ReadonlyMap<string, ShardOsds>;
   /** The PGs whose upmaps the monitors would remove, with the reason. */

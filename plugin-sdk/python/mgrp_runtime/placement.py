@@ -23,7 +23,18 @@ class PlacementOsd:
         self.size: Optional[int] = data["size"]
         self.used: Optional[int] = data["used"]
         self.projected: Optional[int] = data["projected"]
-        """Its usage after all pending backfill."""
+        """Its usage after all pending backfill and deletion: its shards and `fixed`."""
+        self.fixed: Optional[int] = data["fixed"]
+        """The usage that belongs to no PG, such as a DB device; None if its reports do not show that."""
+        self.undeleted: Optional[int] = data["undeleted"]
+        """The usage of PGs that have left it and await deletion; None if its reports do not show that."""
+        self.pg_count: int = data["pg_count"]
+        """The PGs that count against `max_pgs`: those that it holds, receives or has not deleted yet."""
+        self.undeleted_pgs: int = data["undeleted_pgs"]
+        self.max_pgs: Optional[int] = data["max_pgs"]
+        """The PG count at which it refuses further PGs, which then block I/O; None if its options are unknown."""
+        self.is_drained: bool = data["is_drained"]
+        """Whether the cluster marks it as drained, so that no module should move data to it."""
 
 
 class PlacementBucket:
@@ -79,6 +90,8 @@ class PlacementPool:
         self.data_shards: int = data["data_shards"]
         """The erasure code's k; 1 for a replicated pool."""
         self.is_erasure: bool = data["is_erasure"]
+        self.free: Optional[int] = data["free"]
+        """What clients can write after all pending backfill until one of its OSDs is full."""
         self.rule = rule.name
         """The name of its CRUSH rule."""
         self.unsupported = rule.unsupported
@@ -94,7 +107,7 @@ class PlacementPool:
 class PlacementPg:
     """A placement group. In its lists of OSDs, None is a missing shard."""
 
-    __slots__ = ("id", "pool", "state", "shard_bytes", "mapped", "crush", "up", "acting", "is_moving", "pinned")
+    __slots__ = ("id", "pool", "state", "shard_bytes", "mapped", "crush", "up", "acting", "is_moving", "pinned", "objects_to_copy")
 
     def __init__(self, pool: PlacementPool, seed: int, row: Sequence[Any], states: Sequence[str]) -> None:
         is_plain = len(row) == 3
@@ -113,6 +126,8 @@ class PlacementPg:
         self.is_moving: bool = not is_plain and row[6]
         self.pinned: Optional[str] = None if is_plain else row[7]
         """Why no upmap pair can move this PG; otherwise None."""
+        self.objects_to_copy: int = 0 if is_plain else row[8]
+        """The degraded and misplaced copies of its objects."""
 
     def can_move(self, position: int, osd: int, mapped: Optional[Sequence[Optional[int]]] = None) -> bool:
         """Whether the CRUSH rule allows the move. `mapped` has the PG's OSDs after the moves that are already planned."""
@@ -166,6 +181,8 @@ class WhatIfResult:
         self.moved_bytes: Optional[int] = data["moved_bytes"]
         self.projected: Dict[int, Optional[int]] = {int(osd): used for osd, used in data["projected"].items()}
         """The used bytes of every OSD after all backfill."""
+        self.free: Dict[str, Optional[int]] = data["free"]
+        """By pool name, the pool's `free` afterwards."""
         self.mapped: Dict[str, List[Optional[int]]] = data["mapped"]
         """The new OSDs of the PGs that change."""
         self.dropped_upmaps: Dict[str, str] = data["dropped_upmaps"]

@@ -51,7 +51,7 @@ public sealed class ManagerBackend(
 
     public IPerfQueries? PerfQueries { get; init; } = daemons.Queries;
 
-    public IPlacement Placement { get; } = new ClusterPlacement(state.OsdMaps, () => state.Statistics(), () => state.IsStale());
+    public IPlacement Placement { get; } = CreatePlacement(state, new OsdSettingsSource(sender, state, daemons, time));
 
     public ImmutableSortedSet<string> EnabledModules => Volatile.Read(ref _enabled);
 
@@ -143,6 +143,13 @@ public sealed class ManagerBackend(
     public void SetClients(ImmutableArray<ModuleClient> clients) => ClientsChanged?.Invoke(clients);
 
     public void ReportModules(ImmutableArray<ModuleReport> modules) => ModulesReported?.Invoke(modules);
+
+    private static ClusterPlacement CreatePlacement(ClusterState state, OsdSettingsSource settings) =>
+        new(state.OsdMaps, () => state.Statistics(), () => state.IsStale())
+        {
+            Settings = () => settings.Current,
+            RefreshSettings = settings.RefreshAsync,
+        };
 
     private void Change(Action<List<BackendEvent>> change)
     {

@@ -25,6 +25,14 @@ internal sealed class ClusterPlacement(OsdMapHistory maps, Func<PgMapSnapshot>? 
     private readonly Lock _lock = new();
     private readonly List<PgMapper> _recentFirst = [];
 
+    /// <summary>Reads the OSDs' options; null while they are unknown.</summary>
+    public Func<OsdSettings?> Settings { get; init; } = static () => OsdSettings.Defaults;
+
+    /// <summary>Brings <see cref="Settings"/> up to date.</summary>
+    public Func<CancellationToken, Task> RefreshSettings { get; init; } = static _ => Task.CompletedTask;
+
+    public Task PrepareModelAsync(CancellationToken cancellationToken) => RefreshSettings(cancellationToken);
+
     public IReadOnlyList<PlacedPg>? FindPgs(long pool, uint? seed, OsdMapDraft draft)
     {
         if (MapperOf(draft.Epoch) is not { } mapper || !mapper.OsdMap.Client.Pools.TryGetValue(pool, out var settings))
@@ -65,7 +73,7 @@ internal sealed class ClusterPlacement(OsdMapHistory maps, Func<PgMapSnapshot>? 
     {
         var reported = statistics?.Invoke() ?? PgMapSnapshot.Empty;
         var mapper = MapperOf(epoch) ?? throw new ModuleCallException(-Errno.TryAgain, "the manager has not received an OSD map yet");
-        return new View(mapper, reported, isStale?.Invoke() ?? false);
+        return new View(mapper, reported, Settings(), isStale?.Invoke() ?? false);
     }
 
     /// <summary>Null before the first map.</summary>
@@ -135,11 +143,13 @@ internal sealed class ClusterPlacement(OsdMapHistory maps, Func<PgMapSnapshot>? 
         $"the manager does not have OSD map epoch {epoch}; it keeps epochs {maps.Oldest?.Epoch} to {maps.Newest?.Epoch}. "
         + "Get the current OSD map and try again");
 
-    private sealed class View(PgMapper mapper, PgMapSnapshot reported, bool isStale) : IPlacementView
+    private sealed class View(PgMapper mapper, PgMapSnapshot reported, OsdSettings? settings, bool isStale) : IPlacementView
     {
-        public void WriteModel(Utf8JsonWriter json) => new ModelWriter(json, mapper, reported, isStale).Write();
+        private ClusterUsage Usage => field ??= new ClusterUsage(mapper, reported);
+
+        public void WriteModel(Utf8JsonWriter json) => new ModelWriter(json, mapper, Usage, settings, isStale).Write();
 
         public void WriteWhatIf(Utf8JsonWriter json, MapChange change) =>
-            new WhatIfWriter(json, mapper, reported).Write(new WhatIf(mapper, change));
+            new WhatIfWriter(json, mapper, Usage).Write(new WhatIf(mapper, change));
     }
 }

@@ -63,6 +63,12 @@ internal sealed class CompiledRule
             return "the PG is about to be merged";
         }
 
+        // The manager removes the upmaps of the next PGs to merge, so a move would be reverted or would stop the merge.
+        if (pool.PgCountTarget is > 0 and var target && target < pool.PgCount)
+        {
+            return $"the pool is merging PGs until its pg_num is {target}";
+        }
+
         if (Takes.Count > 1 && !FollowsTakes(cursor.Crush))
         {
             return "CRUSH finds too few OSDs for one part of the rule";

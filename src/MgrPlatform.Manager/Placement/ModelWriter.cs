@@ -1,5 +1,4 @@
 using System.Text.Json;
-using MgrPlatform.Manager.Pg;
 using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Maps.Pg;
@@ -8,27 +7,27 @@ using MgrPlatform.Wire.Primitives;
 namespace MgrPlatform.Manager.Placement;
 
 /// <summary>Writes the result of <c>get_placement_model</c>, once.</summary>
-internal sealed class ModelWriter(Utf8JsonWriter json, PgMapper mapper, PgMapSnapshot statistics, bool isStale)
+/// <param name="settings">Null if the OSDs' options are unknown.</param>
+internal sealed class ModelWriter(Utf8JsonWriter json, PgMapper mapper, ClusterUsage usage, OsdSettings? settings, bool isStale)
 {
     private const double UnitWeight = 0x10000;
 
     private readonly OsdMap _map = mapper.OsdMap;
     private readonly CrushIndex _tree = CrushIndex.Of(mapper.OsdMap.Client.Crush);
-    private readonly UsageProjection _usage = new(mapper.OsdMap, statistics);
+    private readonly UsageProjection _projection = new(usage, mapper);
     private readonly OrderedDictionary<(int Rule, PoolType Type, int Size), CompiledRule> _rules = [];
     private readonly OrderedDictionary<PgState, string> _states = [];
-    private bool _isComplete = !isStale;
+    private bool _isComplete = !isStale && settings is not null;
 
     public void Write()
     {
-        mapper.ComputeAll();
         json.WriteStartObject();
         json.WriteNumber("epoch", _map.Epoch);
 
-        // The pools come first, because writing them collects the rules, the states and the pending backfill.
+        // The pools come first, because writing them collects the rules and the states.
         json.WriteObjects("pools", _map.Client.Pools.Keys.Order(), WritePool);
         json.WriteObjects("rules", _rules.Values, WriteRule);
-        json.WriteObjects("osds", _usage.Osds, WriteOsd);
+        json.WriteObjects("osds", _projection.Osds, WriteOsd);
         var items = _tree.Roots().SelectMany(root => _tree.Below(root.Id).Prepend(root.Id)).Distinct();
         json.WriteObjects("buckets", items.Select(_tree.BucketOf).OfType<CrushBucket>(), WriteBucket);
         json.WriteStartArray("states");
@@ -45,7 +44,7 @@ internal sealed class ModelWriter(Utf8JsonWriter json, PgMapper mapper, PgMapSna
     private void WritePool(long id)
     {
         var pool = _map.Client.Pools[id];
-        var reports = new PoolReports(_map, id, statistics);
+        var reports = usage.ReportsOf(id);
         var key = (pool.CrushRule, pool.Type, pool.Size);
         if (!_rules.TryGetValue(key, out var rule))
         {
@@ -59,6 +58,7 @@ internal sealed class ModelWriter(Utf8JsonWriter json, PgMapper mapper, PgMapSna
         json.WriteNumber("data_shards", reports.DataShards);
         json.WriteBoolean("is_erasure", pool.Type == PoolType.Erasure);
         json.WriteNumber("rule", _rules.IndexOf(key));
+        json.WriteSize("free", _projection.FreeSpace(id));
         json.WriteStartArray("pgs");
         var cursor = mapper.OpenPool(id);
         for (var seed = 0u; seed < cursor.Count; seed++)
@@ -76,20 +76,22 @@ internal sealed class ModelWriter(Utf8JsonWriter json, PgMapper mapper, PgMapSna
         var acting = reports.Acting(pg.Seed, cursor);
         var bytes = reports.ShardBytes(pg.Seed);
         var pin = rule.FindPin(pg, pool, cursor);
-        _usage.AddPending(pool, acting, mapped, bytes);
+        var objects = reports.ObjectsToCopy(pg.Seed);
         _isComplete &= bytes is not null;
 
         json.WriteStartArray();
         json.WriteNumberValue(StateIndex(reports.Find(pg.Seed), cursor.Up));
         json.WriteOptional(bytes);
         json.WriteIds(mapped);
-        if (pin is not null || !mapped.SequenceEqual(cursor.Crush) || !mapped.SequenceEqual(cursor.Up) || !mapped.SequenceEqual(acting))
+        var hasOneList = mapped.SequenceEqual(cursor.Crush) && mapped.SequenceEqual(cursor.Up) && mapped.SequenceEqual(acting);
+        if (!hasOneList || pin is not null || objects > 0)
         {
             json.WriteIds(cursor.Crush);
             json.WriteIds(cursor.Up);
             json.WriteIds(acting);
             json.WriteBooleanValue(Shards.Moves(pool, acting, cursor.Up).Any(static move => move.Target != Shards.NoOsd));
             json.WriteStringValue(pin);
+            json.WriteNumberValue(objects);
         }
 
         json.WriteEndArray();
@@ -129,17 +131,23 @@ internal sealed class ModelWriter(Utf8JsonWriter json, PgMapper mapper, PgMapSna
 
     private void WriteOsd(int osd)
     {
-        var store = _usage.Reported(osd);
-        _isComplete &= store is not null || !_map.IsUp(osd) || !_map.IsIn(osd);
+        var account = usage.Find(osd)!;
+        _isComplete &= account.Size is not null || !_map.IsUp(osd) || !_map.IsIn(osd);
         json.WriteNumber("id", osd);
         json.WriteBoolean("is_up", _map.IsUp(osd));
         json.WriteBoolean("is_in", _map.IsIn(osd));
         json.WriteNumber("reweight", _map.WeightOf(osd) / UnitWeight);
         json.WriteNumber("crush_weight", _tree.WeightOf(osd) / UnitWeight);
         json.WriteString("device_class", _tree.ClassOf(osd));
-        json.WriteSize("size", (long?)store?.Total);
-        json.WriteSize("used", (long?)store?.UsedRaw);
-        json.WriteSize("projected", _usage.Projected(osd));
+        json.WriteSize("size", account.Size);
+        json.WriteSize("used", account.Used);
+        json.WriteSize("projected", _projection.Used(osd));
+        json.WriteSize("fixed", account.Fixed);
+        json.WriteSize("undeleted", account.Undeleted);
+        json.WriteNumber("pg_count", account.PgCount);
+        json.WriteNumber("undeleted_pgs", account.UndeletedPgs);
+        json.WriteSize("max_pgs", settings?.MaxPgs(_map, osd));
+        json.WriteBoolean("is_drained", settings?.IsDrained(_map, osd) ?? false);
         json.WriteStartObject("location");
         foreach (var bucket in _tree.AncestorsOf(osd).DistinctBy(bucket => _tree.TypeOf(bucket.Id)))
         {

@@ -8,8 +8,12 @@ namespace MgrPlatform.Manager.Placement;
 /// <summary>What the OSDs have reported about the PGs of one pool.</summary>
 internal sealed class PoolReports
 {
+    /// <summary>The share of a pool that is enough to measure its allocation.</summary>
+    private const double MinSample = 0.1;
+
+    private readonly PoolSnapshot? _reported;
     private readonly PgList? _pgs;
-    private readonly double _shardBytesPerByte;
+    private double _shardBytesPerByte;
 
     public PoolReports(OsdMap map, long id, PgMapSnapshot statistics)
     {
@@ -19,30 +23,64 @@ internal sealed class PoolReports
         // Statistics from before a split or merge describe other PGs.
         if (statistics.PoolOf(id) is { } reported && reported.Pgs.Count == pool.PgCount)
         {
+            _reported = reported;
             _pgs = reported.Pgs;
-            _shardBytesPerByte = MeasureAllocation(reported) ?? (1.0 / DataShards);
         }
+
+        _shardBytesPerByte = 1.0 / DataShards;
     }
 
     public int DataShards { get; }
 
     public PgStat? Find(uint seed) => FindLasting(seed) is null ? null : _pgs![(int)seed];
 
-    public long? ShardBytes(uint seed)
+    public long LargestShard => Enumerable.Range(0, _pgs?.Count ?? 0).Max(seed => ShardData((uint)seed)) ?? 0;
+
+    /// <summary>The space that one shard takes, without omap.</summary>
+    public long? ShardData(uint seed) =>
+        Count(seed, ObjectStat.Bytes) is { } bytes ? Math.Max(0, (long)Math.Round(bytes * _shardBytesPerByte)) : null;
+
+    public long? ShardBytes(uint seed) => ShardData(seed) + Math.Max(0, Count(seed, ObjectStat.OmapBytes) ?? 0);
+
+    /// <summary>The copies of objects that are degraded or misplaced.</summary>
+    public long ObjectsToCopy(uint seed) => (Count(seed, ObjectStat.ObjectsDegraded) + Count(seed, ObjectStat.ObjectsMisplaced)) ?? 0;
+
+    public bool IsRecovering(uint seed) => FindLasting(seed) is { } pg && (pg.State & (PgState.Recovering | PgState.RecoveryWait)) != 0;
+
+    /// <summary>Measures the space that a shard takes for each byte of its PG, with compression and allocation overhead.</summary>
+    /// <param name="isSettled">Whether an OSD has only complete shards. Others have allocated more than their shards take.</param>
+    public void MeasureAllocation(Func<int, bool> isSettled)
     {
-        if (FindLasting(seed) is null)
+        if (_reported is null || SumStoredBytes(_reported) is not { } storedOn)
         {
-            return null;
+            return;
         }
 
-        var counters = _pgs!.Counters((int)seed);
-        var data = (long)Math.Round(counters.CountOf(ObjectStat.Bytes) * _shardBytesPerByte);
-        return Math.Max(0, data + counters.CountOf(ObjectStat.OmapBytes));
+        // After a large change, no OSD may be settled. Those with the least allocation for their shards are then closest to it.
+        var sample = storedOn.Where(static osd => osd.Value > 0)
+            .Select(osd => (IsSettled: isSettled(osd.Key), Stored: osd.Value, _reported.Statfs[osd.Key].Allocated))
+            .OrderBy(static osd => !osd.IsSettled)
+            .ThenBy(static osd => osd.Allocated / osd.Stored);
+        var wanted = MinSample * storedOn.Values.Sum();
+        double allocated = 0;
+        double stored = 0;
+        foreach (var osd in sample.TakeWhile(osd => osd.IsSettled || stored < wanted))
+        {
+            allocated += osd.Allocated;
+            stored += osd.Stored;
+        }
+
+        if (allocated > 0)
+        {
+            _shardBytesPerByte = allocated / stored;
+        }
     }
 
     /// <summary>Where the data is. The map's own acting set jumps to the new OSDs until the primary has asked for a pg_temp.</summary>
     public ReadOnlySpan<int> Acting(uint seed, PgCursor cursor) =>
         FindLasting(seed) is { Acting: var reported } ? reported as int[] ?? [.. reported] : cursor.Acting;
+
+    private long? Count(uint seed, ObjectStat stat) => FindLasting(seed) is null ? null : _pgs!.Counters((int)seed).CountOf(stat);
 
     private LastingPart? FindLasting(uint seed) =>
         seed < _pgs?.Count && _pgs.Lasting((int)seed) is { State: not PgState.Unknown } part ? part : null;
@@ -61,30 +99,29 @@ internal sealed class PoolReports
         return Math.Max(1, count ?? (int)(pool.StripeWidth / DefaultStripeUnit));
     }
 
-    /// <summary>The space that a shard takes for each byte of its PG, with compression and allocation overhead.</summary>
-    private static double? MeasureAllocation(PoolSnapshot pool)
+    /// <summary>By OSD, the bytes of the PGs of which it has a shard; null if a PG has not reported.</summary>
+    private static Dictionary<int, double>? SumStoredBytes(PoolSnapshot pool)
     {
-        HashSet<int> counted = [];
-        double allocated = 0, stored = 0;
+        Dictionary<int, double> stored = [];
         for (var seed = 0; seed < pool.Pgs.Count; seed++)
         {
             var pg = pool.Pgs.Lasting(seed);
-            var bytes = pool.Pgs.Counters(seed).CountOf(ObjectStat.Bytes);
             if (pg.State == PgState.Unknown)
             {
                 return null;
             }
 
+            var bytes = pool.Pgs.Counters(seed).CountOf(ObjectStat.Bytes);
             for (var position = 0; position < pg.Acting.Count; position++)
             {
-                if (pool.Statfs.TryGetValue(pg.Acting[position], out var store))
+                var osd = pg.Acting[position];
+                if (pool.Statfs.ContainsKey(osd))
                 {
-                    allocated += counted.Add(pg.Acting[position]) ? store.Allocated : 0;
-                    stored += bytes;
+                    stored[osd] = stored.GetValueOrDefault(osd) + bytes;
                 }
             }
         }
 
-        return allocated > 0 && stored > 0 ? allocated / stored : null;
+        return stored;
     }
 }

@@ -1,40 +1,96 @@
-using MgrPlatform.Manager.Pg;
+using MgrPlatform.Snapshots;
 using MgrPlatform.Wire.Maps.Osd;
-using MgrPlatform.Wire.Maps.Pg;
 
 namespace MgrPlatform.Manager.Placement;
 
-/// <summary>The used bytes of each OSD after some shards have moved. A shard of unknown size makes both of its OSDs unknown.</summary>
-internal sealed class UsageProjection(OsdMap map, PgMapSnapshot statistics)
+/// <summary>The usage under a mapping, when all backfill and deletion have finished.</summary>
+internal sealed class UsageProjection
 {
-    private readonly Dictionary<int, long?> _changes = [];
+    // A map that osdmaptool created has ratios of 0.
+    private const double DefaultFullRatio = 0.95;
 
-    public IEnumerable<int> Osds => Enumerable.Range(0, map.Client.OsdStates.Count).Where(map.Exists);
+    private readonly ClusterUsage _usage;
+    private readonly PgMapper _mapper;
+    private readonly long?[] _used;
 
-    public StoreStatfs? Reported(int osd) => statistics.Osds.GetValueOrDefault(osd)?.Statfs is { Total: > 0 } store ? store : null;
-
-    public long? Projected(int osd)
+    public UsageProjection(ClusterUsage usage, PgMapper mapper)
     {
-        var bytes = (long?)Reported(osd)?.UsedRaw + _changes.GetValueOrDefault(osd, 0);
-        return bytes < 0 ? 0 : bytes;
+        _usage = usage;
+        _mapper = mapper;
+        _used = [.. Enumerable.Range(0, Map.Client.OsdStates.Count).Select(osd => usage.Find(osd)?.Remainder)];
+        foreach (var id in Map.Client.Pools.Keys)
+        {
+            AddPool(id);
+        }
     }
 
-    /// <summary>Adds the backfill that the map already asks for.</summary>
-    public void AddPending(PgPool pool, ReadOnlySpan<int> acting, ReadOnlySpan<int> mapped, long? bytes)
+    public IEnumerable<int> Osds => Enumerable.Range(0, _used.Length).Where(Map.Exists);
+
+    private OsdMap Map => _mapper.OsdMap;
+
+    /// <summary>Null if the OSD has not reported, or if a shard of unknown size moves to or from it.</summary>
+    public long? Used(int osd) => _used[osd] < 0 ? 0 : _used[osd];
+
+    /// <summary>
+    /// What clients can write to a pool until one of its OSDs is full. Ceph's MAX AVAIL assumes that new data follows the CRUSH weights;
+    /// this follows the PGs.
+    /// </summary>
+    public long? FreeSpace(long pool)
     {
-        foreach (var (source, target) in Shards.Moves(pool, acting, mapped))
+        var shares = new double[_used.Length];
+        var dataShards = _usage.ReportsOf(pool).DataShards;
+        var cursor = _mapper.OpenPool(pool);
+        for (var seed = 0u; seed < cursor.Count; seed++)
         {
-            // An OSD that is down leaves the acting set but keeps its data.
-            if (map.IsUp(target))
+            cursor.MoveTo(seed);
+            var share = PgEstimates.WidthOf(seed, cursor.Count) / dataShards;
+            foreach (var osd in cursor.Upmapped)
             {
-                Add(source, target, bytes);
+                if ((uint)osd < shares.Length)
+                {
+                    shares[osd] += share;
+                }
+            }
+        }
+
+        var fullRatio = Map.Daemons.FullRatio > 0 ? Map.Daemons.FullRatio : DefaultFullRatio;
+        var room = Osds.Where(osd => shares[osd] > 0)
+            .Select(osd => ((fullRatio * _usage.Find(osd)?.Size) - Used(osd)) / shares[osd])
+            .ToList();
+        return room.Contains(null) ? null : (long)Math.Max(0, room.Min() ?? 0);
+    }
+
+    private void AddPool(long id)
+    {
+        var reports = _usage.ReportsOf(id);
+        var cursor = _mapper.OpenPool(id);
+        for (var seed = 0u; seed < cursor.Count; seed++)
+        {
+            cursor.MoveTo(seed);
+            if (reports.ShardBytes(seed) is { } bytes)
+            {
+                foreach (var osd in cursor.Upmapped)
+                {
+                    Add(osd, bytes);
+                }
+
+                continue;
+            }
+
+            // A shard of unknown size that stays is part of the OSD's remainder.
+            foreach (var (source, target) in Shards.Moves(Map.Client.Pools[id], reports.Acting(seed, cursor), cursor.Upmapped))
+            {
+                Add(source, null);
+                Add(Map.IsUp(target) ? target : Shards.NoOsd, null);
             }
         }
     }
 
-    public void Add(int source, int target, long? bytes)
+    private void Add(int osd, long? bytes)
     {
-        _changes[source] = _changes.GetValueOrDefault(source, 0) - bytes;
-        _changes[target] = _changes.GetValueOrDefault(target, 0) + bytes;
+        if ((uint)osd < _used.Length)
+        {
+            _used[osd] += bytes;
+        }
     }
 }

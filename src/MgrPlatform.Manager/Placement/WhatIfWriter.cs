@@ -1,15 +1,13 @@
 using System.Globalization;
 using System.Text.Json;
-using MgrPlatform.Manager.Pg;
 using MgrPlatform.Wire.Maps.Osd;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Manager.Placement;
 
 /// <summary>Writes the result of <c>get_what_if</c>, once.</summary>
-internal sealed class WhatIfWriter(Utf8JsonWriter json, PgMapper before, PgMapSnapshot statistics)
+internal sealed class WhatIfWriter(Utf8JsonWriter json, PgMapper before, ClusterUsage usage)
 {
-    private readonly UsageProjection _usage = new(before.OsdMap, statistics);
     private readonly List<(string Pg, int[] Osds)> _changed = [];
     private long? _movedBytes = 0;
 
@@ -27,23 +25,36 @@ internal sealed class WhatIfWriter(Utf8JsonWriter json, PgMapper before, PgMapSn
         json.WriteStartObject("mapped");
         _changed.ForEach(pg => json.WriteIds(pg.Pg, pg.Osds));
         json.WriteEndObject();
-        json.WriteStartObject("projected");
-        foreach (var osd in _usage.Osds)
-        {
-            json.WriteSize(osd.ToString(CultureInfo.InvariantCulture), _usage.Projected(osd));
-        }
-
-        json.WriteEndObject();
+        WriteUsage(result.After);
         WriteReasons("dropped_upmaps", result.DroppedUpmaps);
         WriteReasons("refused", result.Refused);
         json.WriteObjects("commands", result.Items, pg => WriteCommand(pg.Key, pg.Value));
         json.WriteEndObject();
     }
 
+    private void WriteUsage(PgMapper after)
+    {
+        var projection = new UsageProjection(usage, after);
+        json.WriteStartObject("projected");
+        foreach (var osd in projection.Osds)
+        {
+            json.WriteSize(osd.ToString(CultureInfo.InvariantCulture), projection.Used(osd));
+        }
+
+        json.WriteEndObject();
+        json.WriteStartObject("free");
+        foreach (var (id, name) in after.OsdMap.Client.PoolNames)
+        {
+            json.WriteSize(name, projection.FreeSpace(id));
+        }
+
+        json.WriteEndObject();
+    }
+
     private void WriteMoves(long id, PgMapper after)
     {
         var pool = before.OsdMap.Client.Pools[id];
-        var reports = new PoolReports(before.OsdMap, id, statistics);
+        var reports = usage.ReportsOf(id);
         var (oldPgs, newPgs) = (before.OpenPool(id), after.OpenPool(id));
         for (var seed = 0u; seed < oldPgs.Count; seed++)
         {
@@ -53,7 +64,6 @@ internal sealed class WhatIfWriter(Utf8JsonWriter json, PgMapper before, PgMapSn
             var oldOsds = Shards.Mapped(before.OsdMap, pg, oldPgs);
             var newOsds = Shards.Mapped(after.OsdMap, pg, newPgs);
             var bytes = reports.ShardBytes(seed);
-            _usage.AddPending(pool, reports.Acting(seed, oldPgs), oldOsds, bytes);
             if (oldOsds.SequenceEqual(newOsds))
             {
                 continue;
@@ -63,7 +73,6 @@ internal sealed class WhatIfWriter(Utf8JsonWriter json, PgMapper before, PgMapSn
             _changed.Add((name, newOsds.ToArray()));
             foreach (var (source, target) in Shards.Moves(pool, oldOsds, newOsds))
             {
-                _usage.Add(source, target, bytes);
                 _movedBytes += target == Shards.NoOsd ? 0 : bytes;
                 json.WriteStartArray();
                 json.WriteStringValue(name);

@@ -19,6 +19,9 @@ public interface IPlacement
     UpmapPlan Balance(
         IReadOnlyCollection<string> pools, int maxDeviation, int maxMoves, OsdMapDraft draft, CancellationToken cancellationToken);
 
+    /// <summary>Fetches what only a model needs. It ends within seconds, also without monitors.</summary>
+    Task PrepareModelAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
     /// <summary>Joins an OSD map with the newest statistics. It computes no mapping yet.</summary>
     /// <param name="epoch">0 for the newest.</param>
     IPlacementView Open(long epoch);

@@ -102,10 +102,12 @@ internal sealed class PlacementCalls(HostEnvironment env, DocumentFiles files) :
         };
     }
 
-    private Task<Action<Utf8JsonWriter>?> GetModelAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
+    private async Task<Action<Utf8JsonWriter>?> GetModelAsync(
+        ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)
     {
         var placement = RequirePlacement(caller, ModelCapability);
-        return WithStatisticsAsync(json => placement.Open(0).WriteModel(json), cancellationToken);
+        await placement.PrepareModelAsync(cancellationToken);
+        return await WithStatisticsAsync(json => placement.Open(0).WriteModel(json), cancellationToken);
     }
 
     private Task<Action<Utf8JsonWriter>?> WhatIfAsync(ModuleCalls caller, JsonElement parameters, CancellationToken cancellationToken)

@@ -45,9 +45,13 @@ public sealed class Anonymizer
     {
         Section = _names.Daemon(option.Section),
         Mask = Mask(option.Mask),
-        Value = OptionFilter.IsCrushType(option.Name) ? _names.BucketType(option.Value)
-            : option.Name == OptionFilter.DefaultProfile ? Profile(option.Value)
-            : option.Value,
+        Value = option.Name switch
+        {
+            OptionFilter.DefaultProfile => Profile(option.Value),
+            SnapshotOption.DrainedMark when Guid.TryParse(option.Value, out var uuid) => _names.Uuid(uuid).ToString(),
+            var name when OptionFilter.IsCrushType(name) => _names.BucketType(option.Value),
+            _ => option.Value,
+        },
     };
 
     private string Profile(string profile)

@@ -25,6 +25,7 @@ internal sealed partial class OptionFilter(CapturedCluster cluster, IReadOnlyCol
     public bool IsAllowed(SnapshotOption option) => option.Name.Split('/') switch
     {
         [var name] when IsCrushType(name) => option.Value.Length == 0 || IsType(option.Value),
+        [SnapshotOption.DrainedMark] => Guid.TryParse(option.Value, out _),
         [DefaultProfile] => ProfileSettings(option.Value).All(IsProfileSetting),
         ["rbd_default_features"] => option.Value.Split(',', StringSplitOptions.TrimEntries).All(RbdFeature().IsMatch),
         ["mon_crush_min_required_version" or "mon_osd_initial_require_min_compat_client"] =>

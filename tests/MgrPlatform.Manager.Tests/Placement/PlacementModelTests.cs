@@ -101,6 +101,18 @@ public sealed class PlacementModelTests
     }
 
     [Fact]
+    public async Task A_pool_that_merges_pgs_is_pinned()
+    {
+        var pools = _map.Client.Pools.ToDictionary();
+        pools[RackMap.ByHost] = pools[RackMap.ByHost] with { PgCountTarget = 8 };
+
+        var model = await ModelChannel.LoadAsync(_map with { Client = _map.Client with { Pools = pools } });
+
+        Assert.All(model.Pools["by_host"].Pgs, static pg => Assert.Equal("the pool is merging PGs until its pg_num is 8", pg.Pinned));
+        Assert.Null(model.Pools["on_hdd"].Pgs[0].Pinned);
+    }
+
+    [Fact]
     public async Task Erasure_coded_shards_move_in_a_chain_but_not_in_a_cycle()
     {
         var model = await ModelChannel.LoadAsync(_map);

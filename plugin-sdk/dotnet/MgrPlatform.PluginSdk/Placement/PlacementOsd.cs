@@ -17,6 +17,12 @@ public sealed class PlacementOsd
         Size = json.GetProperty("size").GetSize();
         Used = json.GetProperty("used").GetSize();
         Projected = json.GetProperty("projected").GetSize();
+        Fixed = json.GetProperty("fixed").GetSize();
+        Undeleted = json.GetProperty("undeleted").GetSize();
+        PgCount = json.GetProperty("pg_count").GetInt32();
+        UndeletedPgs = json.GetProperty("undeleted_pgs").GetInt32();
+        MaxPgs = (int?)json.GetProperty("max_pgs").GetSize();
+        IsDrained = json.GetProperty("is_drained").GetBoolean();
     }
 
     /// <summary>The OSD's number.</summary>
@@ -46,6 +52,24 @@ public sealed class PlacementOsd
     /// <summary>Its raw usage, as in <c>osd df</c>.</summary>
     public long? Used { get; }
 
-    /// <summary>Its usage after all pending backfill. A partly copied shard is added in full.</summary>
+    /// <summary>Its usage after all pending backfill and deletion: its shards and <see cref="Fixed"/>.</summary>
     public long? Projected { get; }
+
+    /// <summary>The usage that belongs to no PG, such as a DB device; null if its reports do not show that.</summary>
+    public long? Fixed { get; }
+
+    /// <summary>The usage of PGs that have left it and await deletion; null if its reports do not show that.</summary>
+    public long? Undeleted { get; }
+
+    /// <summary>The PGs that count against <see cref="MaxPgs"/>: those that it holds, receives or has not deleted yet.</summary>
+    public int PgCount { get; }
+
+    /// <summary>How many of <see cref="PgCount"/> await deletion.</summary>
+    public int UndeletedPgs { get; }
+
+    /// <summary>The PG count at which it refuses further PGs, which then block I/O; null if its options are unknown.</summary>
+    public int? MaxPgs { get; }
+
+    /// <summary>Whether the cluster marks it as drained, so that no module should move data to it.</summary>
+    public bool IsDrained { get; }
 }

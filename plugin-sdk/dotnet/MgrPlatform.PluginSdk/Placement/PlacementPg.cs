@@ -20,6 +20,7 @@ public sealed class PlacementPg
         Acting = isPlain ? Mapped : row[5].GetIds();
         IsMoving = !isPlain && row[6].GetBoolean();
         Pinned = isPlain ? null : row[7].GetString();
+        ObjectsToCopy = isPlain ? 0 : row[8].GetInt64();
     }
 
     /// <summary>Such as <c>1.2f</c>.</summary>
@@ -51,6 +52,9 @@ public sealed class PlacementPg
 
     /// <summary>Why no upmap pair can move this PG; otherwise null.</summary>
     public string? Pinned { get; }
+
+    /// <summary>The degraded and misplaced copies of its objects. It falls while recovery or backfill makes progress.</summary>
+    public long ObjectsToCopy { get; }
 
     /// <summary>Checks a move against every level of the CRUSH rule, without calling the host. It does not check free space.</summary>
     /// <param name="position">The shard's index in <see cref="Mapped"/>.</param>

@@ -14,6 +14,7 @@ public sealed class PlacementPool
         MinSize = json.GetProperty("min_size").GetInt32();
         DataShards = json.GetProperty("data_shards").GetInt32();
         IsErasure = json.GetProperty("is_erasure").GetBoolean();
+        Free = json.GetProperty("free").GetSize();
         Pgs = [.. json.GetProperty("pgs").EnumerateArray().Select((row, seed) => new PlacementPg(this, seed, row, states))];
     }
 
@@ -34,6 +35,9 @@ public sealed class PlacementPool
 
     /// <summary>Whether it is erasure-coded.</summary>
     public bool IsErasure { get; }
+
+    /// <summary>What clients can write after all pending backfill until one of its OSDs is full; null if it is unknown.</summary>
+    public long? Free { get; }
 
     /// <summary>The name of its CRUSH rule.</summary>
     public string Rule => Compiled.Name;

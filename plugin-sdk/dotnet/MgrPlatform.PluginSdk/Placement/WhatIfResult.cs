@@ -12,6 +12,7 @@ public sealed class WhatIfResult
         Moves = json.GetProperty("moves").GetList(static row => new ShardMove(row));
         MovedBytes = json.GetProperty("moved_bytes").GetSize();
         Projected = json.GetProperty("projected").EnumerateObject().ToDictionary(OsdOf, static osd => osd.Value.GetSize());
+        Free = json.GetProperty("free").GetMap(static bytes => bytes.GetSize());
         Mapped = json.GetProperty("mapped").GetMap<IReadOnlyList<int>>(static osds => osds.GetIds());
         DroppedUpmaps = json.GetProperty("dropped_upmaps").GetTexts();
         Refused = json.GetProperty("refused").GetTexts();
@@ -26,6 +27,9 @@ public sealed class WhatIfResult
 
     /// <summary>The used bytes of every OSD after all backfill.</summary>
     public IReadOnlyDictionary<int, long?> Projected { get; }
+
+    /// <summary>By pool name, <see cref="PlacementPool.Free"/> afterwards.</summary>
+    public IReadOnlyDictionary<string, long?> Free { get; }
 
     /// <summary>The new OSDs of the PGs that change.</summary>
     public IReadOnlyDictionary<string, IReadOnlyList<int>> Mapped { get; }

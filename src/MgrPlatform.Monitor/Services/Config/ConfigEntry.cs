@@ -1,3 +1,4 @@
+using MgrPlatform.Wire.Maps.Crush;
 using MgrPlatform.Wire.Primitives;
 
 namespace MgrPlatform.Monitor.Services.Config;
@@ -52,6 +53,30 @@ public sealed record ConfigEntry(string Section, string Mask, string Name, strin
         return isMask && (section == Global
             || (EntityTypeNames.TryParse(section, out var type) && type != EntityType.Auth)
             || (EntityName.TryParse(section, out var name) && name.Type != EntityType.Auth));
+    }
+
+    /// <summary>
+    /// The entries that apply to an entity, by name. The entry for the fewest daemons wins: the entity's own section first, and then the
+    /// narrowest mask, whether it is in the global section or in that of a daemon type.
+    /// </summary>
+    public static SortedDictionary<string, ConfigEntry> Resolve(
+        IEnumerable<ConfigEntry> entries, EntityName entity, CrushMap? crush, string hostName = "")
+    {
+        var resolved = new SortedDictionary<string, ConfigEntry>(StringComparer.Ordinal);
+
+        // Finding a location walks the CRUSH tree, which only masks need.
+        var own = entries.Where(entry => entry.IsFor(entity)).ToList();
+        var place = new DaemonPlace(entity, hostName, own.Exists(static entry => entry.Mask.Length > 0) ? crush : null);
+        foreach (var entry in own.Where(entry => place.Fits(entry.Mask))
+            .OrderBy(static entry => entry.Rank == OwnRank)
+            .ThenByDescending(entry => place.Width(entry.Mask))
+            .ThenBy(static entry => entry.Rank)
+            .ThenBy(static entry => entry.Section.Length))
+        {
+            resolved[entry.Name] = entry;
+        }
+
+        return resolved;
     }
 
     /// <summary>Whether it is for this entity, its mask aside.</summary>

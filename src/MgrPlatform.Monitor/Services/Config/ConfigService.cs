@@ -55,26 +55,9 @@ public sealed class ConfigService(MonitorContext monitor) : PaxosService(monitor
         Monitor.Deliver(session, subscription, new MConfig(options), LastCommitted);
     }
 
-    /// <summary>
-    /// What holds for an entity, by name. Of several the one for the fewest daemons wins: its own before any mask, and of masks the
-    /// narrowest, whether it stands with all daemons or with those of a kind.
-    /// </summary>
-    /// <param name="hostName">As the daemon itself says it; a mask may name that instead of the host in the CRUSH tree.</param>
-    public SortedDictionary<string, ConfigEntry> Resolve(EntityName entity, string hostName = "")
-    {
-        var resolved = new SortedDictionary<string, ConfigEntry>(StringComparer.Ordinal);
-        var place = new DaemonPlace(entity, hostName, Osds?.Map.Client.Crush);
-        foreach (var entry in _entries.Where(entry => entry.IsFor(entity) && place.Fits(entry.Mask))
-            .OrderBy(static entry => entry.Rank == ConfigEntry.OwnRank)
-            .ThenByDescending(entry => place.Width(entry.Mask))
-            .ThenBy(static entry => entry.Rank)
-            .ThenBy(static entry => entry.Section.Length))
-        {
-            resolved[entry.Name] = entry;
-        }
-
-        return resolved;
-    }
+    /// <param name="hostName">As the daemon reports it; a mask may name that instead of the host in the CRUSH tree.</param>
+    public SortedDictionary<string, ConfigEntry> Resolve(EntityName entity, string hostName = "") =>
+        ConfigEntry.Resolve(_entries, entity, Osds?.Map.Client.Crush, hostName);
 
     /// <summary>An OSD that was moved, or whose device has another class, may have other options now.</summary>
     public override void Tick()

@@ -1,0 +1,44 @@
+using System.Globalization;
+using MgrPlatform.Configuration;
+using MgrPlatform.Monitor.Services.Config;
+using MgrPlatform.Snapshots;
+using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Messages.Mgr;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Manager.Placement;
+
+/// <summary>The options of each OSD that matter for placement.</summary>
+/// <param name="entries">The monitors' configuration database.</param>
+/// <param name="own">This program's options, which include the <c>global</c> section of its ceph.conf.</param>
+/// <param name="reported">The options that an OSD has reported to the manager, which include its own ceph.conf.</param>
+internal sealed class OsdSettings(IEnumerable<ConfigEntry> entries, ConfigSnapshot own, Func<int, DaemonConfig?>? reported = null)
+{
+    private const string PgLimit = "mon_max_pg_per_osd";
+    private const string HardRatio = "osd_max_pg_per_osd_hard_ratio";
+
+    private readonly ILookup<string, ConfigEntry> _entries = entries.ToLookup(static entry => entry.Name);
+
+    public static OsdSettings Defaults { get; } = new([], new ConfigSnapshot(ManagerKeys.All));
+
+    /// <summary>The number of PGs at which an OSD refuses to create another.</summary>
+    public int MaxPgs(OsdMap map, int osd) => int.CreateSaturating(Number(map, osd, PgLimit) * Number(map, osd, HardRatio));
+
+    /// <summary>The mark has the OSD's UUID, because a replacement gets the same ID.</summary>
+    public bool IsDrained(OsdMap map, int osd) => _entries[SnapshotOption.DrainedMark].Any(entry =>
+        entry.Section == $"osd.{osd}" && Guid.TryParse(entry.Value, out var uuid) && uuid == map.Daemons.Uuids.ElementAtOrDefault(osd));
+
+    private double Number(OsdMap map, int osd, string name)
+    {
+        var entity = new EntityName(EntityType.Osd, osd.ToString(CultureInfo.InvariantCulture));
+        string?[] texts =
+        [
+            reported?.Invoke(osd)?.Values.GetValueOrDefault(name) is { Count: > 0 } levels ? levels[levels.Keys.Max()] : null,
+            _entries.Contains(name) ? ConfigEntry.Resolve(_entries[name], entity, map.Client.Crush).GetValueOrDefault(name)?.Value : null,
+            own.Find(name),
+        ];
+        return texts.Select(Parse).FirstOrDefault(static number => number is not null) ?? double.PositiveInfinity;
+
+        static double? Parse(string? text) => double.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
+    }
+}

@@ -1,0 +1,124 @@
+using MgrPlatform.Configuration;
+using MgrPlatform.Manager.Pg;
+using MgrPlatform.Manager.Placement;
+using MgrPlatform.Monitor.Services.Config;
+using MgrPlatform.PluginSdk.Placement;
+using MgrPlatform.Wire.Maps.Osd;
+using MgrPlatform.Wire.Maps.Pg;
+using MgrPlatform.Wire.Messages.Mgr;
+using MgrPlatform.Wire.Primitives;
+
+namespace MgrPlatform.Manager.Tests.Placement;
+
+/// <summary>The three parts of an OSD's usage, and its PG limit. Only the pool <c>by_host</c> has data.</summary>
+public sealed class OsdUsageTests
+{
+    private const long Shard = 1000;
+    private const long Size = 1_000_000;
+    private const long Db = 50_000;
+
+    private readonly OsdMap _map = RackMap.Load();
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3)]
+    public async Task A_db_device_is_fixed_usage_and_undeleted_pgs_are_not_projected(int undeleted)
+    {
+        var model = await ModelChannel.LoadAsync(_map, Report(osd => osd % 2 == 0 ? undeleted : 0));
+
+        var osd = model.Osds[0];
+        var shards = model.Pools["by_host"].Pgs.Count(static pg => pg.Mapped.Contains(0));
+        Assert.Equal(Shard, model.Pools["by_host"].Pgs[0].ShardBytes);
+        Assert.Equal((Db, undeleted * Shard, undeleted), (osd.Fixed, osd.Undeleted, osd.UndeletedPgs));
+        Assert.Equal((Db + ((shards + undeleted) * Shard), Db + (shards * Shard)), (osd.Used, osd.Projected));
+        Assert.Equal(model.Pgs.Count(static pg => pg.Mapped.Contains(0)) + undeleted, osd.PgCount);
+    }
+
+    [Fact]
+    public async Task A_store_that_does_not_report_its_data_has_unknown_parts_while_it_deletes()
+    {
+        var model = await ModelChannel.LoadAsync(_map, Report(static osd => osd == 0 ? 3 : 0, isBlueStore: false));
+
+        Assert.Equal((null, null, 3), (model.Osds[0].Fixed, model.Osds[0].Undeleted, model.Osds[0].UndeletedPgs));
+        Assert.Equal(Db, model.Osds[1].Fixed);
+    }
+
+    [Fact]
+    public async Task The_free_space_of_a_pool_ends_where_its_first_osd_is_full()
+    {
+        var model = await ModelChannel.LoadAsync(_map, Report(static _ => 0));
+        var pool = model.Pools["by_host"];
+
+        var result = await model.WhatIfAsync(new PlacementChange { Out = [0, 1, 2] }, TestContext.Current.CancellationToken);
+
+        var most = pool.Pgs.SelectMany(static pg => pg.Mapped).CountBy(static osd => osd).Max(static osd => osd.Value);
+        var fullRatio = _map.Daemons.FullRatio > 0 ? _map.Daemons.FullRatio : 0.95;
+        Assert.Equal(((fullRatio * Size) - Db - (most * Shard)) * pool.Pgs.Count / most, pool.Free!.Value, 2.0);
+        Assert.InRange(result.Free["by_host"]!.Value, 1, pool.Free.Value);
+    }
+
+    [Fact]
+    public void The_pg_limit_follows_the_reported_options_then_the_monitors_then_the_defaults()
+    {
+        ConfigEntry[] entries =
+        [
+            new("global", "", "mon_max_pg_per_osd", "100"),
+            new("osd.1", "", "osd_max_pg_per_osd_hard_ratio", "1.5"),
+        ];
+        var fromFile = new DaemonConfig(
+            new Dictionary<string, OrderedDictionary<int, string>> { ["mon_max_pg_per_osd"] = new() { [2] = "20", [1] = "100" } },
+            new Dictionary<string, string>());
+
+        var settings = new OsdSettings(entries, new ConfigSnapshot(ManagerKeys.All), osd => osd == 2 ? fromFile : null);
+
+        Assert.Equal([300, 150, 60], Enumerable.Range(0, 3).Select(osd => settings.MaxPgs(_map, osd)));
+        Assert.Equal(750, OsdSettings.Defaults.MaxPgs(_map, 0));
+    }
+
+    [Fact]
+    public void A_drained_mark_does_not_apply_to_a_replacement_with_the_same_id()
+    {
+        var uuid = Guid.NewGuid();
+        var map = _map with { Daemons = _map.Daemons with { Uuids = [uuid, Guid.NewGuid()] } };
+        ConfigEntry[] entries = [new("osd.0", "", "mgrp_drained", $"{uuid}"), new("osd.1", "", "mgrp_drained", $"{uuid}")];
+
+        var settings = new OsdSettings(entries, new ConfigSnapshot(ManagerKeys.All));
+
+        Assert.Equal([true, false, false], Enumerable.Range(0, 3).Select(osd => settings.IsDrained(map, osd)));
+    }
+
+    private PgMapSnapshot Report(Func<int, int> undeleted, bool isBlueStore = true)
+    {
+        var mapper = new PgMapper(_map);
+        var pgs = _map.Client.Pools
+            .SelectMany(static pool => Enumerable.Range(0, (int)pool.Value.PgCount).Select(seed => new PgId(pool.Key, (uint)seed)))
+            .ToDictionary(static pg => pg, pg => new PgStat
+            {
+                State = PgState.Active | PgState.Clean,
+                Up = mapper.Map(pg).Up,
+                Acting = mapper.Map(pg).Up,
+                Stats = ObjectStatSum.Of((ObjectStat.Bytes, pg.Pool == RackMap.ByHost ? Shard : 0)),
+            });
+        var osds = Enumerable.Range(0, _map.Client.MaxOsd).ToList();
+        return PgMap.Restore(_map, new PgMapImage
+        {
+            Pgs = pgs,
+            Osds = osds.ToDictionary(static osd => osd, Stat),
+            PoolStatfs = osds.Where(_ => isBlueStore)
+                .ToDictionary(static osd => (RackMap.ByHost, osd), osd => StoreStatfs.Zero with { Allocated = DataOn(osd) }),
+        });
+
+        long DataOn(int osd) => Shard * (undeleted(osd) + pgs.Count(pg => pg.Key.Pool == RackMap.ByHost && pg.Value.Up.Contains(osd)));
+
+        OsdStat Stat(int osd) => new()
+        {
+            PgCount = (uint)(undeleted(osd) + pgs.Values.Count(pg => pg.Up.Contains(osd))),
+            Statfs = StoreStatfs.Zero with
+            {
+                Total = Size,
+                Available = (ulong)(Size - Db - DataOn(osd)),
+                Allocated = isBlueStore ? DataOn(osd) : 0,
+            },
+        };
+    }
+}
